@@ -179,7 +179,7 @@ export class Names {
     this.#timer = undefined
     if (!this.#knowsOthers()) return this.follow()
     const before = cpuMs()
-    const table = readTable(this.#init.view(), this.#init.api(), this.#init.range, Date.now())
+    const table = readTable(this.#init.view(), this.#init.api(), this.#init.range)
     this.#compareRanges(table)
     const message = this.#news(table)
     if (message !== undefined) this.#socket?.write(toLine(message))

@@ -1,5 +1,4 @@
 /** Reads from the view of the cluster what the names process serves. */
-import type { Millis } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
@@ -14,14 +13,17 @@ import type {
   NameTable,
 } from './table.ts'
 
-type View = Pick<ClusterView, 'self' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations'>
+type View = Pick<
+  ClusterView,
+  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations'
+>
 
 /** `api` is the URL at which the agent's API listens. */
-export function readTable(view: View, api: string, range: AddressRange, now: Millis): NameTable {
+export function readTable(view: View, api: string, range: AddressRange): NameTable {
   const nodes: { [id: string]: NamedNode } = {}
   for (const { id, state, body } of view.nodes()) {
     // Where an agent was told to leave its tasks running, they are there, though no agent is.
-    const isAway = body?.awayUntil != null && now < body.awayUntil
+    const isAway = body?.awayUntil != null && view.time() < body.awayUntil
     if (body === undefined || !(isPresent(state) || isAway)) continue
     const { name, host, labels, apiPort, serviceCidr } = body
     const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')

@@ -13,6 +13,7 @@ import { hasNft, strictFirewall } from '../beds/firewall.ts'
 import { NetBed, whyNoNetBed } from '../beds/network.ts'
 import { isRunning, nodes, runningOf } from '../shapes.ts'
 import { clientNames, lookUps } from './clients.ts'
+import { web } from './web.ts'
 
 const names = suite('e2e/names/hosts')
 let bed: NetBed
@@ -35,37 +36,6 @@ names.after(async () => {
 })
 
 const agent = (i: number) => cluster.agents[i - 1]!
-
-/** Answers with the name of its node, by UDP as well, and to `/held` with a line and no end. */
-const server = `require('node:http').createServer((request, answer) => {
-  answer.write(process.env.STARLING_NODE + '\\n')
-  if (request.url !== '/held') answer.end()
-}).listen(process.env.PORT_HTTP)
-const socket = require('node:dgram').createSocket('udp4')
-socket.on('message', (packet, { port, address }) => {
-  socket.send(process.env.STARLING_NODE, port, address)
-})
-socket.bind(process.env.PORT_PACKETS)`
-
-function web(count: number, nodes: string, id = 'web') {
-  const command = [process.execPath, '-e', server]
-  const checks = [{ type: 'http', port: 'http', interval: '200ms' }]
-  const ports = [{ name: 'http' }, { name: 'packets', protocol: 'udp' }]
-  return {
-    id,
-    count,
-    constraints: [{ attribute: 'node.name', operator: 'like', value: nodes }],
-    tasks: [{ name: 'main', process: { command }, resources: { cpu: 20 }, ports, checks }],
-    services: [
-      { name: id, port: 'http' },
-      { name: id, port: 'packets', listen: 7 },
-      { name: id, port: 'http', listen: 5432 },
-      { name: `sticky-${id}`, port: 'http', sessionAffinity: 'client-ip' },
-      { name: `sticky-${id}`, port: 'http', listen: 5432, sessionAffinity: 'client-ip' },
-    ],
-    update: { minHealthyTime: '0s' },
-  }
-}
 
 async function submit(job: object, to = agent(1)): Promise<void> {
   const answer = await to.request('POST', '/v1/jobs?upsert=true', job)
@@ -110,7 +80,9 @@ async function addressOf(service: string, asked: LocalAgent): Promise<string | u
 named('every host reaches the service at the same address', async () => {
   bed = new NetBed(3)
   if (hasNft) onHost(1, strictFirewall)
-  cluster = await LocalCluster.start({ agents: 3, flags: ['--names', 'auto'], ...bed.options })
+  cluster = new LocalCluster({ agents: 3, flags: ['--names', 'auto'], ...bed.options })
+  for (const onStop of ['stop', 'keep', 'stop']) await cluster.add([], { STARLING_ON_STOP: onStop })
+  await cluster.whole()
   await submit(web(1, 'n2'))
   await until(
     async () => (await runningOf(agent(3), 'web')).some(({ healthy }) => healthy),
@@ -193,16 +165,13 @@ named('a connection outlives the agent, and the process that serves it an upgrad
 })
 
 named('connections go on while the agent beside the instance is replaced', async () => {
-  await agent(2).kill()
-  agent(2).start(['--on-stop', 'keep'])
-  await cluster.whole()
   const address = await addressOf('web', agent(1))
   const seen = async () => (await nodes(agent(1))).find(({ name }) => name === 'n2')!.state
   await agent(2).terminate()
   await until(async () => ['left', 'down'].includes(await seen()), 'the agent is gone', boundMs)
   const answers = onHost(1, call('poll', `http://${address}`, '100')).split('\n')
   assert.equal([...new Set(answers)], ['n2'], 'its tasks are there')
-  agent(2).start()
+  agent(2).start(['--on-stop', 'stop'])
   await cluster.whole()
   assert.is(get(1, `http://${address}`), 'n2')
   assert.equal(held, [['open'], ['open']])
