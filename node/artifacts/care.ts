@@ -8,6 +8,7 @@ import { Chore } from '../base/chore.ts'
 import { artifactLimits } from '../base/limits.ts'
 import { freeBytes } from '../files/room.ts'
 import type { Artifacts } from './artifacts.ts'
+import { filesNeededBy } from './job-files.ts'
 import { type Cluster, isCarer, type Wanted } from './peers.ts'
 import type { ArtifactStore, KeptFile } from './store.ts'
 
@@ -66,10 +67,7 @@ export class ArtifactCare extends Chore {
 
 /** The files that jobs name, by SHA-256. */
 export function namedIn(jobs: readonly Naming[]): Map<string, Wanted> {
-  const tasks = jobs.flatMap(({ spec, activeSpec }) => [...activeSpec.tasks, ...spec.tasks])
-  const images = tasks.flatMap(({ docker }) => docker?.archive ?? [])
-  const artifacts = tasks.flatMap((task) => task.artifacts ?? [])
-  const named = [...artifacts, ...images.map((sha256) => ({ sha256, source: undefined }))]
+  const named = jobs.flatMap(({ spec, activeSpec }) => [activeSpec, spec]).flatMap(filesNeededBy)
   return new Map(named.map(({ sha256, source }) => [sha256, { sha256, source }]))
 }
 

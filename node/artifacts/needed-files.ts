@@ -1,4 +1,4 @@
-/** Before an instance moves, the agent of its node lets that of the next one get the files that its tasks need. */
+/** Lets an agent get files ahead of time: before an instance moves to its node, and before a package is installed. */
 import { Readable } from 'node:stream'
 import { text as textOf } from 'node:stream/consumers'
 import type { MemberId } from '../../protocol/base/id.ts'
@@ -29,7 +29,7 @@ export function neededFilesRoute(files: FetchesFiles): Route {
   return route({
     method: 'POST',
     path,
-    summary: 'Agents ask each other with this to get files for a task that will come soon',
+    summary: 'Let this node get, check and unpack the files of a task that will come soon',
     body: neededShape,
     answers: { 200: { shape: fetchedShape }, 422: problem, 502: problem },
     endless: true,

@@ -2,7 +2,6 @@
 import { createReadStream } from 'node:fs'
 import type { FetchFiles } from '../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../protocol/records/job/artifact.ts'
-import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { artifactLimits } from '../base/limits.ts'
 import { FilesFailure } from '../files/failure.ts'
 import {
@@ -15,6 +14,7 @@ import {
 } from '../runtime/runtime.ts'
 import { Artifacts } from './artifacts.ts'
 import { ArtifactCare } from './care.ts'
+import { filesNeededBy } from './job-files.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -75,7 +75,7 @@ export class TaskArtifacts {
   /** Lets a node get all files that tasks of the job need, before one of them comes there. */
   async fetchFor({ job: id, to }: Pick<FetchFiles, 'job' | 'to'>): Promise<void> {
     const job = this.#view().job(id)
-    const needed = job === undefined ? [] : neededBy(job.activeSpec)
+    const needed = job === undefined ? [] : filesNeededBy(job.activeSpec)
     const isHere = to === this.#cluster.self
     const fetched = isHere ? this.fetchAll(needed) : askToFetch(this.#cluster, to, needed)
     await fetched.catch((error: Error) => {
@@ -140,14 +140,6 @@ export class TaskArtifacts {
     if (file !== undefined) return { path: file.path, place }
     throw new ArtifactFailure('artifact-missing', `the file ${sha256} was removed from the node`)
   }
-}
-
-/** An image counts as a file that is not unpacked. */
-function neededBy({ tasks }: Pick<JobSpec, 'tasks'>): ArtifactSpec[] {
-  return tasks.flatMap(({ artifacts = [], docker }) => [
-    ...artifacts,
-    ...(docker?.archive ? [{ sha256: docker.archive, destination: 'image' }] : []),
-  ])
 }
 
 /** The task has not begun, so another start does no harm. */

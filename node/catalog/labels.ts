@@ -1,9 +1,10 @@
-/** Labels on each job of a package say which package it is from, and with which options. */
+/** Labels on each job of a package say which package it is from, with which options, and which secrets are its own. */
 
 const packageLabel = 'package'
 const installedAs = 'package.name'
 const versionLabel = 'package.version'
 const optionPrefix = 'package.option.'
+const secretPrefix = 'package.secret.'
 
 export type Labels = { readonly [name: string]: string }
 
@@ -17,6 +18,7 @@ export interface Installation {
 export function labelsOf(
   { package: of, name, version }: Installation,
   options: { readonly [option: string]: unknown },
+  secrets: readonly string[],
 ): Labels {
   const named = Object.entries(options).map(([option, value]) => [
     optionPrefix + option,
@@ -27,6 +29,7 @@ export function labelsOf(
     [installedAs]: name,
     [versionLabel]: version,
     ...Object.fromEntries(named),
+    ...Object.fromEntries(secrets.map((secret, i) => [secretPrefix + i, secret])),
   }
 }
 
@@ -41,5 +44,12 @@ export function optionsIn(labels: Labels): Labels {
   const options = Object.entries(labels).filter(([label]) => label.startsWith(optionPrefix))
   return Object.fromEntries(
     options.map(([label, text]) => [label.slice(optionPrefix.length), text]),
+  )
+}
+
+/** The names of the secrets that the package has declared. Others that its jobs use belong to their users. */
+export function secretsIn(labels: Labels): string[] {
+  return Object.entries(labels).flatMap(([label, name]) =>
+    label.startsWith(secretPrefix) ? name : [],
   )
 }

@@ -30,12 +30,12 @@ function withTextsInEnv(job: Filled): Filled {
 export function render(from: Package, name: string, given: Values): Rendered {
   const values = valuesOf(from, name, given)
   const options = Object.keys(from.options).map((option) => [option, values[option]])
-  const labels = labelsOf({ ...from, name }, Object.fromEntries(options))
+  const secrets = from.secrets.map((secret) => String(fill(secret, values)))
+  const labels = labelsOf({ ...from, name }, Object.fromEntries(options), secrets)
   const jobs = from.jobs.map((job) => {
     const filled = withTextsInEnv(fill(job, values) as Filled)
     return { ...filled, labels: { ...(filled.labels as object | undefined), ...labels } }
   })
-  const secrets = from.secrets.map((secret) => String(fill(secret, values)))
   const ready = from.ready === undefined ? undefined : String(fill(from.ready, values))
   return { jobs, secrets, ready }
 }

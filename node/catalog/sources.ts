@@ -63,9 +63,14 @@ export async function findOwnPackage(name: string): Promise<Package> {
   )
 }
 
-async function readFrom(path: string): Promise<Package> {
+/** A package with files beside it is named by its directory. */
+export async function packageFileOf(path: string): Promise<string> {
   const isDirectory = (await stat(path).catch(() => undefined))?.isDirectory()
-  const file = isDirectory ? join(path, 'package.yaml') : path
+  return isDirectory ? join(path, 'package.yaml') : path
+}
+
+async function readFrom(path: string): Promise<Package> {
+  const file = await packageFileOf(path)
   const found = readPackage(file, await readText(file))
   return await withFiles(found, (name) => readText(join(dirname(file), name)))
 }

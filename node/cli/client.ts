@@ -28,6 +28,7 @@ export interface Ask {
   /** Sent in place of a body. The answer may come before all of it is sent. */
   readonly archive?: Readable
   readonly headers?: { readonly [name: string]: string }
+  readonly signal?: AbortSignal
 }
 
 export interface Answered {
@@ -122,6 +123,7 @@ export class Client {
     body,
     archive,
     headers,
+    signal,
   }: Ask): Promise<IncomingMessage> {
     const url = new URL(path, this.#api)
     for (const [name, value] of Object.entries(query))
@@ -131,6 +133,7 @@ export class Client {
     return new Promise((resolve, reject) => {
       const asked = request(url, {
         method,
+        signal,
         headers: {
           ...(text !== undefined && {
             'content-type': 'application/json',

@@ -119,12 +119,13 @@ async function jobsOf(
 
 /**
  * Of several jobs, none is submitted unless all are valid. Jobs that are there already are changed only if somebody has
- * agreed to what that does.
+ * agreed to what that does. `prepare` is called after that, and before the first job is submitted.
  */
 export async function submitAll(
   client: Client,
   jobs: readonly WrittenJob[],
   options: SubmitOptions,
+  prepare?: () => Promise<void>,
 ): Promise<void> {
   const plans = await askPlans(client, jobs, options.checkVersion)
   const changed = plans.filter(({ effect }) => effect === 'change')
@@ -133,7 +134,12 @@ export async function submitAll(
     if (!(await isConfirmed(changed.map(showPlan).join('\n'), question)))
       throw new CommandFailure('nothing was changed')
   }
-  for (const [i, job] of jobs.entries()) await submit(client, job, plans[i]!, options)
+  await prepare?.()
+  for (const [i, job] of jobs.entries()) {
+    // A new job may no longer wait for what its first plan has missed.
+    const isStale = prepare !== undefined && plans[i]!.effect === 'create'
+    await submit(client, job, isStale ? await askPlan(client, job, '0') : plans[i]!, options)
+  }
   if (options.wait) for (const { job } of plans) await waitForJob(client, job, options)
 }
 

@@ -112,17 +112,19 @@ export async function waitFor<L extends Look>(
   look: () => Promise<L>,
   timeoutMs: number,
   failure: (passed: string) => CommandFailure,
+  afterCtrlC = 'only the waiting has ended; what was asked for goes on',
 ): Promise<L> {
   const line = new LiveLine()
   const interrupt = () => {
     line.end()
-    process.stderr.write('only the waiting has ended; what was asked for goes on\n')
+    process.stderr.write(`${afterCtrlC}\n`)
     process.exit(interruptedCode)
   }
   process.once('SIGINT', interrupt)
   try {
     return await watch(patiently(look), line, timeoutMs, failure)
   } finally {
+    line.end()
     process.off('SIGINT', interrupt)
   }
 }
@@ -146,14 +148,8 @@ async function watch<L extends Look>(
     }
     const passed = duration(Date.now() - begun)
     line.show(`${seen.text}${line.isLive ? `, ${passed}` : ''}`)
-    if (seen.isDone) {
-      line.end()
-      return seen
-    }
-    if (Date.now() - begun > timeoutMs) {
-      line.end()
-      throw failure(passed)
-    }
+    if (seen.isDone) return seen
+    if (Date.now() - begun > timeoutMs) throw failure(passed)
     await delay(pollIntervalMs)
   }
 }
@@ -189,6 +185,6 @@ class LiveLine {
   }
 
   end(): void {
-    if (this.isLive) process.stderr.write('\n')
+    if (this.isLive && this.#shown !== '') process.stderr.write('\n')
   }
 }

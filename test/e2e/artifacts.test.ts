@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { stringify } from 'yaml'
 import { LocalCluster } from '../../scripts/cluster/cluster.ts'
 import { type Source, startSource } from '../node/artifacts/nodes.ts'
 import { said, says, starling } from './command-line.ts'
@@ -90,5 +91,28 @@ artifacts('a wrong checksum is what the job waits for, and nothing is half there
   await said(agent(0), 'run -', job('wrong', 'service', ['cat', 'file'], wrong))
   await says(agent(0), 'status wrong', /has the SHA-256 [0-9a-f]{64}, and not a{64}: correct the/)
 })
+
+artifacts(
+  'a package is installed only with all of its files, and leaves nothing behind',
+  async () => {
+    const tool = { source: `${source.url}.tar.gz`, sha256: 'b'.repeat(64) }
+    const update = { minHealthyTime: '0s' }
+    const jobs = [{ ...JSON.parse(job('tool', 'service', ['./greet'], tool)), update }]
+    jobs[0].tasks[0].files = [{ path: 'key', text: '{starling.secret.tool-key}' }]
+    const file = join(cluster.directory, 'package.yaml')
+    const about = { package: 'tool', version: '1', description: 'Greets', secrets: ['tool-key'] }
+    writeFileSync(file, stringify({ ...about, jobs }))
+    const statusOf = async (path: string) => (await agent(0).request('GET', path)).status
+    const held = () => Promise.all(['/v1/jobs/tool', '/v1/secrets/tool-key'].map(statusOf))
+    const { code, err } = await starling(agent(0), `install ${file}`)
+    assert.match(err, /, and not b{64}: correct the checksum.*\n *nothing was changed\n$/)
+    assert.equal([code, await held()], [1, [404, 404]])
+    await said(agent(0), `package lock ${cluster.directory} --update`)
+    assert.not.match(await said(agent(0), `install ${file}`), /waits/)
+    assert.equal(await held(), [200, 200])
+    await said(agent(0), 'uninstall tool')
+    assert.equal(await held(), [404, 404])
+  },
+)
 
 artifacts.run()

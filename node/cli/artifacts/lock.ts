@@ -5,6 +5,7 @@ import { check } from '../../../protocol/base/schema.ts'
 import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { dependenciesOf } from '../../artifacts/maven/dependencies.ts'
 import { digestOfSource } from '../../artifacts/sources/digest.ts'
+import { packageFileOf } from '../../catalog/sources.ts'
 import { print } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 import { table } from '../text/table.ts'
@@ -26,23 +27,29 @@ const atOnce = 8
 export function addLock(program: Command): void {
   program
     .command('lock <file>')
-    .description('Write the missing checksums of artifacts into a job file')
+    .description('Write the missing checksums of artifacts into a job file or a package')
     .option('--update', 'look at all sources again, also those that have a checksum')
     .option('--dependencies', 'add the packages that those of Maven need to run')
-    .action(async (file: string, { update = false, dependencies = false }: LockOptions) => {
-      const given = await readFile(file, 'utf8').catch((error: Error) => {
-        throw new CommandFailure(`${file} cannot be read: ${error.message}`)
-      })
-      const read = <T>(from: () => T): T => readOr(file, from)
-      const text = dependencies ? await withDependencies(given, read) : given
-      const entries = read(() => entriesIn(text))
-      for (const { source } of entries) requireExact(file, source)
-      const open = entries.filter(({ sha256 }) => update || sha256 === undefined)
-      const found = await digestsOf([...new Set(open.map(({ source }) => source))])
-      const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
-      await writeFile(file, withChecksums(text, open, checksums))
-      print(found.length === 0 ? `all ${entries.length} artifacts have a checksum\n` : show(found))
-    })
+    .action(lock)
+}
+
+export async function lock(
+  path: string,
+  { update = false, dependencies = false }: LockOptions,
+): Promise<void> {
+  const file = await packageFileOf(path)
+  const given = await readFile(file, 'utf8').catch((error: Error) => {
+    throw new CommandFailure(`${file} cannot be read: ${error.message}`)
+  })
+  const read = <T>(from: () => T): T => readOr(file, from)
+  const text = dependencies ? await withDependencies(given, read) : given
+  const entries = read(() => entriesIn(text))
+  for (const { source } of entries) requireExact(file, source)
+  const open = entries.filter(({ sha256 }) => update || sha256 === undefined)
+  const found = await digestsOf([...new Set(open.map(({ source }) => source))])
+  const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
+  await writeFile(file, withChecksums(text, open, checksums))
+  print(found.length === 0 ? `all ${entries.length} artifacts have a checksum\n` : show(found))
 }
 
 async function withDependencies(

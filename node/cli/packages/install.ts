@@ -1,11 +1,12 @@
 /** `install` runs a whole application by one command. */
-import { randomBytes } from 'node:crypto'
+
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import type { Job } from '../../api/jobs.ts'
 import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import { planInstallation } from '../../catalog/installation.ts'
+import { asIfSet, randomSecret } from '../../catalog/new-secrets.ts'
 import type { OptionValue, Package } from '../../catalog/package.ts'
 import type { Rendered } from '../../catalog/render.ts'
 import { findPackage } from '../../catalog/sources.ts'
@@ -13,12 +14,13 @@ import { readOption, type Values } from '../../catalog/values.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, collect, print, reading } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
-import { CommandFailure, Refusal } from '../failure.ts'
-import { jobPath, pathOf, secretPath } from '../names.ts'
+import { CommandFailure } from '../failure.ts'
+import { jobPath, secretPath } from '../names.ts'
 import { submitAll } from '../run.ts'
 import { lackOfAddresses } from '../services.ts'
 import { addWaiting, type WaitOptions } from '../wait.ts'
-import { explained } from './installed.ts'
+import { requireFiles } from './files.ts'
+import { explained, findStopped } from './installed.ts'
 import { requireRoom } from './room.ts'
 
 interface InstallOptions extends CommonOptions, WaitOptions {
@@ -36,7 +38,7 @@ export function addInstall(program: Command): void {
     'Run a package: one that comes with Starling, a file of your own, or a URL',
   )
   addWaiting(verb, 'until all of it has proved to be healthy, which is the default')
-    .option('--no-wait', 'return at once')
+    .option('--no-wait', 'return at once, without a look at the room or the files')
     .option('--as <name>', 'the id of its first job; left out, the name of the package')
     .option('--set <option=value>', 'may be repeated; `starling describe` lists them', collect)
     .option('--dry-run', 'print the jobs, and submit nothing')
@@ -61,29 +63,23 @@ async function install(client: Client, found: Package, options: InstallOptions):
   const planned = await plan(present, isUpgrade ? undefined : await findStopped(client, name))
   if (options.dryRun) return show(planned)
   await agreeToLose(planned.dropped, options)
-  const jobs = planned.jobs.map((job) => ({ job }))
-  const secrets = await setSecrets(client, planned.secrets)
+  const secrets = await missingAmong(client, planned.secrets)
   if (wait && !isUpgrade)
-    await requireRoom(client, name, jobs).catch(async (error) => {
-      for (const each of secrets) await client.ask({ method: 'DELETE', path: secretPath(each) })
-      throw error
-    })
+    await requireRoom(
+      client,
+      name,
+      planned.jobs.map((job) => ({ job: asIfSet(job, secrets) })),
+    )
   if (!options.json) tellKept(name, planned.kept)
-  await submitAll(client, jobs, { ...options, wait })
+  const jobs = planned.jobs.map((job) => ({ job }))
+  await submitAll(client, jobs, { ...options, wait }, async () => {
+    if (wait) await requireFiles(client, name, planned.jobs, options.timeout)
+    await setSecrets(client, secrets)
+  })
   for (const id of planned.dropped) await stop(client, id)
   const { ready } = planned
   if (ready !== undefined && wait && !options.json)
     print(`\n${ready.trimEnd()}\n${await lackOfAddresses(client)}`)
-}
-
-/** What was installed under the name until somebody stopped it. That is known for an hour. */
-async function findStopped(client: Client, name: string): Promise<StoppedJobWithSpec | undefined> {
-  return await client
-    .get<StoppedJobWithSpec>(pathOf('stopped-jobs', name))
-    .catch((error: unknown) => {
-      if (error instanceof Refusal) return undefined
-      throw error
-    })
 }
 
 function tellKept(name: string, kept: Values): void {
@@ -119,14 +115,17 @@ function givenOptions(found: Package, set: readonly string[]): Values {
   return options
 }
 
-/** A secret that is there stays as it is. Resolves with the names of the others. */
-async function setSecrets(client: Client, names: readonly string[]): Promise<string[]> {
-  if (names.length === 0) return []
+async function missingAmong(client: Client, secrets: readonly string[]): Promise<string[]> {
+  if (secrets.length === 0) return []
   const held = (await client.list<Secret>('/v1/secrets')).map(({ name }) => name)
-  const missing = names.filter((each) => !held.includes(each))
-  for (const name of missing) {
-    const value = randomBytes(18).toString('base64url')
-    await client.ask({ method: 'PUT', path: secretPath(name), body: { value } })
+  return secrets.filter((each) => !held.includes(each))
+}
+
+/** A secret that is there stays as it is, also if somebody has set it during the download. */
+async function setSecrets(client: Client, names: readonly string[]): Promise<void> {
+  const headers = { 'if-none-match': '*' }
+  for (const name of await missingAmong(client, names)) {
+    const body = { value: randomSecret() }
+    await client.ask({ method: 'PUT', path: secretPath(name), body, headers })
   }
-  return missing
 }

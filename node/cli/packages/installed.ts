@@ -1,9 +1,11 @@
 /** What is installed: the jobs whose labels name a package. */
 import type { Job } from '../../api/jobs.ts'
+import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
 import { type Installation, installationOf } from '../../catalog/labels.ts'
 import { PackageFailure } from '../../catalog/package.ts'
 import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
+import { CommandFailure, Refusal } from '../failure.ts'
+import { pathOf } from '../names.ts'
 
 export interface InstalledJob extends Installation {
   readonly job: Job
@@ -18,6 +20,19 @@ export function installedAmong(jobs: readonly Job[]): InstalledJob[] {
     const installation = installationOf(job.spec.labels)
     return installation === undefined ? [] : [{ ...installation, job }]
   })
+}
+
+/** What was installed under the name until somebody stopped it. That is known for an hour. */
+export async function findStopped(
+  client: Client,
+  name: string,
+): Promise<StoppedJobWithSpec | undefined> {
+  return await client
+    .get<StoppedJobWithSpec>(pathOf('stopped-jobs', name))
+    .catch((error: unknown) => {
+      if (error instanceof Refusal) return undefined
+      throw error
+    })
 }
 
 export function notInstalled(name: string): CommandFailure {

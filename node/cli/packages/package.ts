@@ -17,11 +17,12 @@ Examples:
   starling package run kafka topics --list     runs one beside a healthy instance
   starling package run kafka 2 status          the same in slot 2
   starling package run hdfs dfs -put @a.csv /  gives it a file of yours
-  starling package new mine                    writes mine.yaml, which can be installed as it is`
+  starling package new mine                    writes mine.yaml, which can be installed as it is
+  starling package lock mine.yaml              writes its checksums, as \`starling lock\` does`
 
 export function addPackage(program: Command): void {
   talking(program, 'package', 'Run a command of an installed package, or begin one of your own')
-    .addArgument(new Argument('<action>').choices(['run', 'new']))
+    .addArgument(new Argument('<action>').choices(['run', 'new', 'lock']))
     .argument('<name>', 'as `starling packages` shows it')
     .argument('[words...]', 'a slot if you like, and the command with its arguments')
     .allowUnknownOption()
@@ -35,6 +36,7 @@ export function addPackage(program: Command): void {
         command: Command,
       ) => {
         if (action === 'new') return await begin(name)
+        if (action === 'lock') return await lockPackage(name, words)
         const client = clientOf(options, command)
         const jobs = (await installedJobs(client)).filter((each) => each.name === name)
         if (jobs.length === 0) throw notInstalled(name)
@@ -81,6 +83,21 @@ function refuse(name: string, wanted: string, commands: readonly PackageCommand[
   throw new CommandFailure(
     `${name} has no command ${wanted}; did you mean ${nearest(wanted, names)}? There are ${names.join(', ')}`,
   )
+}
+
+async function lockPackage(path: string, words: readonly string[]): Promise<void> {
+  const wrong = words.find((word) => word !== '--update' && word !== '--dependencies')
+  if (wrong !== undefined)
+    throw new CommandFailure(
+      `package lock takes --update and --dependencies, and not ${wrong}`,
+      [],
+      2,
+    )
+  const { lock } = await import('../artifacts/lock.ts')
+  await lock(path, {
+    update: words.includes('--update'),
+    dependencies: words.includes('--dependencies'),
+  })
 }
 
 async function begin(name: string): Promise<void> {

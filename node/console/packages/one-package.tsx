@@ -173,6 +173,9 @@ function Preview({ review: { planned, plans, refusal, isCurrent } }: { review: R
           The package has no {id} any more, so that job stops.
         </p>
       ))}
+      {planned && (
+        <p class="quiet">Its files are downloaded first. Keep this page open until then.</p>
+      )}
       {planned && <Jobs jobs={planned.jobs} />}
     </section>
   )

@@ -1,6 +1,9 @@
 /** What somebody orders: a package with its options. The agent makes the jobs of it, and the plan of each. */
 import { signal } from '@preact/signals'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Plan } from '../../api/plan.ts'
+import { filesNeededBy } from '../../artifacts/job-files.ts'
+import { asIfSet, randomSecret } from '../../catalog/new-secrets.ts'
 import type { PackagePlan } from '../../catalog/routes.ts'
 import { ApiError, ask, pathOf } from '../data/client.ts'
 
@@ -60,6 +63,9 @@ export class Order {
   /** Whoever has changed one of the jobs meanwhile keeps that change, and this is refused. */
   async submit(): Promise<void> {
     const { planned, plans } = this.review.peek()
+    // What has to wait for a node gets its files when it has one.
+    const fits = plans.every(({ slots }) => slots.every(({ fitsNowhere }) => !fitsNowhere))
+    if (fits) for (const job of planned!.jobs) await fetchFiles(job as JobSpec)
     for (const name of planned!.secrets) await setSecret(name)
     for (const [i, job] of planned!.jobs.entries()) {
       const { effect, revision } = plans[i]!
@@ -71,18 +77,18 @@ export class Order {
   }
 }
 
-/** The secrets are there before the job is, so it is planned as if it needed none. */
 function planOf(job: { readonly id: string }, secrets: readonly string[]): Promise<Plan> {
-  const isSet = (value: unknown) => secrets.includes((value as { secret?: string })?.secret ?? '')
-  const body = JSON.parse(JSON.stringify(job), (_, value) => (isSet(value) ? 'random' : value))
+  const body = asIfSet(job, secrets)
   return ask<Plan>(pathOf('jobs', job.id, 'plan'), { method: 'POST', body })
 }
 
+/** If a file cannot be had, that is known before anything has changed. */
+async function fetchFiles(job: JobSpec): Promise<void> {
+  await ask('/v1/needed-files', { method: 'POST', body: { artifacts: filesNeededBy(job) } })
+}
+
 async function setSecret(name: string): Promise<void> {
-  const random = crypto.getRandomValues(new Uint8Array(18))
-  const value = btoa(String.fromCharCode(...random))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
+  const value = randomSecret()
   const headers = { 'if-none-match': '*' }
   await ask(pathOf('secrets', name), { method: 'PUT', body: { value }, headers }).catch((error) => {
     if (!(error instanceof ApiError && error.status === 409)) throw error
