@@ -2,6 +2,7 @@
  * Creates what connects the agent to the world, as its settings say: the runtimes, the checks and the network. What
  * they notice becomes events of the driver.
  */
+import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { Event } from '../protocol/contract/event.ts'
@@ -17,9 +18,12 @@ import { createNetwork } from './network/libp2p-network.ts'
 import type { DuplicateAgent, Network } from './network/network.ts'
 import { announced, hostOf } from './node-description.ts'
 import { receive } from './receive.ts'
+import { EngineCare } from './runtime/docker/care.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
 import { keepFilesProgram } from './runtime/files.ts'
+import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
+import { findGpus } from './runtime/machine.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
@@ -45,8 +49,8 @@ export interface Adapters {
   readonly artifacts: TaskArtifacts
   readonly volumes: VolumeDirectories
   readonly transfers: VolumeTransfers
-  /** What is done about volumes now and then. */
-  readonly volumeChores: readonly Chore[]
+  /** What is done about volumes, images and stopped containers now and then. */
+  readonly diskChores: readonly Chore[]
 }
 
 export function createRuntimes(
@@ -80,21 +84,26 @@ export function createRuntimes(
     runtimes,
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
+    gpus: new GpuTable(findGpus(), join(dataDir, 'gpus.json')),
     ...hooks,
   })
 }
 
-export function createVolumes(
-  { settings, driver }: AdapterInit,
+export function createDiskParts(
+  { settings, driver, logger }: AdapterInit,
   around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> & { view(): ClusterView },
-): Pick<Adapters, 'volumes' | 'transfers' | 'volumeChores'> {
+): Pick<Adapters, 'volumes' | 'transfers' | 'diskChores'> {
   const { network, artifacts } = around
   const volumes = new VolumeDirectories(settings.data, artifacts)
   const tell = (event: Event) => driver.tell(event)
   const directories = { directories: volumes, dataDir: settings.data }
   const init = { ...around, ...directories, self: network.self, tell }
-  const volumeChores = [new VolumeCopies(init), new VolumeSizes(init)]
-  return { volumes, transfers: new VolumeTransfers(volumes, network), volumeChores }
+  const diskChores = [
+    new VolumeCopies(init),
+    new VolumeSizes(init),
+    new EngineCare({ ...around, settings, logger }),
+  ]
+  return { volumes, transfers: new VolumeTransfers(volumes, network), diskChores }
 }
 
 export function createChecks(
@@ -104,6 +113,7 @@ export function createChecks(
 ): CheckMonitor {
   return new CheckMonitor({
     exec: (ref, command, timeoutMs) => runtimes.exec(ref, command, timeoutMs),
+    engine: runtimes.engine,
     environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...secretsOf(ref) }),
     onChange: (change) => driver.tell({ type: 'check-reported', ...change }),
     host: settings.advertise === undefined ? hostOf(settings) : '127.0.0.1',

@@ -56,7 +56,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...adviceRoutes(backend),
     ...whatIfRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
-    ...holdingRoutes(backend, parts.artifacts.artifacts),
+    ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),

@@ -11,8 +11,8 @@ import {
   type Adapters,
   connectAgent,
   createChecks,
+  createDiskParts,
   createRuntimes,
-  createVolumes,
   type NetworkHooks,
 } from './adapters.ts'
 import { createAgentApi } from './agent-api.ts'
@@ -154,7 +154,7 @@ export class Agent {
     const running = { ...links, runtimes: this.#runtimes, artifacts }
     const adapters = {
       ...{ ...running, secrets: this.#secrets },
-      ...createVolumes(shared, { ...running, view: () => this.#view() }),
+      ...createDiskParts(shared, { ...running, view: () => this.#view() }),
     }
     this.#adapters = adapters
     this.#performer = this.#createPerformer()
@@ -201,8 +201,8 @@ export class Agent {
     this.#driver.start(this.#core)
     this.#adopt(tasks)
     this.#reporter.start()
-    const { artifacts, secrets, volumeChores } = this.#adapters
-    const all = [this.#usage, secrets, this.#names, artifacts, ...volumeChores]
+    const { artifacts, secrets, diskChores } = this.#adapters
+    const all = [this.#usage, secrets, this.#names, artifacts, ...diskChores]
     for (const each of all) each.start()
     this.#addressNews.start()
     this.#logStart()
@@ -268,7 +268,7 @@ export class Agent {
     this.#usage.stop()
     this.#secrets.stop()
     this.#adapters.artifacts.stop()
-    for (const each of this.#adapters.volumeChores) each.stop()
+    for (const each of this.#adapters.diskChores) each.stop()
     await this.#api?.close()
     this.#driver.stop()
     this.#checks.close()

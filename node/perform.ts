@@ -37,6 +37,7 @@ import type { Guards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
 import type { PortTable } from './runtime/ports.ts'
 import { type Runtime, RuntimeFailure } from './runtime/runtime.ts'
+import type { Runtimes } from './runtime/runtimes.ts'
 import { hideSecrets } from './runtime/secret-variables.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { asksForPeers } from './services/peers.ts'
@@ -53,12 +54,12 @@ export interface World {
     Network,
     'send' | 'publish' | 'keepLinks' | 'knock' | 'provide' | 'withdraw'
   >
-  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove'>
+  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove'> & Partial<Pick<Runtimes, 'engine'>>
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
   readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
   /** Tasks are told this about their node. */
   readonly node: { readonly name: string; readonly host: string }
-  readonly secrets: Pick<Secrets, 'variablesOf'>
+  readonly secrets: Pick<Secrets, 'variablesOf' | 'loginOf'>
   /** Its variables let a task ask the API about the cluster. */
   readonly taskAccess: Pick<TaskAccess, 'variablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
@@ -151,7 +152,7 @@ export class Performer {
   }
 
   #perform(effect: Exclude<Effect, Persist>): void {
-    const { network, ports, checks, volumes, taskFiles } = this.#world
+    const { network, ports, checks, volumes, taskFiles, runtimes } = this.#world
     switch (effect.type) {
       case 'send':
         return network.send(effect.to, encodeMessage(effect.message))
@@ -169,7 +170,7 @@ export class Performer {
           ports: await ports.reserve(effect.allocation, effect.ports),
         }))
       case 'release-ports':
-        return ports.release(effect.allocation)
+        return ports.release(effect.allocation, runtimes.engine?.closeNetwork(effect.allocation))
       case 'start-task':
         return this.#answer(effect.id, () => this.#startTask(effect))
       case 'stop-task':
@@ -252,11 +253,12 @@ export class Performer {
   }
 
   async #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
-    const { id, allocation } = effect
+    const { id, allocation, groupPorts } = effect
     const placed = this.#world.taskFiles.complete(this.#placed(effect))
     const start = taskStart(placed)
     const access = this.#world.taskAccess.variablesOf(start)
     const secrets = this.#world.secrets.variablesOf(effect.task, placed.documents)
+    const login = this.#world.secrets.loginOf(effect.task)
     const services = serviceVariables(this.#world.servicesNear(start.job))
     const env = { ...services, ...access, ...start.env, ...secrets }
     // The runtime has to hear of the start at once, because a stop may follow.
@@ -269,10 +271,11 @@ export class Performer {
     const guard = guardedUntil !== undefined && {
       guard: this.#world.guards.guardFor(start, guardedUntil),
     }
+    const more = { ...files, ...guard, ...login, groupPorts }
     const { pid, containerId } = await this.#world.runtimes
-      .start({ ...start, env, resolver, volumes, links, mayBegin, ...files, ...guard })
+      .start({ ...start, env, resolver, volumes, links, mayBegin, ...more })
       .catch((error) => {
-        throw withoutValues(error, { ...access, ...secrets, ...secretsIn(placed) })
+        throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
       })
     return { type: 'task-started', id, allocation, task: start.task, pid, containerId }
   }

@@ -1,6 +1,8 @@
 /** Turns the texts of settings into values. A wrong text is an AgentError that says where it was given. */
 import { hostname } from 'node:os'
 import { type Config, defaultConfig } from '../protocol/base/config.ts'
+import { check } from '../protocol/base/schema.ts'
+import { duration } from '../protocol/records/job/duration.ts'
 import { AgentError } from './base/errors.ts'
 import { dialable, type HostPort, parseHostPort, toDial } from './network/wire/address.ts'
 
@@ -66,6 +68,11 @@ export function amount(given: Given | undefined, max: number): number | undefine
   const value = Number(given.text)
   if (/^[0-9]+$/.test(given.text) && value <= max) return value
   throw invalid(`${given.from}: a whole number from 0 to ${max} is expected, not ${given.text}`)
+}
+
+export function time(given: Given | undefined): string | undefined {
+  if (given === undefined || check(duration, given.text).ok) return given?.text
+  throw invalid(`${given.from}: a time such as 30m or 72h is expected, not ${given.text}`)
 }
 
 export function labels(given: Given | undefined): { [key: string]: string } {

@@ -58,6 +58,10 @@ function textOf(settings: Settings, name: SettingName): string {
       return ports?.join('-') ?? ''
     case 'host-paths':
       return hostPaths?.join(', ') || (hostPaths && 'none') || ''
+    case 'keep-images':
+      return settings.keepImages
+    case 'engine-free':
+      return String(settings.engineFree)
     case 'log-level':
       return settings.logLevel
     case 'service-cidr':

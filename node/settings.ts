@@ -23,6 +23,7 @@ import {
   oneOf,
   portRange,
   protocolConfig,
+  time,
 } from './setting-values.ts'
 
 export interface Settings {
@@ -46,6 +47,10 @@ export interface Settings {
   readonly labels: { readonly [key: string]: string }
   /** Containers may mount these and what is in them. If undefined, they may mount all. */
   readonly hostPaths: readonly string[] | undefined
+  /** How long an image that this node has brought stays unused, such as `72h`. */
+  readonly keepImages: string
+  /** MiB. With less room on the engine's disk, unused images and stopped containers go early. */
+  readonly engineFree: number
   /** The first and the last host port for tasks. If undefined, the default of `PortTable`. */
   readonly ports: readonly [number, number] | undefined
   readonly log: 'auto' | 'pretty' | 'json'
@@ -94,8 +99,14 @@ export const settingTable = {
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
   'host-paths': {
     value: 'DIR,…',
-    help: 'directories of this machine that containers may mount',
+    help: 'directories and devices that containers may use',
     fallback: 'all',
+  },
+  'keep-images': { value: 'TIME', help: 'how long unused images of tasks stay', fallback: '72h' },
+  'engine-free': {
+    value: 'MIB',
+    help: "room to keep on Docker's disk by removing what is unused",
+    fallback: '4096',
   },
   ports: { value: 'FIRST-LAST', help: 'host ports to give to tasks', fallback: '20000-29999' },
   log: { value: 'auto|pretty|json', help: 'how to log', fallback: 'pretty on a terminal' },
@@ -201,6 +212,9 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     memory: amount(given('memory'), 16_777_216),
     labels: labels(given('labels')),
     hostPaths: directories(given('host-paths')),
+    keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
+    engineFree:
+      amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),
     ports: portRange(given('ports')),
     log: oneOf(given('log'), ['auto', 'pretty', 'json'], 'auto'),
     logLevel: oneOf(given('log-level'), logLevels, 'info'),

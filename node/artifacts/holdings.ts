@@ -2,7 +2,7 @@
 
 import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
-import { list, object, optional } from '../../protocol/base/schema.ts'
+import { boolean, list, object, optional } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Backend } from '../api/backend.ts'
 import { findJob, nodeName } from '../api/find.ts'
@@ -12,6 +12,7 @@ import { name } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
+import type { ContainerEngine, PullProgress } from '../runtime/runtime.ts'
 import type { Artifacts } from './artifacts.ts'
 import { namedIn } from './care.ts'
 import { fileNameOf } from './sources/sources.ts'
@@ -44,9 +45,20 @@ const holding = object({
   jobs: list(anyText, 100_000),
 })
 
+const pull = object({
+  node: anyText,
+  image: anyText,
+  jobs: list(anyText, 100_000),
+  /** Bytes. */
+  received: whole,
+  size: optional(whole),
+  bytesPerSecond: whole,
+  isUnpacking: boolean(),
+})
+
 const holdingsShape: Shape = {
   name: 'Artifacts',
-  schema: object({ items: list(holding, 100_000), missing }),
+  schema: object({ items: list(holding, 100_000), pulls: optional(list(pull, 100_000)), missing }),
 }
 
 const removedShape: Shape = {
@@ -72,8 +84,14 @@ export interface Holding {
   readonly jobs: readonly string[]
 }
 
+export interface NodePull extends PullProgress {
+  readonly node: string
+}
+
 export interface Holdings {
   readonly items: readonly Holding[]
+  /** The images that engines are pulling. Older agents leave it out. */
+  readonly pulls?: readonly NodePull[]
   readonly missing: readonly Missing[]
 }
 
@@ -82,21 +100,27 @@ export interface RemovedArtifact {
   readonly missing: readonly Missing[]
 }
 
-export function holdingRoutes(backend: Backend, artifacts: Artifacts): Route[] {
-  return [listRoute(backend, artifacts), removeRoute(backend, artifacts)]
+export function holdingRoutes(
+  backend: Backend,
+  artifacts: Artifacts,
+  engine?: ContainerEngine,
+): Route[] {
+  return [listRoute(backend, artifacts, engine), removeRoute(backend, artifacts)]
 }
 
-function listRoute(backend: Backend, artifacts: Artifacts): Route {
+function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEngine): Route {
   return route({
     method: 'GET',
     path: '/v1/artifacts',
-    summary: 'The files that nodes keep for tasks, and those that are on their way to a node',
+    summary: 'The files that nodes keep for tasks, and the files and images that are on their way',
     query: { job: name('Only those of this job, on the nodes that have instances of it.') },
     answers: { 200: { shape: holdingsShape }, 404: { shape: problemShape } },
     async handle({ query: { job }, request, reply }): Promise<Holdings> {
       const own = await holdingsHere(backend, artifacts)
-      if (wasForwarded(request)) return { items: own, missing: [] }
       const view = backend.view()
+      const node = nodeName(view, backend.self)
+      const ownPulls = (engine?.pulls() ?? []).map((each) => ({ node, ...each }))
+      if (wasForwarded(request)) return { items: own, pulls: ownPulls, missing: [] }
       const path = '/v1/artifacts'
       const question = { path, instead: 'name a job' }
       const others = membersFor(view, job).filter((member) => member !== backend.self)
@@ -109,15 +133,19 @@ function listRoute(backend: Backend, artifacts: Artifacts): Route {
       const items = merge([...own, ...answers.flatMap((each) => each.items)])
       const wanted = job === undefined ? undefined : namedIn([findJob(view, job)])
       const isWanted = ({ sha256 }: Holding) => wanted === undefined || wanted.has(sha256)
-      return { items: items.filter(isWanted), missing }
+      const all = [...ownPulls, ...answers.flatMap((each) => each.pulls ?? [])]
+      const pulls = all.filter(({ jobs }) => job === undefined || jobs.includes(job))
+      return { items: items.filter(isWanted), pulls, missing }
     },
   })
 }
 
 function membersFor(view: ClusterView, job: string | undefined): MemberId[] {
-  if (job !== undefined) return [...new Set(view.allocations({ job }).map(({ member }) => member))]
-  const present = view.nodes().filter(({ state }) => isPresent(state))
-  return present.map(({ id }) => id)
+  const present = view.nodes().flatMap(({ id, state }) => (isPresent(state) ? id : []))
+  if (job === undefined) return present
+  // `status` asks, too, and must not wait for a node that is known to be gone.
+  const hosts = new Set(view.allocations({ job }).map(({ member }) => member))
+  return present.filter((id) => hosts.has(id))
 }
 
 async function holdingsHere(backend: Backend, artifacts: Artifacts): Promise<Holding[]> {

@@ -1,7 +1,7 @@
 /** Says what the nodes of a job are still fetching for it, how far that is, how fast it comes, and from whom. */
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
-import type { Arriving, Holding, Holdings } from '../artifacts/holdings.ts'
+import type { Arriving, Holding, Holdings, NodePull } from '../artifacts/holdings.ts'
 import type { Client } from './client.ts'
 import { Unreachable } from './failure.ts'
 
@@ -16,14 +16,15 @@ export class Downloads {
     this.#client = client
   }
 
-  /** Undefined if no instance waits for files. */
+  /** Undefined if no instance waits for files or images. */
   async look({ id, spec }: Job, allocations: readonly Allocation[]): Promise<string | undefined> {
-    const mayCome = spec.tasks.some(({ artifacts, docker }) => artifacts ?? docker?.archive)
+    const hasFiles = spec.tasks.some(({ artifacts, docker }) => artifacts ?? docker?.archive)
+    const mayCome = hasFiles || spec.tasks.some(({ docker }) => docker)
     const first = allocations.find(({ state }) => state === 'starting' || state === 'pending')
     if (!mayCome || first === undefined) return undefined
     if (Date.now() - this.#askedAt < askEveryMs) return this.#answer
     const none: Holdings = { items: [], missing: [] }
-    const { items } = await this.#client
+    const { items, pulls = [] } = await this.#client
       .get<Holdings>('/v1/artifacts', { job: id })
       .catch((error) => {
         if (error instanceof Unreachable) throw error
@@ -31,7 +32,8 @@ export class Downloads {
       })
     this.#askedAt = Date.now()
     // A large archive takes a while to unpack.
-    this.#answer = sentenceOn(items) ?? `${first.node} prepares its files`
+    const rest = hasFiles ? `${first.node} prepares its files` : undefined
+    this.#answer = sentenceOn(items) ?? sentenceOnPulls(pulls) ?? rest
     return this.#answer
   }
 }
@@ -43,13 +45,27 @@ export function sentenceOn(items: readonly Holding[]): string | undefined {
   )
   const [first, ...others] = all.sort((a, b) => missingOf(b) - missingOf(a))
   if (first === undefined) return undefined
-  const { node, name, received, size, bytesPerSecond, from } = first
-  const amount = size === undefined ? mb(received) : `${inMb(received)} of ${mb(size)}`
-  const rest = others.length === 0 ? '' : `, and ${others.length} more`
-  return `${node} gets ${name}: ${amount}, ${mb(bytesPerSecond)}/s from ${sourceOf(from)}${rest}`
+  return `${first.node} gets ${first.name}: ${howFar(first)} from ${sourceOf(first.from)}${andMore(others)}`
 }
 
-function missingOf({ size = Infinity, received }: Arriving): number {
+export function sentenceOnPulls(pulls: readonly NodePull[]): string | undefined {
+  const [first, ...others] = pulls.toSorted((a, b) => missingOf(b) - missingOf(a))
+  if (first === undefined) return undefined
+  const { node, image, received, isUnpacking } = first
+  const amount = isUnpacking || received === 0 ? '' : `: ${howFar(first)}`
+  return `${node} ${isUnpacking ? 'unpacks' : 'pulls'} ${image}${amount}${andMore(others)}`
+}
+
+function howFar({ received, size, bytesPerSecond }: Arriving | NodePull): string {
+  const amount = size === undefined ? mb(received) : `${inMb(received)} of ${mb(size)}`
+  return `${amount}, ${mb(bytesPerSecond)}/s`
+}
+
+function andMore(others: readonly unknown[]): string {
+  return others.length === 0 ? '' : `, and ${others.length} more`
+}
+
+function missingOf({ size = Infinity, received }: Arriving | NodePull): number {
   return size - received
 }
 

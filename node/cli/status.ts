@@ -11,6 +11,7 @@ import type { Job, Why } from '../api/jobs.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
+import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
 import { hasEnded, shownState } from './ps.ts'
 import { showCluster } from './text/cluster.ts'
@@ -35,6 +36,8 @@ interface Status {
   readonly why: Why
   /** The last lines of what has failed. */
   readonly outputs: readonly LastOutput[]
+  /** How far the files and images are for which instances wait. */
+  readonly download?: string | undefined
 }
 
 export function addStatus(program: Command): void {
@@ -57,7 +60,8 @@ export function addStatus(program: Command): void {
     ])
     const outputs = await readOutputs(client, job, allocations)
     const runs = job.schedule ? await client.list<Run>(`${path}/runs`) : []
-    const status = { job, runs, deployments, allocations, why, outputs }
+    const download = await new Downloads(client).look(job, allocations)
+    const status = { job, runs, deployments, allocations, why, outputs, download }
     if (options.json) printJson(status)
     else print(showStatus(status, Date.now()))
   })
@@ -91,7 +95,7 @@ export function showStatus(status: Status, now: number): string {
   return sections.filter((text) => text !== '').join(job.type === 'service' ? '\n' : '')
 }
 
-function head({ job, runs, why, allocations }: Status): string {
+function head({ job, runs, why, allocations, download }: Status): string {
   if (job.schedule !== undefined) return scheduleHead(job, job.schedule, runs, why)
   const { id, type, state, count, running, healthy, waiting, complete, failed, version } = job
   const ended = type === 'batch' ? `, ${complete} complete, ${failed} failed` : ''
@@ -100,7 +104,7 @@ function head({ job, runs, why, allocations }: Status): string {
     `${running} of ${count} running, ${healthy} healthy, ${waiting} waiting`,
     ...(backingOff > 0 ? [`${backingOff} backing off after a failure`] : []),
   ].join(', ')
-  const notes = [why.note, outOfReach(allocations)].filter((each) => each !== undefined)
+  const notes = [why.note, download, outOfReach(allocations)].filter((each) => each !== undefined)
   return `${id}: ${type}, ${state}, version ${version}\n${counts}${ended}\n${notes.map((each) => `${each}\n`).join('')}`
 }
 

@@ -5,7 +5,7 @@ import { durationMs } from '../../protocol/records/job/duration.ts'
 import { timerMaxMs } from '../base/timer.ts'
 import { checkGrpc } from './grpc-check.ts'
 import { checkHttp } from './http-check.ts'
-import { type Runtime, RuntimeFailure, type TaskRef } from './runtime.ts'
+import { type ContainerEngine, type Runtime, RuntimeFailure, type TaskRef } from './runtime.ts'
 
 export interface CheckResult {
   readonly passing: boolean
@@ -22,6 +22,7 @@ export interface CheckTarget {
   readonly host: string
   /** 0 for a command, which needs none. */
   readonly port: number
+  readonly engine?: Pick<ContainerEngine, 'healthCommand'> | undefined
 }
 
 /** Resolves with undefined when the check could not be run, because the task's engine does not answer. */
@@ -39,7 +40,7 @@ export async function runCheck(
   }
 }
 
-function runOne(
+async function runOne(
   spec: CheckSpec,
   target: CheckTarget,
   exec: Exec,
@@ -48,6 +49,8 @@ function runOne(
   switch (spec.type) {
     case 'command':
       return runCommand(spec.command ?? [], target, exec, timeoutMs)
+    case 'image':
+      return runCommand(await target.engine!.healthCommand(target.ref), target, exec, timeoutMs)
     case 'http':
       return checkHttp(spec, target, timeoutMs)
     case 'grpc':

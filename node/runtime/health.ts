@@ -16,7 +16,7 @@ import type { CheckSpec } from '../../protocol/records/job/check.ts'
 import { durationMs } from '../../protocol/records/job/duration.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { timerMaxMs } from '../base/timer.ts'
-import { type CheckResult, type Exec, runCheck } from './check.ts'
+import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
 import { firstLineOf } from './http-check.ts'
 import { type Runtime, type TaskRef, taskKey } from './runtime.ts'
 import { hideSecrets, secretNamesOf, secretVariablesOf } from './secret-variables.ts'
@@ -32,6 +32,8 @@ export interface CheckChange extends TaskRef {
 
 export interface CheckMonitorOptions {
   readonly exec: Exec
+  /** Checks of the type `image` need it. */
+  readonly engine?: CheckTarget['engine']
   /** The variables that a running task was started with. */
   readonly environment: Runtime['environment']
   readonly onChange: (change: CheckChange) => void
@@ -88,6 +90,7 @@ interface Watched {
 
 export class CheckMonitor {
   readonly #exec: Exec
+  readonly #engine: CheckTarget['engine']
   readonly #environment: Runtime['environment']
   readonly #onChange: (change: CheckChange) => void
   readonly #host: string
@@ -99,6 +102,7 @@ export class CheckMonitor {
 
   constructor(options: CheckMonitorOptions) {
     this.#exec = options.exec
+    this.#engine = options.engine
     this.#environment = options.environment
     this.#onChange = options.onChange
     this.#host = options.host ?? '127.0.0.1'
@@ -197,7 +201,7 @@ export class CheckMonitor {
   }
 
   async #run(check: Watched): Promise<void> {
-    const target = { ref: check.ref, host: this.#host, port: check.port }
+    const target = { ref: check.ref, host: this.#host, port: check.port, engine: this.#engine }
     const result = await runCheck(check.spec, target, this.#exec)
     if (!check.isWatched) return
     check.runs++

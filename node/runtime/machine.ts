@@ -1,10 +1,12 @@
 /** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
-import { readdirSync } from 'node:fs'
+import { globSync, readdirSync } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { availableParallelism, totalmem } from 'node:os'
+import { join } from 'node:path'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import { freeBytes } from '../files/room.ts'
-import { bytesPerMib } from './runtime.ts'
+import { readText } from './cgroup.ts'
+import { bytesPerMib, type Gpu } from './runtime.ts'
 
 const millicoresPerCore = 1000
 
@@ -36,8 +38,27 @@ export async function machineCapacity(
     cpu: settings.cpu ?? availableParallelism() * millicoresPerCore,
     memory: settings.memory ?? offeredMemoryMib(Math.floor(totalBytes / bytesPerMib)),
     disk: Math.floor((disk.bavail * disk.bsize) / bytesPerMib),
-    gpu: readdirSync('/dev').filter((name) => /^nvidia[0-9]+$/.test(name)).length,
+    gpu: findGpus().length,
   }
+}
+
+/** CUDA, `nvidia-smi` and the kernel may each count GPUs in another order, so the UUID is used if it is known. */
+export function findGpus(root = '/'): Gpu[] {
+  const devices = readdirSync(join(root, 'dev')).flatMap(
+    (name) => /^nvidia(\d+)$/.exec(name)?.[1] ?? [],
+  )
+  if (devices.length === 0) return []
+  const uuids = new Map(
+    globSync(join(root, 'proc/driver/nvidia/gpus/*')).map((directory) => {
+      const told = readText(directory, 'information') ?? ''
+      return [
+        Number(/^Device Minor:\s*(\d+)/m.exec(told)?.[1]),
+        /^GPU UUID:\s*(GPU-[\da-f-]+)$/m.exec(told)?.[1],
+      ]
+    }),
+  )
+  const numbers = devices.map(Number).sort((a, b) => a - b)
+  return numbers.map((number, index) => ({ number, id: uuids.get(number) ?? String(index) }))
 }
 
 /** What has been taken of the disk since the agent began. What was full before is not offered. */

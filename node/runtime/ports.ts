@@ -10,6 +10,7 @@
 import { createSocket } from 'node:dgram'
 import { createServer } from 'node:net'
 import type { AllocationId } from '../../protocol/base/id.ts'
+import { within } from '../base/within.ts'
 import { RuntimeFailure } from './runtime.ts'
 
 export interface WantedPort {
@@ -28,6 +29,9 @@ export interface PortTableOptions {
 }
 
 type Ports = { readonly [name: string]: number }
+
+/** An engine that does not answer must not hold up the other tasks of the node. */
+const freeingMaxMs = 5000
 
 export class PortTable {
   readonly #first: number
@@ -97,7 +101,12 @@ export class PortTable {
     for (const port of Object.values(merged)) this.#holders.set(port, allocation)
   }
 
-  release(allocation: AllocationId): void {
+  /** If something listens on the ports until `freed` settles, the next reservations wait for that. */
+  release(allocation: AllocationId, freed?: Promise<void>): void {
+    if (freed !== undefined) {
+      const waits = [this.#lastReservation, within(freed, freeingMaxMs, () => undefined)]
+      this.#lastReservation = Promise.allSettled(waits).then(() => undefined)
+    }
     this.#ports.delete(allocation)
     this.#holdOnly(allocation, [])
   }

@@ -4,6 +4,7 @@
  */
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { ObservedTask } from '../../protocol/contract/event.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
@@ -52,6 +53,25 @@ export interface TaskStart extends TaskRef {
   readonly guard?: Guard
   /** The address of the task's own DNS resolver. Without one it asks where the machine does. */
   readonly resolver?: Promise<string | undefined>
+  /** The value of the secret that `docker.credentials` names. The task itself does not get it. */
+  readonly registryPassword?: string
+  /** The ports of all tasks in its network, if it shares one. */
+  readonly groupPorts?: TaskSpec['ports'] | undefined
+  /** Undefined on a node without GPUs. */
+  readonly gpus?: Promise<GivenGpus> | undefined
+}
+
+export interface Gpu {
+  /** As in `/dev/nvidia0`. */
+  readonly number: number
+  /** What NVIDIA's software calls it: its UUID, or else its index. */
+  readonly id: string
+}
+
+export interface GivenGpus {
+  readonly ids: readonly string[]
+  /** These variables win over those of the job, which could otherwise name the GPUs of others. */
+  readonly env: { readonly [name: string]: string }
 }
 
 /** A file or directory that the node keeps, and that a task shares with others. */
@@ -92,6 +112,7 @@ export interface TaskExit {
 
 export interface Runtime {
   readonly kind: 'process' | 'docker'
+  readonly engine?: ContainerEngine
   /** Whether it answers now. This is asked every few seconds, as an engine may come and go. */
   available(): Promise<boolean>
   /** Why it was not available when it was last asked, for a person. */
@@ -129,6 +150,42 @@ export interface Runtime {
   copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport>
   /** Releases timers and sockets. Tasks go on. */
   close(): Promise<void>
+}
+
+/** What only the runtime of containers does. */
+export interface ContainerEngine {
+  pulls(): PullProgress[]
+  /** The command of the HEALTHCHECK in the image of a running task. */
+  healthCommand(ref: TaskRef): Promise<string[]>
+  /** Ends the network that the tasks of an allocation have shared, and so frees its ports. */
+  closeNetwork(allocation: AllocationId): Promise<void>
+  tidy(policy: TidyPolicy): Promise<void>
+}
+
+export interface PullProgress {
+  readonly image: string
+  /** The jobs that have asked for it. */
+  readonly jobs: readonly string[]
+  /** Bytes. */
+  readonly received: number
+  /** Left out until the engine has told the size of each layer. */
+  readonly size?: number
+  readonly bytesPerSecond: number
+  readonly isUnpacking: boolean
+}
+
+export interface TidyPolicy {
+  /** Unix time in milliseconds. */
+  readonly now: number
+  /** How long an image stays after its last container has gone. */
+  readonly keepMs: number
+  /** With less room than this the disk is short. */
+  readonly freeBytes: number
+  /** The containers of all jobs. Their images go only when the disk is short. */
+  readonly named: readonly DockerSpec[]
+  hasEnded(allocation: AllocationId): boolean
+  /** Tells the operator what was removed. */
+  tell(text: string): void
 }
 
 export interface ExecResult {

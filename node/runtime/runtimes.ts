@@ -9,8 +9,10 @@ import { within } from '../base/within.ts'
 import type { FilesReport } from '../files/task.ts'
 import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
+import type { GpuHolder, GpuTable } from './gpu/table.ts'
 import { type CapacitySettings, DiskUsage, machineCapacity } from './machine.ts'
 import {
+  type ContainerEngine,
   type ExecResult,
   type LogLine,
   type LogOptions,
@@ -33,6 +35,8 @@ export interface RuntimesOptions {
   /** Runtimes that the operator asked for. It is a trouble if one of them never answers. @default [] */
   readonly required?: readonly Kind[]
   readonly dataDir: string
+  /** Without it tasks are told nothing about GPUs. */
+  readonly gpus?: GpuTable
   /** @default 3000 */
   readonly pollIntervalMs?: number
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
@@ -168,7 +172,28 @@ export class Runtimes {
     const kind: Kind = task.spec.docker ? 'docker' : 'process'
     const runtime = this.#runtime(kind)
     this.#kindOf.set(taskKey(task), kind)
-    return await runtime.start(task)
+    const { gpus: table } = this.#options
+    if (table === undefined) return await runtime.start(task)
+    return await table.lend(
+      { allocation: task.allocation, task: task.task, kind, count: task.spec.resources.gpu },
+      (holder) => this.#mayRun(holder),
+      (gpus) => runtime.start({ ...task, gpus }),
+    )
+  }
+
+  /** A container may run while its engine does not answer. */
+  async #mayRun({ kind, ...ref }: GpuHolder): Promise<boolean> {
+    try {
+      await this.#runtime(kind).environment(ref)
+      return true
+    } catch (error) {
+      return !['not-running', 'runtime-missing'].includes((error as RuntimeFailure).code)
+    }
+  }
+
+  /** Undefined if this node is not set up to run containers. */
+  get engine(): ContainerEngine | undefined {
+    return this.#entries.find(({ runtime }) => runtime.engine)?.runtime.engine
   }
 
   async stop(ref: TaskRef, graceMs: number): Promise<TaskExit> {
@@ -185,6 +210,7 @@ export class Runtimes {
     for (const key of this.#kindOf.keys())
       if (key.startsWith(`${allocation}/`)) this.#kindOf.delete(key)
     await Promise.all(this.#entries.map((entry) => this.#removeFrom(entry, allocation)))
+    this.#options.gpus?.forget(allocation)
   }
 
   async #removeFrom(entry: Entry, allocation: AllocationId): Promise<void> {

@@ -52,6 +52,12 @@ export class Secrets {
     )
   }
 
+  /** The password with which the image of the task is pulled. Throws a RuntimeFailure if it cannot be opened. */
+  loginOf({ docker }: Pick<TaskSpec, 'docker'>): { registryPassword?: string } {
+    const name = docker?.credentials?.password.secret
+    return name === undefined ? {} : { registryPassword: this.valueOf(name) }
+  }
+
   start(): void {
     this.look()
     this.#timer = setInterval(() => {

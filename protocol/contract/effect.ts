@@ -126,6 +126,8 @@ export interface StartTask {
   readonly volumes?: readonly TaskVolume[]
   /** The host ports of the whole allocation, by name. The task gets them as PORT_<NAME>. */
   readonly ports: { readonly [name: string]: number }
+  /** The ports of all tasks with which this one shares a network, and its own. Left out if it shares none. */
+  readonly groupPorts?: TaskSpec['ports']
   /** The task must not run after this time, unless `extend-lease` tells of a later one. Left out, it has no guard. */
   readonly guardedUntil?: Millis
 }

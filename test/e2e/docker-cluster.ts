@@ -74,6 +74,30 @@ e2e('an image that somebody has pushed runs without a registry', async () => {
   await remove('pushed')
 })
 
+e2e('tasks of a group meet at localhost, and an image is checked by its own command', async () => {
+  const { docker, image } = engine()
+  const made = await docker.createContainer({ Image: image })
+  const changes = "HEALTHCHECK CMD printf 'GET / HTTP/1.0\\n\\n' | nc 127.0.0.1 80 | grep hello"
+  await made.commit({ repo: 'local/checked', changes })
+  await made.remove()
+  const client = {
+    name: 'client',
+    docker: { image: 'local/checked', network: 'group', pull: 'never', args: ['sleep', '600'] },
+    checks: [{ type: 'image', timeout: '30s' }],
+  }
+  const server = {
+    name: 'server',
+    docker: { image, network: 'group', args: ['httpd', '-f', '-p', '80', '-h', '/www'] },
+    ports: [{ name: 'http', container: 80 }],
+    checks: [{ type: 'http', port: 'http', timeout: '30s' }],
+  }
+  await said(agent(0), 'run -', JSON.stringify({ id: 'group', tasks: [client, server] }))
+  const isHealthy = async () =>
+    (await agent(0).get<{ healthy: number }>('/v1/jobs/group')).healthy === 1
+  await until(isHealthy, 'both checks pass', boundMs)
+  await remove('group')
+})
+
 /** Another agent than the one that runs it. */
 export function otherThan({ node: name }: { node: string }): LocalAgent {
   return cluster.running.find((each) => each.name !== name)!

@@ -156,7 +156,7 @@ e2e('an image that cannot be had is told', async () => {
   await submit(agent(0), job('absent', '', { docker }, once))
   const absent = async () => (await allocationsOf(agent(1), 'absent'))[0]
   await until(async () => (await absent())?.state === 'failed', 'it fails', boundMs)
-  const told = /image registry\.invalid\/no\/such:1 is not on this machine and could not be pulled/
+  const told = /image registry\.invalid\/no\/such:1 could not be pulled/
   assert.match((await absent())!.reason!, told)
   const why = async () => JSON.stringify(await agent(2).get('/v1/jobs/absent/why'))
   await until(async () => told.test(await why()), 'another agent says why', boundMs)

@@ -94,6 +94,7 @@ async function create(): Promise<Subject> {
     },
     checks,
     secrets: {
+      loginOf: () => ({}),
       variablesOf: ({ env }) =>
         Object.fromEntries(Object.keys(env).map((name) => [name, 'correct horse'])),
     },

@@ -48,6 +48,8 @@ settings('with nothing given, the defaults', () => {
     memory: undefined,
     labels: {},
     hostPaths: undefined,
+    keepImages: '72h',
+    engineFree: 4096,
     ports: undefined,
     log: 'auto',
     logLevel: 'info',

@@ -2,6 +2,7 @@
 import { Argument, type Command } from 'commander'
 import type { Holding, Holdings, RemovedArtifact } from '../../artifacts/holdings.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { sentenceOnPulls } from '../downloads.ts'
 import { CommandFailure } from '../failure.ts'
 import { table } from '../text/table.ts'
 import { named } from '../wait.ts'
@@ -15,6 +16,7 @@ export function addArtifacts(program: Command): void {
     const found = await clientOf(options, command).get<Holdings>('/v1/artifacts', { job })
     if (options.json) return printJson(found)
     print(showHoldings(found.items))
+    for (const pull of found.pulls ?? []) print(`${sentenceOnPulls([pull])}\n`)
     for (const { node, reason } of found.missing) print(`nothing is known of ${node}: ${reason}\n`)
   })
   reading(program, 'artifact', 'Remove a file from all nodes. No job may need it')

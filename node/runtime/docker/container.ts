@@ -1,14 +1,23 @@
 /**
- * The settings with which the engine makes the container of a task. It has no privileges, no capabilities beyond
- * the engine's defaults, and no restart policy, as the core decides when to start it again. Its limits are those of
- * processes, for the reasons in cgroups.ts: memory is a hard limit without swap, CPU is a weight, and the number of
- * processes is limited.
+ * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
+ * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts: memory
+ * is a hard limit without swap, CPU is a weight, and the number of processes is limited.
  */
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
+import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { cpuShares, processesMax } from '../cgroups.ts'
-import { bytesPerMib, RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
+import {
+  bytesPerMib,
+  type GivenGpus,
+  RuntimeFailure,
+  type TaskStart,
+  type VolumeMount,
+} from '../runtime.ts'
 import { payloadPath } from './archive.ts'
-import { containerName, labelsOf } from './labels.ts'
+import { containerName, holderName, labelsOf } from './engine/labels.ts'
+import { idleCommand } from './images/images.ts'
+import { withTag } from './images/name.ts'
 
 export interface ContainerSettings {
   readonly cluster: string
@@ -21,7 +30,12 @@ export interface ContainerSettings {
   readonly logFiles: number
 }
 
-type DockerSpec = NonNullable<TaskStart['spec']['docker']>
+/** What can be different at each start of a task, though a container keeps what it was made with. */
+export interface Attachments {
+  /** The network mode by which it joins its group. */
+  readonly group?: string | undefined
+  readonly gpus?: GivenGpus | undefined
+}
 
 /** Docker refuses a lower limit. */
 const memoryMinMib = 6
@@ -29,16 +43,23 @@ const memoryMinMib = 6
 export function containerOptions(
   task: TaskStart,
   settings: ContainerSettings,
-  given: {
+  given: Attachments & {
     readonly resolver?: string | undefined
     readonly volumes?: readonly (VolumeMount & { readonly readOnly?: boolean })[] | undefined
     /** In place of the one that the job names. */
     readonly image?: string | undefined
   } = {},
 ): ContainerCreateOptions {
-  const { resolver, volumes = [] } = given
+  const { resolver, volumes = [], group, gpus } = given
   const spec = task.spec.docker
   if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is no container`, true)
+  const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
+  // A group has its ports and its resolver from its holder.
+  const { ExposedPorts, ...network } = networkOf(
+    group ?? spec.network,
+    published,
+    group ? undefined : resolver,
+  )
   return {
     name: containerName(task),
     Image: given.image ?? withTag(spec.image),
@@ -49,16 +70,40 @@ export function containerOptions(
     ...(task.spec.stopSignal && { StopSignal: task.spec.stopSignal }),
     Env: Object.entries({
       ...task.env,
+      ...gpus?.env,
       ...(task.payload && { STARLING_PAYLOAD: payloadPath }),
     }).map(([name, value]) => `${name}=${value}`),
     Labels: labelsOf({ ...task, ...settings }),
-    ExposedPorts: Object.fromEntries(Object.keys(bindings(task, settings)).map((key) => [key, {}])),
+    ExposedPorts,
     HostConfig: {
       ...hostConfig(task, spec, settings),
+      ...network,
       Mounts: [...spec.mounts.map(mountOf), ...volumes.map(mountOf)],
-      // The resolver knows what short names mean, so they are not to be completed.
-      ...(resolver && { Dns: [resolver], DnsSearch: ['.'] }),
+      ...(gpus?.ids.length && {
+        DeviceRequests: [{ Driver: 'nvidia', DeviceIDs: [...gpus.ids], Capabilities: [['gpu']] }],
+      }),
     },
+  }
+}
+
+/** The container that holds the network of the task's group (group-networks.ts). */
+export function holderOptions(
+  task: TaskStart,
+  settings: ContainerSettings,
+  { image, resolver }: { readonly image: string; readonly resolver: string | undefined },
+): ContainerCreateOptions {
+  const published = bindings(task.groupPorts ?? [], task, settings)
+  const { ExposedPorts, ...network } = networkOf('bridge', published, resolver)
+  const { 'starling.task': _, ...Labels } = labelsOf({ ...task, ...settings })
+  return {
+    name: holderName(task.allocation),
+    Image: image,
+    Cmd: [idleCommand],
+    User: '65534:65534',
+    StopSignal: 'SIGKILL',
+    Labels,
+    ExposedPorts,
+    HostConfig: { ...network, CapDrop: ['ALL'], LogConfig: { Type: 'none', Config: {} } },
   }
 }
 
@@ -69,17 +114,60 @@ function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettin
     ...(memory > 0 && { Memory: memoryBytes, MemorySwap: memoryBytes }),
     CpuShares: cpuShares(cpu),
     PidsLimit: processesMax,
-    NetworkMode: networkMode(task, spec),
-    PortBindings: bindings(task, settings),
     ReadonlyRootfs: spec.readOnly,
     RestartPolicy: { Name: 'no' },
     // An init process reaps zombies, and lets SIGTERM end a program that has no handler for it.
     Init: true,
-    LogConfig: {
-      Type: 'json-file',
-      Config: { 'max-size': String(settings.logBytesMax), 'max-file': String(settings.logFiles) },
-    },
+    LogConfig: logConfig(spec, settings),
+    ...wishesOf(spec),
   }
+}
+
+function wishesOf({
+  capabilities,
+  devices,
+  ulimits,
+  tmpfs,
+  shmSize,
+  user = '',
+}: DockerSpec): HostConfig {
+  const Devices = devices?.map(({ source, target = source, readOnly }) => ({
+    PathOnHost: source,
+    PathInContainer: target,
+    CgroupPermissions: readOnly ? 'r' : 'rw',
+  }))
+  const Ulimits = Object.entries(ulimits ?? {}).map(([Name, limit]) =>
+    typeof limit === 'number'
+      ? { Name, Soft: limit, Hard: limit }
+      : { Name, Soft: limit.soft, Hard: limit.hard },
+  )
+  // A tmpfs takes the mode of the directory that it covers, in which often only the owner may write.
+  const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
+  // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
+  const inMemory = tmpfs?.map(({ target, size }) => [target, `exec,size=${size}m,uid=${uid}`])
+  return {
+    ...(capabilities && { CapAdd: capabilities.add, CapDrop: capabilities.drop }),
+    ...(Devices && { Devices }),
+    ...(ulimits && { Ulimits }),
+    ...(inMemory && { Tmpfs: Object.fromEntries(inMemory) }),
+    ...(shmSize && { ShmSize: shmSize * bytesPerMib }),
+  }
+}
+
+function logConfig(
+  { logs = {} }: DockerSpec,
+  settings: ContainerSettings,
+): HostConfig['LogConfig'] {
+  const { driver = 'json-file', size, files = settings.logFiles, options } = logs
+  // Of what other drivers send away the engine keeps a copy, whose options have this prefix.
+  const prefix = driver === 'json-file' || driver === 'local' ? '' : 'cache-'
+  const limits = {
+    [`${prefix}max-size`]: String(size ? size * bytesPerMib : settings.logBytesMax),
+    [`${prefix}max-file`]: String(files),
+    // The engine refuses to compress a single file, which it would do unasked.
+    ...(files === 1 && { [`${prefix}compress`]: 'false' }),
+  }
+  return { Type: driver, Config: { ...limits, ...options } }
 }
 
 function mountOf({ source, target, readOnly = false }: VolumeMount & { readOnly?: boolean }) {
@@ -87,29 +175,33 @@ function mountOf({ source, target, readOnly = false }: VolumeMount & { readOnly?
   return { Type: type, Source: source, Target: target, ReadOnly: readOnly }
 }
 
-/** An engine may have no bridge network. Then only containers that publish ports are refused. */
-function networkMode(task: TaskStart, spec: DockerSpec): string {
-  if (spec.network !== 'bridge') return spec.network
-  return task.spec.ports.length > 0 ? 'bridge' : 'default'
+/** All but `ExposedPorts` belong into `HostConfig`. */
+function networkOf(mode: string, published: Bindings, resolver: string | undefined) {
+  const ports = Object.keys(published)
+  return {
+    ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
+    // An engine may have no bridge network. Then only containers that publish ports are refused.
+    NetworkMode: mode === 'bridge' && ports.length === 0 ? 'default' : mode,
+    PortBindings: published,
+    // The resolver knows what short names mean, so they are not to be completed.
+    ...(resolver && { Dns: [resolver], DnsSearch: ['.'] }),
+  }
 }
 
 type Bindings = { [port: string]: { HostIp: string; HostPort: string }[] }
 
 /** If the job names no container port, the container listens on the host port, which it finds in `$PORT_<NAME>`. */
-function bindings(task: TaskStart, settings: ContainerSettings): Bindings {
+function bindings(
+  ports: TaskSpec['ports'],
+  task: TaskStart,
+  settings: ContainerSettings,
+): Bindings {
   const bindings: Bindings = {}
-  if (task.spec.docker?.network !== 'bridge') return bindings
-  for (const { name, container, protocol = 'tcp' } of task.spec.ports) {
+  for (const { name, container, protocol = 'tcp' } of ports) {
     const host = task.ports[name]
     if (host === undefined) continue
     const key = `${container ?? host}/${protocol}`
     bindings[key] = [...(bindings[key] ?? []), { HostIp: settings.hostIp, HostPort: String(host) }]
   }
   return bindings
-}
-
-/** Adds the tag `latest` if there is none, because the engine would then pull all tags. */
-export function withTag(image: string): string {
-  const last = image.slice(image.lastIndexOf('/') + 1)
-  return last.includes(':') || image.includes('@') ? image : `${image}:latest`
 }

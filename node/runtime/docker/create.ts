@@ -6,12 +6,14 @@ import { archiveOfTexts } from '../files.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
-import { type ContainerSettings, containerOptions } from './container.ts'
-import { ask, inspect, removeContainer } from './engine.ts'
-import { statusOf } from './failure.ts'
-import { requireHostPaths } from './host-paths.ts'
-import { ImagePuller } from './image.ts'
-import { containerName, readLabels } from './labels.ts'
+import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
+import { ask, inspect, removeContainer } from './engine/engine.ts'
+import { statusOf } from './engine/failure.ts'
+import { containerName, readLabels } from './engine/labels.ts'
+import type { GroupNetworks } from './group-networks.ts'
+import { healthCommandOf } from './health-command.ts'
+import { requireAccess } from './host-paths.ts'
+import type { Images } from './images/images.ts'
 import { putNodeFiles } from './node-files.ts'
 import { resolverFor } from './resolver.ts'
 
@@ -21,41 +23,63 @@ const linkedPath = '/starling-files'
 export class ContainerCreator {
   readonly #docker: Docker
   readonly #settings: ContainerSettings
-  readonly #images: ImagePuller
+  readonly #images: Images
+  readonly #networks: GroupNetworks
   readonly #directory: string
 
   /** `directory` is where files are kept for a moment. */
-  constructor(docker: Docker, settings: ContainerSettings, directory: string) {
+  constructor(
+    docker: Docker,
+    settings: ContainerSettings,
+    { directory, images, networks }: { directory: string; images: Images; networks: GroupNetworks },
+  ) {
     this.#directory = directory
     this.#docker = docker
     this.#settings = settings
-    this.#images = new ImagePuller(docker)
+    this.#images = images
+    this.#networks = networks
   }
 
   /**
-   * The id of the task's container: a new one, or the one that an earlier attempt has made. A container keeps the
-   * environment that it was made with, so one with an old value of a secret is replaced.
+   * Resolves with the id of a container in which the task can start: the one that it had, if that is up to date, or a
+   * new one. What it may reach is checked each time, since settings and links can have changed.
    */
-  async create(task: TaskStart, signal: AbortSignal): Promise<string> {
-    const mounted = task.spec.docker!.mounts.map(({ source }) => source)
-    await requireHostPaths(mounted, this.#settings.hostPaths)
+  async prepare(
+    task: TaskStart,
+    had: Docker.ContainerInspectInfo | undefined,
+    signal: AbortSignal,
+  ): Promise<string> {
+    await requireAccess(task.spec.docker!, this.#settings.hostPaths)
+    const attached = { gpus: await task.gpus, group: await this.#networks.open(task) }
+    const id =
+      had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
+    // Without a HEALTHCHECK the start fails now, and not when the grace of the check is over.
+    if (task.spec.checks.some(({ type }) => type === 'image'))
+      await healthCommandOf(this.#docker, id)
+    await this.#writeTexts(id, task)
+    return id
+  }
+
+  /** It also finds the container that an earlier attempt has made. */
+  async #create(task: TaskStart, attached: Attachments, signal: AbortSignal): Promise<string> {
     const [resolver, volumes] = [await resolverFor(task, this.#docker), await task.volumes]
     const file = task.image && (await task.image)
     const loaded = file && (await unlessCancelled(this.#images.load(file), signal))
     const [link] = (await task.links) ?? []
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
     const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
-    const given = { resolver, volumes: mounts, image: loaded }
+    const given = { ...attached, resolver, volumes: mounts, image: loaded }
     const options = containerOptions(task, this.#settings, given)
-    const { image, pull } = task.spec.docker!
+    const { pull } = task.spec.docker!
     if (pull === 'always' && file === undefined)
-      await unlessCancelled(this.#images.pull(image), signal)
+      await unlessCancelled(this.#images.pull(task), signal)
     const create = (): Promise<Docker.Container> => this.#docker.createContainer(options)
     const created = await ask('create-failed', create()).catch(async (failure: RuntimeFailure) => {
-      if (statusOf(failure.cause) === 409) return (await this.#reuse(task)) ?? (await create())
+      if (statusOf(failure.cause) === 409)
+        return (await this.#reuse(task, attached)) ?? (await create())
       if (statusOf(failure.cause) !== 404) throw failure
       if (pull === 'never') throw missingImage(options.Image!)
-      await unlessCancelled(this.#images.pull(image), signal)
+      await unlessCancelled(this.#images.pull(task), signal)
       return await ask('create-failed', create())
     })
     const files = (await task.files) ?? []
@@ -65,7 +89,7 @@ export class ContainerCreator {
   }
 
   /** Writes the files that come from texts in the job. The engine makes the directories that are missing. */
-  async writeTexts(container: string, { texts = [], links }: TaskStart): Promise<void> {
+  async #writeTexts(container: string, { texts = [], links }: TaskStart): Promise<void> {
     const target = this.#docker.getContainer(container)
     if (texts.length > 0)
       await ask('create-failed', target.putArchive(archiveOfTexts(texts), { path: '/' }))
@@ -89,23 +113,30 @@ export class ContainerCreator {
   }
 
   /** Resolves with undefined if the container that was there is removed. */
-  async #reuse(task: TaskStart): Promise<{ id: string } | undefined> {
+  async #reuse(task: TaskStart, attached: Attachments): Promise<{ id: string } | undefined> {
     const name = containerName(task)
     const found = await inspect(this.#docker, name)
     if (!found || readLabels(found.Config.Labels)?.node !== this.#settings.node)
       throw new RuntimeFailure('name-taken', `container ${name} is not this node's`, true)
-    if (found.State.Running || hasPresentSecrets(found, task)) return { id: found.Id }
+    if (found.State.Running || isUpToDate(found, task, attached)) return { id: found.Id }
     await removeContainer(this.#docker, found.Id)
     return undefined
   }
 }
 
-/** Whether a container was made with the values that the task's secrets have now. */
-export function hasPresentSecrets(
-  { Config }: Pick<Docker.ContainerInspectInfo, 'Config'>,
+/** Whether a container was made with the secrets, the GPUs and the network that the task has now. */
+function isUpToDate(
+  { Config, HostConfig }: Docker.ContainerInspectInfo,
   { env, spec }: TaskStart,
+  { gpus, group }: Attachments,
 ): boolean {
-  return secretVariablesOf(spec).every((name) => Config.Env.includes(`${name}=${env[name]}`))
+  const secrets = Object.fromEntries(secretVariablesOf(spec).map((name) => [name, env[name]]))
+  return (
+    Object.entries({ ...secrets, ...gpus?.env }).every((pair) =>
+      Config.Env.includes(pair.join('=')),
+    ) &&
+    (group === undefined || HostConfig.NetworkMode === group)
+  )
 }
 
 export function cancelled(): RuntimeFailure {

@@ -1,6 +1,6 @@
 /**
  * Runs tasks as containers of a Docker engine. Others use the same engine: people, and other agents of this
- * machine. Our containers are known by their labels (labels.ts).
+ * machine. Our containers are known by their labels (engine/labels.ts).
  *
  * The engine may come and go. What runs is asked again once it is back, and until then nothing is told about it.
  *
@@ -17,6 +17,7 @@ import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import {
   bytesPerMib,
+  type ContainerEngine,
   type ExecResult,
   type ExitListener,
   type LogLine,
@@ -34,7 +35,7 @@ import {
 import { variablesOf } from '../secret-variables.ts'
 import { endedMeanwhile, type Session } from '../session.ts'
 import type { ContainerSettings } from './container.ts'
-import { ContainerCreator, cancelled, hasPresentSecrets } from './create.ts'
+import { ContainerCreator, cancelled } from './create.ts'
 import {
   ask,
   connectDocker,
@@ -46,15 +47,19 @@ import {
   removeContainer,
   stopContainer,
   whyNoAnswer,
-} from './engine.ts'
-import { EngineEvents } from './events.ts'
+} from './engine/engine.ts'
+import { EngineEvents } from './engine/events.ts'
+import { statusOf } from './engine/failure.ts'
+import { containerName, isHolder, tasksAmong } from './engine/labels.ts'
 import { executeInside } from './exec.ts'
-import { statusOf } from './failure.ts'
 import { copyFrom, copyTo } from './files.ts'
+import { GroupNetworks } from './group-networks.ts'
+import { healthCommandOf } from './health-command.ts'
+import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
-import { containerName, type Labelled, readLabels } from './labels.ts'
 import { readContainerLogs } from './logs.ts'
 import { converseInside } from './session.ts'
+import { Tidier } from './tidy.ts'
 
 export interface DockerRuntimeOptions extends EngineAddress {
   readonly nodeId: string
@@ -68,7 +73,7 @@ export interface DockerRuntimeOptions extends EngineAddress {
   readonly logBytesMax?: number
   /** Log files that are kept for each container. @default 3 */
   readonly logFiles?: number
-  /** Where files are kept for a moment. @default that of the system */
+  /** The data directory. Without one, the next agent does not know which images this one has brought. */
   readonly directory?: string
 }
 
@@ -85,7 +90,10 @@ export function createDockerRuntime(options: DockerRuntimeOptions): Runtime {
 
 class DockerRuntime implements Runtime {
   readonly kind = 'docker'
+  readonly engine: ContainerEngine
   readonly #docker: Docker
+  readonly #images: Images
+  readonly #networks: GroupNetworks
   readonly #place: ReturnType<typeof placeOf>
   readonly #settings: ContainerSettings
   readonly #creator: ContainerCreator
@@ -110,13 +118,25 @@ class DockerRuntime implements Runtime {
       logFiles: Math.max(1, options.logFiles ?? 3),
     }
     this.#directory = resolve(options.directory ?? tmpdir())
-    this.#creator = new ContainerCreator(this.#docker, this.#settings, this.#directory)
     this.#known = new KnownContainers(this.#docker, options.nodeId, options.onExit)
+    this.#images = new Images(this.#docker, options.directory && `${this.#directory}/images.json`)
+    this.#networks = new GroupNetworks(this.#docker, this.#settings, this.#images, this.#known)
+    const parts = { directory: this.#directory, images: this.#images, networks: this.#networks }
+    this.#creator = new ContainerCreator(this.#docker, this.#settings, parts)
+    const remove = (allocation: AllocationId) => this.remove(allocation)
+    const tidier = new Tidier({ ...parts, docker: this.#docker, node: options.nodeId, remove })
+    this.engine = {
+      pulls: () => this.#images.pulls(),
+      healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
+      closeNetwork: (allocation) => this.#networks.close(allocation),
+      tidy: (policy) => tidier.tidy(policy),
+    }
     this.#events = new EngineEvents({
       docker: this.#docker,
       node: options.nodeId,
       onEnded: (id, ref) => this.#onEnded(id, ref),
-      onConnected: () => void this.#known.checkAll().catch(() => undefined),
+      onConnected: () =>
+        void Promise.allSettled([this.#known.checkAll(), this.#networks.checkAll()]),
     })
   }
 
@@ -151,9 +171,7 @@ class DockerRuntime implements Runtime {
     // A person may have removed the container.
     const found = known && (await inspect(this.#docker, known.id))
     if (found?.State.Running) return this.#addStarted(task, found)
-    const isReusable = found && hasPresentSecrets(found, task)
-    const id = isReusable ? found.Id : await this.#creator.create(task, signal)
-    await this.#creator.writeTexts(id, task)
+    const id = await this.#creator.prepare(task, found, signal)
     if (signal.aborted) throw cancelled()
     await task.guard?.({ group: id, engine: this.#place })
     return await this.#run(task, id)
@@ -191,6 +209,7 @@ class DockerRuntime implements Runtime {
     const starting = ref && this.#starting.get(taskKey(ref))
     if (starting) starting.hasEnded = true
     this.#known.checkEnded(id)
+    this.#networks.onEnded(id)
   }
 
   async stop(ref: TaskRef, graceMs: number): Promise<TaskExit> {
@@ -226,24 +245,15 @@ class DockerRuntime implements Runtime {
   async observe(): Promise<ObservedTask[]> {
     this.#events.connect()
     const observed: ObservedTask[] = []
-    for (const { Id, State, labels } of await this.#listTasks()) {
+    const listed = await listOurs(this.#docker, this.#settings.node)
+    await this.#networks.catchUp(listed)
+    for (const { Id, State, ref } of tasksAmong(listed, this.#settings.cluster)) {
       // It was created and never started, so it is no task.
       if (State === 'created') continue
-      const known = await this.#known.find({ allocation: labels.allocation, task: labels.task })
+      const known = await this.#known.find(ref)
       if (known?.id === Id) observed.push(await this.#describe(known))
     }
     return observed
-  }
-
-  /** Our containers, with their labels. */
-  async #listTasks(
-    allocation?: AllocationId,
-  ): Promise<(Docker.ContainerInfo & { labels: Labelled })[]> {
-    const listed = await listOurs(this.#docker, this.#settings.node, allocation)
-    return listed.flatMap((container) => {
-      const labels = readLabels(container.Labels)
-      return labels?.cluster === this.#settings.cluster ? [{ ...container, labels }] : []
-    })
   }
 
   async #describe(known: KnownContainer): Promise<ObservedTask> {
@@ -259,18 +269,20 @@ class DockerRuntime implements Runtime {
   }
 
   async remove(allocation: AllocationId): Promise<void> {
-    for (const { Id, labels } of await this.#listTasks(allocation)) {
-      const ref = { allocation, task: labels.task }
+    const listed = await listOurs(this.#docker, this.#settings.node, allocation)
+    for (const { Id, ref } of tasksAmong(listed, this.#settings.cluster)) {
       await this.stop(ref, 0)
       await removeContainer(this.#docker, Id)
       this.#known.forget(ref)
     }
+    await this.engine.closeNetwork(allocation)
+    for (const { Id } of listed.filter(isHolder)) await removeContainer(this.#docker, Id)
     this.#known.forgetAllocation(allocation)
   }
 
   async leave(): Promise<void> {
     const listed = await listOurs(this.#docker, this.#settings.node)
-    const ended = listed.filter(({ State }) => !isRunningState(State))
+    const ended = listed.filter((each) => !isRunningState(each.State) || isHolder(each))
     await Promise.all(ended.map(({ Id }) => removeContainer(this.#docker, Id)))
   }
 
@@ -323,6 +335,7 @@ class DockerRuntime implements Runtime {
     this.#events.close()
     const underWay = [...this.#starting.values()]
     for (const { cancel } of underWay) cancel.abort()
+    this.#images.close()
     await Promise.allSettled(underWay.map(({ started }) => started))
   }
 }

@@ -3,7 +3,7 @@ import type Docker from 'dockerode'
 import { BoundedOutput, outputBytesMax } from '../execute.ts'
 import type { ExecResult } from '../runtime.ts'
 import { kill } from '../task-processes.ts'
-import { ask } from './engine.ts'
+import { ask } from './engine/engine.ts'
 import { isOfContainer } from './first-process.ts'
 import { FrameReader } from './output.ts'
 

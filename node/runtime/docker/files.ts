@@ -18,8 +18,8 @@ import {
   writeWhileRunning,
 } from '../files.ts'
 import { RuntimeFailure } from '../runtime.ts'
-import { inspect } from './engine.ts'
-import { engineFailure, statusOf } from './failure.ts'
+import { inspect } from './engine/engine.ts'
+import { engineFailure, statusOf } from './engine/failure.ts'
 import type { KnownContainer } from './known-containers.ts'
 
 export async function* copyFrom(

@@ -8,9 +8,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { isRunning, type ProcessIdentity } from '../process-identity.ts'
 import { type ExitListener, type TaskExit, type TaskRef, taskKey } from '../runtime.ts'
-import { exitOf, inspect, inspectEnding, isRunningState, listOurs } from './engine.ts'
+import { ask, exitOf, inspect, inspectEnding, isRunningState, listOurs } from './engine/engine.ts'
+import { statusOf } from './engine/failure.ts'
+import { containerName, readLabels } from './engine/labels.ts'
 import { processOf } from './first-process.ts'
-import { containerName, readLabels } from './labels.ts'
 import { ContainerUsage } from './usage.ts'
 
 export interface KnownContainer {
@@ -22,6 +23,8 @@ export interface KnownContainer {
   readonly ports: { readonly [name: string]: number }
   /** Undefined while it runs. */
   exit: TaskExit | undefined
+  /** Why the agent has killed it, which the engine cannot know. */
+  killedFor?: string
 }
 
 export class KnownContainers {
@@ -110,7 +113,22 @@ export class KnownContainers {
     if (known.exit !== undefined) return known.exit
     const found = await look(this.#docker, known.id)
     if (found?.State.Running) return undefined
-    return this.#conclude(known, exitOf(found))
+    return this.#conclude(known, {
+      ...exitOf(found),
+      ...(known.killedFor && { reason: known.killedFor }),
+    })
+  }
+
+  /** It gets no stop signal, because a batch that then ended with 0 would count as complete. */
+  async kill(id: string, reason: string): Promise<void> {
+    for (const known of this.#known.values()) if (known.id === id) known.killedFor = reason
+    const killed = this.#docker
+      .getContainer(id)
+      .kill()
+      .catch((error) => {
+        if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error
+      })
+    await ask('stop-failed', killed)
   }
 
   /** What runs inside of a container that ends is killed a moment before the engine says that the container has ended. */

@@ -2,8 +2,8 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { LogLine, LogOptions } from '../runtime.ts'
-import { ask } from './engine.ts'
-import { engineFailure } from './failure.ts'
+import { ask } from './engine/engine.ts'
+import { engineFailure } from './engine/failure.ts'
 import { LineAssembler } from './lines.ts'
 import { FrameReader } from './output.ts'
 

@@ -6,7 +6,7 @@ import { passOn } from '../../base/pass-on.ts'
 import { shareFiles } from '../../files/share.ts'
 import { startFiles } from '../files.ts'
 import type { NodeFile } from '../runtime.ts'
-import { ask, inspect } from './engine.ts'
+import { ask, inspect } from './engine/engine.ts'
 
 /** 10 GB at 20 MB/s. */
 const putTimeoutMs = 10 * 60_000

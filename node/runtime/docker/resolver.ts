@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import type { TaskStart } from '../runtime.ts'
+import { isLocal } from './engine/engine.ts'
 
 /**
  * Resolves with the resolver of the task if its container can reach it. The engine must be on this machine, and a
@@ -10,8 +11,7 @@ import type { TaskStart } from '../runtime.ts'
 export async function resolverFor(task: TaskStart, docker: Docker): Promise<string | undefined> {
   const resolver = await task.resolver
   const network = task.spec.docker?.network
-  const { socketPath } = docker.modem as { socketPath?: string }
-  if (resolver === undefined || network === 'none' || socketPath === undefined) return undefined
+  if (resolver === undefined || network === 'none' || !isLocal(docker)) return undefined
   if (network === 'host') return resolver
   const forwards = await readFile('/proc/sys/net/ipv4/ip_forward', 'utf8').catch(() => '0')
   return forwards.trim() === '1' ? resolver : undefined

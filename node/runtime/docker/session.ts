@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { killedCode } from '../exit.ts'
 import { endSession, type Session, sessionMarker } from '../session.ts'
-import { ask } from './engine.ts'
+import { ask } from './engine/engine.ts'
 import { FrameReader } from './output.ts'
 
 export async function converseInside(

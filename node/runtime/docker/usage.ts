@@ -9,7 +9,7 @@ import { Cgroup } from '../cgroup.ts'
 import { parseMounts } from '../cgroups.ts'
 import { CpuMeter } from '../cpu-meter.ts'
 import { bytesPerMib, type TaskStats } from '../runtime.ts'
-import { ask } from './engine.ts'
+import { ask } from './engine/engine.ts'
 
 export interface EngineUsage {
   readonly cpu_stats: { readonly cpu_usage: { readonly total_usage: number } }

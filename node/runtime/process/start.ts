@@ -84,7 +84,15 @@ async function prepare(
   // Another user may have no other way to it than the working directory.
   const payload = spec.user === undefined ? join(paths.work, payloadName) : payloadName
   const file = task.payload && { STARLING_PAYLOAD: payload }
-  const env = { PATH, HOME: paths.work, ...task.env, ...file, ...markers(task, paths.work) }
+  const gpus = await task.gpus
+  const env = {
+    PATH,
+    HOME: paths.work,
+    ...task.env,
+    ...gpus?.env,
+    ...file,
+    ...markers(task, paths.work),
+  }
   const { command } = spec
   const directory = resolve(paths.work, spec.directory ?? '.')
   const user = spec.user === undefined ? undefined : await requireUser(spec.user)

@@ -18,9 +18,13 @@ type Kind = 'secret' | 'var'
 
 const none: readonly string[] = []
 
-/** Returns the names of all secrets that the job's tasks get, each once. */
+/** Returns the names of all secrets that the job's tasks get or are pulled with, each once. */
 export const secretsOf = remembered(({ tasks }: Tasks): readonly string[] =>
-  once([...secretsInEnv(tasks), ...namesIn(textsOf(tasks), 'secret')]),
+  once([
+    ...secretsInEnv(tasks),
+    ...tasks.flatMap(({ docker }) => docker?.credentials?.password.secret ?? []),
+    ...namesIn(textsOf(tasks), 'secret'),
+  ]),
 )
 
 function secretsInEnv(tasks: JobSpec['tasks']): string[] {

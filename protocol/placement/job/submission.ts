@@ -11,6 +11,7 @@ import { plainPathOf } from '../../records/job/file.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../records/job/job.ts'
 import { jobIdSchema, newIdProblem } from '../../records/job/job-id.ts'
 import { documentsIn, placeholderNames, variableOf } from '../../records/job/placeholder.ts'
+import { isBeside } from '../../records/job/role.ts'
 import { isUdp, listenPortOf } from '../../records/job/service.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import { runSuffixLength } from './dispatch.ts'
@@ -22,6 +23,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
   if (hasOnlyRuns(job)) checkId(job.id, path, complain)
   if (job.parameters !== undefined) checkPayload(job, path, complain)
   checkServices(job, path, complain)
+  checkGroupPorts(job, path, complain)
   const parameters = (job.parameters?.required ?? []).map((name) => `parameter.${name}`)
   job.tasks.forEach((task, i) => {
     for (const issue of placeholderIssues(task, [...placeholderNames(task, job), ...parameters]))
@@ -29,6 +31,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
     if (task.docker !== undefined && task.stopSignalTo === 'all')
       complain(join(path, `tasks[${i}].stopSignalTo`), onlyToMain)
     checkPlaces(task, join(path, `tasks[${i}]`), complain)
+    checkTmpfs(task, join(path, `tasks[${i}]`), complain)
     const hindrance = task.artifacts && hindranceOfArtifacts(task)
     if (hindrance !== undefined) complain(join(path, `tasks[${i}].artifacts`), hindrance)
   })
@@ -88,6 +91,36 @@ function checkServices({ services, tasks }: JobSpec, path: string, complain: Com
         `must be another one than that of the port ${other.port}, which ${name} has as well`,
       )
   })
+}
+
+/** In one network only one program can listen on a port. */
+function checkGroupPorts({ tasks }: JobSpec, path: string, complain: Complain): void {
+  const listeners = new Map<string, string>()
+  tasks.forEach((task, i) => {
+    if (task.docker?.network !== 'group' || !isBeside(task)) return
+    task.ports.forEach(({ container, protocol = 'tcp' }, k) => {
+      if (container === undefined) return
+      const other = listeners.get(`${container}/${protocol}`) ?? task.name
+      listeners.set(`${container}/${protocol}`, other)
+      if (other !== task.name)
+        complain(
+          join(path, `tasks[${i}].ports[${k}].container`),
+          `must be another one: the task ${other} listens on ${container} in the same network`,
+        )
+    })
+  })
+}
+
+/** Files are written before the container starts, and a tmpfs is mounted over them when it does. */
+function checkTmpfs({ docker, files = [] }: TaskSpec, path: string, complain: Complain): void {
+  for (const { target } of docker?.tmpfs ?? []) {
+    const hidden = files.findIndex((file) => file.path.startsWith(target.replace(/\/*$/, '/')))
+    if (hidden >= 0)
+      complain(
+        join(path, `files[${hidden}].path`),
+        `must be outside of the tmpfs ${target}, which would hide it`,
+      )
+  }
 }
 
 function checkId(id: string, path: string, complain: Complain): void {

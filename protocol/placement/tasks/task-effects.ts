@@ -27,10 +27,17 @@ export function startTask(
     ...(payload !== undefined && { payload }),
     ...(Object.keys(settings).length > 0 && { given: settings }),
     ...(volumes && { volumes }),
+    ...(isInGroup(task) && {
+      groupPorts: spec.tasks.filter(isInGroup).flatMap((each) => each.ports),
+    }),
     ...(lease?.type === 'held' && { guardedUntil: lease.guardedUntil }),
   }
   out.push({ type: 'start-task', id, allocation, job, slot, task, ports, ...given })
   return startAsked(run, id)
+}
+
+function isInGroup({ docker }: TaskSpec): boolean {
+  return docker?.network === 'group'
 }
 
 export function stopTask(

@@ -48,6 +48,9 @@ export const checkSchema = refine(
         tcp: 'the port accepts a connection and keeps it open',
         command: 'a command exits with 0',
         grpc: 'the standard health service, `grpc.health.v1.Health/Check`, answers `SERVING`',
+        image:
+          "the command of the image's `HEALTHCHECK` exits with 0. The times are those of this check, and not those " +
+          'of the image',
       }),
     ),
     // Fields without a default in the schema came later (see update.ts).
@@ -127,7 +130,11 @@ export const checkSchema = refine(
   }),
   (value, path, complain) => {
     if (value.type === 'command' && !value.command) complain(`${path}.command`, 'is required')
-    if (value.type !== 'command' && !value.port) complain(`${path}.port`, 'is required')
+    if (value.type === 'image') {
+      for (const field of ['command', 'port'] as const)
+        if (value[field])
+          complain(`${path}.${field}`, 'must be left out: the image says what is checked')
+    } else if (value.type !== 'command' && !value.port) complain(`${path}.port`, 'is required')
     if (durationMs(value.interval) < 100) complain(`${path}.interval`, 'must be at least 100ms')
     for (const [field, type] of onlyFor)
       if (value[field] !== undefined && value.type !== type)

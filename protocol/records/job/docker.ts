@@ -1,18 +1,25 @@
 /** A task that is a container of the node's Docker engine. */
 
+import { misspelt } from '../../base/nearest.ts'
 import {
   boolean,
   choice,
   described,
+  dictionary,
+  type Infer,
+  integer,
   list,
   object,
   optional,
+  refine,
+  type Schema,
   text,
   withDefault,
 } from '../../base/schema.ts'
 import { digestSchema } from './artifact.ts'
 import { part } from './part.ts'
 import { argument } from './placeholder.ts'
+import { secretReference } from './variable.ts'
 
 const absolutePath = text({ min: 1, max: 4096, pattern: /^\//, hint: 'must be an absolute path' })
 
@@ -24,6 +31,136 @@ const mountSchema = object({
   ),
   target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
   readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
+})
+
+/** People write these fields as they know them from `docker run`, so the refusal shows the form that is meant. */
+function writtenAs<T>(form: string, schema: Schema<T>): Schema<T> {
+  return {
+    ...schema,
+    read(value, path, issues) {
+      const isMap = typeof value === 'object' && value !== null && !Array.isArray(value)
+      if (!isMap) issues.push({ path, message: `must be written as ${form}` })
+      return schema.read(value, path, isMap ? issues : [])
+    },
+  }
+}
+
+const credentialsSchema = object({
+  user: described('The user at the registry.', text({ min: 1, max: 256 }), 'deploy'),
+  password: described(
+    'The secret that has the password or the token.',
+    writtenAs(
+      '{ secret: NAME }, since others can read the job; `starling secret set NAME` sets it',
+      secretReference,
+    ),
+    { secret: 'shop/registry' },
+  ),
+})
+
+const capabilityNames = (
+  'ALL AUDIT_CONTROL AUDIT_READ AUDIT_WRITE BLOCK_SUSPEND BPF CHECKPOINT_RESTORE CHOWN DAC_OVERRIDE DAC_READ_SEARCH ' +
+  'FOWNER FSETID IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN ' +
+  'NET_BIND_SERVICE NET_BROADCAST NET_RAW PERFMON SETFCAP SETGID SETPCAP SETUID SYSLOG SYS_ADMIN SYS_BOOT ' +
+  'SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT SYS_PTRACE SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG WAKE_ALARM'
+).split(' ')
+
+const capability = refine(text({ min: 1, max: 32 }), (name, path, complain) => {
+  if (capabilityNames.includes(name)) return
+  const meant = misspelt(name.toUpperCase().replace(/^CAP_/, ''), capabilityNames)
+  complain(
+    path,
+    meant
+      ? `must be written as ${meant}`
+      : 'must be a capability of Linux, such as NET_ADMIN, or ALL',
+  )
+})
+
+const capabilitiesSchema = object({
+  add: described(
+    'What the container gets besides those that the engine gives to all. A node with `--host-paths` refuses those ' +
+      'that could lead to other files of the machine, such as `SYS_ADMIN`.',
+    optional(list(capability, 64)),
+    ['IPC_LOCK'],
+  ),
+  drop: described(
+    'What is taken from it. With `ALL` it has only those of `add`.',
+    optional(list(capability, 64)),
+    ['ALL'],
+  ),
+})
+
+const deviceSchema = object({
+  source: described('The device on the node.', absolutePath, '/dev/fuse'),
+  target: described(
+    'Where the container finds it. If it is left out, it is the same as on the node.',
+    optional(absolutePath),
+    '/dev/modem',
+  ),
+  readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
+})
+
+const ulimitNames =
+  'core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending stack'.split(
+    ' ',
+  )
+
+const limit = integer(-1, Number.MAX_SAFE_INTEGER)
+
+const softAndHard = refine(
+  object({ soft: limit, hard: limit }),
+  ({ soft, hard }, path, complain) => {
+    if (hard !== -1 && (soft === -1 || soft > hard))
+      complain(`${path}.soft`, 'must not be more than hard')
+  },
+)
+
+const ulimit: Schema<number | Infer<typeof softAndHard>> = {
+  json: { title: 'limit', anyOf: [limit.json, softAndHard.json] },
+  read(value, path, issues) {
+    const form = 'a number, with -1 for no limit, or as { soft: 1024, hard: 4096 }'
+    return (typeof value === 'number' ? limit : writtenAs(form, softAndHard)).read(
+      value,
+      path,
+      issues,
+    )
+  },
+}
+
+const ulimitsSchema = refine(dictionary(ulimit, ulimitNames.length), (ulimits, path, complain) => {
+  for (const name of Object.keys(ulimits))
+    if (!ulimitNames.includes(name))
+      complain(`${path}.${name}`, `must be one of ${ulimitNames.join(', ')}`)
+})
+
+const mib = integer(1, 16_777_216)
+
+const tmpfsSchema = object({
+  target: described('Where the container finds it.', absolutePath, '/tmp'),
+  size: described('The most that it holds, in MiB.', withDefault(mib, 64)),
+})
+
+const logsSchema = object({
+  size: described(
+    'The size in MiB at which the engine begins a new file. If it is left out, it is 10.',
+    optional(integer(1, 1024)),
+    50,
+  ),
+  files: described(
+    'How many files the engine keeps. If it is left out, it is 3.',
+    optional(integer(1, 100)),
+    5,
+  ),
+  driver: described(
+    'The log driver of the engine. If it is left out, it is `json-file`. `starling logs` also works with one that ' +
+      'sends the lines elsewhere, since Docker 20.10 and later keep a copy. With `none` there are no logs.',
+    optional(text({ min: 1, max: 256 })),
+    'syslog',
+  ),
+  options: described(
+    'The options of the driver. Everybody who may read the job sees them, so they are no place for secrets.',
+    optional(dictionary(text({ max: 1024 }), 32, /^[A-Za-z0-9._-]{1,64}$/)),
+    { tag: 'shop' },
+  ),
 })
 
 export const dockerSchema = part({
@@ -58,6 +195,9 @@ export const dockerSchema = part({
     withDefault(
       choice({
         bridge: 'a network of its own, with the ports of the task published on the node',
+        group:
+          'one network for all tasks of the instance that say so. They reach each other at `localhost`, and their ' +
+          'ports are published on the node',
         host: 'the network of the node',
         none: 'no network',
       }),
@@ -83,10 +223,52 @@ export const dockerSchema = part({
     withDefault(
       choice({
         missing: 'if the node does not have it',
-        always: 'before each start',
+        always:
+          'for each new container. A task that is restarted in its instance keeps the one that it has',
         never: 'not at all: the start fails if the node does not have the image',
       }),
       'missing',
     ),
   ),
+  // These came later. They have no defaults, so that older jobs keep their hashes.
+  credentials: described(
+    'Who pulls the image. If it is left out, the node uses what `docker login` has stored for the user of its agent.',
+    optional(writtenAs('{ user: NAME, password: { secret: NAME } }', credentialsSchema)),
+    { user: 'deploy', password: { secret: 'shop/registry' } },
+  ),
+  capabilities: described(
+    'What root may do in the container. The names are those of Linux, without `CAP_`.',
+    optional(writtenAs('{ add: [NET_ADMIN], drop: [MKNOD] }', capabilitiesSchema)),
+    { drop: ['ALL'], add: ['NET_BIND_SERVICE'] },
+  ),
+  devices: described(
+    'Devices of the node that the container may use. A node with `--host-paths` has to name each of them there. ' +
+      'GPUs of NVIDIA are given by `resources.gpu`.',
+    optional(list(writtenAs('{ source: /dev/fuse }', deviceSchema), 32)),
+    [{ source: '/dev/fuse' }],
+  ),
+  ulimits: described(
+    `Limits of each process, by name: ${ulimitNames.join(', ')}. One number is both the soft and the hard limit, ` +
+      'sizes are in bytes, and -1 is no limit.',
+    optional(writtenAs('{ nofile: 4096 }', ulimitsSchema)),
+    { memlock: -1, nofile: { soft: 1024, hard: 4096 } },
+  ),
+  tmpfs: described(
+    'Directories in memory, which are empty at each start. What is in them counts towards `resources.memory`. ' +
+      'They belong to `user` if that is a number, and otherwise to root.',
+    optional(list(writtenAs('{ target: /tmp, size: 64 }', tmpfsSchema), 32)),
+    [{ target: '/tmp' }],
+  ),
+  shmSize: described(
+    'The size of `/dev/shm` in MiB. If it is left out, the engine gives 64. What is in it counts towards ' +
+      '`resources.memory`.',
+    optional(mib),
+    256,
+  ),
+  logs: described('What the engine does with the output.', optional(logsSchema), {
+    size: 50,
+    files: 5,
+  }),
 })
+
+export type DockerSpec = Infer<typeof dockerSchema>

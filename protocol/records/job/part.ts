@@ -31,6 +31,18 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'artifact artifacts fetch uris',
     'write artifacts: [{ source: URL, sha256: CHECKSUM }] in a task',
   ],
+  [
+    'auth credentials imagePullSecrets',
+    'write credentials: { user: NAME, password: { secret: NAME } } in docker',
+  ],
+  [
+    'capabilities cap_add cap_drop capAdd capDrop securityContext',
+    'write capabilities: { add: [NET_ADMIN], drop: [MKNOD] } in docker',
+  ],
+  ['privileged', 'name the capabilities and devices that the container needs in docker'],
+  ['devices ulimits tmpfs shmSize shm_size', 'write devices, ulimits, tmpfs and shmSize in docker'],
+  ['logs logging log_driver log_opt', 'write logs: { size: 50, files: 5 } in docker'],
+  ['gpu gpus', 'write resources: { gpu: 1 } in a task'],
   ['port ports portDefinitions', 'write ports: [{ name: http }] in a task'],
   [
     'resources cpu cpus mem memory mem_limit limits requests deploy',

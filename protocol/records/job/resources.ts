@@ -29,7 +29,8 @@ export const resourcesSchema = part({
     withDefault(integer(0, 1_073_741_824), 0),
   ),
   gpu: described(
-    'Whole GPUs. They count when a node is chosen. A container is not given the devices.',
+    'Whole GPUs of NVIDIA, which no other task gets while this one runs. `$STARLING_GPUS` has their numbers. A ' +
+      'container sees only these, and a process is told of them in `$CUDA_VISIBLE_DEVICES`.',
     withDefault(integer(0, 1024), 0),
   ),
 })

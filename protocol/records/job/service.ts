@@ -119,7 +119,7 @@ export function portInside(
   { docker }: Pick<TaskSpec, 'docker'>,
   { container }: Pick<TaskSpec['ports'][number], 'container'>,
 ): number | undefined {
-  return docker?.network === 'bridge' ? container : undefined
+  return docker?.network === 'bridge' || docker?.network === 'group' ? container : undefined
 }
 
 /** The name of a service in the whole cluster: the `db` of the job `shop/cart` is `shop/db`. */

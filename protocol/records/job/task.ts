@@ -170,6 +170,11 @@ export const taskSchema = refine(
     if (!isBeside(value) && value.checks.length > 0)
       complain(`${path}.checks`, `must be left out: a task with role ${value.role} has to end`)
     value.checks.forEach((each, i) => {
+      if (each.type === 'image' && value.docker === undefined)
+        complain(
+          `${path}.checks[${i}].type`,
+          'must not be image, since a process has none: write a `command` check',
+        )
       const port = value.ports.find(({ name }) => name === each.port)
       if (each.port !== undefined && port === undefined)
         complain(`${path}.checks[${i}].port`, `names no port of this task`)

@@ -1,13 +1,15 @@
 /** The values of `env`: texts, and names of secrets. */
-import { object, type Schema } from '../../base/schema.ts'
+import { described, object, type Schema } from '../../base/schema.ts'
 import { jobIdSchema } from './job-id.ts'
 
 /** A value in `env` that stands for a secret. The task gets the value that the secret has when the task starts. */
-export interface SecretReference {
+export type SecretReference = {
   readonly secret: string
 }
 
-const reference: Schema<SecretReference> = object({ secret: jobIdSchema })
+export const secretReference: Schema<SecretReference> = object({
+  secret: described('The name of the secret.', jobIdSchema, 'shop/key'),
+})
 
 /**
  * A value in `env`, which is either a text that `plain` accepts or a reference to a secret. People may write numbers
@@ -15,13 +17,13 @@ const reference: Schema<SecretReference> = object({ secret: jobIdSchema })
  */
 export function textOrSecret(plain: Schema<string>): Schema<string | SecretReference> {
   return {
-    json: { anyOf: [plain.json, { type: 'number' }, { type: 'boolean' }, reference.json] },
+    json: { anyOf: [plain.json, { type: 'number' }, { type: 'boolean' }, secretReference.json] },
     read(value, path, issues) {
       if (value === null)
         issues.push({ path, message: 'has no value; write "" for an empty text, or leave it out' })
       else if (!isMap(value) || Object.keys(value).some((key) => key.startsWith('starling.')))
         return plain.read(value, path, issues)
-      else if ('secret' in value) return reference.read(value, path, issues)
+      else if ('secret' in value) return secretReference.read(value, path, issues)
       else issues.push({ path, message: 'must be a string, or { secret: NAME }' })
       return ''
     },

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname } from 'node:path'
 import Docker, { type ContainerInspectInfo } from 'dockerode'
-import { inspect } from '../../../node/runtime/docker/engine.ts'
+import { inspect } from '../../../node/runtime/docker/engine/engine.ts'
 import { image, startEngine, whyNoEngine } from '../../node/runtime/docker/engine.ts'
 import { testbed } from '../../testbed.ts'
 

@@ -8,7 +8,7 @@ import type Docker from 'dockerode'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
-import { connectDocker } from '../../../../node/runtime/docker/engine.ts'
+import { connectDocker } from '../../../../node/runtime/docker/engine/engine.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
 import { until } from '../fixture.ts'
 

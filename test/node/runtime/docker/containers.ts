@@ -1,4 +1,6 @@
 /** What the tests of the Docker runtime share: an engine for the test file, which goes down with it, and containers. */
+import { mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import Docker from 'dockerode'
 import { suite } from 'uvu'
 import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
@@ -39,10 +41,13 @@ interface Agent {
 
 export function agentOn(engine: TestEngine, nodeId: string): Agent {
   const told: Told[] = []
+  const directory = join(dirname(engine.socketPath), nodeId)
+  mkdirSync(directory, { recursive: true })
   const runtime = createDockerRuntime({
     socketPath: engine.socketPath,
     nodeId,
     cluster: 'test',
+    directory,
     onExit: (ref, exit) => told.push({ ref, exit }),
   })
   return { runtime, told }

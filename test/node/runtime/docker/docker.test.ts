@@ -260,7 +260,7 @@ const refusals: [what: string, docker: object, code: string, text: RegExp][] = [
     'an image that no registry has',
     { image: 'registry.invalid/no/such:1', pull: 'missing' },
     'image-missing',
-    /registry.invalid\/no\/such:1 is not on this machine and could not be pulled: .+/,
+    /registry.invalid\/no\/such:1 could not be pulled: .+/,
   ],
   [
     'an image that must be pulled and cannot be',

@@ -1,4 +1,4 @@
-/** A run that was dispatched with a payload finds it as a file in its container. */
+/** What a container is given: the payload of its run, files, limits, devices, and the network of its group. */
 import {
   chmodSync,
   createWriteStream,
@@ -11,9 +11,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import * as assert from 'uvu/assert'
-import { saveImage } from '../../../../node/runtime/docker/save-image.ts'
+import { saveImage } from '../../../../node/runtime/docker/images/save.ts'
 import { exitOf, main, readAll, until } from '../fixture.ts'
-import { containerStart, engine, test, testDocker, withAgent } from './containers.ts'
+import { containerStart, docker, engine, test, testDocker, withAgent } from './containers.ts'
 import { image } from './engine.ts'
 
 testDocker(
@@ -71,6 +71,57 @@ testDocker(
     assert.is((await exitOf(told, main('pushed'))).exitCode, 0)
     assert.is(await readAll(runtime, main('pushed')), 'from the node\n')
     rmSync(directory, { recursive: true })
+  }),
+)
+
+testDocker(
+  'has the capabilities, devices, limits and directories in memory that its job names',
+  withAgent(async ({ runtime, told }) => {
+    const wishes = {
+      user: '1000',
+      capabilities: { drop: ['ALL'], add: ['KILL'] },
+      devices: [{ source: '/dev/zero', target: '/dev/given' }],
+      ulimits: { nofile: { soft: 100, hard: 200 } },
+      tmpfs: [{ target: '/www', size: 8 }],
+      shmSize: 16,
+      logs: { driver: 'local', size: 1, files: 1 },
+    }
+    const script =
+      'grep CapBnd /proc/self/status; ls /dev/given; ulimit -n; ulimit -Hn; df -m /www /dev/shm; ' +
+      'cp /bin/busybox /www/true && /www/true'
+    const start = containerStart({ allocation: 'w', args: ['sh', '-c', script], docker: wishes })
+    const { containerId } = await runtime.start(start)
+    assert.is((await exitOf(told, main('w'))).exitCode, 0)
+    assert.match(
+      await readAll(runtime, main('w')),
+      /\t0+20\n\/dev\/given\n100\n200\n.*\ntmpfs +8 .*\nshm +16 /,
+    )
+    const { LogConfig } = (await docker().getContainer(containerId!).inspect()).HostConfig
+    assert.equal([LogConfig?.Type, LogConfig?.Config['max-size']], ['local', '1048576'])
+  }),
+)
+
+testDocker(
+  'the network of a group outlives its tasks and their agent, and is made anew if it is lost',
+  withAgent(async (first, another) => {
+    const wishes = { network: 'group', capabilities: { add: ['NET_ADMIN'] } }
+    const start = containerStart({ allocation: 'g', args: ['sleep', '600'], docker: wishes })
+    await first.runtime.start(start)
+    await first.runtime.exec(start, ['ip', 'addr', 'add', '127.9.9.9/32', 'dev', 'lo'], 60_000)
+    await first.runtime.stop(start, 0)
+    await first.runtime.close()
+    const { runtime, told } = another()
+    const addresses = async () => (await runtime.exec(start, ['ip', 'addr'], 60_000)).output
+    assert.is((await runtime.observe()).length, 1, 'the holder is no task')
+    await runtime.start(start)
+    assert.match(await addresses(), '127.9.9.9')
+    await docker().getContainer('starling-g_network').remove({ force: true })
+    assert.match((await exitOf(told, main('g'))).reason, 'held its network')
+    await runtime.start(start)
+    assert.not.match(await addresses(), '127.9.9.9')
+    await runtime.remove('g')
+    const filters = { label: ['starling.allocation=g'] }
+    assert.equal(await docker().listContainers({ all: true, filters }), [])
   }),
 )
 

@@ -241,4 +241,30 @@ test('each name has its variable', () => {
   assert.equal(rows.map(variableOf), variables)
 })
 
+test('mistakes in the fields of a container are told with what to write', () => {
+  const inDocker = (fields: object) => ({ docker: { image: 'x', ...fields } })
+  const rows: [object, RegExp][] = [
+    [inDocker({ credentials: { user: 'a', password: 'b' } }), /as \{ secret: NAME \}/],
+    [inDocker({ capabilities: { add: ['cap_net_admin'] } }), /written as NET_ADMIN/],
+    [inDocker({ devices: ['/dev/fuse'] }), /as \{ source: /],
+    [inDocker({ ulimits: { files: 1 } }), /one of core, /],
+    [inDocker({ ulimits: { core: { soft: -1, hard: 1 } } }), /not be more than hard/],
+    [
+      { ...inDocker({ tmpfs: [{ target: '/run' }] }), files: [{ path: '/run/a', text: 'a' }] },
+      /would hide it/,
+    ],
+    [{ process: { command: ['x'] }, checks: [{ type: 'image' }] }, /a process has none/],
+  ]
+  for (const [task, complaint] of rows) assert.match(complaintsOf(task).join(), complaint)
+  const isTaken = (network: string) => {
+    const tasks = ['a', 'b'].map((name) => ({
+      name,
+      ...inDocker({ network }),
+      ports: [{ name, container: 80 }],
+    }))
+    return check(submittedJobSchema, { id: 'web', tasks }).ok
+  }
+  assert.equal(['bridge', 'group'].map(isTaken), [true, false])
+})
+
 test.run()

@@ -2,7 +2,7 @@
  * The labels of a container say which task it is and whose. By them the next agent finds its tasks again, and
  * agents that share one engine leave each other's containers alone.
  */
-import type { TaskRef } from '../runtime.ts'
+import type { TaskRef } from '../../runtime.ts'
 
 export interface Labelled extends TaskRef {
   readonly cluster: string
@@ -57,4 +57,34 @@ export function labelFilter(node: string, allocation?: string): string[] {
 
 export function containerName(ref: TaskRef): string {
   return `starling-${ref.allocation}-${ref.task}`
+}
+
+/** The container that holds the network of an allocation. No task has a `_` in its name. */
+export function holderName(allocation: string): string {
+  return `starling-${allocation}_network`
+}
+
+interface Listed {
+  readonly Labels: { readonly [label: string]: string }
+}
+
+/** `container` is one of this node. */
+export function isHolder(container: Listed): boolean {
+  return container.Labels['starling.task'] === undefined
+}
+
+export function allocationOf(container: Listed): string {
+  return container.Labels['starling.allocation'] ?? ''
+}
+
+/** The containers that are tasks of this cluster. */
+export function tasksAmong<C extends Listed>(
+  listed: readonly C[],
+  cluster: string,
+): (C & { ref: TaskRef })[] {
+  return listed.flatMap((container) => {
+    const labels = readLabels(container.Labels)
+    if (labels?.cluster !== cluster) return []
+    return { ...container, ref: { allocation: labels.allocation, task: labels.task } }
+  })
 }

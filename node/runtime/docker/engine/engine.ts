@@ -2,9 +2,9 @@
 import type { Agent } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import Docker from 'dockerode'
-import { http } from '../../base/http.ts'
-import { describeExit, killedCode } from '../exit.ts'
-import { bytesPerMib, type RuntimeFailure, type TaskExit } from '../runtime.ts'
+import { http } from '../../../base/http.ts'
+import { describeExit, killedCode } from '../../exit.ts'
+import { bytesPerMib, type RuntimeFailure, type TaskExit } from '../../runtime.ts'
 import { engineFailure, statusOf, withinTime } from './failure.ts'
 import { labelFilter } from './labels.ts'
 
@@ -53,6 +53,11 @@ export function placeOf({ host, socketPath = '/var/run/docker.sock' }: EngineAdd
   return { host: hostname, port: Number(port || 2375) }
 }
 
+/** Whether the engine runs on this machine. */
+export function isLocal(docker: Docker): boolean {
+  return (docker.modem as { socketPath?: string }).socketPath !== undefined
+}
+
 /** Waits for an answer. When the engine refuses the request, the failure has the code `refusal`. */
 export async function ask<T>(
   refusal: string,
@@ -79,14 +84,19 @@ export async function inspect(
   docker: Docker,
   idOrName: string,
 ): Promise<Docker.ContainerInspectInfo | undefined> {
-  const answer = docker
-    .getContainer(idOrName)
-    .inspect()
-    .catch((error) => {
-      if (statusOf(error) === 404) return undefined
-      throw error
-    })
-  return await ask('inspect-failed', answer)
+  return await ask('inspect-failed', docker.getContainer(idOrName).inspect().catch(unlessMissing))
+}
+
+/** Undefined when there is no such image. */
+export async function inspectImage(
+  docker: Docker,
+  idOrName: string,
+): Promise<Docker.ImageInspectInfo | undefined> {
+  return await ask('inspect-failed', docker.getImage(idOrName).inspect().catch(unlessMissing))
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (statusOf(error) !== 404) throw error
 }
 
 /**

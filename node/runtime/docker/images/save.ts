@@ -1,6 +1,6 @@
 /** Reads an image of an engine as a file that other engines can load. */
 import type { Readable } from 'node:stream'
-import { ask, connectDocker } from './engine.ts'
+import { ask, connectDocker } from '../engine/engine.ts'
 
 /** It is saved by its id and so without its names. An engine that loads it keeps the names that it has. */
 export async function saveImage(name: string, host: string | undefined): Promise<Readable> {

@@ -4,7 +4,7 @@
  * looked at.
  */
 import type Docker from 'dockerode'
-import type { TaskRef } from '../runtime.ts'
+import type { TaskRef } from '../../runtime.ts'
 import { labelFilter, readLabels } from './labels.ts'
 
 export interface EngineEventsOptions {

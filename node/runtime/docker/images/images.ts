@@ -1,0 +1,112 @@
+/** Brings images into the engine: from registries, from files, and the one that holds networks. */
+import { createReadStream } from 'node:fs'
+import { text } from 'node:stream/consumers'
+import type Docker from 'dockerode'
+import { pack } from 'tar-stream'
+import { type NodeImage, type PullProgress, RuntimeFailure, type TaskStart } from '../../runtime.ts'
+import { ask, inspectImage } from '../engine/engine.ts'
+import { BroughtImages } from './brought.ts'
+import { idleProgram } from './idle-program.ts'
+import { type Login, storedLogin } from './login.ts'
+import { nameOfFile, withTag } from './name.ts'
+import { Pull } from './pull.ts'
+
+/** 10 GB at 20 MB/s. */
+const loadTimeoutMs = 10 * 60_000
+
+export const idleCommand = '/starling-network'
+
+interface SharedPull {
+  readonly pull: Pull
+  readonly jobs: Set<string>
+  readonly done: Promise<void>
+}
+
+export class Images {
+  readonly brought: BroughtImages
+  readonly #docker: Docker
+  /** One after the other, since two files can have an image of the same name. */
+  #loading: Promise<unknown> = Promise.resolve()
+  readonly #pulling = new Map<string, SharedPull>()
+
+  /** `file` lists the images that were brought. */
+  constructor(docker: Docker, file: string | undefined) {
+    this.#docker = docker
+    this.brought = new BroughtImages(docker, file)
+  }
+
+  /** Tasks share a pull if they have the same login, so that nobody fails by the wrong password of another. */
+  pull(task: TaskStart): Promise<void> {
+    const name = withTag(task.spec.docker!.image)
+    const login = loginOf(task)
+    const key = JSON.stringify([name, login])
+    if (!this.#pulling.has(key)) {
+      const pull = new Pull(name)
+      const run = async () =>
+        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name)))
+      const done = this.brought.note(name, run).finally(() => this.#pulling.delete(key))
+      this.#pulling.set(key, { pull, jobs: new Set(), done })
+    }
+    const { jobs, done } = this.#pulling.get(key)!
+    jobs.add(task.job)
+    return done
+  }
+
+  pulls(): PullProgress[] {
+    return [...this.#pulling.values()].map(({ pull, jobs }) => ({
+      ...pull.progress(),
+      jobs: [...jobs],
+    }))
+  }
+
+  /** Resolves with the name of the image that is in the file. The names that people use stay as they are. */
+  load({ path, sha256 }: NodeImage): Promise<string> {
+    return this.#provide(nameOfFile(sha256), async (name) => {
+      const loading = this.#docker.loadImage(createReadStream(path)).then(text)
+      const said = await ask('image-missing', loading, loadTimeoutMs)
+      const [, loaded] = /Loaded image(?: ID)?: ([^\s"\\]+)/.exec(said) ?? []
+      if (loaded === undefined)
+        throw new RuntimeFailure('image-missing', `the file ${sha256} is no image: ${said}`, true)
+      await ask('image-missing', this.#docker.getImage(loaded).tag(name))
+    })
+  }
+
+  /** Resolves with the name of an image that has nothing but `idleCommand`. */
+  idle(): Promise<string> {
+    return this.#provide('starling-network:1', async (name) => {
+      const { Arch } = await ask('network-failed', this.#docker.version())
+      const archive = pack()
+      archive.entry({ name: idleCommand.slice(1), mode: 0o555 }, idleProgram(Arch))
+      archive.finalize()
+      await ask('network-failed', this.#docker.importImage(archive, name).then(text))
+    })
+  }
+
+  #provide(
+    name: string,
+    bring: (name: { repo: string; tag: string }) => Promise<void>,
+  ): Promise<string> {
+    const [repo = '', tag = ''] = name.split(':')
+    const provided = this.#loading.then(async () => {
+      if (!(await inspectImage(this.#docker, name)))
+        await this.brought.note(name, () => bring({ repo, tag }))
+      return name
+    })
+    this.#loading = provided.catch(() => undefined)
+    return provided
+  }
+
+  close(): void {
+    for (const { pull } of this.#pulling.values()) pull.cancel('the agent has stopped')
+  }
+}
+
+function loginOf({ spec, registryPassword }: TaskStart): Login | undefined {
+  const { user, password } = spec.docker?.credentials ?? {}
+  if (password === undefined) return undefined
+  return {
+    // A secret that comes from a file or from `echo` ends with a newline.
+    auth: { username: user, password: registryPassword?.replace(/\r?\n$/, '') },
+    advice: `check the name, the user ${user} and the secret ${password.secret}`,
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Finds what `docker login` has stored for the user of the agent. The engine knows nothing of that: each client sends
+ * it with its pull. The file is read for each pull, so a login needs no restart.
+ */
+import { execFile } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import type Docker from 'dockerode'
+import { withoutOurFiles } from '../../clean-start.ts'
+import { ask } from '../engine/engine.ts'
+import { registryOf } from './name.ts'
+
+export interface Login {
+  /** In the form that the engine takes. */
+  readonly auth?: { readonly [field: string]: string | undefined }
+  /** What a person can do if the registry refuses it. */
+  readonly advice: string
+}
+
+interface Config {
+  readonly auths?: { readonly [server: string]: NonNullable<Login['auth']> }
+  readonly credHelpers?: { readonly [server: string]: string }
+  readonly credsStore?: string
+}
+
+const helperTimeoutMs = 30_000
+const howToLogIn =
+  'write docker.credentials in the task, or run `docker login` as the user of the agent'
+
+/** Never rejects, since a public image can be pulled in spite of a broken file or helper. */
+export async function storedLogin(docker: Docker, image: string): Promise<Login> {
+  const file = join(process.env.DOCKER_CONFIG || join(homedir(), '.docker'), 'config.json')
+  try {
+    const config = await readConfig(file)
+    const auth = config && (await authIn(config, await serverOf(docker, image)))
+    if (auth)
+      return { auth, advice: `the login of ${file} was used; for another one, ${howToLogIn}` }
+    return { advice: `if the name is right, ${howToLogIn}` }
+  } catch (error) {
+    return { advice: `${file} gave no login, because ${(error as Error).message}; ${howToLogIn}` }
+  }
+}
+
+async function readConfig(file: string): Promise<Config | undefined> {
+  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw new Error(`it cannot be read (${error.code})`)
+  })
+  return text ? parse(text, 'it') : undefined
+}
+
+/** The parser's own message would quote the text, which has passwords. */
+function parse<T>(text: string, what: string): T {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new Error(`${what} is not JSON`)
+  }
+}
+
+/** The login of the default registry is stored under a URL, which the engine tells. */
+async function serverOf(docker: Docker, image: string): Promise<string> {
+  const host = registryOf(image)
+  const { IndexServerAddress, RegistryConfig } = await ask('info-failed', docker.info())
+  return host === undefined || RegistryConfig?.IndexConfigs?.[host]?.Official
+    ? IndexServerAddress
+    : host
+}
+
+async function authIn(config: Config, server: string): Promise<Login['auth']> {
+  const helper = entryFor(server, config.credHelpers) ?? config.credsStore
+  if (helper) return await askHelper(`docker-credential-${helper}`, server)
+  const { auth = '', ...others } = entryFor(server, config.auths) ?? {}
+  const [, username, password] = /^(.*?):(.*)$/s.exec(Buffer.from(auth, 'base64').toString()) ?? []
+  const found = { ...others, ...(username !== undefined && { username, password }) }
+  return Object.keys(found).length > 0 ? { ...found, serveraddress: server } : undefined
+}
+
+function entryFor<T>(
+  server: string,
+  entries: { readonly [server: string]: T } = {},
+): T | undefined {
+  const hostOf = (address: string) => address.replace(/^https?:\/\//, '').split('/')[0]
+  return (
+    entries[server] ?? Object.entries(entries).find(([key]) => hostOf(key) === hostOf(server))?.[1]
+  )
+}
+
+async function askHelper(helper: string, server: string): Promise<Login['auth']> {
+  const [program, ...args] = withoutOurFiles([helper, 'get'])
+  const said = await new Promise<string>((resolve, reject) => {
+    const limits = { timeout: helperTimeoutMs, killSignal: 'SIGKILL' } as const
+    const { stdin } = execFile(program, args, limits, (error, output) => {
+      const isMissing = error?.code === 127 || error?.code === 'ENOENT'
+      if (error === null) resolve(output)
+      else if (output.includes('credentials not found')) resolve('{}')
+      else
+        reject(
+          new Error(`${helper} ${isMissing ? 'is not in the PATH of the agent' : 'has failed'}`),
+        )
+    })
+    stdin?.on('error', () => undefined).end(server)
+  })
+  const { Username, Secret } = parse<{ Username?: string; Secret?: string }>(
+    said,
+    `the answer of ${helper}`,
+  )
+  if (!Secret) return undefined
+  const who =
+    Username === '<token>' ? { identitytoken: Secret } : { username: Username, password: Secret }
+  return { ...who, serveraddress: server }
+}

@@ -1,0 +1,98 @@
+/** One pull of an image: how far it is, and why it has failed. */
+import { createInterface } from 'node:readline'
+import type Docker from 'dockerode'
+import { type PullProgress, RuntimeFailure } from '../../runtime.ts'
+import { engineFailure } from '../engine/failure.ts'
+import type { Login } from './login.ts'
+
+/** A large image on a slow line takes hours, so only a pull that stands still is given up. */
+const silenceMaxMinutes = 10
+
+interface Line {
+  /** The layer. */
+  readonly id?: string
+  readonly status?: string
+  readonly progressDetail?: { readonly current?: number; readonly total?: number }
+  /** The engine answers with status 200 even when a pull fails. */
+  readonly error?: string
+}
+
+interface Layer {
+  readonly received: number
+  /** The engine tells it only when the layer begins to come. */
+  readonly size?: number | undefined
+  readonly isThere?: boolean
+}
+
+export class Pull {
+  readonly #image: string
+  readonly #layers = new Map<string, Layer>()
+  readonly #begunAt = performance.now()
+  readonly #end = new AbortController()
+
+  constructor(image: string) {
+    this.#image = image
+  }
+
+  progress(): Omit<PullProgress, 'jobs'> {
+    const layers = [...this.#layers.values()]
+    const sum = (of: 'received' | 'size') => layers.reduce((all, each) => all + (each[of] ?? 0), 0)
+    const areAll = (is: (layer: Layer) => unknown) => layers.length > 0 && layers.every(is)
+    const seconds = Math.max(1, (performance.now() - this.#begunAt) / 1000)
+    return {
+      image: this.#image,
+      received: sum('received'),
+      ...(areAll(({ size }) => size !== undefined) && { size: sum('size') }),
+      bytesPerSecond: Math.round(sum('received') / seconds),
+      isUnpacking: areAll(({ isThere }) => isThere),
+    }
+  }
+
+  cancel(why: string): void {
+    this.#end.abort(why)
+  }
+
+  /** Rejects with a RuntimeFailure. */
+  async run(docker: Docker, { auth, advice }: Login): Promise<void> {
+    const refusal = await this.#read(docker, auth).catch((error) => {
+      if (this.#end.signal.aborted) return String(this.#end.signal.reason)
+      const failure = engineFailure(error, 'image-missing')
+      if (failure.code !== 'image-missing') throw failure
+      return failure.message.replace(/^\(HTTP code \d+\) [^-]*- /, '')
+    })
+    if (refusal === undefined) return
+    const isDenied = /unauthorized|denied|forbidden|auth credentials|authentication/i.test(refusal)
+    const message = `image ${this.#image} could not be pulled: ${refusal}${isDenied ? `; ${advice}` : ''}`
+    throw new RuntimeFailure('image-missing', message, true)
+  }
+
+  /** Resolves with the refusal, if there is one. */
+  async #read(docker: Docker, authconfig: Login['auth']): Promise<string | undefined> {
+    const giveUp = () => this.cancel(`nothing came for ${silenceMaxMinutes} minutes`)
+    const silence = setTimeout(giveUp, silenceMaxMinutes * 60_000).unref()
+    try {
+      const options = { abortSignal: this.#end.signal, ...(authconfig && { authconfig }) }
+      const input = await docker.pull(this.#image, options)
+      let refusal: string | undefined
+      for await (const text of createInterface({ input })) {
+        silence.refresh()
+        const line: Line = JSON.parse(text || '{}')
+        refusal = line.error ?? refusal
+        this.#count(line)
+      }
+      return refusal
+    } finally {
+      clearTimeout(silence)
+    }
+  }
+
+  #count({ id = '', status, progressDetail }: Line): void {
+    if (status === 'Pulling fs layer') this.#layers.set(id, { received: 0 })
+    else if (status === 'Downloading')
+      this.#layers.set(id, { received: progressDetail?.current ?? 0, size: progressDetail?.total })
+    else if (status === 'Download complete' || status === 'Extracting') {
+      const { received = 0, size = received } = this.#layers.get(id) ?? {}
+      this.#layers.set(id, { received: size, size, isThere: true })
+    }
+  }
+}

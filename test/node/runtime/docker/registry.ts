@@ -1,0 +1,55 @@
+/** As much of a registry as a real engine needs for a pull. Each name has an image without a program. */
+import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { buffer } from 'node:stream/consumers'
+import { pack } from 'tar-stream'
+
+export const password = 'correct:horse>>??'
+export const login = Buffer.from(`deploy:${password}`).toString('base64')
+const type = 'application/vnd.docker.distribution.manifest.v2+json'
+
+/** The end of each layer is sent when `held` resolves. */
+export async function startRegistry(names: readonly string[], held?: Promise<void>) {
+  const contents = new Map<string, Buffer>()
+  for (const name of names) await addImage(name, contents)
+  const server = createServer(async ({ url = '', headers }, response) => {
+    if (headers.authorization !== `Basic ${login}`) {
+      response.writeHead(401, {
+        'www-authenticate': 'Basic realm="test"',
+        'content-type': 'application/json',
+      })
+      return void response.end('{"errors":[{"code":"UNAUTHORIZED","message":"who are you"}]}')
+    }
+    const content = contents.get(url) ?? contents.get(url.split('/').at(-1)!)
+    if (content === undefined) return void response.writeHead(404).end()
+    response.writeHead(200, { 'content-type': type, 'content-length': content.length })
+    response.write(content.subarray(0, -1))
+    if (content.length > 1e6) await held
+    response.end(content.subarray(-1))
+  })
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+async function addImage(name: string, contents: Map<string, Buffer>): Promise<void> {
+  const add = (mediaType: string, content: Buffer) => {
+    const digest = `sha256:${createHash('sha256').update(content).digest('hex')}`
+    contents.set(digest, content)
+    return { mediaType, size: content.length, digest }
+  }
+  const json = (value: object) => Buffer.from(JSON.stringify(value))
+  const archive = pack()
+  archive.entry({ name }, randomBytes(1e6))
+  archive.finalize()
+  const layer = add('application/vnd.docker.image.rootfs.diff.tar.gzip', await buffer(archive))
+  const rootfs = { type: 'layers', diff_ids: [layer.digest] }
+  const config = add(
+    'application/vnd.docker.container.image.v1+json',
+    json({ os: 'linux', config: {}, rootfs }),
+  )
+  const manifest = json({ schemaVersion: 2, mediaType: type, config, layers: [layer] })
+  add(type, manifest)
+  contents.set(`/v2/${name}/manifests/latest`, manifest)
+}
