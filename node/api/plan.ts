@@ -19,6 +19,7 @@ import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
 import { minHealthyDefault } from '../../protocol/records/job/update.ts'
+import { staleChecksum } from '../artifacts/stale-checksum.ts'
 import { differences } from '../base/differences.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { fromCore, problemShape } from '../http/problem.ts'
@@ -88,7 +89,7 @@ const planShape: Shape = {
     /** The time zone in which they are written. */
     timezone: optional(anyText),
     /** Which count is kept, and how the instances would be replaced, for a person. */
-    notes: list(anyText, 8),
+    notes: list(anyText, 32),
   }),
 }
 
@@ -154,6 +155,7 @@ export function toPlan(plan: PlanView, nameOf: (member: string) => string) {
     ...((plan.nextTimes ?? []).length > 0 && { nextTimes: plan.nextTimes, ...zoneOf(to) }),
     notes: [
       ...notesOnFailed(plan, changes.length),
+      ...notesOnFiles(plan),
       ...notesOnSchedule(to),
       ...notesOnServices(to),
       ...notesOnFirstStart(to),
@@ -185,6 +187,11 @@ function notesOnFailed({ from, takenBack }: PlanView, changes: number): string[]
   const [failed, runs] = [takenBack, from!.version].map((version) => version.split('-')[0])
   const what = changes === 0 ? 'This is version' : 'It is compared with version'
   return [`${what} ${runs}, which runs, because version ${failed} has failed.`]
+}
+
+function notesOnFiles({ from, to }: PlanView): string[] {
+  const stale = from && staleChecksum(from.spec, to)
+  return stale ? [`${stale}.`] : []
 }
 
 /** An interval needs none. */

@@ -129,7 +129,7 @@ export class Arrival {
     throw new ArtifactFailure(
       'artifact-changed',
       `the file from ${from} has the SHA-256 ${found}, and not ${this.#sha256}: ` +
-        'correct the checksum if you trust the new file',
+        'correct the checksum by `starling lock FILE --update` if you trust the new file',
     )
   }
 

@@ -26,6 +26,8 @@ export interface Installing extends Rendered {
   readonly dropped: readonly string[]
   /** The options of a new installation that are those of the one before it, and not the usual ones. */
   readonly kept: Values
+  /** The options that an upgrade changes, with the values that they had. */
+  readonly replaced: Values
 }
 
 /**
@@ -40,12 +42,16 @@ export function planInstallation(
 ): Installing {
   const problem = idProblem(name)
   if (problem !== undefined) throw new PackageFailure(problem)
-  const before = present.filter(({ spec }) => installationOf(spec.labels)?.name === name)
+  const before = present.filter(({ id, spec }) => installationOf(id, spec.labels)?.name === name)
   requireFitting(found, name, isUpgrade, before)
-  const wasSame = installationOf(stopped?.spec.labels ?? {})?.package === found.package
+  const wasSame = installationOf(name, stopped?.spec.labels ?? {})?.package === found.package
   const earlier = earlierOptions(found, isUpgrade || !wasSame ? before : [stopped!])
   const all = { ...earlier, ...given }
   const rendered = render(found, name, all)
+  const replaced = Object.fromEntries(
+    Object.entries(earlier).filter(([option, value]) => isUpgrade && all[option] !== value),
+  )
+  requireChangeable(found, replaced)
   const own = before.map(({ id }) => id)
   const wanted = rendered.jobs.map(({ id }) => String(id))
   const foreign = present.find(({ id }) => wanted.includes(id) && !own.includes(id))
@@ -60,7 +66,7 @@ export function planInstallation(
   const isKept = ([option, value]: [string, unknown]) =>
     !isUpgrade && !Object.hasOwn(given, option) && value !== found.options[option]!.default
   const kept = Object.fromEntries(Object.entries(earlier).filter(isKept))
-  return { ...rendered, jobs, dropped, kept }
+  return { ...rendered, jobs, dropped, kept, replaced }
 }
 
 function requireFitting(
@@ -69,7 +75,7 @@ function requireFitting(
   isUpgrade: boolean,
   [first]: readonly PresentJob[],
 ): void {
-  const other = first && installationOf(first.spec.labels)?.package
+  const other = first && installationOf(first.id, first.spec.labels)?.package
   if (other !== undefined && other !== found.package)
     throw new PackageFailure(`${name} is the package ${other}, and not ${found.package}`)
   if (first === undefined && isUpgrade)
@@ -78,6 +84,14 @@ function requireFitting(
     throw new PackageFailure(
       `${name} is installed already: --upgrade changes it, and --as NAME installs another one`,
     )
+}
+
+function requireChangeable({ options }: Package, replaced: Values): void {
+  for (const option of Object.keys(replaced)) {
+    const { fixed } = options[option]!
+    if (fixed !== undefined)
+      throw new PackageFailure(`an upgrade cannot change the option ${option}: ${fixed}`)
+  }
 }
 
 /** Without those that the package has lost since. */

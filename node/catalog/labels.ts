@@ -2,6 +2,7 @@
 
 const packageLabel = 'package'
 const installedAs = 'package.name'
+const jobLabel = 'package.job'
 const versionLabel = 'package.version'
 const optionPrefix = 'package.option.'
 const secretPrefix = 'package.secret.'
@@ -16,6 +17,7 @@ export interface Installation {
 }
 
 export function labelsOf(
+  job: string,
   { package: of, name, version }: Installation,
   options: { readonly [option: string]: unknown },
   secrets: readonly string[],
@@ -28,13 +30,18 @@ export function labelsOf(
     [packageLabel]: of,
     [installedAs]: name,
     [versionLabel]: version,
+    [jobLabel]: job,
     ...Object.fromEntries(named),
     ...Object.fromEntries(secrets.map((secret, i) => [secretPrefix + i, secret])),
   }
 }
 
-/** Returns what the labels of a job tell of its package, or undefined if it is from none. */
-export function installationOf(labels: Labels): Installation | undefined {
+/**
+ * Returns what the labels of a job tell of its package, or undefined if it is from none. A copy that somebody has made
+ * of such a job has its labels, too, and is that person's own.
+ */
+export function installationOf(job: string, labels: Labels): Installation | undefined {
+  if ((labels[jobLabel] ?? job) !== job) return undefined
   const { [packageLabel]: of, [installedAs]: name, [versionLabel]: version } = labels
   return of && name && version ? { package: of, name, version } : undefined
 }

@@ -30,6 +30,10 @@ const optionSchema = refine(
     /** For integers: the least and the greatest that make sense. */
     min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
     max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+    /** For texts: a regular expression that has to match the whole value. */
+    pattern: optional(text({ min: 1, max: 200 })),
+    /** With this, no upgrade may change the option. It says what to do instead. */
+    fixed: optional(sentence),
   }),
   (option, path, complain) => {
     const problem = valueProblem(option, option.default)
@@ -70,13 +74,28 @@ export function readPackage(source: string, written: string): Package {
 
 /** Returns why the option cannot have the value, or undefined if it can. */
 export function valueProblem(
-  { type, min = 0, max = Number.MAX_SAFE_INTEGER }: Omit<PackageOption, 'description' | 'default'>,
+  {
+    type,
+    pattern,
+    min = 0,
+    max = Number.MAX_SAFE_INTEGER,
+  }: Omit<PackageOption, 'description' | 'default'>,
   given: unknown,
 ): string | undefined {
   if (type === 'boolean') return typeof given === 'boolean' ? undefined : 'must be true or false'
-  if (type === 'text') return typeof given === 'string' ? undefined : 'must be a text'
+  if (type === 'text')
+    return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a text'
   const isInRange = Number.isSafeInteger(given) && Number(given) >= min && Number(given) <= max
   if (isInRange) return undefined
   const limit = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
   return `must be a whole number ${limit}`
+}
+
+function patternProblem(given: string, pattern: string | undefined): string | undefined {
+  if (pattern === undefined) return undefined
+  try {
+    return new RegExp(`^(?:${pattern})$`).test(given) ? undefined : `must match ${pattern}`
+  } catch {
+    return `cannot be checked, because the pattern ${pattern} is no regular expression`
+  }
 }

@@ -31,9 +31,13 @@ export function render(from: Package, name: string, given: Values): Rendered {
   const values = valuesOf(from, name, given)
   const options = Object.keys(from.options).map((option) => [option, values[option]])
   const secrets = from.secrets.map((secret) => String(fill(secret, values)))
-  const labels = labelsOf({ ...from, name }, Object.fromEntries(options), secrets)
-  const jobs = from.jobs.map((job) => {
-    const filled = withTextsInEnv(fill(job, values) as Filled)
+  const jobs = (fill(from.jobs, values) as Filled[]).map(withTextsInEnv).map((filled) => {
+    const labels = labelsOf(
+      String(filled.id),
+      { ...from, name },
+      Object.fromEntries(options),
+      secrets,
+    )
     return { ...filled, labels: { ...(filled.labels as object | undefined), ...labels } }
   })
   const ready = from.ready === undefined ? undefined : String(fill(from.ready, values))

@@ -29,6 +29,8 @@ const optionShape = object({
   default: anything(),
   min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
   max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  pattern: optional(anyText),
+  fixed: optional(anyText),
 })
 
 const packageShape: Shape = {
@@ -106,7 +108,7 @@ export function packageRoutes(backend: Backend): Route[] {
         try {
           const view = backend.view()
           const order = { name, given, isUpgrade }
-          const { kept: _, ...planned } = planInstallation(found, order, view.jobs())
+          const { kept: _, replaced: __, ...planned } = planInstallation(found, order, view.jobs())
           const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)
           return { ...planned, secrets }
         } catch (error) {

@@ -26,7 +26,8 @@ export function valuesOf(from: Package, name: string, given: Values): Values {
   for (const [option, spec] of Object.entries(from.options)) {
     const value = given[option] ?? (spec.default as OptionValue)
     const problem = valueProblem(spec, value)
-    if (problem !== undefined) throw new PackageFailure(`the option ${option} ${problem}`)
+    if (problem !== undefined)
+      throw new PackageFailure(`the option ${option} ${problem} (${spec.description})`)
     values[option] = value
   }
   for (const [each, expression] of Object.entries(from.values))

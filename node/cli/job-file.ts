@@ -16,7 +16,7 @@ export interface WrittenJob {
 interface Source {
   /** Which document it is, for messages. Undefined if the file has only one. */
   readonly document: string | undefined
-  /** Tells where in the file a field is, as `FILE:LINE:COLUMN`. */
+  /** Tells where in the file a field is, as `FILE:LINE:COLUMN`. The job of a package only names the package. */
   placeOf(path: string): string
 }
 

@@ -162,8 +162,9 @@ async function submit(
   const where = written.copies === 1 ? 'one node only' : `${written.copies} nodes`
   print(`${written.id} ${made[effect]}: version ${written.version}, held by ${where}\n`)
   if (plan.endsPause) print(`${pauseEnds(plan)}\n`)
-  // Of a change, its user has seen the plan.
-  if (effect === 'create') for (const note of plan.notes) print(`${note}\n`)
+  // Whoever was asked about a change has seen the notes with the plan.
+  const isUnseen = effect === 'create' || (effect === 'change' && (options.yes || options.replace))
+  if (isUnseen) for (const note of plan.notes) print(`${note}\n`)
   for (const reason of reasonsToWait(plan)) print(`${written.id} waits: ${reason}\n`)
   if (effect !== 'create') await tellIfOver(client, written.id)
 }

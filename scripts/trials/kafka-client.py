@@ -15,6 +15,7 @@ from services import endpoints_of
 
 TOPIC = "trial"
 ended = threading.Event()
+read = threading.Event()
 followed = []
 
 
@@ -30,9 +31,9 @@ def follow():
         try:
             consumer = KafkaConsumer(TOPIC, bootstrap_servers=servers(), group_id="trial", auto_offset_reset="earliest")
             while True:
-                found = consumer.poll(timeout_ms=10_000)
+                found = consumer.poll(timeout_ms=1000)
                 followed.extend(int(message.value) for messages in found.values() for message in messages)
-                if ended.is_set() and not found:
+                if read.is_set():
                     return consumer.close()
         except KafkaError as error:
             # It fails at once when no broker runs.
@@ -68,6 +69,11 @@ while not ended.is_set():
         print(f"{number}: {error!r}", file=sys.stderr, flush=True)
     number += 1
     time.sleep(0.01)
+# The last write may have been confirmed long after the input had ended, and the group may still be forming.
+deadline = time.monotonic() + 180
+while set(confirmed) - set(followed) and time.monotonic() < deadline:
+    time.sleep(1)
+read.set()
 reader.join()
 kept = read_all()
 print(

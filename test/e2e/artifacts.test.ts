@@ -110,9 +110,24 @@ artifacts(
     await said(agent(0), `package lock ${cluster.directory} --update`)
     assert.not.match(await said(agent(0), `install ${file}`), /waits/)
     assert.equal(await held(), [200, 200])
+    writeFileSync(file, readFileSync(file, 'utf8').replace('.tar.gz', '-2.tar.gz'))
+    const bumped = await starling(agent(0), `install ${file} --upgrade --yes`)
+    assert.match(bumped.err, /-2.tar.gz has the checksum of .*lock FILE --update/)
     await said(agent(0), 'uninstall tool')
     assert.equal(await held(), [404, 404])
   },
 )
+
+artifacts('a package takes no volume along that belongs to one with a longer name', async () => {
+  const tasks = [{ name: 'main', process: { command: ['sleep', '1000'] } }]
+  const volumes = [{ name: 'data', size: 1 }]
+  const jobs = [{ id: '{package.name}', tasks, volumes, update: { minHealthyTime: '0s' } }]
+  const file = join(cluster.directory, 'db.yaml')
+  writeFileSync(file, stringify({ package: 'db', version: '1', description: 'Keeps', jobs }))
+  await said(agent(0), `install ${file} --as db-prod`)
+  await said(agent(0), 'uninstall db-prod --wait')
+  assert.is(await said(agent(0), 'uninstall db --volumes --yes'), '')
+  assert.match(await said(agent(0), 'uninstall db-prod --volumes --yes'), /of db-prod.* is deleted/)
+})
 
 artifacts.run()

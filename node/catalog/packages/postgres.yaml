@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-6
+version: 18.6-7
 description: PostgreSQL, with replicas that take over if you want them
 licence: PostgreSQL
 options:
@@ -12,6 +12,7 @@ options:
       min: 0,
       max: 2,
       description: "copies on other nodes, of which one takes over. With one or two there are three instances, as they vote",
+      fixed: "for more replicas, uninstall it and install it with the new number, which keeps its data. For fewer, load its `dump` into a new installation",
     }
   connections:
     { type: integer, default: 100, min: 1, max: 10000, description: so many clients at a time }
@@ -287,7 +288,7 @@ jobs:
               fi
               if [ {package.replicas} -gt 0 ]; then exec sh patroni.sh; fi
               if [ -e "$VOLUME_DATA/raft" ]; then
-                echo 'another instance may have newer data: install it again with --upgrade --set replicas=1' >&2
+                echo 'another instance may have newer data: uninstall it, and install it with --set replicas=1' >&2
                 exit 1
               fi
               # The data directory gets its name once it is complete, so an interrupted start leaves nothing half made.
@@ -457,4 +458,4 @@ jobs:
         stopGrace: 60s
 ready: |
   PostgreSQL is ready. Tasks reach it at {package.base}:5432 as the user postgres, and `starling services` shows where else
-  it is. Its password is the secret {package.name}-password.
+  it is. Its password is the secret {package.name}-password, which `starling exec {package.name} -- printenv PASSWORD` shows.

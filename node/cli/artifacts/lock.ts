@@ -49,7 +49,11 @@ export async function lock(
   const found = await digestsOf([...new Set(open.map(({ source }) => source))])
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
   await writeFile(file, withChecksums(text, open, checksums))
-  print(found.length === 0 ? `all ${entries.length} artifacts have a checksum\n` : show(found))
+  print(
+    found.length === 0
+      ? `all ${entries.length} artifacts have a checksum; after a change of a source, --update looks at them again\n`
+      : show(found),
+  )
 }
 
 async function withDependencies(

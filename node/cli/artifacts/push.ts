@@ -74,7 +74,11 @@ async function pushImage(client: Client, name: string, options: PushOptions) {
 
 async function digestOf(file: string): Promise<string> {
   const hash = createHash('sha256')
-  await pipeline(createReadStream(file), hash).catch((error: Error) => {
+  await pipeline(createReadStream(file), hash).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'EISDIR')
+      throw new CommandFailure(
+        `${file} is a directory: push an archive of it, such as \`tar czf\` makes`,
+      )
     throw new CommandFailure(`${file} cannot be read: ${error.message}`)
   })
   return hash.digest('hex')

@@ -4,9 +4,11 @@
  */
 import type { ArtifactSpec } from '../../../protocol/records/job/artifact.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Job } from '../../api/jobs.ts'
 import type { Holdings } from '../../artifacts/holdings.ts'
 import { filesNeededBy } from '../../artifacts/job-files.ts'
 import { fileNameOf } from '../../artifacts/sources/sources.ts'
+import { staleChecksum } from '../../artifacts/stale-checksum.ts'
 import { within } from '../../base/within.ts'
 import type { Client } from '../client.ts'
 import { sentenceOn } from '../downloads.ts'
@@ -36,6 +38,17 @@ export async function requireFiles(
       `the files of ${name} are not there after ${passed}, so nothing was changed: give it a longer --timeout`,
     )
   await waitFor(look, timeoutMs, late, 'nothing was changed').finally(() => asking.abort())
+}
+
+export function requireFreshChecksums(present: readonly Job[], jobs: readonly object[]): void {
+  for (const job of jobs as JobSpec[]) {
+    const before = present.find(({ id }) => id === job.id)
+    const stale = before && staleChecksum(before.spec, job)
+    if (stale !== undefined)
+      throw new CommandFailure(stale, [
+        'nothing was changed; if it is the same file, --no-wait takes it',
+      ])
+  }
 }
 
 async function fetchAll(

@@ -5,7 +5,7 @@ import { stringify } from 'yaml'
 import type { Job } from '../../api/jobs.ts'
 import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
-import { planInstallation } from '../../catalog/installation.ts'
+import { type Installing, planInstallation } from '../../catalog/installation.ts'
 import { asIfSet, randomSecret } from '../../catalog/new-secrets.ts'
 import type { OptionValue, Package } from '../../catalog/package.ts'
 import type { Rendered } from '../../catalog/render.ts'
@@ -15,11 +15,13 @@ import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, collect, print, reading } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { CommandFailure } from '../failure.ts'
+import type { WrittenJob } from '../job-file.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { submitAll } from '../run.ts'
 import { lackOfAddresses } from '../services.ts'
 import { addWaiting, type WaitOptions } from '../wait.ts'
-import { requireFiles } from './files.ts'
+import { waitForJob } from '../wait-job.ts'
+import { requireFiles, requireFreshChecksums } from './files.ts'
 import { explained, findStopped } from './installed.ts'
 import { requireRoom } from './room.ts'
 
@@ -63,23 +65,50 @@ async function install(client: Client, found: Package, options: InstallOptions):
   const planned = await plan(present, isUpgrade ? undefined : await findStopped(client, name))
   if (options.dryRun) return show(planned)
   await agreeToLose(planned.dropped, options)
+  const written = (job: WrittenJob['job']): WrittenJob => ({
+    job,
+    source: { document: `job ${job.id}`, placeOf: () => `${found.package}:` },
+  })
   const secrets = await missingAmong(client, planned.secrets)
   if (wait && !isUpgrade)
     await requireRoom(
       client,
       name,
-      planned.jobs.map((job) => ({ job: asIfSet(job, secrets) })),
+      planned.jobs.map((job) => written(asIfSet(job, secrets))),
     )
   if (!options.json) tellKept(name, planned.kept)
-  const jobs = planned.jobs.map((job) => ({ job }))
-  await submitAll(client, jobs, { ...options, wait }, async () => {
+  await submitAll(client, planned.jobs.map(written), { ...options, wait: false }, async () => {
+    if (wait) requireFreshChecksums(present, planned.jobs)
     if (wait) await requireFiles(client, name, planned.jobs, options.timeout)
     await setSecrets(client, secrets)
   })
+  if (wait) await waitForAll(client, name, planned, options)
   for (const id of planned.dropped) await stop(client, id)
   const { ready } = planned
   if (ready !== undefined && wait && !options.json)
     print(`\n${ready.trimEnd()}\n${await lackOfAddresses(client)}`)
+}
+
+/** If a job does not come up, the failure also says what has become of the package. */
+async function waitForAll(
+  client: Client,
+  name: string,
+  { jobs, replaced }: Installing,
+  options: InstallOptions,
+): Promise<void> {
+  const sets = Object.entries(replaced).map(([option, value]) => ` --set ${option}=${value}`)
+  const state = options.upgrade
+    ? `${name} is upgraded in part: to go back, install what you had with --upgrade${sets.join('')}`
+    : `${name} stays installed: --upgrade changes it, and \`starling uninstall ${name}\` takes it away`
+  for (const { id } of jobs)
+    await waitForJob(client, String(id), options).catch((error: unknown) => {
+      if (!(error instanceof CommandFailure)) throw error
+      const output =
+        error.details.length > 0
+          ? error.details
+          : [`\`starling status ${id}\` shows its last output`]
+      throw new CommandFailure(error.message, [...output, state], error.exitCode)
+    })
 }
 
 function tellKept(name: string, kept: Values): void {
@@ -110,6 +139,9 @@ function givenOptions(found: Package, set: readonly string[]): Values {
     const [, option, written] = /^([^=]+)=(.*)$/s.exec(each) ?? []
     if (option === undefined || written === undefined)
       throw new CommandFailure(`--set ${each} is no option: write --set NAME=VALUE`)
+    const [, next = ''] = /,(\w+)=/.exec(written) ?? []
+    if (found.options[option]?.type !== 'text' && Object.hasOwn(found.options, next))
+      throw new CommandFailure(`--set ${each} has several options: write --set before each of them`)
     options[option] = readOption(found, option, written)
   }
   return options

@@ -17,7 +17,7 @@ export async function installedJobs(client: Client): Promise<InstalledJob[]> {
 
 export function installedAmong(jobs: readonly Job[]): InstalledJob[] {
   return jobs.flatMap((job) => {
-    const installation = installationOf(job.spec.labels)
+    const installation = installationOf(job.id, job.spec.labels)
     return installation === undefined ? [] : [{ ...installation, job }]
   })
 }

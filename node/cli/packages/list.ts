@@ -1,10 +1,11 @@
 /** `packages` lists the packages that come with Starling, and `describe` shows the options of one. */
 import type { Command } from 'commander'
+import { optionsIn } from '../../catalog/labels.ts'
 import type { Package } from '../../catalog/package.ts'
 import { findPackage, listPackages } from '../../catalog/sources.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { table } from '../text/table.ts'
-import { explained, installedJobs } from './installed.ts'
+import { explained, type InstalledJob, installedJobs } from './installed.ts'
 
 export function addPackages(program: Command): void {
   reading(
@@ -27,10 +28,11 @@ export function addPackages(program: Command): void {
     const known = new Set(packages.map((each) => each.package))
     const others = installed.filter((each) => !known.has(each.package))
     for (const { package: name, version } of new Map(
-      others.map((each) => [each.name, each]),
+      others.map((each) => [each.package, each]),
     ).values())
       rows.push([name, version, namesOf(name).join(', '), 'a package of your own'])
     print(table(['PACKAGE', 'VERSION', 'INSTALLED AS', 'DESCRIPTION'], rows))
+    print(showOptions(installed))
   })
   program
     .command('describe <package>')
@@ -42,6 +44,15 @@ export function addPackages(program: Command): void {
       if (json) printJson({ package: name, version, description, licence, options })
       else print(describe(found))
     })
+}
+
+function showOptions(installed: readonly InstalledJob[]): string {
+  const byName = new Map(installed.map((each) => [each.name, each]))
+  const rows = [...byName.values()].map(({ name, version, job }) => {
+    const options = Object.entries(optionsIn(job.spec.labels)).map((each) => each.join('='))
+    return [name, version, options.join(' ') || '-']
+  })
+  return rows.length === 0 ? '' : `\n${table(['INSTALLED', 'VERSION', 'OPTIONS'], rows)}`
 }
 
 function describe(found: Package): string {

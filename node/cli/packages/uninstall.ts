@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
-import { secretsIn } from '../../catalog/labels.ts'
+import { installationOf, secretsIn } from '../../catalog/labels.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
@@ -21,7 +21,7 @@ export function addUninstall(program: Command): void {
   const what = 'Stop all jobs of an installed package; its volumes stay'
   addWaiting(talking(program, 'uninstall <name>', what), 'until all of it has stopped')
     .option('--volumes', 'delete its volumes, too, with all that is in them')
-    .option('-y, --yes', 'delete volumes of jobs that have stopped before without asking')
+    .option('-y, --yes', 'delete the volumes without asking')
     .action((name: string, options: UninstallOptions, command: Command) =>
       uninstall(clientOf(options, command), name, options),
     )
@@ -34,15 +34,14 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   if (ids.length === 0 && !options.volumes) throw notInstalled(name)
   const first = installed[0]?.job ?? (await findStopped(client, name))
   const earlier = await leftBefore(client, name, all)
-  if (options.volumes) await agreeToDelete(earlier, options)
+  if (options.volumes && !options.yes) await agreeToDelete(await volumesOf(client, ids), earlier)
   for (const id of ids) {
     await client.ask({ method: 'DELETE', path: jobPath(id) })
     print(`${id} is stopped\n`)
   }
   if (options.wait || options.volumes) await waitUntilStopped(client, name, ids, options.timeout)
-  const own = (await client.list<Volume>('/v1/volumes')).filter(({ job }) => ids.includes(job))
   const secrets = await unusedAmong(client, secretsIn(first?.spec.labels ?? {}))
-  const volumes = [...own, ...earlier]
+  const volumes = [...(await volumesOf(client, ids)), ...earlier]
   if (!options.volumes && volumes.length > 0) return tellOf(name, volumes, secrets)
   await deleteAll(client, volumes)
   for (const secret of secrets) {
@@ -57,22 +56,42 @@ async function unusedAmong(client: Client, secrets: readonly string[]): Promise<
   return secrets.filter((name) => held.find((each) => each.name === name)?.jobs.length === 0)
 }
 
+async function volumesOf(client: Client, jobs: readonly string[]): Promise<Volume[]> {
+  return (await client.list<Volume>('/v1/volumes')).filter(({ job }) => jobs.includes(job))
+}
+
 /**
- * The volumes of jobs that had stopped before, by a plain `uninstall` or one that was interrupted. Nothing but their
- * names says by then that they were of the package.
+ * The volumes of jobs that had stopped before, by a plain `uninstall` or one that was interrupted. For an hour the labels
+ * of such a job tell whose it was. After that only the very name counts, since `db-prod` need not belong to `db`.
  */
 async function leftBefore(client: Client, name: string, jobs: readonly Job[]): Promise<Volume[]> {
   const present = new Set(jobs.map(({ id }) => id))
   const volumes = await client.list<Volume>('/v1/volumes')
-  return volumes.filter(
-    ({ job }) => !present.has(job) && (job === name || job.startsWith(`${name}-`)),
-  )
+  const left = volumes.filter(({ job }) => !present.has(job))
+  const own: Volume[] = []
+  for (const [job, ofJob] of Map.groupBy(left, (volume) => volume.job)) {
+    const stopped = await findStopped(client, job)
+    const owner = stopped === undefined ? job : installationOf(job, stopped.spec.labels)?.name
+    if (owner === name) own.push(...ofJob)
+    else if (stopped === undefined && job.startsWith(`${name}-`))
+      print(
+        `the volumes of ${job} stay, as they may not belong to ${name}: \`starling volumes\` lists them\n`,
+      )
+  }
+  return own
 }
 
-async function agreeToDelete(earlier: readonly Volume[], { yes }: UninstallOptions): Promise<void> {
-  if (earlier.length === 0 || yes) return
-  const lines = earlier.map(({ id, job, slot, node }) => `${id} of ${job}/${slot} on ${node}\n`)
-  const plan = `These volumes are of jobs that have stopped before:\n${lines.join('')}`
+/** A person is always asked. A script that says `--volumes` means those of the jobs that it stops. */
+async function agreeToDelete(own: readonly Volume[], earlier: readonly Volume[]): Promise<void> {
+  const isPerson = process.stdin.isTTY && process.stderr.isTTY
+  if (earlier.length === 0 && (own.length === 0 || !isPerson)) return
+  const listed = (heading: string, volumes: readonly Volume[]) => {
+    const lines = volumes.map(({ id, job, slot, node }) => `${id} of ${job}/${slot} on ${node}\n`)
+    return lines.length === 0 ? '' : `${heading}:\n${lines.join('')}`
+  }
+  const plan =
+    listed('These volumes are of its jobs', own) +
+    listed('These volumes are of jobs that have stopped before', earlier)
   if (!(await isConfirmed(plan, 'Delete them with all that is in them?')))
     throw new CommandFailure('nothing was changed')
 }

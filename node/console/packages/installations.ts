@@ -12,7 +12,7 @@ export interface Installed extends Installation {
 
 export function installationsAmong(jobs: readonly BriefJob[]): Installed[] {
   const found = jobs.flatMap((job) => {
-    const installation = installationOf(job.labels)
+    const installation = installationOf(job.id, job.labels)
     return installation === undefined ? [] : [{ ...installation, job }]
   })
   const grouped = [...Map.groupBy(found, ({ name }) => name).values()]

@@ -70,7 +70,7 @@ export const jobSchema = refine(
       withDefault(integer(0, 100), 50),
     ),
     labels: described(
-      'Notes for you and your tools. Starling itself does not use them.',
+      'Notes for you and your tools. Starling uses only those that begin with `package`.',
       withDefault(dictionary(text({ max: 256 }), 64), {}),
       { team: 'checkout' },
     ),

@@ -40,7 +40,7 @@ e2e.before(async () => {
   const process = { command: ['sleep', '3600'], user }
   const files = [{ path: 'commands/count', text: 'wc -c "$@"' }]
   const tasks = [{ name: 'main', process, files, resources: { cpu: 1200 }, stopGrace: '1s' }]
-  const labels = labelsOf({ package: 'counter', name: 'web', version: '1' }, {}, [])
+  const labels = labelsOf('web', { package: 'counter', name: 'web', version: '1' }, {}, [])
   await submit(agent(0), { id: 'web', count: 2, tasks, labels })
   await until(() => isRunning(agent(0), 'web', 2), 'it runs', boundMs)
   const allocations = await runningOf(agent(0), 'web')

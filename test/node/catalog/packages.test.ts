@@ -86,7 +86,7 @@ packages(
   'an upgrade goes on with the options, and leaves the count to whoever has scaled it',
   () => {
     const present = [installed('a/b', { size: 7, greeting: 'hi' })]
-    assert.equal(installationOf(present[0]!.spec.labels), {
+    assert.equal(installationOf('a/b', present[0]!.spec.labels), {
       package: 'tool',
       name: 'a/b',
       version: '1.0-1',
@@ -114,9 +114,34 @@ packages('a new installation goes on with the options of the one before it, and 
 })
 
 packages('an upgrade names the jobs that the package has lost', () => {
-  const present = [installed('a/b', {}), { ...installed('a/b', {}), id: 'a/b-old' }]
+  const first = installed('a/b', {})
+  const labels = { ...first.spec.labels, 'package.job': 'a/b-old' }
+  const present = [first, { id: 'a/b-old', spec: { labels } }, { ...first, id: 'a/copied-by-hand' }]
   const order = { name: 'a/b', given: {}, isUpgrade: true }
   assert.equal(planInstallation(tool, order, present).dropped, ['a/b-old'])
+})
+
+packages('a job may depend on an option', () => {
+  const jobs = [...tool.jobs, { if: 'greeting', id: 'greeter' }]
+  const idsWith = (greeting: string) =>
+    render({ ...tool, jobs }, 'a', { greeting }).jobs.map(({ id }) => id)
+  assert.equal([idsWith('hi'), idsWith('')], [['a', 'greeter'], ['a']])
+})
+
+packages('an option is refused that would stop the program', async () => {
+  const [postgres, prometheus] = await Promise.all(['postgres', 'prometheus'].map(findPackage))
+  const { labels } = render(postgres!, 'db', { replicas: 1 }).jobs[0] as unknown as Made
+  const upgrade = (replicas: number) =>
+    planInstallation(postgres!, { name: 'db', given: { replicas, memory: 600 }, isUpgrade: true }, [
+      { id: 'db', spec: { labels } },
+    ])
+  assert.throws(() => upgrade(0), /cannot change the option replicas: for more/)
+  assert.equal(upgrade(1).replaced, { memory: 512 })
+  assert.throws(
+    () => render(prometheus!, 'p', { alertmanager: 'http://a:1' }),
+    /must match.*HOST:PORT/,
+  )
+  assert.ok(render(prometheus!, 'p', { alertmanager: 'a:1' }))
 })
 
 const others = { id: 'taken', spec: { labels: {} } }

@@ -1,5 +1,5 @@
 package: prometheus
-version: 2.34.0-1
+version: 2.34.0-2
 description: Prometheus with the figures of all agents, a page that shows them, and alert rules
 licence: Apache-2.0
 options:
@@ -10,6 +10,7 @@ options:
     {
       type: text,
       default: "",
+      pattern: "([A-Za-z0-9.-]+:[0-9]+)?",
       description: "HOST:PORT of an Alertmanager that sends the alerts on",
     }
 values:
@@ -43,7 +44,6 @@ jobs:
             text: |
               set -eu
               case $ALERTMANAGER in
-                *[!A-Za-z0-9.:-]*) echo "the option alertmanager must be HOST:PORT" >&2 && exit 1 ;;
                 ?*) managers="{ static_configs: [{ targets: ['$ALERTMANAGER'] }] }" ;;
                 *) managers= ;;
               esac
