@@ -14,26 +14,31 @@ const atOnce = 8
 const patienceMs = 600_000
 
 export async function benchDependentJobs(jobs: number): Promise<Figure[]> {
+  const independent = await onNewCluster('independent', jobs)
+  const figures: Figure[] = [
+    { name: `${jobs} independent short jobs`, value: independent, unit: 's' },
+  ]
+  for (const shape of ['fan', 'chain'] as const) {
+    const seconds = await onNewCluster(shape, jobs)
+    const name = `${jobs} short jobs in a ${shape}, by the time of independent ones`
+    const note = `${seconds.toFixed(1)} s`
+    figures.push(atMost(1.2, { name, value: seconds / independent, unit: '×', note }))
+  }
+  return figures
+}
+
+/** On a shared cluster the later shapes would pay for the deletion of the earlier ones, and gain from their compiled code. */
+async function onNewCluster(shape: Shape, jobs: number): Promise<number> {
   const cluster = await LocalCluster.start({ agents: 5 })
   try {
-    await secondsFor(cluster.agents, 'independent', 'warm', 100)
-    const independent = await secondsFor(cluster.agents, 'independent', 'free', jobs)
-    const figures: Figure[] = [
-      { name: `${jobs} independent short jobs`, value: independent, unit: 's' },
-    ]
-    for (const shape of ['fan', 'chain'] as const) {
-      const seconds = await secondsFor(cluster.agents, shape, shape, jobs)
-      const name = `${jobs} short jobs in a ${shape}, by the time of independent ones`
-      const note = `${seconds.toFixed(1)} s`
-      figures.push(atMost(1.2, { name, value: seconds / independent, unit: '×', note }))
-    }
-    return figures
+    await secondsFor(cluster.agents, shape, 'warm', 100)
+    return await secondsFor(cluster.agents, shape, shape, jobs)
   } finally {
     await cluster.stop()
   }
 }
 
-/** From the first submission until all jobs are complete. They are deleted afterwards. */
+/** From the first submission until all jobs are complete. */
 async function secondsFor(
   agents: readonly LocalAgent[],
   shape: Shape,
@@ -45,15 +50,11 @@ async function secondsFor(
     i === 0 || shape === 'independent' ? undefined : ids[shape === 'fan' ? 0 : i - 1]
   const startedAt = performance.now()
   await forEach(ids, (id, i) => submit(agents[i % agents.length]!, id, awaited(i)))
-  while (!(await areComplete(agents[0]!, folder, jobs))) {
+  while (!(await areComplete(agents[0]!, ids))) {
     if (performance.now() - startedAt > patienceMs) throw new Error(`${folder} did not end`)
     await sleep(250)
   }
-  const seconds = (performance.now() - startedAt) / 1000
-  await forEach(ids, (id, i) =>
-    ask(agents[i % agents.length]!, 'DELETE', `/v1/jobs/${encodeURIComponent(id)}`),
-  )
-  return seconds
+  return (performance.now() - startedAt) / 1000
 }
 
 async function submit(agent: LocalAgent, id: string, after: string | undefined): Promise<void> {
@@ -62,12 +63,15 @@ async function submit(agent: LocalAgent, id: string, after: string | undefined):
   await ask(agent, 'POST', '/v1/jobs', { id, type: 'batch', tasks, ...waits })
 }
 
-async function areComplete(agent: LocalAgent, folder: string, jobs: number): Promise<boolean> {
+/** A list of all jobs keeps the agent from its work, so it is asked for only once the last one is complete. */
+async function areComplete(agent: LocalAgent, ids: readonly string[]): Promise<boolean> {
+  const last = await agent.get<{ state?: string }>(`/v1/jobs/${encodeURIComponent(ids.at(-1)!)}`)
+  if (last.state !== 'complete') return false
   const { items } = await agent.get<{ items: { id: string; state: string }[] }>(
     '/v1/jobs?brief=true&limit=10000',
   )
-  const complete = items.filter(({ id, state }) => id.startsWith(folder) && state === 'complete')
-  return complete.length === jobs
+  const complete = items.filter(({ id, state }) => ids.includes(id) && state === 'complete')
+  return complete.length === ids.length
 }
 
 async function forEach<T>(
