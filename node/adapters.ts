@@ -24,6 +24,7 @@ import { keepFilesProgram } from './runtime/files.ts'
 import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
 import { findGpus } from './runtime/machine.ts'
+import { WorkCare } from './runtime/process/work-care.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
@@ -101,6 +102,7 @@ export function createDiskParts(
   const diskChores = [
     new VolumeCopies(init),
     new VolumeSizes(init),
+    new WorkCare(settings.data, around.view),
     new EngineCare({ ...around, settings, logger }),
   ]
   return { volumes, transfers: new VolumeTransfers(volumes, network), diskChores }

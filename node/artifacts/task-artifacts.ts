@@ -4,6 +4,7 @@ import type { FetchFiles } from '../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../protocol/records/job/artifact.ts'
 import { artifactLimits } from '../base/limits.ts'
 import { FilesFailure } from '../files/failure.ts'
+import { filesNeededBy } from '../job-file/needed-files.ts'
 import {
   type NodeFile,
   type NodeImage,
@@ -14,7 +15,6 @@ import {
 } from '../runtime/runtime.ts'
 import { Artifacts } from './artifacts.ts'
 import { ArtifactCare } from './care.ts'
-import { filesNeededBy } from './job-files.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'

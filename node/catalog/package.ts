@@ -22,24 +22,23 @@ const sentence = text({ min: 1, max: 1000 })
 const nameOfOption = /^[a-z][A-Za-z0-9]{0,31}$/
 const value = anything()
 
-const optionSchema = refine(
-  object({
-    description: sentence,
-    type: literal('integer', 'text', 'boolean'),
-    default: value,
-    /** For integers: the least and the greatest that make sense. */
-    min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-    max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-    /** For texts: a regular expression that has to match the whole value. */
-    pattern: optional(text({ min: 1, max: 200 })),
-    /** With this, no upgrade may change the option. It says what to do instead. */
-    fixed: optional(sentence),
-  }),
-  (option, path, complain) => {
-    const problem = valueProblem(option, option.default)
-    if (problem !== undefined) complain(`${path}.default`, problem)
-  },
-)
+export const optionShape = object({
+  description: sentence,
+  type: literal('integer', 'text', 'boolean'),
+  default: value,
+  /** For integers: the least and the greatest that make sense. */
+  min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  /** For texts: a regular expression that has to match the whole value. */
+  pattern: optional(text({ min: 1, max: 200 })),
+  /** With this, no upgrade may change the option. It says what to do instead. */
+  fixed: optional(sentence),
+})
+
+const optionSchema = refine(optionShape, (option, path, complain) => {
+  const problem = valueProblem(option, option.default)
+  if (problem !== undefined) complain(`${path}.default`, problem)
+})
 
 const packageSchema = object({
   package: text({ min: 1, max: 63, pattern: /^[a-z][a-z0-9-]*$/, hint: 'must be a DNS label' }),
@@ -74,14 +73,10 @@ export function readPackage(source: string, written: string): Package {
 
 /** Returns why the option cannot have the value, or undefined if it can. */
 export function valueProblem(
-  {
-    type,
-    pattern,
-    min = 0,
-    max = Number.MAX_SAFE_INTEGER,
-  }: Omit<PackageOption, 'description' | 'default'>,
+  option: Omit<PackageOption, 'description' | 'default'>,
   given: unknown,
 ): string | undefined {
+  const { type, pattern, min = 0, max = Number.MAX_SAFE_INTEGER } = option
   if (type === 'boolean') return typeof given === 'boolean' ? undefined : 'must be true or false'
   if (type === 'text')
     return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a text'

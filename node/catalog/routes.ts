@@ -3,9 +3,7 @@ import {
   anything,
   boolean,
   dictionary,
-  integer,
   list,
-  literal,
   object,
   optional,
   type Schema,
@@ -20,18 +18,8 @@ import { paging } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { planInstallation } from './installation.ts'
-import { type OptionValue, type Package, PackageFailure } from './package.ts'
+import { type OptionValue, optionShape, type Package, PackageFailure } from './package.ts'
 import { findOwnPackage, listPackages } from './sources.ts'
-
-const optionShape = object({
-  description: anyText,
-  type: literal('integer', 'text', 'boolean'),
-  default: anything(),
-  min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-  max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-  pattern: optional(anyText),
-  fixed: optional(anyText),
-})
 
 const packageShape: Shape = {
   name: 'Package',

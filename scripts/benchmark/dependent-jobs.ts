@@ -27,7 +27,7 @@ export async function benchDependentJobs(jobs: number): Promise<Figure[]> {
   return figures
 }
 
-/** On a shared cluster the later shapes would pay for the deletion of the earlier ones, and gain from their compiled code. */
+/** On a shared cluster later shapes would pay for the records of earlier ones, and gain from their compiled code. */
 async function onNewCluster(shape: Shape, jobs: number): Promise<number> {
   const cluster = await LocalCluster.start({ agents: 5 })
   try {

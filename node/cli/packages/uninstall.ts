@@ -61,8 +61,9 @@ async function volumesOf(client: Client, jobs: readonly string[]): Promise<Volum
 }
 
 /**
- * The volumes of jobs that had stopped before, by a plain `uninstall` or one that was interrupted. For an hour the labels
- * of such a job tell whose it was. After that only the very name counts, since `db-prod` need not belong to `db`.
+ * The volumes of jobs that had stopped before, by a plain `uninstall` or one that was interrupted. For an hour the
+ * labels of such a job tell whose it was. After that only the very name counts, since `db-prod` need not belong to
+ * `db`.
  */
 async function leftBefore(client: Client, name: string, jobs: readonly Job[]): Promise<Volume[]> {
   const present = new Set(jobs.map(({ id }) => id))

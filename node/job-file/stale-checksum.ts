@@ -4,7 +4,7 @@
  */
 import type { ArtifactSpec } from '../../protocol/records/job/artifact.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
-import { filesNeededBy } from './job-files.ts'
+import { filesNeededBy } from './needed-files.ts'
 
 type Tasks = Pick<JobSpec, 'tasks'>
 
