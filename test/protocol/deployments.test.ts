@@ -36,6 +36,25 @@ deployments('a version that fails is reverted by itself, and says why', () => {
   assert.is(service.state, 'running', 'whoever submits it again wants it to be tried again')
 })
 
+deployments(
+  'a version for which the old instance had to stop is reverted after one failure',
+  () => {
+    const withoutRoom = { update: { minHealthy: 3 }, resources: { memory: 5000 } }
+    const alone = { update: { order: 'stop-first' }, resources: {} }
+    for (const { update, resources } of [alone, withoutRoom]) {
+      const service = new Service(update, 4)
+      service.submit({ ...good('2'), resources }, update, 4)
+      service.advance(minute)
+      assert.is(service.state, 'successful')
+      service.submit({ ...bad, resources }, update, 4)
+      service.advance(40 * second)
+      assert.is(service.state, 'reverted')
+      assert.is(service.job.deployment!.reason, 'slot 0 has failed: main: exited with 7')
+      assert.equal(service.running, ['2', '2', '2', '2'])
+    }
+  },
+)
+
 deployments('without autoRevert a version that fails stays, and nothing more is done', () => {
   const service = new Service()
   service.submit(bad, { autoRevert: false })

@@ -1,4 +1,5 @@
 /** Finds the instances whose lines are the logs of a job, and gives each line the name of its instance. */
+import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Mark } from './line.ts'
@@ -44,7 +45,7 @@ function marksOfSlots({ type, count }: Plan, { slot, follow }: Part): Mark[] {
   ]
 }
 
-/** What runs, and for slots in which nothing does what was there last. */
+/** What runs, and for slots in which nothing does what was there last. A failure that still matters comes, too. */
 export function presentOf(
   view: ClusterView,
   id: string,
@@ -53,12 +54,29 @@ export function presentOf(
   const { type, count } = planOf(view, id)
   const placeOf = ({ member, body }: AllocationView) => (type === 'system' ? member : body.slot)
   const live = all.filter((each) => !hasEnded(each))
-  const held = new Set(live.map(placeOf))
+  const held = Map.groupBy(live, placeOf)
   // The oldest allocation of a slot comes first.
   const newest = new Map(all.map((each) => [placeOf(each), each]))
   const ended = [...newest.values()].filter((each) => !held.has(placeOf(each)))
+  const lastEnded = new Map(all.filter(hasEnded).map((each) => [placeOf(each), each]))
+  const version = type === 'service' ? view.job(id)?.version : undefined
+  const failed = [...lastEnded.values()].filter(
+    (each) =>
+      each.state === 'failed' &&
+      each.body.version === version &&
+      isPresent(view.memberState(each.member)) &&
+      held.get(placeOf(each))?.every((other) => saysNothingOf(each, other)),
+  )
   // Slots that the job had earlier only matter when nothing runs.
-  return [...live, ...ended.filter(({ body }) => live.length === 0 || body.slot < count)]
+  return [...live, ...failed, ...ended.filter(({ body }) => live.length === 0 || body.slot < count)]
+}
+
+/** Whether the other instance of the slot runs something else, or has not begun. */
+function saysNothingOf(failed: AllocationView, { body }: AllocationView): boolean {
+  return (
+    body.specHash !== failed.body.specHash ||
+    body.tasks.every(({ startedAt }) => startedAt === null)
+  )
 }
 
 export function hasEnded(allocation: AllocationView | undefined): boolean {

@@ -46,7 +46,9 @@ export function presentFailures(all: readonly Allocation[], job: BriefJob): Fail
   const failures = failuresOf(all)
   const placeOf = ({ slot, nodeId }: Allocation) => (job.type === 'system' ? nodeId : slot)
   const well = new Set(all.filter(isWell).map(placeOf))
-  return newestOfSlots(all, job)
+  // The newest allocation of a slot may be one of the version that it has fallen back to.
+  const tried = all.filter(({ version }) => version === job.version)
+  return [...new Set([...newestOfSlots(tried, job), ...newestOfSlots(all, job)])]
     .flatMap((each) => failures.get(each) ?? [])
     .filter(({ allocation }) =>
       allocation.current ? !well.has(placeOf(allocation)) : allocation.version === job.version,

@@ -1,7 +1,8 @@
 /**
  * Finds out how the roll-out of a service's current version goes. The version has failed if a slot has failed with it
  * twice in a row, or if no further slot has got a healthy instance within `update.progressDeadline`. One failure may be
- * the fault of a node, so it is not enough. All is computed from the records, so every steward finds the same.
+ * the fault of a node, so it is not enough, unless the old instance had to stop for it: no healthy one is stopped for a
+ * second try (rollout.ts). All is computed from the records, so every steward finds the same.
  */
 import { type Millis, millisOf } from '../../base/id.ts'
 import { isProven } from '../../records/allocation.ts'
@@ -9,8 +10,10 @@ import type { Outcome } from '../../records/deployment.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
-import { progressDeadlineDefault, progressDeadlineMs } from '../job/update-policy.ts'
+import { madeWayForUpdate } from '../job/stop-reasons.ts'
+import { progressDeadlineDefault, progressDeadlineMs, stopsFirst } from '../job/update-policy.ts'
 import type { Placed } from '../state/placed.ts'
+import type { ReconcileInput } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
 export type Finding = Omit<Outcome, 'version'>
@@ -23,23 +26,32 @@ function isUnderWay(job: Job): boolean {
 }
 
 export function findOutcome(
-  job: Job,
+  { job, allocations, now }: ReconcileInput,
   slots: readonly SlotView[],
-  { isTried, progressBy, now }: { isTried: boolean; progressBy: Millis | undefined; now: Millis },
+  { isTried, progressBy }: { isTried: boolean; progressBy: Millis | undefined },
 ): Finding | undefined {
   if (!isUnderWay(job)) return undefined
-  const failed = slots.find(({ failures }) => failures >= failuresMax)
-  if (failed !== undefined) {
-    const how = failed.failure === undefined ? '' : `: ${failed.failure}`
-    return {
-      state: 'failed',
-      reason: `slot ${failed.slot} has failed ${failed.failures} times${how}`,
-    }
-  }
+  const failed = slots.find(
+    ({ slot, failures }) =>
+      failures >= failuresMax || (failures > 0 && hasOneTry(job, slot, allocations)),
+  )
+  if (failed !== undefined) return { state: 'failed', reason: describeFailure(failed) }
   if (isTried) return job.spec.update.autoPromote ? { state: 'promoted', reason: null } : undefined
   if (progressBy === undefined || now < progressBy) return undefined
   const within = job.spec.update.progressDeadline ?? progressDeadlineDefault
   return { state: 'failed', reason: `no further instance became healthy within ${within}` }
+}
+
+/** Whether the new version cannot run next to the old one, because the job says so or for want of room. */
+function hasOneTry(job: Job, slot: number, allocations: readonly Placed[]): boolean {
+  const hasMadeWay = ({ body, stamp }: Placed) =>
+    body.slot === slot && stamp > job.stamp && madeWayForUpdate(body)
+  return stopsFirst(job) || allocations.some(hasMadeWay)
+}
+
+function describeFailure({ slot, failures, failure }: SlotView): string {
+  const times = failures > 1 ? ` ${failures} times` : ''
+  return `slot ${slot} has failed${times}${failure === undefined ? '' : `: ${failure}`}`
 }
 
 /** Until when one more slot has to get a healthy instance. Undefined while nobody waits for that. */

@@ -46,7 +46,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
     failed: verdicts.flatMap((each) => (each.type === 'failed' ? [each.placed] : [])),
     isOver: isOver(slots, input),
     proof: findProof(job, slots),
-    outcome: findOutcome(job, slots, { isTried, progressBy, now: input.now }),
+    outcome: findOutcome(input, slots, { isTried, progressBy }),
     explain: input.end?.reason ?? rollout.explain,
     wakeAt: earliest(rollout.wakeAt, progressBy, ...wait.map((each) => each.until)),
   }

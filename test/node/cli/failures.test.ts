@@ -84,6 +84,7 @@ test('a failure matters until the slot is well, or somebody has submitted anothe
   const shown = (version: string, ...all: Allocation[]) =>
     presentFailures(all, { ...web, version } as Job).map((each) => each.allocation.id)
   assert.equal(shown('2', good, bad), ['bad'], 'version 2 was reverted')
+  assert.equal(shown('2', bad, good), ['bad'], 'the slot has got version 1 back')
   assert.equal(shown('3', good, bad), [], 'version 3 is what version 1 was')
   const next = allocation('next', 0, {
     state: 'starting',
