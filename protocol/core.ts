@@ -225,6 +225,8 @@ export class MemberCore implements Core {
         replica.joinRecords(from, message.records as ReplicaRecord[], now, from)
         if (message.type === 'begin-request') replica.secure(message.records as ReplicaRecord[])
         this.#settlement.passOnRecords(now, out)
+        // These records may be the first news of a strict slot, and until then nobody was noted as heard.
+        placement.strictSlots.onHeard(from, now)
         return placement.onMessage(from, message, now, out)
       case 'stop-request':
       case 'volume-handover':

@@ -94,6 +94,7 @@ export class TaskArtifacts {
 
   /** What the runtime has to wait for. */
   prepare(task: TaskStart): Pick<TaskStart, 'files' | 'image'> {
+    this.#fetchForLast(task)
     const { artifacts = [], docker } = task.spec
     const archive = docker?.archive
     if (artifacts.length === 0 && archive === undefined) return {}
@@ -103,6 +104,13 @@ export class TaskArtifacts {
     const image = archive && Promise.race([this.#getImage(archive), cancelled.promise])
     void Promise.allSettled([files, image]).then(() => this.#starting.delete(taskKey(task)))
     return { files, ...(image && { image }) }
+  }
+
+  /** A last task has only its `stopGrace`, so its files come while the others run. Its own start tells what fails. */
+  #fetchForLast({ job }: TaskStart): void {
+    const all = this.#view().job(job)?.activeSpec.tasks ?? []
+    const tasks = all.filter(({ role }) => role === 'last')
+    this.fetchAll(filesNeededBy({ tasks })).catch(() => undefined)
   }
 
   /** What is on its way goes on, as another task may wait for it. */

@@ -208,7 +208,7 @@ export class Placement {
 
   onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
     const change = this.inventory.refresh(keys)
-    this.strictSlots.onJobsChanged(change.jobs, now)
+    this.strictSlots.onInventoryChanged(change, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)
     this.#tellWaiting(change, out)

@@ -81,6 +81,8 @@ export interface AllocationBody {
   readonly isStandby?: boolean
   /** It was healthy once and then was not any more. Older agents do not write it. */
   readonly wasHealthy?: boolean
+  /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
+  readonly isStrict?: boolean
   readonly resources: Resources
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
@@ -118,6 +120,13 @@ export function isSameNews(
 ): boolean {
   const { state, healthy, isStandby } = before
   return state === after.state && healthy === after.healthy && isStandby === after.isStandby
+}
+
+/** The reason for an event. A last task that fails changes no state, so nothing else would tell of it. */
+export function toldReason({ reason, tasks }: AllocationBody): string | null {
+  const failed = tasks.filter((task) => task.role === 'last' && task.reason !== null)
+  const notes = failed.map((task) => `${task.name}: ${task.reason}`)
+  return notes.length === 0 ? reason : [reason ?? [], notes].flat().join('; ')
 }
 
 /** Whether services lead to it. */
@@ -229,6 +238,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     proven: optional(boolean()),
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
+    isStrict: optional(boolean()),
     resources: resourcesSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),

@@ -24,6 +24,7 @@ import {
 import { countsSlots, Occupancy } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { type JobVersion, versionOf } from '../job/proven-version.ts'
+import { isStrict } from '../job/strict.ts'
 import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import { newStatus } from '../tasks/task-state.ts'
@@ -206,6 +207,7 @@ export function newAllocation(
     specHash,
     state: 'pending',
     healthy: false,
+    ...(isStrict(spec) && { isStrict: true }),
     resources: slotResources(spec),
     ports,
     ...(volumes && { volumes: volumes.ids }),

@@ -11,8 +11,8 @@ export function reviewLease(
   runner: AllocationRunner,
   now: Millis,
 ): Lease | undefined {
-  if (runner.spec === undefined || !isStrict(runner.spec)) return undefined
-  const lease = leases.review(runner.body, runner.mayRun, leases.timeAt(now))
+  if (!runner.body.isStrict && !isStrict(runner.spec ?? {})) return undefined
+  const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, leases.timeAt(now))
   if (lease.type === 'held') runner.hold(now)
   else if (lease.type === 'waiting') runner.hold(now + 1, lease.because)
   else runner.stop({ state: 'complete', reason: lease.because }, now)

@@ -8,7 +8,12 @@ import { limits } from '../../base/limits.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
-import { type AllocationBody, type AllocationState, isSameNews } from '../../records/allocation.ts'
+import {
+  type AllocationBody,
+  type AllocationState,
+  isSameNews,
+  toldReason,
+} from '../../records/allocation.ts'
 import { keptBody } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
@@ -78,7 +83,8 @@ export class OwnRecords {
     const isAwaited = hasService && body.state === 'stopping'
     this.#context.write(key, body as unknown as Value, statesOnTheWay.has(body.state) && !isAwaited)
     if (previous !== undefined && isSameNews(previous, body)) return
-    const { id: allocation, job, state, healthy, reason } = body
+    const { id: allocation, job, state, healthy } = body
+    const reason = toldReason(body)
     const notification = { allocation, job, member: this.#context.self, state, healthy, reason }
     out.push({ type: 'notify', notification: { type: 'allocation-changed', ...notification } })
   }

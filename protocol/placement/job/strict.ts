@@ -4,11 +4,17 @@
  */
 import type { JobSpec } from '../../records/job/job.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
+import type { Job } from './job.ts'
 
 type Told = Partial<Pick<JobSpec, 'type' | 'singleton' | 'volumes'>>
 
 export function isStrict(spec: Told): boolean {
   return spec.singleton === true || leavesVolumes(spec)
+}
+
+/** Whether the job is strict, or the version that its slots fall back to. */
+export function hasStrictVersion(job: Job | undefined): boolean {
+  return job !== undefined && (isStrict(job.spec) || isStrict(job.proven?.spec ?? {}))
 }
 
 /**

@@ -6,7 +6,7 @@
 
 import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
-import { isSameNews } from '../../records/allocation.ts'
+import { isSameNews, toldReason } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
 import { newestVersionOf } from '../job/deployment.ts'
 import { type Job, jobVersion } from '../job/job.ts'
@@ -92,9 +92,9 @@ function notificationsOfAllocation(
 ): Notification[] {
   // An allocation whose record is gone had ended long before.
   if (now === undefined || !isNews({ author: now.member, stamp: now.stamp }, sources)) return []
-  const { id: allocation, job, state, healthy, reason } = now.body
+  const { id: allocation, job, state, healthy } = now.body
   if (before !== undefined && isSameNews(before.body, now.body)) return []
-  const told = { allocation, job, member: now.member, state, healthy, reason }
+  const told = { allocation, job, member: now.member, state, healthy, reason: toldReason(now.body) }
   return [{ type: 'allocation-changed', ...told }]
 }
 

@@ -34,7 +34,7 @@ export type Lease =
   /** The guard kills the tasks at this time, unless it is told of a later one. */
   | { readonly type: 'held'; readonly guardedUntil: Millis }
   /** No task may start. `because` is null for a moment after the voters were asked. */
-  | { readonly type: 'waiting'; readonly because: string | null }
+  | { readonly type: 'waiting'; readonly because: string | null; readonly hasRival: boolean }
   /** Tasks that run have to end. */
   | { readonly type: 'over'; readonly because: string }
 
@@ -77,8 +77,8 @@ export class Leases {
     asked.promisedAt.set(from, askedAt)
   }
 
-  /** What the allocation may do now. `mayRun`: some of its tasks may run already. */
-  review(body: AllocationBody, mayRun: boolean, now: Millis): Lease {
+  /** What the allocation may do now. With `cannotWait` its tasks may run already, or it is stopping. */
+  review(body: AllocationBody, cannotWait: boolean, now: Millis): Lease {
     const { leaseMs } = this.#init.config
     const asked = this.#askedFor(body.id, now)
     const voters = this.#init.voters.list()
@@ -89,10 +89,11 @@ export class Leases {
     }
     const because = this.#missing(body, asked, voters, now)
     // The tasks of an earlier agent have a guard, so there is time to ask for their lease again.
-    const isOver = mayRun && now >= Math.max(agreed ?? 0, asked.since) + leaseMs
+    const isOver = cannotWait && now >= Math.max(agreed ?? 0, asked.since) + leaseMs
     if (isOver) asked.lastCallAt ??= now
     if (now >= (asked.lastCallAt ?? now) + lastCallMs) return { type: 'over', because }
-    return { type: 'waiting', because: now < asked.since + lastCallMs ? null : because }
+    const hasRival = this.#init.promises.rivalOf(body, now) !== undefined
+    return { type: 'waiting', because: now < asked.since + lastCallMs ? null : because, hasRival }
   }
 
   /**

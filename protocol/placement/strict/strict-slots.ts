@@ -3,12 +3,13 @@
  * counted.
  */
 import type { Config } from '../../base/config.ts'
-import type { JobId, MemberId, Millis } from '../../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
-import { isStrict } from '../job/strict.ts'
+import { isEnded } from '../../records/allocation.ts'
+import { hasStrictVersion } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
-import type { Inventory } from '../state/inventory.ts'
+import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { Answers } from './answers.ts'
 import { Leases } from './leases.ts'
 import { Promises } from './promises.ts'
@@ -31,6 +32,8 @@ export class StrictSlots {
   readonly #answers: Answers
   readonly #keeper: VoterKeeper
   readonly #jobs = new SparseSet<JobId>()
+  /** They need their leases until they have ended, also if their job is deleted or is no longer strict. */
+  readonly #allocations = new SparseSet<AllocationId>()
 
   constructor(init: StrictSlotsInit) {
     this.#init = init
@@ -42,13 +45,14 @@ export class StrictSlots {
     this.#keeper = new VoterKeeper(own)
   }
 
-  /** Whether any job has strict slots. */
+  /** Whether any job or allocation is strict. */
   get areThere(): boolean {
-    return this.#jobs.size > 0
+    return this.#jobs.size > 0 || this.#allocations.size > 0
   }
 
   adopt(other: StrictSlots): void {
     for (const job of other.#jobs) this.#jobs.add(job)
+    for (const id of other.#allocations) this.#allocations.add(id)
   }
 
   start(now: Millis): void {
@@ -56,13 +60,17 @@ export class StrictSlots {
     if (this.areThere) this.#keeper.onChanged(now)
   }
 
-  onJobsChanged(jobs: readonly JobId[], now: Millis): void {
+  onInventoryChanged({ jobs, allocations }: InventoryChange, now: Millis): void {
     const { inventory } = this.#init
     const wereThere = this.areThere
     for (const id of jobs) {
-      const job = inventory.job(id)
-      if (job !== undefined && isStrict(job.spec)) this.#jobs.add(id)
+      if (hasStrictVersion(inventory.job(id))) this.#jobs.add(id)
       else this.#jobs.delete(id)
+    }
+    for (const id of allocations) {
+      const body = inventory.allocation(id)?.body
+      if (body?.isStrict && !isEnded(body.state)) this.#allocations.add(id)
+      else this.#allocations.delete(id)
     }
     if (this.areThere && !wereThere) this.#keeper.onChanged(now)
   }

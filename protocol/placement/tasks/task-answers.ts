@@ -77,7 +77,7 @@ export function onStartFailed(
   if (!definite) return startUnknown(run, detail, now)
   const failed = { ...run, starting: null, wasStopAsked: false }
   const rule = { ...facts, restart: facts.restartUnstarted }
-  return onEnded(failed, { exitCode: null, reason: detail }, rule, now)
+  return onEnded(failed, { exitCode: null, reason: run.restartCause ?? detail }, rule, now)
 }
 
 /** While the allocation is stopping, the end of a task is no failure, and the task is not started again. */

@@ -38,16 +38,16 @@ function checkDueAt(run: TaskRun, check: number): Millis | undefined {
   return restartDueAt(spec, run.checks[check]!, startedAt)
 }
 
-/** When a last task is killed. Undefined for all others, and while it does not run. */
-export function overdueAt({ spec, status }: TaskRun): Millis | undefined {
-  const { role, state, startedAt } = status
-  if (role !== 'last' || state !== 'running' || startedAt === null) return undefined
-  return startedAt + durationMs(spec?.stopGrace ?? '0s')
+/** When the time of a last task is over. Undefined for all others, before its turn, and once it is being ended. */
+export function overdueAt({ spec, status, turnAt, restartCause }: TaskRun): Millis | undefined {
+  if (turnAt === null || status.state === 'exited' || restartCause !== null) return undefined
+  return turnAt + durationMs(spec?.stopGrace ?? '0s')
 }
 
-/** When `advance` will have something to do for the task. There is no such time while an answer is awaited. */
+/** When `advance` will have something to do for the task. Only a last task has a limit for the answer to its start. */
 export function momentsOf(run: TaskRun, isStopping: boolean): Millis[] {
-  if (run.starting !== null || run.stopping !== null) return []
+  if (run.stopping !== null || run.wasStopAsked) return []
+  if (run.starting !== null && run.turnAt === null) return []
   if (run.retryAt !== null) return [run.retryAt]
   if (isStopping) return [overdueAt(run) ?? []].flat()
   return run.checks.flatMap((_, check) => checkDueAt(run, check) ?? [])

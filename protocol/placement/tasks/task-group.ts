@@ -8,6 +8,7 @@ import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import type { AllocationBody, TaskStatus } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import { mayRepeat, triesOf } from '../job/batch.ts'
 import { stopRetryAfterMs } from '../job/restart.ts'
 import { type EndRule, endRuleOf } from './end-rule.ts'
 import type { CheckReport } from './health.ts'
@@ -148,6 +149,8 @@ export class TaskGroup {
       reattached(run, found.get(run.status.name), this.#endRule(run), facts),
     )
     const isStopping = this.#owner.plannedEnd !== undefined
+    const { spec, body } = this.#owner
+    if (spec?.type === 'batch' && !mayRepeat(spec, triesOf(body))) return
     if (!this.mayRun && !isStopping && !this.isDone && this.failure === null)
       this.#runs = begunAnew(this.#runs)
   }
@@ -254,20 +257,29 @@ export class TaskGroup {
     return stopTask(run, body, step, { delayMs: this.#owner.stopDelayMs(run.spec, step.now) })
   }
 
-  /** Nobody waits for what a last task lacks, or for one that takes too long. */
-  #driveLast(run: TaskRun, step: RunStep): TaskRun {
-    if (run.starting !== null || run.stopping !== null) return run
-    if (run.retryAt !== null && step.now < run.retryAt) return run
-    if (run.mayRun) {
-      const isOverdue = step.now >= (overdueAt(run) ?? Number.POSITIVE_INFINITY)
-      const restartCause = run.restartCause ?? (isOverdue ? tookTooLong(run) : null)
-      if (restartCause === null) return run
-      return stopTask({ ...run, restartCause }, this.#owner.body, step, { graceMs: 0 })
-    }
+  /** Nobody waits for a last task that takes too long, whether it runs or still gets its files. */
+  #driveLast(before: TaskRun, step: RunStep): TaskRun {
+    if (before.stopping !== null || before.wasStopAsked) return before
+    if (before.retryAt !== null && step.now < before.retryAt) return before
+    const isOverdue = step.now >= (overdueAt(before) ?? Number.POSITIVE_INFINITY)
+    const turnAt = before.turnAt ?? before.status.startedAt ?? step.now
+    const run = { ...before, turnAt, retryAt: null }
+    const restartCause = run.restartCause ?? (isOverdue ? tookTooLong(run) : null)
+    if (restartCause === null) return run.mayRun ? run : this.#startLast(run, step)
+    if (!run.mayRun) return settled(run, null, restartCause)
+    return stopTask({ ...run, restartCause }, this.#owner.body, step, { graceMs: 0 })
+  }
+
+  /** It waits for nothing but a lease that may still come, as after a restart of the agent. */
+  #startLast(run: TaskRun, step: RunStep): TaskRun {
     // There is nothing to clean up.
     if (this.#runs.every(({ status }) => status.startedAt === null)) return settled(run, null, null)
     const missing = run.spec && step.missingDocument(run.spec)
-    return missing === undefined ? this.#start(run, step) : settled(run, null, missing)
+    if (missing !== undefined) return settled(run, null, `did not run: ${missing}`)
+    const { lease } = step
+    if (lease === undefined || lease.type === 'held') return this.#start(run, step)
+    if (lease.type === 'waiting' && !lease.hasRival) return run
+    return settled(run, null, 'did not run, because its slot may run elsewhere')
   }
 
   #endFacts(run: TaskRun): EndFacts {
@@ -283,6 +295,7 @@ export class TaskGroup {
   }
 }
 
-function tookTooLong({ spec }: TaskRun): string {
-  return `was killed after its stopGrace of ${spec?.stopGrace}`
+function tookTooLong({ spec, status }: TaskRun): string {
+  const what = status.state === 'running' ? 'was killed after' : 'could not start within'
+  return `${what} its stopGrace of ${spec?.stopGrace}`
 }

@@ -5,7 +5,8 @@
  * prepare, init: one after the other ──▶ main, sidecar: together ──▶ main ends ──▶ sidecars end ──▶ last: one by one
  * ```
  * A main task that is restarted does not start this anew. It begins anew if nothing of the allocation runs any more
- * when an agent takes over, because what `init` has done may be gone with a restart of the machine.
+ * when an agent takes over, because what `init` has done may be gone with a restart of the machine. A batch that has
+ * no repeat left goes on where it was.
  */
 import { isAhead, isBeside, roleOf } from '../../records/job/role.ts'
 import { isDone } from './task-due.ts'

@@ -50,6 +50,8 @@ export interface TaskRun {
   readonly wasStopAsked: boolean
   /** No new attempt to start or to stop the task is made before this time. null for at once. */
   readonly retryAt: Millis | null
+  /** When the turn of a last task has come. Its `stopGrace` counts from then. */
+  readonly turnAt: Millis | null
   readonly stopFailures: number
   /** Why the task has to be stopped and started again, which counts as a failure. */
   readonly restartCause: string | null
@@ -94,6 +96,7 @@ export function taskOf(job: JobSpec | undefined, status: TaskStatus): TaskRun {
     stopping: null,
     wasStopAsked: false,
     retryAt: null,
+    turnAt: null,
     stopFailures: 0,
     restartCause: null,
     // An earlier agent may have left before it could end the allocation. Then this one does it.
@@ -251,7 +254,10 @@ export function reattached(
     const going = { ...started(run, found, startedAt), checks, isWatched }
     return isKnown(run.status, found) ? { ...going, status: run.status } : going
   }
-  const { state } = run.status
+  const { state, role } = run.status
+  // A runtime knows a task before it begins. This one has not begun, and no restart would make up for that.
+  if (role === 'last' && state === 'starting' && found === undefined)
+    return { ...startPutOff(run, now), isUnobserved: false, retryAt: null }
   if (state === 'backing-off') return { ...run, retryAt: now + rule.restart.delayMs }
   if (state === 'pending' || state === 'exited') return run
   return ended(mayHaveRun(run, now), endOf(found), rule, now)

@@ -11,7 +11,7 @@ import { type AllocationBody, isLive } from '../../records/allocation.ts'
 import { lastTry, triesOf } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { lateReason, scheduleOfRun } from '../job/scheduled-run.ts'
-import { isStrict } from '../job/strict.ts'
+import { hasStrictVersion } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { BeginRequest, BeginResponse } from '../state/message.ts'
@@ -24,7 +24,7 @@ type BeginQuestion = Pick<BeginRequest, 'job' | 'slot' | 'allocation' | 'tries'>
 
 export interface WitnessInit {
   readonly context: Pick<PlacementContext, 'medianTime' | 'scheduleLag' | 'steadyTime'>
-  readonly inventory: Pick<Inventory, 'job' | 'runsOf' | 'allocationsOf'>
+  readonly inventory: Pick<Inventory, 'job' | 'runsOf' | 'allocationsOf' | 'allocation'>
   readonly promises: Pick<Promises, 'rivalOf'>
   /** Returns the replica's record of an allocation, to attach to an answer. */
   readonly recordOf: (placed: Placed) => unknown
@@ -55,9 +55,11 @@ export class Witness {
   /** What this member knows. A host asks itself first, since its witness may have been away for a while. */
   judge({ job: id, slot, allocation, tries }: BeginQuestion, now: Millis): Verdict {
     const { inventory, context } = this.#init
+    // Whatever is no scheduled run asks for a lease, although the newest version of its job may need none.
+    if (scheduleOfRun(id) === undefined)
+      return this.#promise({ job: id, slot, id: allocation }, now)
     const job = inventory.job(id)
     if (job === undefined) return { mayBegin: false }
-    if (isStrict(job.spec)) return this.#promise({ job: id, slot, id: allocation }, now)
     const others = inventory.allocationsOf(id).filter(({ body }) => body.id !== allocation)
     const last = lastTry(job, ofSlot(others, slot))
     if (last !== undefined && triesOf(last.body) > tries)
@@ -70,7 +72,9 @@ export class Witness {
   #promise(asked: Pick<AllocationBody, 'job' | 'slot' | 'id'>, now: Millis): Verdict {
     const { inventory, promises, context } = this.#init
     const rival = promises.rivalOf(asked, context.steadyTime(now))
-    const isNoted = inventory.allocationsOf(asked.job).some(({ body }) => body.id === asked.id)
+    const body = inventory.allocation(asked.id)?.body
+    const isNoted =
+      body !== undefined && (body.isStrict ?? hasStrictVersion(inventory.job(asked.job)))
     return { mayBegin: isNoted && rival === undefined, rival }
   }
 }

@@ -136,4 +136,61 @@ strictSlots('a slot with onLost: new goes on elsewhere with an empty volume', ()
   assert.equal(agents.tasks(), [`one.0@${after}`])
 })
 
+const main = { name: 'main', process: { command: ['sleep', '1000'] } }
+
+strictSlots('a strict version keeps its lease while the newest version is not strict', () => {
+  const volumes = [{ name: 'data', size: 100 }]
+  const agents = start({ singleton: true, volumes })
+  const tasks = [{ ...main, process: { command: ['crash', '500', '7'] } }]
+  agents.submit('a', { id: 'one', volumes, tasks, update: { autoRevert: false } })
+  agents.advance(40 * second)
+  assert.equal(agents.running('one'), ['sleep 1000'])
+  const { length } = agents.starts
+  agents.advance(4 * leaseMs)
+  assert.equal([agents.running('one'), agents.starts.length], [['sleep 1000'], length])
+})
+
+const unlock = { name: 'unlock', role: 'last', process: { command: ['unlock'] } }
+
+function unlocks(agents: Agents): number {
+  return agents.starts.filter(({ command }) => command === 'unlock').length
+}
+
+strictSlots('a node that comes back runs no last task beside the next instance', () => {
+  const agents = start({ singleton: true, tasks: [main, unlock] })
+  const before = host(agents)
+  agents.powerOff(before)
+  agents.advance(4 * leaseMs)
+  const next = agents.tasks((allocation) => allocation)
+  agents.start(before)
+  agents.advance(2 * leaseMs)
+  assert.equal([unlocks(agents), agents.tasks((allocation) => allocation)], [0, next])
+  const { body } = agents.core(before).view().allocation(agents.starts[0]!.allocation)!
+  assert.is(body.state, 'complete')
+  assert.is(body.tasks[1]!.reason, 'did not run, because its slot may run elsewhere')
+})
+
+strictSlots('a node that is cut off runs no last task', () => {
+  const agents = start({ singleton: true, tasks: [main, unlock] })
+  agents.network.partition([host(agents)], othersThan(host(agents)))
+  agents.advance(2 * leaseMs)
+  assert.equal([unlocks(agents), agents.tasks()], [0, []])
+})
+
+strictSlots('the last task of a deleted job gets a lease, also late or with a new agent', () => {
+  for (const isRestarted of [false, true]) {
+    const slow = { ...main, stopDelay: isRestarted ? '0s' : '25s' }
+    const agents = start({ singleton: true, tasks: [slow, unlock] })
+    const before = host(agents)
+    if (isRestarted) agents.kill(before)
+    const deletion = { type: 'delete-job', job: 'one', ifMatch: null, copies: null } as const
+    agents.ask(othersThan(before)[0]!, deletion)
+    agents.advance(5 * second)
+    assert.is(unlocks(agents), 0)
+    if (isRestarted) agents.start(before)
+    agents.advance(3 * leaseMs)
+    assert.equal([unlocks(agents), agents.tasks()], [1, []])
+  }
+})
+
 strictSlots.run()

@@ -121,7 +121,9 @@ roles('a stop ends the main tasks, then the sidecars, and then the last tasks ru
   machine.started(id, 'clean')
   assert.is(stageOf(machine.body(id)), 'last: clean runs')
   assert.is(machine.committedCpu(), 200)
-  assert.equal(machine.exited(id, 1, 'clean'), [`notify ${id} complete (drain)`])
+  assert.equal(machine.exited(id, 1, 'clean'), [
+    `notify ${id} complete (drain; clean: exited with 1)`,
+  ])
   assert.is(machine.body(id).tasks[0]!.reason, 'exited with 1')
 })
 
@@ -142,6 +144,50 @@ roles('a last task that takes too long is killed, and one of an idle instance ne
   idle.failed(`start-task ${id} server`)
   stop(idle)
   assert.is(idle.body(id).state, 'complete')
+})
+
+roles('the time of a last task includes its start, and an event says that it did not run', () => {
+  for (const isStopFirst of [false, true]) {
+    const machine = begin([['server'], ['clean', 'last']])
+    machine.started(id)
+    stop(machine)
+    machine.stopped(id)
+    assert.equal(machine.toDeadline(), { afterMs: 10_000, effects: [`stop-task ${id} clean`] })
+    const answers = [
+      () => machine.failed(`start-task ${id} clean`),
+      () => machine.stopped(id, 'clean', null),
+    ]
+    assert.equal(
+      (isStopFirst ? answers.reverse() : answers).flatMap((answer) => answer()),
+      [`notify ${id} complete (drain; clean: could not start within its stopGrace of 10s)`],
+    )
+  }
+})
+
+const once = { type: 'batch', restart: { attempts: 0 } }
+
+/** What the next agent starts, if it finds that these tasks have ended with 0. */
+function askedAfter(machine: Machine, done: readonly string[]): string[] {
+  const next = new Machine({ records: machine.records, now: machine.now })
+  next.start(done.map((task) => ({ ...found, allocation: id, task, running: false, exitCode: 0 })))
+  return asked(next)
+}
+
+roles('the next agent does not repeat the init task of a batch that may not be repeated', () => {
+  const machine = begin([['fetch', 'init'], ['work']], once)
+  machine.started(id, 'fetch')
+  assert.equal(askedAfter(machine, ['fetch']), ['start work'])
+})
+
+roles('the next agent starts a last task that was asked for, unless it has begun', () => {
+  const after = (done: readonly string[]) => {
+    const machine = begin([['work'], ['report', 'last']], once)
+    machine.started(id, 'work')
+    machine.exited(id, 0, 'work')
+    return askedAfter(machine, done)
+  }
+  assert.equal(after(['work']), ['start report'])
+  assert.equal(after(['work', 'report']), [])
 })
 
 roles('a batch ends with its main tasks, whatever the others do', () => {
