@@ -14,11 +14,13 @@ import {
   optional,
 } from '../../protocol/base/schema.ts'
 import type { PlannedSlot, PlanView } from '../../protocol/contract/plan.ts'
+import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { runsAlone } from '../../protocol/placement/job/strict.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
 import { minHealthyDefault } from '../../protocol/records/job/update.ts'
+import { keptVolumes } from '../../protocol/records/job/volume.ts'
 import { differences } from '../base/differences.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { fromCore, problemShape } from '../http/problem.ts'
@@ -105,7 +107,7 @@ export function planRoutes(backend: Backend): Route[] {
     const view = backend.view()
     const found = view.plan(spec, ifMatchOf(headers))
     if ('problem' in found) throw fromCore(found.problem)
-    return toPlan(found, nodeNames(view))
+    return toPlan(found, nodeNames(view), view.volumes())
   }
   const common = { method: 'POST', headers: ifMatch, body: jobSpecShape, answers } as const
   return [
@@ -126,7 +128,11 @@ export function planRoutes(backend: Backend): Route[] {
 
 export type Plan = ReturnType<typeof toPlan>
 
-export function toPlan(plan: PlanView, nameOf: (member: string) => string) {
+export function toPlan(
+  plan: PlanView,
+  nameOf: (member: string) => string,
+  volumes: readonly VolumeView[] = [],
+) {
   const { effect, from, to } = plan
   const current = from && specWithCount(from)
   const changes = current === undefined ? [] : differences(current, to, '').slice(0, changesMax)
@@ -156,6 +162,7 @@ export function toPlan(plan: PlanView, nameOf: (member: string) => string) {
     notes: [
       ...notesOnFailed(plan, changes.length),
       ...notesOnFiles(plan),
+      ...notesOnVolumes(plan, volumes),
       ...notesOnSchedule(to),
       ...notesOnServices(to),
       ...notesOnFirstStart(to),
@@ -192,6 +199,28 @@ function notesOnFailed({ from, takenBack }: PlanView, changes: number): string[]
 function notesOnFiles({ from, to }: PlanView): string[] {
   const stale = from && staleChecksum(from.spec, to)
   return stale ? [`${stale}.`] : []
+}
+
+/** Data goes by the names of job and volume. So another name begins empty, and a new job may find old data. */
+function notesOnVolumes({ from, to }: PlanView, all: readonly VolumeView[]): string[] {
+  const isIn = (spec: JobSpec, { name, isOfNode }: VolumeView) =>
+    keptVolumes(spec).some((each) => each.name === name && (each.keep === 'node') === isOfNode)
+  const namesOf = (some: VolumeView[]) =>
+    [...new Set(some.map(({ name }) => `\`${name}\``))].join(', ')
+  const own = all.filter(
+    ({ job, state }) => job === to.id && state !== 'left-behind' && state !== 'deleted',
+  )
+  const left = namesOf(
+    own.filter((each) => !isIn(to, each) && (from ? isIn(from.spec, each) : to.volumes)),
+  )
+  const found = namesOf(own.filter((each) => isIn(to, each) && !(from && isIn(from.spec, each))))
+  const where = `\`starling volumes ${to.id}\``
+  return [
+    left &&
+      `The job no longer gets what is in volume ${left}: a volume with another name or \`keep\` does not take it ` +
+        `over. The data stays until you delete it, and ${where} shows where.`,
+    found && `The job gets what is in volume ${found} from earlier, which ${where} shows.`,
+  ].filter((note) => note !== '')
 }
 
 /** An interval needs none. */

@@ -1,7 +1,7 @@
 /** `snapshot`: writes the whole state as JSON to a file or to standard output. */
-import { createWriteStream } from 'node:fs'
 import { pipeline } from 'node:stream/promises'
 import { type Command, InvalidArgumentError } from 'commander'
+import { writeWholeFile } from '../base/whole-file.ts'
 import { type CommonOptions, clientOf, talking } from './command.ts'
 import { CommandFailure } from './failure.ts'
 
@@ -21,10 +21,11 @@ export function addSnapshot(program: Command): void {
         throw new InvalidArgumentError('the file is given twice')
       const file = word ?? options.output
       const answer = await clientOf(options, command).open({ path: '/v1/snapshot' })
-      const target = file === undefined ? process.stdout : createWriteStream(file)
       try {
-        await pipeline(answer, target, { end: file !== undefined })
+        if (file === undefined) await pipeline(answer, process.stdout, { end: false })
+        else await writeWholeFile(file, answer)
       } catch (error) {
+        answer.destroy()
         throw new CommandFailure(`the snapshot is not complete: ${(error as Error).message}`)
       }
     })

@@ -8,6 +8,7 @@ import type { Run } from '../api/batches.ts'
 import type { Cluster } from '../api/cluster.ts'
 import type { Deployment } from '../api/deployments.ts'
 import type { Job, Why } from '../api/jobs.ts'
+import type { Volume } from '../api/volumes.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
@@ -38,6 +39,7 @@ interface Status {
   readonly outputs: readonly LastOutput[]
   /** How far the files and images are for which instances wait. */
   readonly download?: string | undefined
+  readonly volumes?: readonly Volume[]
 }
 
 export function addStatus(program: Command): void {
@@ -61,7 +63,10 @@ export function addStatus(program: Command): void {
     const outputs = await readOutputs(client, job, allocations)
     const runs = job.schedule ? await client.list<Run>(`${path}/runs`) : []
     const download = await new Downloads(client).look(job, allocations)
-    const status = { job, runs, deployments, allocations, why, outputs, download }
+    const volumes = job.spec.volumes
+      ? await client.list<Volume>('/v1/volumes', { job: job.id })
+      : []
+    const status = { job, runs, deployments, allocations, why, outputs, download, volumes }
     if (options.json) printJson(status)
     else print(showStatus(status, Date.now()))
   })
@@ -89,6 +94,7 @@ export function showStatus(status: Status, now: number): string {
     runs.length > 0 ? showRuns(runs, now) : '',
     deployments.length > 1 ? showDeployments(deployments) : '',
     showSlots(status, now),
+    showMissingCopies(status, now),
     ...outputs.map(showOutput),
     ...adviceOn(status).map((line) => `→ ${line}\n`),
   ]
@@ -162,6 +168,17 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
   const heads = ['SLOT', 'VERSION', 'NODE', 'STATE', 'HEALTHY', 'AGE', 'LAST FAILURE']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
+}
+
+/** A job looks healthy while its copies grow old. */
+function showMissingCopies({ volumes = [] }: Status, now: number): string {
+  const lines = volumes.map(({ name, slot, state, copyFailure, copiedAt }) => {
+    if (copyFailure === null || state === 'left-behind' || state === 'deleted') return ''
+    const how =
+      copiedAt === null ? 'has no copy' : `was last copied ${duration(now - copiedAt)} ago`
+    return `volume ${name} of slot ${slot} ${how}: ${copyFailure}\n`
+  })
+  return lines.join('')
 }
 
 function firstLine(text: string | undefined): string | undefined {

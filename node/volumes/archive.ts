@@ -9,6 +9,7 @@ import { createWriteStream } from 'node:fs'
 import { pipeline as connect, type Readable, Transform } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { finished, pipeline } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
 import { untilDrained } from '../base/pass-on.ts'
 import { whileThereIsRoom } from '../files/room.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
@@ -18,6 +19,11 @@ import { RuntimeFailure } from '../runtime/runtime.ts'
 export const unreadable = 'volume-unreadable'
 /** GNU tar says with this that a file was changed while it was read. */
 const changed = 1
+/**
+ * ACLs and capabilities are extended attributes, too. `--acls` would name users, whose numbers differ between machines.
+ * The labels of SELinux belong to the machine.
+ */
+const attributes = ['--xattrs', '--xattrs-include=*', '--xattrs-exclude=security.selinux']
 
 export interface Packing {
   /** Files may change meanwhile. The archive then has them as they were at some moment. */
@@ -40,7 +46,9 @@ export async function packDirectory(
   { isInUse, index }: Packing,
 ): Promise<Packed> {
   const changes = index === undefined ? [] : ['-g', index, '--no-check-device']
-  const options = (await isGnu()) ? ['-S', '--numeric-owner', ...changes] : []
+  const options = (await isGnu())
+    ? ['-S', '--format=posix', '--numeric-owner', ...attributes, ...changes]
+    : []
   const command = ['tar', '-c', ...options, '-f', '-', '-C', directory, '.']
   const { child, ended } = run(command, isInUse ? changed : 0)
   const hash = createHash('sha256')
@@ -75,8 +83,13 @@ const end = Buffer.alloc(1024)
  * Resolves with the SHA-256 of the archive once all of it is on the disk. An archive of changes goes into the directory
  * that has what came before. It also removes the files that had gone by then.
  */
-export async function unpackInto(directory: string, archive: Readable): Promise<string> {
-  const options = (await isGnu()) ? ['--numeric-owner', '-g', '/dev/null'] : []
+export async function unpackInto(
+  directory: string,
+  archive: AsyncIterable<Buffer>,
+): Promise<string> {
+  // For others than root, GNU tar 1.34 fails at a read-only file with attributes, and the slot could not go on.
+  const kept = process.getuid?.() === 0 ? attributes : []
+  const options = (await isGnu()) ? ['--numeric-owner', ...kept, '-g', '/dev/null'] : []
   const command = ['tar', '-x', '-p', ...options, '-f', '-', '-C', directory]
   const { child, ended } = run(command, 0)
   const hash = createHash('sha256')
@@ -95,8 +108,41 @@ export async function unpackInto(directory: string, archive: Readable): Promise<
   child.stdin!.end()
   await ended
   if (!last.equals(end)) throw new RuntimeFailure(unreadable, 'the archive broke off', true)
+  if (!(await isGnu())) await requireNoSparseFiles(directory)
   await run(['sync', '-f', directory], 0).ended
   return hash.digest('hex')
+}
+
+/** The tar of BusyBox says nothing about a file with holes, and leaves its pieces under another name. */
+async function requireNoSparseFiles(directory: string): Promise<void> {
+  const { child, ended } = run(['find', directory, '-type', 'd', '-name', 'GNUSparseFile.*'], 1)
+  const [found] = await Promise.all([text(child.stdout!), ended])
+  if (found === '') return
+  const message = 'the tar of the node cannot unpack files with holes: install GNU tar there'
+  throw new RuntimeFailure('volume-failed', message, true)
+}
+
+const gzipMark = Buffer.from([0x1f, 0x8b])
+
+/** Passes on an archive, without its compression if that is gzip. */
+export async function* uncompressed(archive: Readable): AsyncGenerator<Buffer> {
+  const chunks: AsyncIterableIterator<Buffer> = archive.iterator({ destroyOnReturn: false })
+  let head = Buffer.alloc(0)
+  while (head.length < gzipMark.length) {
+    const { done, value } = await chunks.next()
+    if (done) break
+    head = Buffer.concat([head, value])
+  }
+  async function* whole() {
+    yield head
+    yield* chunks
+  }
+  if (!head.subarray(0, gzipMark.length).equals(gzipMark)) return yield* whole()
+  try {
+    yield* connect(whole, createGunzip(), () => undefined)
+  } catch (error) {
+    throw new RuntimeFailure(unreadable, `gzip: ${(error as Error).message}`, true, error)
+  }
 }
 
 let gnu: Promise<boolean> | undefined

@@ -10,29 +10,37 @@
  *   chain.json   the archives of the newest copy
  *   index        what they have, for tar
  *   at-rest      the newest copy has all that is in it. It is removed when a task begins
+ *   copying/     the next archive, and the next versions of these three
  * ```
+ * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy
+ * of the new content.
  */
-import { copyFile, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { durationMs } from '../../protocol/records/job/duration.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { roleOf } from '../../protocol/records/job/role.ts'
 import { copiedEveryDefault, copiesOf, type VolumeSpec } from '../../protocol/records/job/volume.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { Chore } from '../base/chore.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import { packInto } from './archive.ts'
-import { atRest, contentOf, type VolumeDirectories } from './directories.ts'
+import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
 
 const lookMs = 15_000
 /** After a failure, the next copy is tried this much later. */
 const retryMs = 60_000
-const snapshotMs = 3600_000
+/** A snapshot command may take ten times `every`, and an hour at most. */
+const [snapshotRounds, snapshotMaxMs] = [10, 3600_000]
+/** Each archive takes room on the disk, but one large volume must not hold up all others. */
+const packingMax = 2
 /** So many are unpacked at most. */
 const chainMax = 12
+const chainFile = 'chain.json'
 
 export interface VolumeCopiesInit {
   readonly self: MemberId
@@ -48,86 +56,168 @@ export interface Archive {
   readonly bytes: number
 }
 
+interface Attempt {
+  readonly volume: VolumeView
+  readonly settings: Copying
+  readonly begunAt: number
+  /** What it waits for, for a person. */
+  step: string
+}
+
+type Copying = Pick<VolumeSpec, 'copies' | 'every' | 'onLost' | 'snapshot'>
+
 export class VolumeCopies extends Chore {
   readonly #init: VolumeCopiesInit
   /** Maps each volume to the time when a copy of it last failed. */
   readonly #failedAt = new Map<string, number>()
+  readonly #underWay = new Map<string, Attempt>()
+  readonly #packing = new Set<Promise<unknown>>()
 
   constructor(init: VolumeCopiesInit) {
     super(lookMs)
     this.#init = init
   }
 
-  /** Copies what is due, one volume after the other. Never rejects. */
+  /** Begins the copies that are due, and tells of those that are late. It waits for none of them. Never rejects. */
   async look(): Promise<void> {
-    const { view, self, tell } = this.#init
-    for (const volume of view().volumes()) {
-      const settings = volume.member === self ? this.#settingsOf(volume) : undefined
-      const now = view().time()
-      const failedAt = this.#failedAt.get(volume.id) ?? 0
-      if (settings === undefined || now < failedAt + retryMs) continue
-      if (!isDue(volume, settings, now) || (await this.#isUnchanged(volume))) continue
-      try {
-        const archives = await this.#copy(volume, settings)
-        tell({ type: 'volume-copied', volume: volume.id, outcome: { at: now, archives } })
-        this.#failedAt.delete(volume.id)
-      } catch (error) {
-        this.#failedAt.set(volume.id, now)
-        const failure = (error as Error).message
-        tell({ type: 'volume-copied', volume: volume.id, outcome: { failure } })
-      }
+    const { view, self } = this.#init
+    const now = view().time()
+    for (const { volume, settings, begunAt, step } of this.#underWay.values()) {
+      const { every = copiedEveryDefault } = settings
+      if (now >= begunAt + durationMs(every))
+        this.#tellFailure(volume, `the copy takes longer than ${every}, and ${step}`)
+    }
+    const idle = view()
+      .volumes()
+      .filter(({ id, member }) => member === self && !this.isCopying(id))
+    for (const volume of idle) {
+      const settings = this.#settingsOf(volume)
+      if (settings === undefined || now < (this.#failedAt.get(volume.id) ?? 0) + retryMs) continue
+      // Without a chain the content has come from elsewhere, as by a restore, so the newest copy may not have it.
+      const copiedAt = (await exists(this.#place(volume, chainFile))) ? volume.copiedAt : null
+      if (isDue({ ...volume, copiedAt }, settings, now) && !(await this.#isUnchanged(volume)))
+        void this.#attempt({
+          volume,
+          settings,
+          begunAt: now,
+          step: 'its snapshot command still runs',
+        })
     }
   }
 
-  #settingsOf({ job, name }: VolumeView): VolumeSpec | undefined {
-    return this.#init
-      .view()
-      .job(job)
-      ?.activeSpec.volumes?.find((each) => each.name === name)
+  isCopying(volume: string): boolean {
+    return this.#underWay.has(volume)
+  }
+
+  /** A stopped job is forgotten after a while. If its volume has a copy then, that is still kept up to date. */
+  #settingsOf({ job, name, copiedAt, state }: VolumeView): Copying | undefined {
+    const spec = this.#specOf(job)
+    if (spec === undefined) return copiedAt === null || state !== 'free' ? undefined : { copies: 1 }
+    return spec.volumes?.find((each) => each.name === name)
+  }
+
+  #specOf(job: string): JobSpec | undefined {
+    const view = this.#init.view()
+    return view.job(job)?.activeSpec ?? view.stoppedJob(job)?.spec
+  }
+
+  #place({ id }: VolumeView, ...names: string[]): string {
+    return join(this.#init.directories.directoryOf(id), ...names)
+  }
+
+  #tellFailure({ id }: VolumeView, failure: string): void {
+    this.#init.tell({ type: 'volume-copied', volume: id, outcome: { failure } })
   }
 
   /** Nothing has used it since the newest copy, or what is going to has not begun. */
-  async #isUnchanged({ id, allocation }: VolumeView): Promise<boolean> {
-    if (allocation !== null)
-      return this.#init.view().allocation(allocation)?.body.state !== 'running'
-    const directory = this.#init.directories.directoryOf(id)
-    const [content, mark] = [contentOf(directory), join(directory, atRest)]
+  async #isUnchanged(volume: VolumeView): Promise<boolean> {
+    if (volume.allocation !== null)
+      return this.#init.view().allocation(volume.allocation)?.body.state !== 'running'
+    const [content, mark] = [contentOf(this.#place(volume)), this.#place(volume, atRest)]
     return (await exists(mark)) || !(await exists(content))
   }
 
-  /** Resolves with the SHA-256 of the archives that make up the copy, once other nodes have them. */
-  async #copy(volume: VolumeView, settings: VolumeSpec): Promise<string[]> {
-    const { directories, artifacts } = this.#init
-    const { snapshot } = settings
-    const isInUse = volume.allocation !== null
-    if (snapshot !== undefined && isInUse) await this.#prepare(volume, snapshot)
-    const place = (name: string) => join(directories.directoryOf(volume.id), name)
-    const [index, next, archive] = [place('index'), place('index.next'), place('archive')]
-    const chain = continued(await readChain(place('chain.json')))
+  /** Whether the same instance uses it as when the copy began, or still none. */
+  #isAsBefore({ id, state, allocation }: VolumeView): boolean {
+    const found = this.#init
+      .view()
+      .volumes()
+      .find((each) => each.id === id)
+    return found?.state === state && found.allocation === allocation
+  }
+
+  /** Never rejects. */
+  async #attempt(attempt: Attempt): Promise<void> {
+    const { volume } = attempt
+    const draft = this.#place(volume, copying)
+    let isDrafted = false
+    this.#underWay.set(volume.id, attempt)
+    this.#failedAt.delete(volume.id)
     try {
-      await rm(next, { force: true })
-      if (chain.length > 0) await copyFile(index, next)
-      const sha256 = await packInto(archive, contentOf(place('.')), { isInUse, index: next })
-      const { size: bytes } = await stat(archive)
-      await artifacts.keepElsewhere({ sha256, path: archive, size: bytes }, copiesOf(settings))
-      const made = [...chain, { sha256, bytes }]
-      if (await exists(next)) await rename(next, index)
-      await writeFile(place('chain.json'), JSON.stringify((await exists(index)) ? made : []))
-      if (!isInUse) await writeFile(place(atRest), '')
-      return made.map((each) => each.sha256)
+      await rm(draft, { recursive: true, force: true })
+      await mkdir(draft)
+      isDrafted = true
+      await this.#snapshot(attempt)
+      await this.#copyInTurn(attempt)
+    } catch (error) {
+      // Nothing is wrong if the volume was restored or deleted meanwhile.
+      if (isDrafted && !(await exists(draft))) return
+      // A start or a stop disturbs a copy only once, so the next one need not wait.
+      if (this.#isAsBefore(volume)) this.#failedAt.set(volume.id, this.#init.view().time())
+      this.#tellFailure(volume, (error as Error).message)
     } finally {
-      await rm(archive, { force: true })
+      await rm(draft, { recursive: true, force: true }).catch(() => undefined)
+      this.#underWay.delete(volume.id)
     }
   }
 
-  async #prepare({ allocation, job }: VolumeView, command: readonly string[]): Promise<void> {
-    const tasks = this.#init.view().job(job)?.activeSpec.tasks ?? []
-    const task = tasks.find((each) => roleOf(each) === 'main')!.name
-    const ref = { allocation: allocation!, task }
-    const { exitCode, output } = await this.#init.runtimes.exec(ref, command, snapshotMs)
+  async #copyInTurn(attempt: Attempt): Promise<void> {
+    attempt.step = 'waits for the copies of other volumes of its node'
+    while (this.#packing.size >= packingMax)
+      await Promise.race(this.#packing).catch(() => undefined)
+    attempt.step = 'its files are still on their way'
+    const copied: Promise<void> = this.#copy(attempt).finally(() => this.#packing.delete(copied))
+    this.#packing.add(copied)
+    await copied
+  }
+
+  /** Tells which archives make up the copy, once other nodes have them. */
+  async #copy({ volume, settings, begunAt }: Attempt): Promise<void> {
+    const place = (name: string) => this.#place(volume, name)
+    const draft = (name: string) => this.#place(volume, copying, name)
+    const [index, path] = [draft('index'), draft('archive')]
+    const isInUse = volume.allocation !== null
+    // A task that begins from now on removes this mark.
+    if (!isInUse) await writeFile(draft(atRest), '')
+    if (!this.#isAsBefore(volume)) return
+    const chain = continued(await readChain(place(chainFile)))
+    if (chain.length > 0) await copyFile(place('index'), index)
+    const sha256 = await packInto(path, contentOf(place('.')), { isInUse, index })
+    const { size: bytes } = await stat(path)
+    await this.#init.artifacts.keepElsewhere({ sha256, path, size: bytes }, copiesOf(settings))
+    const made = [...chain, { sha256, bytes }]
+    const hasIndex = await exists(index)
+    await writeFile(draft(chainFile), JSON.stringify(hasIndex ? made : []))
+    // If the agent ends in between, no chain is left with the index of another one.
+    await rm(place(chainFile), { force: true })
+    if (hasIndex) await rename(index, place('index'))
+    await rename(draft(chainFile), place(chainFile))
+    const outcome = { at: begunAt, archives: made.map((each) => each.sha256) }
+    this.#init.tell({ type: 'volume-copied', volume: volume.id, outcome })
+    await rename(draft(atRest), place(atRest)).catch(() => undefined)
+  }
+
+  async #snapshot({ volume: { allocation, job }, settings }: Attempt): Promise<void> {
+    const { snapshot, every = copiedEveryDefault } = settings
+    if (snapshot === undefined || allocation === null) return
+    const tasks = this.#specOf(job)?.tasks ?? []
+    const ref = { allocation, task: tasks.find((each) => roleOf(each) === 'main')!.name }
+    const limitMs = Math.min(snapshotRounds * durationMs(every), snapshotMaxMs)
+    const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs)
     if (exitCode === 0) return
     const said = output.trim().split('\n').at(-1) ?? ''
-    throw new Error(`its snapshot command ended with ${exitCode ?? 'no code'}: ${said}`)
+    const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
+    throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)
   }
 }
 

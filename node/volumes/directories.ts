@@ -4,7 +4,17 @@
  * a container may write into its volume as any user.
  */
 import { createReadStream } from 'node:fs'
-import { chmod, chown, mkdir, readdir, rename, rm, stat } from 'node:fs/promises'
+import {
+  chmod,
+  chown,
+  mkdir,
+  readdir,
+  readFile,
+  realpath,
+  rename,
+  rm,
+  stat,
+} from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { TaskVolume } from '../../protocol/contract/effect.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
@@ -24,6 +34,9 @@ export const unclaimed = 'unclaimed'
 
 /** A file in the directory of a volume whose newest copy has all that is in it, until a task uses it. */
 export const atRest = 'at-rest'
+
+/** A directory in that of a volume, while a copy of it is made. */
+export const copying = 'copying'
 
 /** Where the content of a volume is, in its directory. */
 export function contentOf(directory: string): string {
@@ -147,7 +160,7 @@ export class VolumeDirectories {
     if (inMemory !== undefined) await mountMemory(directory, inMemory)
     else if (await isThere(directory)) {
       if (id !== null)
-        for (const mark of [unclaimed, atRest])
+        for (const mark of [unclaimed, join(copying, atRest), atRest])
           await rm(join(dirname(directory), mark), { force: true })
       return
     }
@@ -173,5 +186,22 @@ async function isThere(path: string): Promise<boolean> {
 }
 
 async function removeAll(directory: string): Promise<void> {
-  await rm(directory, { recursive: true, force: true })
+  await requireNoMounts(contentOf(directory))
+  // A copy that is under way may add a file meanwhile.
+  await rm(directory, { recursive: true, force: true, maxRetries: 3 })
+}
+
+/** A task may have mounted a directory of the machine into its volume. What is in that is not ours to delete. */
+async function requireNoMounts(content: string): Promise<void> {
+  const real = await realpath(content).catch(() => undefined)
+  if (real === undefined) return
+  const mounts = await readFile('/proc/self/mounts', 'utf8').catch(() => '')
+  const unescaped = (_: string, code: string) => String.fromCharCode(Number.parseInt(code, 8))
+  const places = mounts
+    .split('\n')
+    .map((line) => line.split(' ')[1]?.replace(/\\(\d{3})/g, unescaped))
+  const inside = places.find((place) => place?.startsWith(`${real}/`))
+  if (inside === undefined) return
+  const message = `${content} stays, since something is mounted at ${inside}: unmount that, and remove the directory`
+  throw new RuntimeFailure('volume-failed', message, true)
 }

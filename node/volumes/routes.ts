@@ -7,6 +7,7 @@ import { forward, forwardArchive } from '../api/proxy.ts'
 import { findVolume } from '../api/volumes.ts'
 import { FilesFailure } from '../files/failure.ts'
 import { archiveType, uploadIn } from '../http/archive.ts'
+import { flag } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { sendChunks } from '../http/stream.ts'
@@ -36,10 +37,15 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
     path: '/v1/volumes/:id/archive',
     summary:
       'All that is in a volume, as a tar archive. Files that are written meanwhile may be half old and half new',
+    query: {
+      force: flag('Also if it is an old copy, whose slot has gone on with another volume.'),
+    },
     answers: { 200: { mediaType: archiveType }, ...problems },
     endless: true,
-    handle({ params, request, reply }) {
-      const { id, member, allocation } = findVolume(params.id!, backend.view())
+    handle({ params, query, request, reply }) {
+      const volume = findVolume(params.id!, backend.view())
+      const { id, member, allocation } = volume
+      if (!query.force) requireCurrent(volume)
       if (member !== backend.self) return forward(backend, member, request, reply)
       const archive = transfers.pack(id, allocation !== null)
       return sendChunks(reply, archive, false, { 'content-type': archiveType }).catch(explain)
@@ -47,12 +53,22 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   })
 }
 
+/** A volume gets another id when it moves. A script with the old one would save the same old data for ever. */
+function requireCurrent({ id, job, slot, name, state }: VolumeView): void {
+  if (state !== 'left-behind') return
+  const advice = `\`starling volume archive ${job}/${slot}:${name} FILE\` takes the new one, --force this one`
+  throw new RequestProblem(
+    'exists',
+    `volume ${id} is an old copy, since its slot has gone on elsewhere: ${advice}`,
+  )
+}
+
 function restoreRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/volumes/:id/archive',
     summary:
-      'Replace all that is in a volume by what is in a tar archive. No instance may use the volume',
+      'Replace all that is in a volume by what is in a tar archive, plain or with gzip. No instance may use it',
     upload: archiveType,
     answers: { 200: { shape: copyShape }, 415: problem, ...problems },
     endless: true,

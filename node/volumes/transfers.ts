@@ -14,7 +14,7 @@ import { send } from '../artifacts/peers.ts'
 import { archiveType } from '../http/archive.ts'
 import type { Network } from '../network/network.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'
-import { packDirectory, unpackInto, unreadable } from './archive.ts'
+import { packDirectory, uncompressed, unpackInto, unreadable } from './archive.ts'
 import { contentOf, unclaimed, type VolumeDirectories } from './directories.ts'
 
 /** A slow disk may have gigabytes to write after the last byte has come. */
@@ -85,20 +85,20 @@ export class VolumeTransfers {
 
   /** Puts what is in an archive in the place of all that is in a volume, unless somebody uses that by then. */
   async restore(id: string, archive: Readable, isFree: () => boolean): Promise<string> {
-    const restored = this.#unpack(id, archive, async () => {
+    const restored = this.#unpack(id, uncompressed(archive), async () => {
       if (!isFree())
         throw new RuntimeFailure('volume-in-use', `volume ${id} is in use by now`, true)
     })
     return await restored.catch((error) => {
       if (!(error instanceof RuntimeFailure) || error.code !== unreadable) throw error
-      const why = `this is no tar archive, or a damaged one (${error.message})`
+      const why = `this is no tar archive, plain or with gzip, or a damaged one (${error.message})`
       throw new RuntimeFailure(damaged, `${why}: volume ${id} keeps what it has`, true, error)
     })
   }
 
   async #unpack(
     id: string,
-    archive: Readable,
+    archive: AsyncIterable<Buffer>,
     complete: (incoming: string) => Promise<void>,
   ): Promise<string> {
     return await this.#directories.replace(id, async (incoming) => {

@@ -1,16 +1,21 @@
 /** `volumes` and `volume`: where the data of the slots is, and how it is moved, archived and deleted. */
 import { open } from 'node:fs/promises'
-import type { Readable } from 'node:stream'
+import { pipeline as connect, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { createGzip } from 'node:zlib'
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import type { Job } from '../../api/jobs.ts'
 import type { Volume } from '../../api/volumes.ts'
+import { writeWholeFile } from '../../base/whole-file.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { CommandFailure } from '../failure.ts'
-import { pathOf, readFolder } from '../names.ts'
+import { jobPath, pathOf, readFolder } from '../names.ts'
 import { duration, table } from '../text/table.ts'
 import { addWaiting, type WaitOptions, waitFor } from '../wait.ts'
+import { waitForJob } from '../wait-job.ts'
+import { fullNameOf, requireVolume, volumesNamed } from './volume-names.ts'
 
 interface VolumeOptions extends CommonOptions, WaitOptions {
   readonly force?: boolean
@@ -19,11 +24,12 @@ interface VolumeOptions extends CommonOptions, WaitOptions {
 
 const help = `
   move ID NODE      the instance of its slot stops, and goes on there with its data
-  archive ID FILE   writes all that is in it into a tar archive; - writes to the standard output
+  archive ID FILE   writes all that is in it into a tar archive, with gzip for .gz and .tgz; - is the standard output
   restore ID FILE   puts what is in a tar archive in the place of all that is in it; no instance may use it
   recover ID        its node will not come back: its slot goes on elsewhere with the newest copy of it
   delete ID         deletes it with all that is in it
 
+An id changes when the volume moves. Except for delete, the job can stand in its place: db, db/0 or db/0:data.
 What is in a volume that is in use may change while it is archived. A database has a command of its own for that.`
 
 export function addVolumes(program: Command): void {
@@ -38,21 +44,35 @@ export function addVolumes(program: Command): void {
   })
   const volume = talking(program, 'volume', 'Move, archive, restore or delete a volume')
     .addArgument(new Argument('<action>').choices(Object.keys(actions)))
-    .argument('<id>', 'as `starling volumes` shows it')
+    .argument('<id>', 'as `starling volumes` shows it, or JOB[/SLOT][:NAME]')
     .argument('[to]', 'the node or the file')
-    .option('--force', 'delete it also if its node is gone, and an instance may still use it there')
+    .option(
+      '--force',
+      'delete it also if its node is gone, and an instance may still use it there; archive an old copy',
+    )
     .option('-y, --yes', 'delete or restore it without asking first')
     .addHelpText('after', help)
-  addWaiting(volume, 'until it has moved').action(
+  addWaiting(volume, 'until it has moved, and its service is healthy again').action(
     async (action: Action, id: string, to: string | undefined, options: VolumeOptions, command) => {
       if ((to === undefined) !== ['delete', 'recover'].includes(action))
         throw new InvalidArgumentError(`write \`starling volume ${usage[action]}\``)
-      await actions[action](clientOf(options, command), id, to ?? '', options)
+      const client = clientOf(options, command)
+      await actions[action](client, await volumeFor(action, id, client), to ?? '', options)
     },
   )
 }
 
-type Act = (client: Client, id: string, to: string, options: VolumeOptions) => Promise<void>
+async function volumeFor(action: Action, word: string, client: Client): Promise<Volume> {
+  const found = requireVolume(word, await client.list<Volume>('/v1/volumes'))
+  // Whoever tidies up after a move means the old copy, and the name of the job means the other one.
+  if (action === 'delete' && found.id !== word) {
+    const list = `starling volumes ${found.job}`
+    throw new CommandFailure(`a volume is deleted only by its id, which \`${list}\` shows`)
+  }
+  return found
+}
+
+type Act = (client: Client, volume: Volume, to: string, options: VolumeOptions) => Promise<void>
 
 const actions = { move, archive, restore, recover, delete: remove } satisfies {
   [name: string]: Act
@@ -66,45 +86,75 @@ const usage: { readonly [action in Action]: string } = {
   delete: 'delete ID',
 }
 
-async function move(client: Client, id: string, to: string, options: VolumeOptions): Promise<void> {
+async function move(
+  client: Client,
+  moved: Volume,
+  to: string,
+  options: VolumeOptions,
+): Promise<void> {
+  const { id, job } = moved
   await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/move`, body: { to } })
   if (!options.wait)
-    return print(`${id} goes to ${to}; \`starling volumes\` shows when it is there\n`)
+    return print(
+      `${id} goes to ${to}, and gets another id there; \`starling volumes\` shows when it is there\n`,
+    )
   const look = async () => {
-    const volume = (await client.list<Volume>('/v1/volumes')).find((each) => each.id === id)
+    const all = await client.list<Volume>('/v1/volumes', { job })
+    const volume = all.find((each) => each.id === id)
     if (volume?.moveFailure)
       throw new CommandFailure(`${id} stays on ${volume.node}: ${volume.moveFailure}`)
-    const isDone = volume === undefined || volume.state === 'left-behind'
-    return { text: `${id}: ${volume?.state ?? 'moved'}`, isDone }
+    const next = volumesNamed(fullNameOf(moved), all).find((each) => each.nodeId !== moved.nodeId)
+    if (volume === undefined && next === undefined)
+      throw new CommandFailure(`${id} was deleted meanwhile`)
+    const isDone = next !== undefined && (volume === undefined || volume.state === 'left-behind')
+    return { text: `${id}: ${isDone ? 'moved' : volume?.state}`, isDone, next }
   }
-  await waitFor(look, options.timeout ?? movingMs, (passed) => {
+  const { next } = await waitFor(look, options.timeout ?? movingMs, (passed) => {
     const advice = ['`starling volumes` shows where it is']
     return new CommandFailure(`${id} has not moved after ${passed}`, advice)
   })
-  print(`${id} is on ${to} now\n`)
+  print(`${fullNameOf(moved)} is on ${next!.node} now, as ${next!.id}\n`)
+  print(`an old copy stays on ${moved.node}: \`starling volume delete ${id}\` removes it\n`)
+  if (moved.state === 'in-use' && (await client.get<Job>(jobPath(job))).type === 'service')
+    await waitForJob(client, job, { ...options, anyVersion: true })
 }
 
 /** A volume may be large. */
 const movingMs = 24 * 3600_000
 
-async function archive(client: Client, id: string, to: string): Promise<void> {
-  const path = `${pathOf('volumes', id)}/archive`
-  if (to === '-') return await pipeline(await client.open({ path }), process.stdout, { end: false })
-  const file = await open(to, 'w').catch((error: Error) => {
+async function archive(
+  client: Client,
+  { id }: Volume,
+  to: string,
+  { force }: VolumeOptions,
+): Promise<void> {
+  async function* content() {
+    const answer = await client.open({ path: `${pathOf('volumes', id)}/archive`, query: { force } })
+    try {
+      yield* /\.t?gz$/.test(to) ? connect(answer, createGzip(), () => undefined) : answer
+    } catch (error) {
+      throw new CommandFailure(
+        `the archive of ${id} broke off (${(error as Error).message}): try again`,
+      )
+    }
+  }
+  if (to === '-') return await pipeline(content, process.stdout, { end: false })
+  await writeWholeFile(to, content()).catch((error: Error) => {
+    if (error instanceof CommandFailure) throw error
     throw new CommandFailure(`${to} cannot be written: ${error.message}`)
   })
-  await pipeline(await client.open({ path }), file.createWriteStream())
 }
 
 async function restore(
   client: Client,
-  id: string,
+  volume: Volume,
   from: string,
   { yes }: VolumeOptions,
 ): Promise<void> {
+  const { id } = volume
   const archive = from === '-' ? process.stdin : await openFile(from)
   try {
-    if (!yes) await agreeToLose(client, id, `Put what is in ${from} in its place?`)
+    if (!yes) await agreeToLose(volume, `Put what is in ${from} in its place?`)
     await client.ask({ method: 'PUT', path: `${pathOf('volumes', id)}/archive`, archive })
   } finally {
     archive.destroy()
@@ -119,28 +169,26 @@ async function openFile(path: string): Promise<Readable> {
   return file.createReadStream()
 }
 
-/** A volume that is not there is refused by the agent. */
-async function agreeToLose(client: Client, id: string, question: string): Promise<void> {
-  const volume = (await client.list<Volume>('/v1/volumes')).find((each) => each.id === id)
-  if (volume === undefined) return
-  const { job, slot, isOfNode, node, used } = volume
+async function agreeToLose(volume: Volume, question: string): Promise<void> {
+  const { id, job, slot, isOfNode, node, used } = volume
   const owner = isOfNode ? job : `${job}/${slot}`
   const effect = `All that is in ${id} of ${owner} on ${node} will be gone: ${used} MiB.\n`
   if (!(await isConfirmed(effect, question))) throw new CommandFailure('nothing was changed')
 }
 
-async function recover(client: Client, id: string): Promise<void> {
+async function recover(client: Client, { id }: Volume): Promise<void> {
   await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/recover` })
   print(`the slot of ${id} goes on elsewhere with its newest copy\n`)
 }
 
 async function remove(
   client: Client,
-  id: string,
+  volume: Volume,
   _: string,
   { force, yes }: VolumeOptions,
 ): Promise<void> {
-  if (!yes) await agreeToLose(client, id, 'Delete it?')
+  const { id } = volume
+  if (!yes) await agreeToLose(volume, 'Delete it?')
   const query = { force }
   await client.ask({ method: 'DELETE', path: pathOf('volumes', id), query })
   print(`${id} deleted\n`)

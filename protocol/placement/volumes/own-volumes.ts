@@ -232,9 +232,10 @@ export class OwnVolumes {
       this.write(volume, { ...body, allocation: null, ...kept })
       this.#removeUnwanted(volume, out, isStillEmpty(volume, body, { id, tasks }))
     }
-    // The others take only room on the disk, and go with the logs of the allocation.
+    // Their room is given to others from now on, so they cannot stay as long as the logs do.
     for (const { name, keep } of spec?.volumes ?? [])
-      if (keep === 'memory') out.push({ type: 'remove-volume', volume: `${id}.${name}` })
+      if (keep === 'memory' || keep === 'none')
+        out.push({ type: 'remove-volume', volume: `${id}.${name}` })
   }
 
   /** Removes the volumes of the job that nobody wants, unless they are in use. */

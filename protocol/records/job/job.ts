@@ -216,7 +216,10 @@ export const jobSchema = refine(
       complain(join(path, 'volumes'), 'must have different names')
     checkVolumes(job, join(path, 'volumes'), complain)
     if (hasOnlyRuns(job) && hasKeptVolumes(job))
-      complain(join(path, 'volumes'), 'must have keep: none, since each run is a job of its own')
+      complain(
+        join(path, 'volumes'),
+        'must have keep: none, since each run is a job of its own: send results to a service with a volume',
+      )
     const ports = job.tasks.flatMap((task) => task.ports.map((port) => port.name))
     if (new Set(ports).size < ports.length)
       complain(join(path, 'tasks'), 'must not use a port name twice')

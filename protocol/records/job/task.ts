@@ -130,7 +130,7 @@ export const taskSchema = refine(
     ),
     artifacts: described(
       "Files that the node gets before the task starts, and puts into the task's directory. A cluster downloads each " +
-        'of them once.',
+        'of them once. If two have a file at the same path, the task gets that of the first.',
       optional(list(artifactSchema, limits.artifactsPerTask)),
       [
         {

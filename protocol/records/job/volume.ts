@@ -74,7 +74,7 @@ export const volumeSchema = part({
   snapshot: described(
     'A command that runs beside the first main task before each copy, such as one that writes a dump of a database ' +
       'into the volume. If it fails, nothing is copied. Without it, files that are written meanwhile may be half old ' +
-      'and half new.',
+      'and half new. It is killed after ten times `every`, or after an hour if that is less.',
     optional(list(text({ min: 1, max: 4096 }), 256)),
     ['sh', '-c', 'pg_dumpall > "$VOLUME_DATA/dump.sql"'],
   ),

@@ -16,6 +16,9 @@ const variable = {
   setAt: 1_700_000_000_000,
 }
 
+/** A test can give a cluster other volumes than the usual one, by how they differ from it. */
+export const volumesIn = new WeakMap<MemoryCluster, Partial<VolumeView>[]>()
+
 export function createMemoryView(cluster: MemoryCluster, self: MemberId): ClusterView {
   const node = (member: MemberId) => cluster.nodes.find((each) => each.id === member)
   const job = (id: string) => (cluster.jobs.has(id) ? viewJob(cluster, id) : undefined)
@@ -62,7 +65,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         ),
     allocation: (id) => cluster.allocations.get(id),
     secrets: () => [...cluster.secrets.values()],
-    volumes: () => [volumeOf(self)],
+    volumes: () => (volumesIn.get(cluster) ?? [{}]).map((each) => ({ ...volumeOf(self), ...each })),
     secret: (name) => cluster.secrets.get(name),
     variables: () => [variable],
     variable: (name) => (name === variable.name ? variable : undefined),

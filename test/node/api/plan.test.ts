@@ -5,6 +5,7 @@ import { differences } from '../../../node/base/differences.ts'
 import { showPlan } from '../../../node/cli/text/plan.ts'
 import { check } from '../../../protocol/base/schema.ts'
 import type { PlannedSlot, PlanView } from '../../../protocol/contract/plan.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { type JobSpec, jobSchema } from '../../../protocol/records/job/job.ts'
 import { webJob } from './fixture.ts'
 
@@ -17,7 +18,12 @@ function specOf(changes: object): JobSpec {
 }
 
 /** `action from>to` for each slot, such as `replace a>b`. */
-function planOf(from: object | undefined, to: object, slots: readonly string[]): Plan {
+function planOf(
+  from: object | undefined,
+  to: object,
+  slots: readonly string[],
+  volumes: VolumeView[] = [],
+): Plan {
   const view: PlanView = {
     effect: from === undefined ? 'create' : 'change',
     from: from && { version: '1-a', revision: '1-a+0', count: 3, spec: specOf(from) },
@@ -32,7 +38,7 @@ function planOf(from: object | undefined, to: object, slots: readonly string[]):
       return { slot, action: action as PlannedSlot['action'], from: node, to: next, ...more }
     }),
   }
-  return toPlan(view, (member) => `node-${member}`)
+  return toPlan(view, (member) => `node-${member}`, volumes)
 }
 
 plans('it says how a service gets an address', () => {
@@ -46,6 +52,19 @@ plans('it says how a service gets an address', () => {
   ])
   assert.equal(notes({}, 5432), [])
   assert.equal(notes({ host: 5432 }), [])
+})
+
+plans('it says when a job leaves data behind, or finds some', () => {
+  const held = { job: 'web', name: 'data', isOfNode: false, state: 'free' } as VolumeView
+  const job = (name: string, keep = 'slot') => ({ volumes: [{ name, size: 1, keep }] })
+  const note = (from: object | undefined, to: object, volume = held) =>
+    planOf(from, to, [], [volume]).notes.join()
+  for (const to of [{}, job('new'), job('data', 'none'), job('data', 'node')])
+    assert.match(note(job('data'), to), 'no longer gets what is in volume `data`')
+  assert.match(note(undefined, job('data')), 'gets what is in volume `data` from earlier')
+  assert.not.match(note(job('data'), job('data')), 'volume')
+  assert.not.match(note(job('new'), job('new')), 'volume')
+  assert.not.match(note(job('data'), {}, { ...held, job: 'other' }), 'volume')
 })
 
 plans('it says when old instances stop', () => {

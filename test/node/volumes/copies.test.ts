@@ -2,6 +2,7 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { ExecResult } from '../../../node/runtime/runtime.ts'
@@ -21,7 +22,12 @@ class Bed {
   readonly copies: VolumeCopies
   readonly told: (Event & { type: 'volume-copied' })[] = []
   readonly ran: string[] = []
-  snapshot: ExecResult = { exitCode: 0, output: '' }
+  readonly others: VolumeView[] = []
+  job: 'there' | 'stopped' | 'forgotten' = 'there'
+  limitMs = 0
+  /** This happens once, while an archive is on its way. */
+  meanwhile: (() => Promise<unknown>) | undefined
+  snapshot: ExecResult | Promise<ExecResult> = { exitCode: 0, output: '' }
   settings: VolumeSpec = { name: 'data', size: 1, copies: 1, every: '10m' }
   now = 100 * minute
   state = 'running'
@@ -31,18 +37,30 @@ class Bed {
     this.folder = folder
     const fetch = async (sha256: string) => join(folder, 'others', sha256)
     this.directories = new VolumeDirectories(folder, { fetch })
+    const spec = () => ({
+      volumes: [this.settings, { name: 'plain', copies: 1 }],
+      tasks: [{ name: 'main' }],
+    })
     const view = {
-      volumes: () => [this.volume],
-      job: () => ({ activeSpec: { volumes: [this.settings], tasks: [{ name: 'main' }] } }),
+      volumes: () => [this.volume, ...this.others],
+      job: () => (this.job === 'there' ? { activeSpec: spec() } : undefined),
+      stoppedJob: () => (this.job === 'stopped' ? { spec: spec() } : undefined),
       time: () => this.now,
       allocation: () => ({ body: { state: this.state } }),
     }
     this.copies = new VolumeCopies({
       self: 'm1',
       directories: this.directories,
-      artifacts: { keepElsewhere: async ({ sha256, path }) => copyFile(path, await fetch(sha256)) },
+      artifacts: {
+        keepElsewhere: async ({ sha256, path }) => {
+          await copyFile(path, await fetch(sha256))
+          await this.meanwhile?.()
+          this.meanwhile = undefined
+        },
+      },
       runtimes: {
-        exec: async ({ allocation, task }, command) => {
+        exec: async ({ allocation, task }, command, limitMs) => {
+          this.limitMs = limitMs
           this.ran.push(`${allocation}/${task}: ${command.join(' ')}`)
           return this.snapshot
         },
@@ -51,6 +69,18 @@ class Bed {
       tell: (event) => this.#hear(event),
     })
     this.use('db.0.1')
+  }
+
+  /** Resolves when no copy of the volume is under way any more. */
+  async look(volume = 'a.data'): Promise<void> {
+    await this.copies.look()
+    while (this.copies.isCopying(volume)) await sleep(5)
+  }
+
+  restore(text: string): Promise<void> {
+    return this.directories.replace('a.data', (into) =>
+      writeFile(join(contentOf(into), 'restored'), text),
+    )
   }
 
   use(allocation: string | null): void {
@@ -65,7 +95,7 @@ class Bed {
   #hear(event: Event): void {
     if (event.type !== 'volume-copied') return
     this.told.push(event)
-    if ('at' in event.outcome)
+    if ('at' in event.outcome && event.volume === this.volume.id)
       this.volume = { ...this.volume, copiedAt: event.outcome.at, archives: event.outcome.archives }
   }
 
@@ -84,8 +114,9 @@ class Bed {
       name,
       await readFile(join(mount!.source, name), 'utf8'),
     ])
+    const found = Object.fromEntries(await Promise.all(texts))
     await this.directories.remove('b.data')
-    return Object.fromEntries(await Promise.all(texts))
+    return found
   }
 }
 
@@ -100,14 +131,14 @@ suiteOfCopies.before.each(async () => {
 suiteOfCopies.after.each(() => rm(bed.folder, { recursive: true }))
 
 suiteOfCopies('the newest copy has what was there, and only changes are copied again', async () => {
-  await bed.copies.look()
+  await bed.look()
   assert.equal(Object.keys(await bed.found()), ['large', 'old'])
   await rm(bed.file('old'))
   await writeFile(bed.file('new'), 'new')
-  await bed.copies.look()
+  await bed.look()
   assert.is(bed.told.length, 1, 'the next one is not due yet')
   bed.now += 10 * minute
-  await bed.copies.look()
+  await bed.look()
   const found = await bed.found()
   assert.equal([Object.keys(found), found.new], [['large', 'new'], 'new'])
   const sizes = bed.volume.archives.map(
@@ -118,38 +149,101 @@ suiteOfCopies('the newest copy has what was there, and only changes are copied a
 })
 
 suiteOfCopies('a volume at rest is copied once more, until a task uses it again', async () => {
-  await bed.copies.look()
+  await bed.look()
   bed.use(null)
-  for (let i = 0; i < 3; i++) await bed.copies.look()
+  for (let i = 0; i < 3; i++) await bed.look()
   assert.is(bed.told.length, 2)
   const volume = { name: 'data', id: 'a.data', path: '/volumes/data', isUsed: true }
   const task = { name: 'main', process: { command: ['true'] } } as never
   await bed.directories.prepare({ allocation: 'db.0.2', task, volumes: [volume] })
-  await bed.copies.look()
+  await bed.look()
   assert.is(bed.told.length, 3)
 })
 
 suiteOfCopies('nothing is copied before the tasks run', async () => {
   bed.state = 'starting'
-  await bed.copies.look()
+  await bed.look()
   assert.equal(bed.told, [])
 })
 
 suiteOfCopies('nothing is copied if the snapshot command of the job fails', async () => {
   bed.settings = { ...bed.settings, snapshot: ['dump', 'all'] }
   bed.snapshot = { exitCode: 3, output: 'some\nno such database\n' }
-  await bed.copies.look()
+  await bed.look()
   assert.equal(bed.ran, ['db.0.1/main: dump all'])
   assert.equal(bed.told[0]!.outcome, {
     failure: 'its snapshot command ended with 3: no such database',
   })
   bed.snapshot = { exitCode: 0, output: '' }
-  await bed.copies.look()
+  await bed.look()
   assert.is(bed.told.length, 1, 'it is not tried again at once')
   bed.now += minute
-  await bed.copies.look()
+  await bed.look()
   assert.ok('archives' in bed.told[1]!.outcome)
 })
+
+suiteOfCopies('a stopped job has a copy of its last state, and of what is restored', async () => {
+  bed.job = 'stopped'
+  bed.use(null)
+  await bed.look()
+  assert.is(bed.told.length, 1)
+  bed.job = 'forgotten'
+  await bed.restore('first')
+  await bed.look()
+  assert.equal(await bed.found(), { restored: 'first' })
+})
+
+suiteOfCopies('a restore is copied at once, also if the job runs again by then', async () => {
+  await bed.look()
+  await bed.restore('first')
+  await bed.look()
+  assert.equal(await bed.found(), { restored: 'first' })
+})
+
+suiteOfCopies(
+  'a copy does not count for what a restore or a task has written meanwhile',
+  async () => {
+    bed.use(null)
+    bed.meanwhile = () => bed.restore('first')
+    await bed.look()
+    assert.equal(bed.told, [])
+    bed.meanwhile = async () => {
+      const volumes = [{ name: 'data', id: 'a.data', path: '/volumes/data', isUsed: true }]
+      await bed.directories.prepare({ allocation: 'db.0.2', task: {} as never, volumes })
+      await writeFile(bed.file('new'), 'new')
+    }
+    await bed.look()
+    await bed.look()
+    assert.equal(await bed.found(), { new: 'new', restored: 'first' })
+  },
+)
+
+suiteOfCopies(
+  'a snapshot command that hangs holds up no other volume, and is told of',
+  async () => {
+    const hanging = Promise.withResolvers<ExecResult>()
+    bed.snapshot = hanging.promise
+    bed.settings = { ...bed.settings, every: '1m', snapshot: ['dump'] }
+    const ids = ['c.plain', 'd.plain', 'e.plain']
+    for (const id of ids) {
+      bed.others.push({ ...bed.volume, id, name: 'plain', state: 'free', allocation: null })
+      await mkdir(contentOf(bed.directories.directoryOf(id)), { recursive: true })
+    }
+    for (const id of ids) await bed.look(id)
+    assert.equal(
+      bed.told.flatMap(({ volume, outcome }) => ('at' in outcome ? volume : [])).sort(),
+      ids,
+    )
+    bed.now += minute
+    await bed.copies.look()
+    const failure = 'the copy takes longer than 1m, and its snapshot command still runs'
+    assert.equal(bed.told.at(-1)!.outcome, { failure })
+    hanging.resolve({ exitCode: null, output: 'no end' })
+    await bed.look()
+    assert.equal(bed.told.at(-1)!.outcome, { failure: 'its snapshot command was killed: no end' })
+    assert.equal([bed.ran.length, bed.limitMs], [1, 10 * minute])
+  },
+)
 
 suiteOfCopies('when a copy is due', () => {
   const due = (state: VolumeView['state'], copiedAt: number | null, copies?: number) =>

@@ -1,4 +1,5 @@
 /** Volumes that go from one data directory to another, as between two agents. */
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   mkdir,
   mkdtemp,
@@ -16,6 +17,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, type Transform } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { packDirectory } from '../../../node/volumes/archive.ts'
@@ -66,6 +68,41 @@ transfers(
     assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
   },
 )
+
+transfers('a copy has exact times and extended attributes', async () => {
+  const [from, to] = [placeOf('a.data', 'hole'), placeOf('b.data', 'hole')]
+  const python = (code: string, file: string) =>
+    spawnSync('python3', ['-c', `import os, sys; ${code}`, file])
+  const isSet = python('os.setxattr(sys.argv[1], "user.k", b"v")', from).status === 0
+  await utimes(from, 1000.25, 1000.25)
+  await here.receive('b.data', packed(), none)
+  assert.is((await stat(to)).mtimeMs, 1_000_250)
+  if (!isSet || process.getuid?.() !== 0)
+    return void process.stdout.write(
+      'skipped: extended attributes need root, python3 and a file system that has them\n',
+    )
+  assert.is(String(python('print(os.getxattr(sys.argv[1], "user.k"))', to).stdout), "b'v'\n")
+})
+
+transfers('an archive with gzip is restored, unless it is cut', async () => {
+  const bytes = gzipSync(Buffer.concat(await packed().toArray()))
+  const restore = (...chunks: Buffer[]) => here.restore('b.data', Readable.from(chunks), () => true)
+  await restore(bytes.subarray(0, 1), bytes.subarray(1))
+  assert.match(await restore(bytes.subarray(0, -4)).catch(String), /gzip: .*keeps what it has/)
+  assert.match(await restore().catch(String), /keeps what it has/)
+  assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
+})
+
+transfers('what is mounted into a volume is not deleted with it', async () => {
+  const inside = placeOf('b.data', 'of others')
+  await mkdir(inside, all)
+  if (spawnSync('mount', ['--bind', placeOf('a.data'), inside]).status !== 0)
+    return void process.stdout.write('skipped: this user cannot mount a directory\n')
+  const said = await directories.remove('b.data').catch(String)
+  execFileSync('umount', [inside])
+  assert.is(await readFile(placeOf('a.data', 'link'), 'utf8'), 'kept')
+  assert.match(String(said), /something is mounted at .*of others/)
+})
 
 transfers('an archive that breaks off changes nothing', async () => {
   async function* half() {

@@ -292,14 +292,17 @@ roles('a new volume stays only if a task may have written something that would b
   )
 })
 
-roles('a volume in memory goes with the end of its instance, and the others later', () => {
+roles('volumes that are not kept go with the end of their instance', () => {
   const volumes = ['memory', 'none'].map((keep) => ({ name: keep, size: 10, keep }))
   const machine = begin([['server']], { volumes })
   machine.started(id)
   stop(machine)
   machine.stopped(id)
   const removed = machine.lastEffects.filter(({ type }) => type === 'remove-volume')
-  assert.equal(removed, [{ type: 'remove-volume', volume: `${id}.memory` }])
+  assert.equal(
+    removed,
+    volumes.map(({ name }) => ({ type: 'remove-volume', volume: `${id}.${name}` })),
+  )
 })
 
 roles('a slot takes the room of what runs at the same time, and the disk of all', () => {
