@@ -9,7 +9,7 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** A file that is there keeps its rights. Only its owner can read a new one. */
 export async function writeWholeFile(
   path: string,
-  content: AsyncIterable<Uint8Array>,
+  content: string | AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const found = await stat(path).catch(() => undefined)
   // Pipes, devices and what the shell has opened cannot be replaced.

@@ -1,10 +1,11 @@
 /** `lock`: writes the checksums of artifacts into a job file, by what their sources have now. */
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
 import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { dependenciesOf } from '../../artifacts/maven/dependencies.ts'
 import { digestOfSource } from '../../artifacts/sources/digest.ts'
+import { writeWholeFile } from '../../base/whole-file.ts'
 import { packageFileOf } from '../../catalog/sources.ts'
 import { print } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
@@ -48,7 +49,7 @@ export async function lock(
   const open = entries.filter(({ sha256 }) => update || sha256 === undefined)
   const found = await digestsOf([...new Set(open.map(({ source }) => source))])
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
-  await writeFile(file, withChecksums(text, open, checksums))
+  await writeWholeFile(file, withChecksums(text, open, checksums))
   print(
     found.length === 0
       ? `all ${entries.length} artifacts have a checksum; after a change of a source, --update looks at them again\n`
