@@ -18,7 +18,7 @@ import { ArtifactCare } from './care.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'
-import { fileNameOf } from './sources/sources.ts'
+import { fileNameOf, thisMachine } from './sources/sources.ts'
 import { ArtifactStore } from './store.ts'
 
 interface KeptElsewhere {
@@ -38,7 +38,8 @@ export class TaskArtifacts {
   constructor(dataDirectory: string, links: AgentLinks) {
     const [store, cluster] = [new ArtifactStore(dataDirectory), clusterOf(links)]
     this.#store = store
-    this.artifacts = new Artifacts(store, cluster)
+    const findService = async (name: string) => links.view().service(name)
+    this.artifacts = new Artifacts(store, cluster, { ...thisMachine, findService })
     this.#cluster = cluster
     this.#view = () => links.view()
     const jobs = () => links.view().jobs()

@@ -8,6 +8,8 @@ export interface Location {
   readonly url: string
   /** For the server of the URL only. */
   readonly headers?: OutgoingHttpHeaders
+  /** A proxy leads out of the cluster, so none is asked for this. */
+  readonly isInCluster?: boolean
 }
 
 /** It may name proxies. */
@@ -23,7 +25,8 @@ const answerMs = 30_000
  */
 export async function download(location: Location, env: Environment, behind = 0): Promise<Supply> {
   const range = behind > 0 ? { range: `bytes=${behind}-` } : {}
-  const answer = await get({ ...location, headers: { ...location.headers, ...range } }, env)
+  const proxies = location.isInCluster ? {} : env
+  const answer = await get({ ...location, headers: { ...location.headers, ...range } }, proxies)
   const begun = answer.statusCode === 206 ? behind : 0
   const length = Number(answer.headers['content-length'])
   const isPlain = answer.headers['content-encoding'] === undefined

@@ -1,10 +1,11 @@
 /**
- * Finds out where a source is: a URL, or a package of a registry. Each node uses the registries that its own Maven,
- * pip, npm and conda use, so a mirror that they know is used here as well.
+ * Finds out where a source is: a URL, a file in HDFS, or a package of a registry. Each node uses the registries that its
+ * own Maven, pip, npm and conda use, so a mirror that they know is used here as well.
  */
 import { homedir } from 'node:os'
 import { locateConda } from './conda.ts'
 import type { Environment, Location } from './download.ts'
+import { type FindService, locateHdfs } from './hdfs.ts'
 import { locateMaven } from './maven.ts'
 import { locateNpm } from './npm.ts'
 import { locatePypi } from './pypi.ts'
@@ -13,6 +14,8 @@ import { locatePypi } from './pypi.ts'
 export interface Machine {
   readonly env: Environment
   readonly home: string
+  /** Only sources within the cluster need it. */
+  readonly findService?: FindService
 }
 
 export const thisMachine: Machine = { env: process.env, home: homedir() }
@@ -23,21 +26,22 @@ export async function locate(
   sha256: string | undefined,
   machine = thisMachine,
 ): Promise<Location> {
-  const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda):(.*)$/.exec(source) ?? []
+  const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda|hdfs):(.*)$/.exec(source) ?? []
   if (kind === 'maven') return locateMaven(coordinates, machine)
   if (kind === 'npm') return locateNpm(coordinates, machine)
   if (kind === 'conda') return locateConda(coordinates, machine)
   if (kind === 'pypi') return await locatePypi(coordinates, sha256, machine)
+  if (kind === 'hdfs') return await locateHdfs(source, machine.findService)
   return { url: source }
 }
 
 /** The name of the file, as far as the source tells. */
 export function fileNameOf(source: string): string {
-  const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda):(.*)$/.exec(source) ?? []
+  const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda|hdfs):(.*)$/.exec(source) ?? []
   if (kind === 'maven') return locateMaven(coordinates, nowhere).url.split('/').at(-1)!
   if (kind === 'pypi') return `${coordinates.replace('==', '-')}.whl`
   if (kind === 'npm') return `${coordinates.replace(/^@/, '').replace(/[/@]/g, '-')}.tgz`
-  if (kind === 'conda') return coordinates.split('/').at(-1)!
+  if (kind === 'conda' || kind === 'hdfs') return coordinates.split('/').at(-1)!
   return new URL(source).pathname.split('/').at(-1) || 'download'
 }
 

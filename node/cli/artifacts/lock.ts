@@ -3,12 +3,15 @@ import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
 import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
+import type { Service } from '../../api/services.ts'
 import { dependenciesOf } from '../../artifacts/maven/dependencies.ts'
 import { digestOfSource } from '../../artifacts/sources/digest.ts'
+import { type Machine, thisMachine } from '../../artifacts/sources/sources.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import { packageFileOf } from '../../catalog/sources.ts'
-import { print } from '../command.ts'
+import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
+import { pathOf } from '../names.ts'
 import { table } from '../text/table.ts'
 import {
   entriesIn,
@@ -18,7 +21,7 @@ import {
   withPackages,
 } from './lock-text.ts'
 
-interface LockOptions {
+interface LockOptions extends CommonOptions {
   readonly update?: boolean
   readonly dependencies?: boolean
 }
@@ -26,17 +29,25 @@ interface LockOptions {
 const atOnce = 8
 
 export function addLock(program: Command): void {
-  program
-    .command('lock <file>')
-    .description('Write the missing checksums of artifacts into a job file or a package')
+  talking(
+    program,
+    'lock <file>',
+    'Write the missing checksums of artifacts into a job file or a package',
+  )
     .option('--update', 'look at all sources again, also those that have a checksum')
     .option('--dependencies', 'add the packages that those of Maven need to run')
-    .action(lock)
+    .action((path: string, options: LockOptions, command: Command) => {
+      // An agent is asked only for sources in HDFS.
+      const findService = (name: string) =>
+        clientOf(options, command).get<Service>(pathOf('services', name))
+      return lock(path, options, { ...thisMachine, findService })
+    })
 }
 
 export async function lock(
   path: string,
   { update = false, dependencies = false }: LockOptions,
+  machine = thisMachine,
 ): Promise<void> {
   const file = await packageFileOf(path)
   const given = await readFile(file, 'utf8').catch((error: Error) => {
@@ -47,7 +58,7 @@ export async function lock(
   const entries = read(() => entriesIn(text))
   for (const { source } of entries) requireExact(file, source)
   const open = entries.filter(({ sha256 }) => update || sha256 === undefined)
-  const found = await digestsOf([...new Set(open.map(({ source }) => source))])
+  const found = await digestsOf([...new Set(open.map(({ source }) => source))], machine)
   const checksums = new Map(found.map(({ source, sha256 }) => [source, sha256]))
   await writeWholeFile(file, withChecksums(text, open, checksums))
   print(
@@ -89,13 +100,13 @@ interface Found {
   readonly bytes: number
 }
 
-async function digestsOf(sources: readonly string[]): Promise<Found[]> {
+async function digestsOf(sources: readonly string[], machine: Machine): Promise<Found[]> {
   const found: Found[] = []
   const waiting = [...sources.entries()]
   const work = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [i, source] = next
-      const digest = await digestOfSource(source).catch((error: Error) => {
+      const digest = await digestOfSource(source, machine).catch((error: Error) => {
         throw new CommandFailure(`${source}: ${error.message}`)
       })
       found[i] = { source, ...digest }

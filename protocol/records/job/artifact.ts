@@ -25,6 +25,7 @@ const coordinate = '[A-Za-z0-9_][A-Za-z0-9._+-]*'
 /** `maven:` also takes a packaging and a classifier, in the order that Maven itself prints. */
 const forms = [
   'https?://[^\\s]+',
+  'hdfs://[a-z0-9][a-z0-9.-]*(:8020)?(/[^\\s/]+)+',
   `maven:${coordinate}(:${coordinate}){2,4}`,
   `pypi:${coordinate}==[A-Za-z0-9_][A-Za-z0-9._+!-]*`,
   `npm:(@${coordinate}/)?${coordinate}@${coordinate}`,
@@ -36,15 +37,15 @@ export const sourceSchema = text({
   max: 2048,
   pattern: new RegExp(`^(${forms.join('|')})$`),
   hint:
-    'must be a URL (http or https), maven:GROUP:ARTIFACT:VERSION, pypi:NAME==VERSION, npm:NAME@VERSION ' +
-    'or conda:CHANNEL/PLATFORM/FILE, with one exact version',
+    'must be a URL (http or https), hdfs://NAME/PATH, maven:GROUP:ARTIFACT:VERSION, pypi:NAME==VERSION, ' +
+    'npm:NAME@VERSION or conda:CHANNEL/PLATFORM/FILE, with one exact version',
 })
 
 export const artifactSchema = refine(
   object({
     source: described(
-      'Where the file comes from: a URL, `maven:GROUP:ARTIFACT:VERSION`, `pypi:NAME==VERSION` or `npm:NAME@VERSION` ' +
-        'or `conda:CHANNEL/PLATFORM/FILE`. ' +
+      'Where the file comes from: a URL, `maven:GROUP:ARTIFACT:VERSION`, `pypi:NAME==VERSION`, `npm:NAME@VERSION`, ' +
+        '`conda:CHANNEL/PLATFORM/FILE`, or `hdfs://NAME/PATH` for a file in an HDFS of this cluster. ' +
         'If it is left out, the file is one that somebody has given to the cluster with `starling push`.',
       optional(sourceSchema),
       'https://example.com/tool-1.2.tar.gz',

@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { digestOfSource } from '../../../node/artifacts/sources/digest.ts'
 import { fileNameOf, locate } from '../../../node/artifacts/sources/sources.ts'
+import { startSource } from './nodes.ts'
 
 const sources = suite('sources')
 const home = mkdtempSync(join(tmpdir(), 'starling-sources-'))
@@ -134,8 +136,40 @@ for (const [type, page] of Object.entries(pages))
     server.close()
   })
 
+sources('a file in HDFS comes by way of the active name node, and of no proxy', async () => {
+  const dataNode = await startSource(Buffer.from('a model'))
+  const nameNode = await startSource(Buffer.alloc(0))
+  const asked: unknown[] = []
+  nameNode.answer = (response) => {
+    asked.push(response.req.url)
+    response.writeHead(307, { location: dataNode.url }).end()
+  }
+  const port = Number(new URL(nameNode.url).port)
+  const active = { host: '127.0.0.1', port, listen: 9870, healthy: true }
+  const endpoints = [
+    { ...active, port: 1, healthy: false },
+    { ...active, port: 1, listen: 8020 },
+    active,
+  ]
+  const findService = async (name: string) => (name === 'shop/files' ? { endpoints } : undefined)
+  const machine = { env: { http_proxy: 'http://127.0.0.1:1' }, home, findService }
+  const read = (source: string) =>
+    digestOfSource(source, machine).then(({ sha256 }) => sha256, String)
+  try {
+    assert.is(await read('hdfs://files.shop:8020/a/b?op=DELETE'), dataNode.sha256)
+    assert.equal(asked, ['/webhdfs/v1/a/b%3Fop%3DDELETE?op=OPEN'])
+    assert.match(await read('hdfs://files/a'), /there is no service files: /)
+    endpoints.pop()
+    assert.match(await read('hdfs://files.shop/a'), /shop.files has no active name node/)
+  } finally {
+    nameNode.close()
+    dataNode.close()
+  }
+})
+
 sources('the name of the file follows from the source', () => {
   assert.is(fileNameOf(maven), 'postgresql-42.7.4.jar')
+  assert.is(fileNameOf('hdfs://hdfs/models/a#1.zip'), 'a#1.zip')
   assert.is(fileNameOf(scoped), 'acme-tool-1.2.3.tgz')
   assert.is(fileNameOf('https://example.com/a/tool.tar.gz?token=1'), 'tool.tar.gz')
   assert.is(fileNameOf('https://example.com/'), 'download')
