@@ -25,6 +25,8 @@ import type { Owner } from './readdress.ts'
 
 /** Settings and scripts, which people change in place, are smaller. Libraries and data are larger. */
 const sharedBytes = 1024 * 1024
+/** A Python has thousands of files, and on a busy machine each call waits for its turn on a core. */
+const filesAtOnce = 16
 
 /** `place` is relative to the directory, and may be empty for the directory itself. */
 export async function shareFiles(
@@ -61,12 +63,19 @@ async function giveTo(path: string, owner: Owner | undefined): Promise<void> {
 }
 
 async function shareInside(from: string, to: string, owner: Owner | undefined): Promise<void> {
-  for (const entry of await readdir(from, { withFileTypes: true })) {
-    const [source, target] = [join(from, entry.name), join(to, entry.name)]
-    if (entry.isDirectory()) {
-      await makeDirectory(target, owner)
-      await shareInside(source, target, owner)
-    } else await shareOne(source, target, owner)
+  const entries = await readdir(from, { withFileTypes: true })
+  const files = entries.filter((entry) => !entry.isDirectory())
+  for (let at = 0; at < files.length; at += filesAtOnce) {
+    const shared = files
+      .slice(at, at + filesAtOnce)
+      .map(({ name }) => shareOne(join(from, name), join(to, name), owner))
+    // After a failure nothing may still be written, as the directory is removed then.
+    await Promise.allSettled(shared)
+    await Promise.all(shared)
+  }
+  for (const { name } of entries.filter((entry) => entry.isDirectory())) {
+    await makeDirectory(join(to, name), owner)
+    await shareInside(join(from, name), join(to, name), owner)
   }
 }
 
