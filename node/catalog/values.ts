@@ -2,7 +2,7 @@
  * The values of a package: its options, and what it computes from them. A computed value is a number or a text, the
  * name of an option or of an earlier value, or one of these:
  * ```
- * { sum: [heap, 512] }      { least: [3, brokers] }      { most: [1, heap] }
+ * { sum: [heap, 512] }      { least: [3, brokers] }      { most: [1, heap] }      { product: [cores, 1000] }
  * { whether: replicas }     false if it is 0, false or an empty text, otherwise true
  * { id: name }              22 signs that are always the same for the same text, as clusters are named with
  * { text: some text }       the text as it is. Of { file: NAME }, a file beside the package, nothing else is left
@@ -19,6 +19,7 @@ export function valuesOf(from: Package, name: string, given: Values): Values {
   const values: { [name: string]: OptionValue } = {
     name,
     base: name.slice(name.lastIndexOf('/') + 1),
+    folder: name.slice(0, name.lastIndexOf('/') + 1),
     version: from.version,
   }
   for (const unknown of Object.keys(given).filter((each) => !Object.hasOwn(from.options, each)))
@@ -52,6 +53,7 @@ export function readOption(from: Package, option: string, written: string): Opti
 
 const operations: { readonly [name: string]: (numbers: readonly number[]) => number } = {
   sum: (numbers) => numbers.reduce((sum, each) => sum + each, 0),
+  product: (numbers) => numbers.reduce((product, each) => product * each, 1),
   least: (numbers) => Math.min(...numbers),
   most: (numbers) => Math.max(...numbers),
 }

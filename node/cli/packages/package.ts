@@ -42,7 +42,7 @@ export function addPackage(program: Command): void {
         if (jobs.length === 0) throw notInstalled(name)
         const commands = commandsOf(jobs)
         const [slot, [wanted, ...rest]] = readSlot(words)
-        if (wanted === undefined) return print(`${commands.map((each) => each.name).join('\n')}\n`)
+        if (wanted === undefined) return print(`${namesOf(commands).join('\n')}\n`)
         const found =
           commands.find((each) => each.name === wanted) ?? refuse(name, wanted, commands)
         const { id } = await findInstance(client, found.job, slot)
@@ -72,13 +72,18 @@ function commandsOf(jobs: readonly InstalledJob[]): PackageCommand[] {
   )
 }
 
+/** Several tasks may have the same command. */
+function namesOf(commands: readonly PackageCommand[]): string[] {
+  return [...new Set(commands.map((each) => each.name))]
+}
+
 function readSlot(words: readonly string[]): [slot: number | undefined, words: readonly string[]] {
   const [first = ''] = words
   return /^[0-9]{1,9}$/.test(first) ? [Number(first), words.slice(1)] : [undefined, words]
 }
 
 function refuse(name: string, wanted: string, commands: readonly PackageCommand[]): never {
-  const names = commands.map((each) => each.name)
+  const names = namesOf(commands)
   if (names.length === 0) throw new CommandFailure(`${name} has no commands`)
   throw new CommandFailure(
     `${name} has no command ${wanted}; did you mean ${nearest(wanted, names)}? There are ${names.join(', ')}`,

@@ -1,5 +1,5 @@
 package: cassandra
-version: 5.0.9-1
+version: 5.0.9-2
 description: Apache Cassandra, a database whose nodes are all equal
 licence: Apache-2.0
 options:
@@ -19,10 +19,31 @@ options:
       default: 0 3 * * 0,
       description: "when copies are compared, as for cron and in UTC",
     }
+  backup:
+    { type: text, default: 0 2 * * *, description: "when a backup is made, as for cron and in UTC" }
+  backupDays:
+    {
+      type: integer,
+      default: 3,
+      min: 1,
+      max: 3650,
+      description: how long the nodes keep each backup,
+    }
+  backupTo:
+    {
+      type: text,
+      default: "",
+      description: the URL of a directory in WebHDFS that gets a copy of each backup,
+    }
+  java: { type: text, default: "", description: further options for each Java process }
 values:
   memory: { sum: [heap, 1024] }
   start: { file: start.sh }
   join: { file: join.py }
+  load: { file: Load.java }
+  cql: { file: cql.py }
+  snapshots: { file: snapshots.py }
+  backups: { file: backup.py }
 secrets: ["{package.name}-jmx"]
 jobs:
   - id: "{package.name}"
@@ -35,6 +56,7 @@ jobs:
     services:
       - { name: "{package.base}", port: cql, listen: 9042 }
       - { name: "{package.base}-jmx", port: jmx }
+      - { name: "{package.base}-backup", port: backup }
     tasks:
       - name: node
         # Java, then Cassandra with its libraries, and Python for `cqlsh`.
@@ -463,7 +485,7 @@ jobs:
               --add-opens=java.base/java.util=ALL-UNNAMED
               --add-opens=java.base/java.util.concurrent=ALL-UNNAMED
               --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED
-              --add-opens=java.base/java.net=ALL-UNNAMED"
+              --add-opens=java.base/java.net=ALL-UNNAMED
           - path: java.options
             text: |
               -Xms{package.heap}m
@@ -491,12 +513,51 @@ jobs:
           - path: commands/status
             text: exec sh commands/nodetool status
         process: { command: [sh, start.sh] }
-        env: { PYTHONPATH: site-packages }
+        env: { PYTHONPATH: site-packages, JAVA_TOOL_OPTIONS: "{package.java}" }
         # The others look for a node where it was.
         ports: [{ name: storage, stable: true }, { name: cql, stable: true }, { name: jmx }]
         resources: { cpu: 500, memory: "{package.memory}" }
         checks: [{ type: tcp, port: cql, for: readiness, interval: 2s }]
         stopGrace: 60s
+      # The tools for backups run here, so they take none of the memory of the node.
+      - name: backup
+        artifacts: *cassandra
+        files:
+          - *log
+          - *password
+          - *modules
+          - *nodetool
+          - &backups { path: backup.py, text: "{package.backups}" }
+          - { path: snapshots.py, text: "{package.snapshots}" }
+          - { path: Load.java, text: "{package.load}" }
+          - { path: cql.py, text: "{package.cql}" }
+          - { path: nodes, text: "{starling.peers.backup}", onChange: nothing }
+          - { path: commands/backups, text: exec bin/python3 backup.py list }
+          - { path: commands/export, text: exec bin/python3 backup.py export "$@" }
+          - { path: commands/restore, text: exec bin/python3 backup.py restore "$@" }
+        process: { command: [bin/python3, snapshots.py] }
+        env:
+          {
+            PYTHONPATH: site-packages,
+            DAYS: "{package.backupDays}",
+            JAVA_TOOL_OPTIONS: "{package.java}",
+          }
+        # With a stable port a node that is down is still among the peers, so no backup leaves it out unnoticed.
+        ports: [{ name: backup, stable: true }]
+        resources: { cpu: 100, memory: 512 }
+  - id: "{package.name}-backup"
+    type: batch
+    schedule: { cron: "{package.backup}", concurrency: forbid }
+    tasks:
+      - name: backup
+        artifacts: *cassandra
+        files:
+          - *password
+          - *backups
+          - { path: nodes, text: "{starling.endpoints.{package.base}-backup}" }
+        process: { command: [bin/python3, backup.py, make] }
+        env: { BACKUP_TO: "{package.backupTo}" }
+        resources: { cpu: 100, memory: 128 }
   - id: "{package.name}-repair"
     type: batch
     schedule: { cron: "{package.repair}", concurrency: forbid }

@@ -33,6 +33,8 @@ clientSettings() {
     org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider
   # Data nodes are reached where they say, and not where their connections seem to come from.
   property dfs.client.use.datanode.hostname true
+  # A small cluster has no data node to spare for one that dies during a write.
+  property dfs.client.block.write.replace-datanode-on-failure.best-effort true
   slot=0
   for place; do
     property "dfs.namenode.rpc-address.$HDFS.$slot" "$place"

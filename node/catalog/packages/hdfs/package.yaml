@@ -1,5 +1,5 @@
 package: hdfs
-version: 3.5.0-1
+version: 3.5.0-2
 description: Apache HDFS, a file system over the disks of all nodes. Two name nodes stand by for the active one
 licence: Apache-2.0
 options:
@@ -14,11 +14,13 @@ options:
       min: 512,
       description: "MiB of each volume for names and journal",
     }
+  java: { type: text, default: "", description: further options for each Java process }
 values:
   memory: { sum: [heap, 512] }
   hadoop: { file: hadoop.sh }
   names: { file: names.sh }
   nameNode: { file: name.sh }
+  journal: { file: journal.sh }
   failover: { file: failover.sh }
   zookeeper: { file: zookeeper.sh }
   dataNode: { file: data.sh }
@@ -118,7 +120,11 @@ jobs:
           - path: commands/config
             text: . ./hadoop.sh; echo '<configuration>'; clientSettings $(places name); echo '</configuration>'
         process: { command: [sh, start.sh] }
-        env: &env { HDFS: "{package.base}", HEAP: "{package.heap}", COPIES: "{package.copies}" }
+        env: &env
+          HDFS: "{package.base}"
+          HEAP: "{package.heap}"
+          COPIES: "{package.copies}"
+          JAVA_TOOL_OPTIONS: "{package.java}"
         # Each knows the others by these numbers, also those that do not run at the moment.
         ports: [{ name: name, stable: true }, { name: web, stable: true }]
         resources: { cpu: 500, memory: "{package.memory}" }
@@ -148,12 +154,21 @@ jobs:
           - *peers
           - *core
           - *log
-          - path: start.sh
-            text: . ./names.sh; serve $small -Xmx128m org.apache.hadoop.hdfs.qjournal.server.JournalNode
+          - { path: start.sh, text: "{package.journal}" }
         process: { command: [sh, start.sh] }
         env: *env
         ports: [{ name: journal, stable: true }, { name: journalweb }]
-        resources: { cpu: 200, memory: 384 }
+        resources: { cpu: 200, memory: 512 }
+        checks:
+          [
+            {
+              type: command,
+              command: [test, -e, in-step],
+              for: readiness,
+              interval: 5s,
+              timeout: 5s,
+            },
+          ]
       - name: zookeeper
         artifacts: *hadoop
         files:
@@ -185,7 +200,7 @@ jobs:
           - { path: peers, text: "name={starling.endpoints.{package.base}}", onChange: nothing }
           - { path: start.sh, text: "{package.dataNode}" }
         process: { command: [sh, start.sh] }
-        env: { HDFS: "{package.base}", DISK: "{package.disk}" }
+        env: { HDFS: "{package.base}", DISK: "{package.disk}", JAVA_TOOL_OPTIONS: "{package.java}" }
         ports: [{ name: data }, { name: web }, { name: ipc }]
         resources: { cpu: 500, memory: 640 }
         checks: [{ type: tcp, port: data, interval: 2s, grace: 10m }]

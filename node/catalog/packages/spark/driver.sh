@@ -6,6 +6,7 @@ hdfsSettings() {
   echo "spark.hadoop.dfs.client.failover.proxy.provider.$HDFS" \
     org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider
   echo "spark.hadoop.dfs.client.use.datanode.hostname true"
+  echo "spark.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort true"
   ids= id=0
   for place in $(tr , ' ' < hdfs); do
     echo "spark.hadoop.dfs.namenode.rpc-address.$HDFS.$id $place"

@@ -1,5 +1,5 @@
 package: spark
-version: 4.3.0-1
+version: 4.3.0-2
 description: Apache Spark, a master with as many workers as you like, and the history of applications
 licence: Apache-2.0
 options:
@@ -21,6 +21,7 @@ options:
       default: "",
       description: "the name of an installed hdfs, for paths such as hdfs://NAME/",
     }
+  java: { type: text, default: "", description: further options for each Java process }
 values:
   # A worker itself takes 250 MiB, and an executor and its Python more than the heap.
   workerMemory: { sum: [memory, 768] }
@@ -105,6 +106,7 @@ jobs:
                 -Dspark.deploy.recoveryDirectory=$VOLUME_DATA/master -Dspark.master.rest.enabled=false"
               run master.Master --host "$HOST" --port "$PORT_MASTER" --webui-port "$PORT_WEB"
         process: { command: [sh, start.sh] }
+        env: { JAVA_TOOL_OPTIONS: "{package.java}" }
         # Workers look for it at the same port after a restart.
         ports: [{ name: master, stable: true }, { name: web }]
         resources: { cpu: 100, memory: 640 }
@@ -136,7 +138,13 @@ jobs:
               print(f"{workers} workers, {applications} applications")
               sys.exit(workers == 0)' "http://$HOST:$PORT_WEB/json/"
         process: { command: [sh, start.sh] }
-        env: { DRIVER: "{package.driver}", MEMORY: "{package.memory}", HDFS: "{package.hdfs}" }
+        env:
+          {
+            DRIVER: "{package.driver}",
+            MEMORY: "{package.memory}",
+            HDFS: "{package.hdfs}",
+            JAVA_TOOL_OPTIONS: "{package.java}",
+          }
         ports: [{ name: history }]
         resources: { cpu: 400, memory: "{package.historyMemory}" }
         checks: [{ type: tcp, port: history, interval: 2s, grace: 5m }]
@@ -154,7 +162,12 @@ jobs:
           - { path: master, text: "{starling.endpoints.{package.base}}", onChange: nothing }
           - { path: start.sh, text: "{package.worker}" }
         process: { command: [sh, start.sh] }
-        env: { CORES: "{package.cores}", MEMORY: "{package.memory}" }
+        env:
+          {
+            CORES: "{package.cores}",
+            MEMORY: "{package.memory}",
+            JAVA_TOOL_OPTIONS: "{package.java}",
+          }
         ports: [{ name: worker }, { name: web }]
         resources: { cpu: 500, memory: "{package.workerMemory}" }
         checks: [{ type: tcp, port: worker, interval: 2s, grace: 5m }]
