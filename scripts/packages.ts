@@ -1,14 +1,16 @@
 /**
- * `node scripts/packages.ts [name]`: installs each package that comes with Starling on three agents, asks it whether
+ * `node scripts/packages.ts [names…]`: installs each package that comes with Starling on three agents, asks it whether
  * all is well, restarts it, asks again, and takes it away with its data. One with a password is also installed again on
- * its old volume with a new one. It prints how long each step took.
+ * its old volume with a new one. What a package needs is installed before it. It prints how long each step took.
  */
 import { spawnSync } from 'node:child_process'
 import { chmodSync } from 'node:fs'
 import type { Package } from '../node/catalog/package.ts'
+import { render } from '../node/catalog/render.ts'
 import { listPackages } from '../node/catalog/sources.ts'
 import { program } from './cluster/checkout.ts'
 import { LocalCluster } from './cluster/cluster.ts'
+import { frugalJava } from './cluster/frugal-java.ts'
 
 interface Step {
   readonly what: string
@@ -17,9 +19,26 @@ interface Step {
 
 const limit = '20m'
 
+function installing({ package: name, options }: Package): string[] {
+  const java = 'java' in options ? ['--set', `java=${frugalJava}`] : []
+  return ['install', name, ...java, '--timeout', limit]
+}
+
+function removing({ package: name }: Package): string[] {
+  return ['uninstall', name, '--volumes', '--timeout', limit]
+}
+
+/** The other packages for whose jobs those of this one wait. */
+function neededBy(found: Package): Package[] {
+  const needs = render(found, found.package, {}).jobs.flatMap((job) => job.needs ?? [])
+  return all.filter((each) => each !== found && needs.includes(each.package))
+}
+
 /** The volume outlives the restart, and nothing outlives the last step. */
-function stepsOf({ package: name, secrets }: Package): Step[] {
-  const install = { what: 'install', words: ['install', name, '--timeout', limit] }
+function stepsOf(found: Package): Step[] {
+  const { package: name, secrets } = found
+  const needed = neededBy(found)
+  const install = { what: 'install', words: installing(found) }
   const status = { what: 'status', words: ['package', 'run', name, 'status'] }
   const withNewPassword = [
     { what: 'uninstall', words: ['uninstall', name, '--wait', '--timeout', limit] },
@@ -28,12 +47,14 @@ function stepsOf({ package: name, secrets }: Package): Step[] {
     status,
   ]
   return [
+    ...needed.map((each) => ({ what: `install ${each.package}`, words: installing(each) })),
     install,
     status,
     { what: 'restart', words: ['restart', name, '--wait', '--timeout', limit] },
     status,
     ...(secrets.some((secret) => secret.endsWith('-password')) ? withNewPassword : []),
-    { what: 'uninstall', words: ['uninstall', name, '--volumes', '--timeout', limit] },
+    { what: 'uninstall', words: removing(found) },
+    ...needed.map((each) => ({ what: `uninstall ${each.package}`, words: removing(each) })),
   ]
 }
 
@@ -54,11 +75,10 @@ function leftovers(api: string): string {
   return items.map(({ id }) => id).join(', ')
 }
 
-const wanted = process.argv[2]
-const packages = (await listPackages()).filter(
-  (each) => wanted === undefined || each.package === wanted,
-)
-const cluster = await LocalCluster.start({ agents: 3 })
+const wanted = process.argv.slice(2)
+const all = await listPackages()
+const packages = all.filter((each) => wanted.length === 0 || wanted.includes(each.package))
+const cluster = await LocalCluster.start({ agents: 3, cpu: 8000, memory: 8192 })
 const { api } = cluster.agents[0]!
 // Programs that refuse to run as root have to reach their volumes.
 chmodSync(cluster.directory, 0o755)

@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryPackage } from './trials/packages.ts'
 
@@ -8,6 +9,7 @@ const trials = {
   postgres: () => tryPackage('postgres'),
   cassandra: () => tryPackage('cassandra'),
   hdfs: () => tryPackage('hdfs'),
+  data: tryData,
   image: tryImage,
 }
 
@@ -18,6 +20,8 @@ kafka: a client writes all the time, while each instance is killed with its mach
 postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
   primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
+data: HDFS, ZooKeeper, Cassandra, Spark and YARN run together beside a web service. They work while one machine dies
+  and another is replaced, and after an upgrade. It needs root, curl and 12 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
 `
 

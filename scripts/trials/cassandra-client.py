@@ -4,6 +4,7 @@ Each number that was confirmed becomes a line of the output. The last line count
 """
 
 import json
+import os
 import sys
 import threading
 import time
@@ -58,6 +59,6 @@ while not ended.is_set():
     confirmed.append(number)
     print(number, flush=True)
     number += 1
-    time.sleep(0.01)
+    time.sleep(float(os.environ.get("PAUSE", 0.01)))
 kept = {row.number for row in insist("SELECT number FROM trial.numbers")}
 print(json.dumps({"confirmed": len(confirmed), "lost": len(set(confirmed) - kept), "doubled": 0}))

@@ -20,6 +20,8 @@ interface ClientInit {
   readonly library: string | undefined
   readonly password: string
   readonly apis: readonly string[]
+  /** A command to run it with, for example to enter a network namespace. */
+  readonly wrap?: readonly string[]
 }
 
 export class Client {
@@ -30,11 +32,12 @@ export class Client {
   #longestMs = 0
   #confirmed = 0
 
-  constructor(directory: string, { name, library, password, apis }: ClientInit) {
+  constructor(directory: string, { name, library, password, apis, wrap = [] }: ClientInit) {
     const modules = join(directory, 'modules')
     if (library !== undefined) install(library, modules)
     const program = join(import.meta.dirname, `${name}-client.py`)
-    this.#child = spawn('python3', [program, ...apis], {
+    const [command, ...words] = [...wrap, 'python3', program, ...apis]
+    this.#child = spawn(command!, words, {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: {
         ...process.env,

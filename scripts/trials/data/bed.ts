@@ -1,0 +1,110 @@
+/** Three machines with a network of their own, on which services have names, and somebody who types commands on the first. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { pipeline } from 'node:stream/promises'
+import type { Volume } from '../../../node/api/volumes.ts'
+import { NetBed } from '../../../test/e2e/beds/network.ts'
+import { runningOf } from '../../../test/e2e/shapes.ts'
+import { program } from '../../cluster/checkout.ts'
+import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { giveDownloads } from '../../cluster/downloads.ts'
+
+export const patience = '--timeout 20m'
+
+export function eventually(what: string, condition: () => Promise<boolean> | boolean) {
+  return until(condition, what, 1_200_000, 500)
+}
+
+export class Bed {
+  /** The fourth host takes the place of one that is gone for good. */
+  readonly network = new NetBed(4)
+  readonly cluster = new LocalCluster({
+    agents: 3,
+    cpu: 12_000,
+    memory: 20_000,
+    ...this.network.options,
+  })
+
+  /** The clients run on this machine, so it is never killed. */
+  get first(): LocalAgent {
+    return this.cluster.agents[0]!
+  }
+
+  async addMachine(): Promise<void> {
+    const { cluster } = this
+    giveDownloads({ data: join(cluster.directory, `n${cluster.agents.length + 1}`) })
+    await cluster.add([], { STARLING_NAMES: 'auto' })
+    await cluster.whole()
+  }
+
+  /** Runs `starling` with these words, as a shell reads them. Resolves with what it prints. */
+  async say(words: string, input: string | AsyncIterable<Buffer> = ''): Promise<string> {
+    const [enter, ...host] = this.network.options.wrap(0)
+    const child = spawn(enter!, [...host, 'timeout', '30m', 'sh', '-c', `"$0" ${words}`, program], {
+      cwd: this.cluster.directory,
+      env: { PATH: process.env.PATH, STARLING_API: this.first.api },
+    })
+    const [[code], out, err] = await Promise.all([
+      once(child, 'close'),
+      text(child.stdout),
+      text(child.stderr),
+      // A command that fails does not read all, and its own words say more than a broken pipe.
+      pipeline(typeof input === 'string' ? [input] : input, child.stdin).catch(() => undefined),
+    ])
+    if (code === 0) return out
+    throw new Error(`starling ${words} ended with ${code}: ${out.slice(-2000)}${err.slice(-6000)}`)
+  }
+
+  /** Commands find the file by its name. */
+  write(name: string, content: string | Buffer): void {
+    writeFileSync(join(this.cluster.directory, name), content)
+  }
+
+  async slotOn({ name }: LocalAgent, job: string): Promise<number> {
+    return (await runningOf(this.first, job)).find(({ node }) => node === name)!.slot
+  }
+
+  /** Runs a command of a package on the first machine. */
+  async run(name: string, words: string, input?: string | AsyncIterable<Buffer>): Promise<string> {
+    return await this.say(
+      `package run ${name} ${await this.slotOn(this.first, name)} ${words}`,
+      input,
+    )
+  }
+
+  async volumes(): Promise<Volume[]> {
+    return (await this.first.get<{ items: Volume[] }>('/v1/volumes')).items
+  }
+}
+
+/** Whether a process of the agent's tasks has such a command line. */
+export function hasProcess(agent: LocalAgent, command: RegExp): boolean {
+  return agent.taskPids().some((pid) => {
+    try {
+      return command.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))
+    } catch {
+      return false
+    }
+  })
+}
+
+/** A package, and what its users do with it. Each function throws if the result is wrong. */
+export interface System {
+  /** What `install` gets, and an option that makes an upgrade replace every instance. */
+  readonly options: string
+  readonly upgrade: string
+  /** The index of the machine that is to get the only instance of its first job. */
+  readonly masterOn?: number
+  prepare?(bed: Bed): Promise<unknown>
+  /** The second machine dies and comes back. Later the third one dies for good. */
+  readonly duringOutage?: Interrupted
+  readonly duringLoss?: Interrupted
+  afterReplacement?(bed: Bed, added: LocalAgent): Promise<unknown>
+  afterUpgrade(bed: Bed): Promise<unknown>
+}
+
+/** Resolves when work is under way on the victim, with a function that sees it to its end after the victim has died. */
+export type Interrupted = (bed: Bed, victim: LocalAgent) => Promise<() => Promise<unknown>>

@@ -1,0 +1,85 @@
+/** Cassandra and ZooKeeper keep what they were told, and a server that replaces a lost one gets all of it. */
+import assert from 'node:assert/strict'
+import { type Bed, eventually, patience, type System } from './bed.ts'
+
+const rows = 500
+
+function cql(bed: Bed, statements: string): Promise<string> {
+  const cqlsh = 'cqlsh --connect-timeout 60 --request-timeout 60'
+  return bed.run('cassandra', cqlsh, `consistency quorum;\n${statements}\n`)
+}
+
+async function countRows(bed: Bed): Promise<number> {
+  return Number(/^ +(\d+)$/m.exec(await cql(bed, 'select count(*) from shop.items;'))![1])
+}
+
+export const cassandra: System = {
+  options: `--set heap=512 --set disk=1024 --set 'backupTo=http://hdfs:9870/webhdfs/v1/backups?user.name=root'`,
+  upgrade: '--set heap=544',
+  async prepare(bed) {
+    const statements = [
+      "create keyspace shop with replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 3};",
+      'create table shop.items (id int primary key);',
+      'consistency all;',
+      ...Array.from({ length: rows }, (_, i) => `insert into shop.items (id) values (${i});`),
+    ]
+    await cql(bed, statements.join('\n'))
+  },
+  duringLoss: async (bed) => async () => {
+    // Reads time out until the others have noticed the death.
+    await eventually('two nodes answer', () =>
+      countRows(bed).then(
+        () => true,
+        () => false,
+      ),
+    )
+    assert.equal(await countRows(bed), rows)
+  },
+  /** A query would find the rows on the other two, so the new node is asked what it has itself. */
+  async afterReplacement(bed, added) {
+    const nodetool = `package run cassandra ${await bed.slotOn(added, 'cassandra')} nodetool`
+    assert.deepEqual((await bed.say(`${nodetool} status`)).match(/^[UD][NJLM]/gm), [
+      'UN',
+      'UN',
+      'UN',
+    ])
+    assert.match(
+      await bed.say(`${nodetool} tablestats shop.items`),
+      new RegExp(`partitions.*: ${rows}\n`),
+    )
+  },
+  async afterUpgrade(bed) {
+    assert.equal(await countRows(bed), rows)
+    await bed.say(`dispatch cassandra-repair --wait ${patience}`)
+    await bed.say(`dispatch cassandra-backup --wait ${patience}`)
+    await cql(bed, 'drop keyspace shop;')
+    const name = (await bed.run('cassandra', 'backups')).match(/^\w+/gm)!.at(-1)
+    await bed.run('hdfs', `dfs -cat /backups/${name}.tar > backup.tar`)
+    await bed.run('cassandra', 'restore @backup.tar shop')
+    assert.equal(await countRows(bed), rows)
+  },
+}
+
+export const zookeeper: System = {
+  options: '--set heap=64 --set disk=512',
+  upgrade: '--set heap=72',
+  prepare: (bed) => bed.run('zookeeper', 'cli create /before'),
+  duringLoss: async (bed) => async () => {
+    const create = () => bed.run('zookeeper', 'cli create /during')
+    await eventually('two servers take a write', () =>
+      create().then(
+        () => true,
+        (error) => /already exists/.test(error.message),
+      ),
+    )
+  },
+  /** A server answers reads from its own data. */
+  async afterReplacement(bed, added) {
+    const slot = await bed.slotOn(added, 'zookeeper')
+    assert.match(await bed.say(`package run zookeeper ${slot} cli ls /`), /before, during/)
+  },
+  async afterUpgrade(bed) {
+    await bed.run('zookeeper', 'cli create /after')
+    assert.match(await bed.run('zookeeper', 'cli ls /'), /after, before, during/)
+  },
+}
