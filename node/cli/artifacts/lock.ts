@@ -36,19 +36,15 @@ export function addLock(program: Command): void {
   )
     .option('--update', 'look at all sources again, also those that have a checksum')
     .option('--dependencies', 'add the packages that those of Maven need to run')
-    .action((path: string, options: LockOptions, command: Command) => {
-      // An agent is asked only for sources in HDFS.
-      const findService = (name: string) =>
-        clientOf(options, command).get<Service>(pathOf('services', name))
-      return lock(path, options, { ...thisMachine, findService })
-    })
+    .action(lock)
 }
 
-export async function lock(
-  path: string,
-  { update = false, dependencies = false }: LockOptions,
-  machine = thisMachine,
-): Promise<void> {
+export async function lock(path: string, options: LockOptions, command: Command): Promise<void> {
+  const { update = false, dependencies = false } = options
+  // An agent is asked only for sources in HDFS.
+  const findService = (name: string) =>
+    clientOf(options, command).get<Service>(pathOf('services', name))
+  const machine = { ...thisMachine, findService }
   const file = await packageFileOf(path)
   const given = await readFile(file, 'utf8').catch((error: Error) => {
     throw new CommandFailure(`${file} cannot be read: ${error.message}`)

@@ -23,7 +23,7 @@ import { addWaiting, type WaitOptions } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import { requireFiles, requireFreshChecksums } from './files.ts'
 import { explained, findStopped } from './installed.ts'
-import { requireRoom } from './room.ts'
+import { requireNeeded, requireRoom } from './room.ts'
 
 interface InstallOptions extends CommonOptions, WaitOptions {
   readonly as?: string
@@ -64,6 +64,7 @@ async function install(client: Client, found: Package, options: InstallOptions):
   const present = await client.list<Job>('/v1/jobs')
   const planned = await plan(present, isUpgrade ? undefined : await findStopped(client, name))
   if (options.dryRun) return show(planned)
+  if (wait && !isUpgrade) requireNeeded(name, planned.jobs, present)
   await agreeToLose(planned.dropped, options)
   const written = (job: WrittenJob['job']): WrittenJob => ({
     job,

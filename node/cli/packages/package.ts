@@ -36,7 +36,7 @@ export function addPackage(program: Command): void {
         command: Command,
       ) => {
         if (action === 'new') return await begin(name)
-        if (action === 'lock') return await lockPackage(name, words)
+        if (action === 'lock') return await lockPackage(name, words, command)
         const client = clientOf(options, command)
         const jobs = (await installedJobs(client)).filter((each) => each.name === name)
         if (jobs.length === 0) throw notInstalled(name)
@@ -90,7 +90,11 @@ function refuse(name: string, wanted: string, commands: readonly PackageCommand[
   )
 }
 
-async function lockPackage(path: string, words: readonly string[]): Promise<void> {
+async function lockPackage(
+  path: string,
+  words: readonly string[],
+  command: Command,
+): Promise<void> {
   const wrong = words.find((word) => word !== '--update' && word !== '--dependencies')
   if (wrong !== undefined)
     throw new CommandFailure(
@@ -99,10 +103,8 @@ async function lockPackage(path: string, words: readonly string[]): Promise<void
       2,
     )
   const { lock } = await import('../artifacts/lock.ts')
-  await lock(path, {
-    update: words.includes('--update'),
-    dependencies: words.includes('--dependencies'),
-  })
+  const [update, dependencies] = [words.includes('--update'), words.includes('--dependencies')]
+  await lock(path, { ...command.opts(), update, dependencies }, command)
 }
 
 async function begin(name: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** Whether there is room for what is to be installed. Without it nobody should have to wait to find that out. */
+/** Whether what is to be installed has room, and the jobs that it needs. Nobody should have to wait to find that out. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'
@@ -9,6 +9,20 @@ import { askPlans } from '../run.ts'
 const settlingMs = 5000
 const pauseMs = 500
 const reasonsMax = 3
+
+/** Throws if a job would wait for one that is neither in the package nor in the cluster. */
+export function requireNeeded(
+  name: string,
+  jobs: readonly { readonly [field: string]: unknown }[],
+  present: readonly { readonly id: string }[],
+): void {
+  const known = [...jobs, ...present].map(({ id }) => id)
+  const missing = jobs.flatMap(({ needs }) => needs ?? []).find((id) => !known.includes(id))
+  if (missing !== undefined)
+    throw new CommandFailure(`${name} needs ${missing}, so nothing is installed`, [
+      `install ${missing} first; with --no-wait ${name} is installed all the same, and waits for it`,
+    ])
+}
 
 /** Rejects if an instance of a new job fits on no node. */
 export async function requireRoom(
