@@ -23,7 +23,6 @@ tasks:
     checks: [{ type: tcp, port: http, interval: 5s }]
 services: [{ name: web, port: http }]
 `
-const webPauseMaxSeconds = 15
 
 export async function tryData(): Promise<boolean> {
   const lack = whyNoNetBed()
@@ -38,7 +37,7 @@ export async function tryData(): Promise<boolean> {
   }
 }
 
-export class DataTrial {
+class DataTrial {
   readonly bed = new Bed()
   readonly #clients = new Map<string, Client>()
 
@@ -80,12 +79,7 @@ export class DataTrial {
     const begunAt = performance.now()
     await work
     const took = ((performance.now() - begunAt) / 1000).toFixed(0)
-    const pauses = new Map([...this.#clients].map(([name, client]) => [name, client.takePause()]))
-    const told = [...pauses]
-      .map(([name, pause]) => `, ${name} paused ${pause.toFixed(1)} s`)
-      .join('')
-    assert.ok((pauses.get('web') ?? 0) < webPauseMaxSeconds, what + told)
-    process.stdout.write(`ok   ${what}  ${took} s${told}\n`)
+    process.stdout.write(`ok   ${what}  ${took} s\n`)
   }
 
   async #each(what: string, begin: (system: System, name: string) => Promise<unknown> | undefined) {
@@ -133,7 +127,6 @@ export class DataTrial {
     })
     this.#clients.set(name, client)
     await eventually(`${name} answers`, () => client.confirmed > 0)
-    client.takePause()
   }
 
   async #finishClients(): Promise<void> {
