@@ -1,6 +1,6 @@
 /**
- * Keeps the programs of packages between runs, in `.starling/downloads/` of the checkout, and gives them to agents. So a
- * run spends no minutes on downloading and unpacking, and its agents need no way to a registry.
+ * Keeps the programs of packages between runs, in `.starling/downloads/` of the checkout, and gives them to agents. So
+ * a run spends no minutes on downloading and unpacking, and its agents need no way to a registry.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Finds out where a source is: a URL, a file in HDFS, or a package of a registry. Each node uses the registries that its
- * own Maven, pip, npm and conda use, so a mirror that they know is used here as well.
+ * Finds out where a source is: a URL, a file in HDFS, or a package of a registry. Each node uses the registries that
+ * its own Maven, pip, npm and conda use, so a mirror that they know is used here as well.
  */
 import { homedir } from 'node:os'
 import { locateConda } from './conda.ts'

@@ -1,4 +1,4 @@
-/** Whether what is to be installed has room, and the jobs that it needs. Nobody should have to wait to find that out. */
+/** Whether a package has room, and the jobs that it needs. Nobody should have to wait to find that out. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'

@@ -1,4 +1,4 @@
-/** Three machines with a network of their own, on which services have names, and somebody who types commands on the first. */
+/** Three machines with a network of their own, on which services have names. Commands run on the first one. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'

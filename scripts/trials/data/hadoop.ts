@@ -19,7 +19,10 @@ tasks:
   - name: main
     artifacts: [{ source: 'hdfs://hdfs/interrupted.txt' }]
     process:
-      command: [sh, -c, 'sha256sum interrupted.txt; curl -sSL "http://hdfs:9870/webhdfs/v1/interrupted.txt?op=OPEN" | sha256sum']
+      command:
+        - sh
+        - -c
+        - sha256sum interrupted.txt; curl -sSL "http://hdfs:9870/webhdfs/v1/interrupted.txt?op=OPEN" | sha256sum
 `
 
 export const hdfs: System = {

@@ -18,6 +18,10 @@ public class Load {
     try (var connector = JMXConnectorFactory.connect(url, Map.of(JMXConnector.CREDENTIALS, login))) {
       var storage = new ObjectName("org.apache.cassandra.db:type=StorageService");
       connector.getMBeanServerConnection().invoke(storage, "bulkLoad", directory, new String[] {"java.lang.String"});
+    } catch (Exception failure) {
+      // The trace has hundreds of lines about JMX and none about the cause.
+      System.err.println("the node has failed, and its log says why: " + failure.getMessage());
+      System.exit(1);
     }
   }
 }
