@@ -15,6 +15,8 @@ import { frugalJava } from './cluster/frugal-java.ts'
 interface Step {
   readonly what: string
   readonly words: readonly string[]
+  /** So long it is repeated if it fails. */
+  readonly patienceMs?: number
 }
 
 const limit = '20m'
@@ -51,17 +53,24 @@ function stepsOf(found: Package): Step[] {
     install,
     status,
     { what: 'restart', words: ['restart', name, '--wait', '--timeout', limit] },
-    status,
+    // Workers need a while to find a master that has started anew.
+    { ...status, patienceMs: 120_000 },
     ...(secrets.some((secret) => secret.endsWith('-password')) ? withNewPassword : []),
     { what: 'uninstall', words: removing(found) },
     ...needed.map((each) => ({ what: `uninstall ${each.package}`, words: removing(each) })),
   ]
 }
 
-function perform(api: string, { words }: Step): { ok: boolean; said: string; seconds: number } {
+function perform(
+  api: string,
+  { words, patienceMs = 0 }: Step,
+): { ok: boolean; said: string; seconds: number } {
   const startedAt = performance.now()
   const env = { ...process.env, STARLING_API: api }
-  const { status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8', env })
+  const run = () => spawnSync(program, words, { encoding: 'utf8', env })
+  let ended = run()
+  while (ended.status !== 0 && performance.now() - startedAt < patienceMs) ended = run()
+  const { status, stdout, stderr } = ended
   const seconds = (performance.now() - startedAt) / 1000
   return { ok: status === 0, said: `${stdout}${stderr}`, seconds }
 }
