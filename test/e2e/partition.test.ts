@@ -105,8 +105,10 @@ parted('halves go on by themselves for 30 s, and are one again within 15 s', asy
   }
   assert.is((await scale(one, 'grows', 6)).copies, 2)
   assert.is((await scale(other, 'shrinks', 1)).copies, 2)
+  // With the usual 10 s for each slot, the roll-out would outlast the cut on a busy machine.
+  const update = { minHealthyTime: '1s' }
   const edit = (to: LocalAgent, cpu: number) =>
-    write(to, 'PUT', '/v1/jobs/edited', sleeper('edited', 2, { cpu }))
+    write(to, 'PUT', '/v1/jobs/edited', sleeper('edited', 2, { cpu }, { update }))
   const [lost, won] = [await edit(one, 60), await edit(other, 70)]
   const isWorking = async () =>
     (await isRunning(one, 'grows', 6)) &&

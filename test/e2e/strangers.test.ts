@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { multiaddr } from '@multiformats/multiaddr'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { Job } from '../../node/api/jobs.ts'
 import { networkLimits } from '../../node/base/limits.ts'
 import { keyName } from '../../node/identity/cluster-key.ts'
 import { createSeal } from '../../node/identity/identity.ts'
@@ -37,7 +38,12 @@ const others: { stop(): unknown }[] = []
 strangers('three agents that run something', async () => {
   cluster = await LocalCluster.start({ agents: 3, cpu: 2000, memory: 2048 })
   clusterKey = (await readKeyring(cluster.keyFile))!.keys[0]
-  await cluster.agents[0]!.request('POST', '/v1/jobs', sleeper('steady', 3))
+  const update = { minHealthyTime: '0s' }
+  await victim().request('POST', '/v1/jobs', sleeper('steady', 3, {}, { update }))
+  // The agents write that the job has proved itself, which must not count as the work of a stranger.
+  const isDeployed = async () =>
+    (await victim().get<Job>('/v1/jobs/steady')).deployment?.state === 'successful'
+  await until(isDeployed, 'it has proved itself', 30_000)
   await settles(cluster.agents, { steady: 3 }, 30_000)
 })
 

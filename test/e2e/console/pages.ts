@@ -59,7 +59,8 @@ test('a what-if shows where the work of a lost node would go', async () => {
   const [runs] = await runningOf(cluster.agents[0]!, 'shop/cart')
   await page.goto(`${cluster.agents[0]!.api}/#/what-if?lose=${runs!.node}`)
   await page.getByRole('button', { name: 'Predict' }).click()
-  await page.getByRole('heading', { name: /would move/ }).waitFor({ timeout: 60_000 })
+  // A prediction has the lowest priority, so it waits for all else on a busy machine.
+  await page.getByRole('heading', { name: /would move/ }).waitFor({ timeout: 130_000 })
   const moves = await page.getByRole('region', { name: 'Moves' }).textContent()
   assert.match(moves!, new RegExp(`cart ${runs!.slot}${runs!.node} → n`))
   assert.is((await runningOf(cluster.agents[0]!, 'shop/cart')).length, 3, 'nothing has happened')
