@@ -5,7 +5,12 @@ licence: Apache-2.0
 options:
   # With more than five, servers that an upgrade adds to three would be a majority without any data.
   servers:
-    { type: integer, default: 3, min: 3, max: 5, description: how many; it cannot be changed later }
+    type: integer
+    default: 3
+    min: 3
+    max: 5
+    description: how many; it cannot be changed later
+    fixed: install another one with --as NAME, and copy the data there
   heap: { type: integer, default: 512, min: 64, description: MiB of Java heap for each }
   disk: { type: integer, default: 2048, min: 512, description: MiB of each volume }
   java: { type: text, default: "", description: further options for each Java process }
