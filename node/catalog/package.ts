@@ -33,6 +33,8 @@ export const optionShape = object({
   pattern: optional(text({ min: 1, max: 200 })),
   /** With this, no upgrade may change the option. It says what to do instead. */
   fixed: optional(sentence),
+  /** Another option. Whoever gives this one a value other than 0, false or an empty text has to give that one, too. */
+  needs: optional(text({ min: 1, max: 32 })),
 })
 
 const optionSchema = refine(optionShape, (option, path, complain) => {

@@ -31,6 +31,9 @@ export function valuesOf(from: Package, name: string, given: Values): Values {
       throw new PackageFailure(`the option ${option} ${problem} (${spec.description})`)
     values[option] = value
   }
+  for (const [option, { needs }] of Object.entries(from.options))
+    if (needs !== undefined && values[option] && !valueNamed(needs, values))
+      throw new PackageFailure(`the option ${option} works only together with ${needs}: set both`)
   for (const [each, expression] of Object.entries(from.values))
     values[each] = evaluate(expression, values, each)
   return values
@@ -79,23 +82,33 @@ const placeholder = /\{package\.([A-Za-z0-9]+)\}/g
 
 /**
  * Fills in `{package.NAME}`. A text that is nothing else becomes the value itself, so a number stays a number. What
- * stands in a list can have `if: NAME`. It is left out if that value is 0, false or an empty text.
+ * stands in a list can have `if: NAME`. It is left out if that value is 0, false or an empty text. An item that is no
+ * object is written `{ if: NAME, then: ITEM }`.
  */
 export function fill(part: unknown, values: Values): unknown {
   if (Array.isArray(part)) return part.flatMap((each) => fillListed(each, values))
-  if (typeof part === 'object' && part !== null)
-    return Object.fromEntries(Object.entries(part).map(([key, each]) => [key, fill(each, values)]))
+  if (typeof part === 'object' && part !== null) return fillFields(part, values)
   if (typeof part !== 'string') return part
   const [, whole] = /^\{package\.([A-Za-z0-9]+)\}$/.exec(part) ?? []
   if (whole !== undefined) return valueNamed(whole, values)
   return part.replace(placeholder, (_, name: string) => String(valueNamed(name, values)))
 }
 
+/** A list of which everything is left out goes, too, because some lists of a job must not be empty. */
+function fillFields(fields: object, values: Values): object {
+  const entries = Object.entries(fields).flatMap(([key, written]) => {
+    const filled = fill(written, values)
+    const isEmptied = Array.isArray(filled) && filled.length === 0 && written.length > 0
+    return isEmptied ? [] : [[key, filled]]
+  })
+  return Object.fromEntries(entries)
+}
+
 function fillListed(part: unknown, values: Values): unknown[] {
   if (typeof part !== 'object' || part === null || !Object.hasOwn(part, 'if'))
     return [fill(part, values)]
-  const { if: condition, ...rest } = part as { readonly if: unknown }
-  return valueNamed(String(condition), values) ? [fill(rest, values)] : []
+  const { if: condition, ...rest } = part as { readonly if: unknown; readonly then?: unknown }
+  return valueNamed(String(condition), values) ? [fill(rest.then ?? rest, values)] : []
 }
 
 function valueNamed(name: string, values: Values): OptionValue {

@@ -10,14 +10,15 @@ import { ArtifactStore } from '../../node/artifacts/store.ts'
 import { isUnpacked } from '../../node/artifacts/task-artifacts.ts'
 import { render } from '../../node/catalog/render.ts'
 import { findPackage } from '../../node/catalog/sources.ts'
+import type { Values } from '../../node/catalog/values.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { LocalAgent } from './agent.ts'
 
 const store = new ArtifactStore(join(import.meta.dirname, '../../.starling/downloads'))
 
-/** Downloads and unpacks what the package needs, unless an earlier run has. */
-export async function keepDownloads(name: string): Promise<void> {
-  const { jobs } = render(await findPackage(name), name, {})
+/** Downloads and unpacks what the package needs with these options, unless an earlier run has. */
+export async function keepDownloads(name: string, options: Values = {}): Promise<void> {
+  const { jobs } = render(await findPackage(name), name, options)
   const tasks = jobs.flatMap((job) => job.tasks as TaskSpec[])
   for (const artifact of tasks.flatMap(({ artifacts = [] }) => artifacts)) {
     const { source, sha256 } = artifact

@@ -1,11 +1,13 @@
 /** Three machines with a network of their own, on which services have names. Commands run on the first one. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import type { Volume } from '../../../node/api/volumes.ts'
+import type { Values } from '../../../node/catalog/values.ts'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { runningOf } from '../../../test/e2e/shapes.ts'
 import { program } from '../../cluster/checkout.ts'
@@ -13,6 +15,9 @@ import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { giveDownloads } from '../../cluster/downloads.ts'
 
 export const patience = '--timeout 20m'
+
+/** Each machine has HDFS in a directory below this one. */
+export const mounts = join(tmpdir(), `starling-mounts-${process.pid}`)
 
 export function eventually(what: string, condition: () => Promise<boolean> | boolean) {
   return until(condition, what, 1_200_000, 500)
@@ -75,6 +80,14 @@ export class Bed {
     )
   }
 
+  async end(): Promise<void> {
+    await this.cluster.stop()
+    this.network.down()
+    // The mount of a machine that was killed for good is still there.
+    for (const { name } of this.cluster.agents) spawnSync('umount', ['--lazy', join(mounts, name)])
+    rmSync(mounts, { recursive: true, force: true })
+  }
+
   async volumes(): Promise<Volume[]> {
     return (await this.first.get<{ items: Volume[] }>('/v1/volumes')).items
   }
@@ -94,7 +107,7 @@ export function hasProcess(agent: LocalAgent, command: RegExp): boolean {
 /** A package, and what its users do with it. Each function throws if the result is wrong. */
 export interface System {
   /** What `install` gets, and an option that makes an upgrade replace every instance. */
-  readonly options: string
+  readonly options: Values
   readonly upgrade: string
   /** The index of the machine that is to get the only instance of its first job. */
   readonly masterOn?: number

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Service } from '../../../node/api/services.ts'
-import { type Bed, eventually, hasProcess, patience, type System } from './bed.ts'
+import { type Bed, eventually, hasProcess, mounts, patience, type System } from './bed.ts'
 import { assertCounts, words } from './words.ts'
 
 async function activeMachine({ first, cluster }: Bed) {
@@ -12,7 +12,7 @@ async function activeMachine({ first, cluster }: Bed) {
   return cluster.agents.find(({ name }) => name === active?.node)
 }
 
-/** The job gets the file as an artifact, and reads it once more by the name of WebHDFS. */
+/** The job gets the file as an artifact, by the name of WebHDFS, and from the mount. */
 const reader = `id: reader
 type: batch
 tasks:
@@ -22,11 +22,14 @@ tasks:
       command:
         - sh
         - -c
-        - sha256sum interrupted.txt; curl -sSL "http://hdfs:9870/webhdfs/v1/interrupted.txt?op=OPEN" | sha256sum
+        - |
+          sha256sum interrupted.txt
+          curl -sSL "http://hdfs:9870/webhdfs/v1/interrupted.txt?op=OPEN" | sha256sum
+          sha256sum < "${mounts}/$STARLING_NODE/interrupted.txt"
 `
 
 export const hdfs: System = {
-  options: '--set disk=2048 --set index=512 --set heap=192',
+  options: { disk: 2048, index: 512, heap: 192, mount: `${mounts}/{starling.node}` },
   upgrade: '--set heap=200 --set disk=2100',
   async prepare(bed) {
     bed.write('words.txt', words().content)
@@ -59,7 +62,7 @@ export const hdfs: System = {
     await bed.say('lock reader.yaml')
     await bed.say(`run reader.yaml --wait ${patience}`)
     const { sha256 } = words()
-    assert.deepEqual((await bed.say('logs reader')).match(/\w{64}/g), [sha256, sha256])
+    assert.deepEqual((await bed.say('logs reader')).match(/\w{64}/g), [sha256, sha256, sha256])
     await bed.say('stop reader')
   },
 }
@@ -87,7 +90,7 @@ function countOnSpark(bed: Bed, directory: string): Promise<string> {
 }
 
 export const spark: System = {
-  options: '--set memory=512 --set driver=512 --set disk=256 --set hdfs=hdfs',
+  options: { memory: 512, driver: 512, disk: 256, hdfs: 'hdfs' },
   upgrade: '--set memory=544',
   masterOn: 0,
   async duringLoss(bed, victim) {
@@ -104,7 +107,7 @@ export const spark: System = {
 }
 
 export const yarn: System = {
-  options: '--set memory=512 --set cores=1 --set heap=192',
+  options: { memory: 512, cores: 1, heap: 192 },
   upgrade: '--set heap=200',
   masterOn: 1,
   /** The victim has the resource manager and a container. It may have the client, too, so nobody waits for that. */

@@ -1,10 +1,12 @@
 /** What happens to the cluster during the trial of the packages for data. */
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { type AllocationShape, runningOf } from '../../../test/e2e/shapes.ts'
 import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { frugalJava } from '../../cluster/frugal-java.ts'
 import { processesWithin } from '../../cluster/task-processes.ts'
-import { type Bed, eventually, patience, type System } from './bed.ts'
+import { type Bed, eventually, mounts, patience, type System } from './bed.ts'
 
 async function list<T>({ first }: Bed, what: string): Promise<T[]> {
   return (await first.get<{ items?: T[] }>(`/v1/${what}?limit=1000`)).items ?? []
@@ -24,16 +26,18 @@ export async function install(
     )
     for (const each of others) await bed.say(`uncordon ${each.name}`)
   }
-  await Promise.all([
-    bed.say(`install ${name} ${options} --set 'java=${frugalJava}' ${patience}`),
-    uncordon(),
-  ])
+  const sets = Object.entries({ ...options, java: frugalJava }).map(
+    ([option, value]) => `--set '${option}=${value}'`,
+  )
+  await Promise.all([bed.say(`install ${name} ${sets.join(' ')} ${patience}`), uncordon()])
 }
 
 export async function upgrade(bed: Bed, name: string, system: System): Promise<void> {
   const running = async () =>
     (await list<AllocationShape>(bed, 'allocations'))
-      .filter(({ job, state }) => job.startsWith(name) && state === 'running')
+      .filter(
+        ({ job, state }) => job.startsWith(name) && job !== 'hdfs-mount' && state === 'running',
+      )
       .map(({ id }) => id)
   const before = await running()
   await bed.say(`install ${name} --upgrade --yes ${system.upgrade} ${patience}`)
@@ -84,4 +88,5 @@ export async function uninstall(bed: Bed, names: readonly string[]): Promise<voi
   const isIdle = ({ data }: LocalAgent) => processesWithin(data).length === 0
   await until(() => bed.cluster.agents.every(isIdle), 'no process is left', 60_000)
   assert.deepEqual(await volumes(), before)
+  for (const { name } of bed.cluster.running) assert.ok(!existsSync(join(mounts, name)))
 }

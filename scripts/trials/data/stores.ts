@@ -14,7 +14,11 @@ async function countRows(bed: Bed): Promise<number> {
 }
 
 export const cassandra: System = {
-  options: `--set heap=512 --set disk=1024 --set 'backupTo=http://hdfs:9870/webhdfs/v1/backups?user.name=root'`,
+  options: {
+    heap: 512,
+    disk: 1024,
+    backupTo: 'http://hdfs:9870/webhdfs/v1/backups?user.name=root',
+  },
   upgrade: '--set heap=544',
   async prepare(bed) {
     const statements = [
@@ -61,7 +65,7 @@ export const cassandra: System = {
 }
 
 export const zookeeper: System = {
-  options: '--set heap=64 --set disk=512',
+  options: { heap: 64, disk: 512 },
   upgrade: '--set heap=72',
   prepare: (bed) => bed.run('zookeeper', 'cli create /before'),
   duringLoss: async (bed) => async () => {

@@ -8,11 +8,12 @@ import type { LocalAgent } from '../../cluster/cluster.ts'
 import { keepDownloads } from '../../cluster/downloads.ts'
 import { Client } from '../client.ts'
 import { Bed, eventually, type System } from './bed.ts'
+import { flink } from './flink.ts'
 import { hdfs, spark, yarn } from './hadoop.ts'
 import { bringBack, install, kill, replace, uninstall, upgrade } from './steps.ts'
 import { cassandra, zookeeper } from './stores.ts'
 
-const systems = Object.entries<System>({ hdfs, zookeeper, cassandra, spark, yarn })
+const systems = Object.entries<System>({ hdfs, zookeeper, cassandra, flink, spark, yarn })
 
 const web = `id: web
 count: 3
@@ -27,7 +28,7 @@ services: [{ name: web, port: http }]
 export async function tryData(): Promise<boolean> {
   const lack = whyNoNetBed()
   if (lack !== undefined) throw new Error(`this trial cannot run here: ${lack}`)
-  for (const [name] of systems) await keepDownloads(name)
+  for (const [name, { options }] of systems) await keepDownloads(name, options)
   const trial = new DataTrial()
   try {
     await trial.run()
@@ -71,8 +72,7 @@ class DataTrial {
 
   async end(): Promise<void> {
     for (const client of this.#clients.values()) client.kill()
-    await this.bed.cluster.stop()
-    this.bed.network.down()
+    await this.bed.end()
   }
 
   async step(what: string, work: Promise<unknown>): Promise<void> {
@@ -100,6 +100,7 @@ class DataTrial {
       for (const each of Object.entries({ hdfs, spark, yarn })) await add(...each)
     }
     await Promise.all([addHadoop(), add('cassandra', cassandra), add('zookeeper', zookeeper)])
+    await add('flink', flink)
   }
 
   async #interrupt(when: 'duringOutage' | 'duringLoss', victim: LocalAgent): Promise<void> {

@@ -179,6 +179,27 @@ packages('each package makes jobs that an agent takes, those of the manual, too'
   }
 })
 
+const combinations: [name: string, given: { [option: string]: string }, needs: string[]][] = [
+  ['hdfs', { mount: '/mnt/hdfs' }, []],
+  ['spark', { hdfs: 'files' }, ['shop/files']],
+  ['flink', { hdfs: 'files' }, ['shop/files']],
+  ['flink', { hdfs: 'files', zookeeper: 'zk' }, ['shop/files', 'shop/zk']],
+]
+for (const [name, given, needs] of combinations)
+  packages(
+    `${name} with ${Object.keys(given)} makes valid jobs, which need [${needs}]`,
+    async () => {
+      const { jobs } = render(await findPackage(name), 'shop/it', given)
+      for (const job of jobs) assert.ok(check(submittedJobSchema, job).ok, String(job.id))
+      assert.equal(jobs[0]!.needs ?? [], needs)
+    },
+  )
+
+packages('an option is refused without the one that it needs', async () => {
+  const flink = await findPackage('flink')
+  assert.throws(() => render(flink, 'flink', { zookeeper: 'zk' }), /only together with hdfs/)
+})
+
 packages('a name that is none says which there are', async () => {
   await findPackage('postgress').then(
     () => assert.unreachable(),

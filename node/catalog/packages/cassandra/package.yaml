@@ -55,8 +55,8 @@ jobs:
     update: { minHealthyTime: 20s, healthyDeadline: 12h, progressDeadline: 12h }
     services:
       - { name: "{package.base}", port: cql, listen: 9042 }
-      - { name: "{package.base}-jmx", port: jmx }
-      - { name: "{package.base}-backup", port: backup }
+      - { name: "{package.base}-jmx", port: jmx, listen: 7199 }
+      - { name: "{package.base}-backup", port: backup, listen: 80 }
     tasks:
       - name: node
         # Java, then Cassandra with its libraries, and Python for `cqlsh`.

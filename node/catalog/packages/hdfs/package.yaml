@@ -1,5 +1,5 @@
 package: hdfs
-version: 3.5.0-2
+version: 3.5.0-3
 description: Apache HDFS, a file system over the disks of all nodes. Two name nodes stand by for the active one
 licence: Apache-2.0
 options:
@@ -14,6 +14,11 @@ options:
       min: 512,
       description: "MiB of each volume for names and journal",
     }
+  mount:
+    type: text
+    default: ""
+    pattern: (/[^/]+){2,}|
+    description: a directory such as /mnt/hdfs, in which all machines can read the files
   java: { type: text, default: "", description: further options for each Java process }
 values:
   memory: { sum: [heap, 512] }
@@ -24,6 +29,7 @@ values:
   failover: { file: failover.sh }
   zookeeper: { file: zookeeper.sh }
   dataNode: { file: data.sh }
+  mounting: { file: mount.sh }
 jobs:
   # What three machines agree on: the names of all files, the journal of their changes, and who is active.
   - id: "{package.name}"
@@ -204,6 +210,32 @@ jobs:
         ports: [{ name: data }, { name: web }, { name: ipc }]
         resources: { cpu: 500, memory: 640 }
         checks: [{ type: tcp, port: data, interval: 2s, grace: 10m }]
+  - if: mount
+    id: "{package.name}-mount"
+    type: system
+    update: { order: stop-first, healthyDeadline: 20m, progressDeadline: 20m }
+    tasks:
+      - name: mount
+        artifacts:
+          - source: "conda:conda-forge/linux-64/rclone-1.73.3-h519d9b9_0.conda"
+            sha256: 62d4238a154f04d6c925a80912dc4c7622e7366c8395f6ed819466c99c778dd1
+          - source: "conda:conda-forge/linux-64/libfuse3-3.18.2-h9a46e9c_0.conda"
+            sha256: 6dbd3f81d880e413d2dcc297402cd04a7aaae478a4311d571969a35cd40e7b45
+        files:
+          # Connections to the address of a service end when a machine dies. rclone itself would wait for 15 minutes.
+          - { path: name, text: "{starling.service.{package.base}}", onChange: nothing }
+          - { path: start.sh, text: "{package.mounting}" }
+        process: { command: [sh, start.sh] }
+        env: { MOUNT: "{package.mount}", DEVICE: "hdfs:{package.name}" }
+        resources: { cpu: 100, memory: 256 }
+        checks:
+          - {
+              type: command,
+              command: [sh, -c, 'stat -f -c %T "$MOUNT" | grep fuse'],
+              for: readiness,
+              interval: 5s,
+              timeout: 5s,
+            }
 ready: |
   HDFS is ready. `starling package run {package.name} dfs -ls /` lists its files. Tasks reach it at
   hdfs://{package.base}:8020, and WebHDFS at http://{package.base}:9870/webhdfs/v1/.

@@ -1,5 +1,5 @@
 package: spark
-version: 4.3.0-2
+version: 4.3.0-3
 description: Apache Spark, a master with as many workers as you like, and the history of applications
 licence: Apache-2.0
 options:
@@ -31,6 +31,7 @@ values:
   worker: { file: worker.sh }
 jobs:
   - id: "{package.name}"
+    needs: [{ if: hdfs, then: "{package.folder}{package.hdfs}" }]
     volumes: [{ name: data, size: "{package.disk}" }]
     update: { healthyDeadline: 20m, progressDeadline: 20m }
     services:
