@@ -2,7 +2,7 @@
  * `--wait` for a job: waits until the wanted version of a service has proved itself, or until a batch has ended.
  * Meanwhile it shows what it waits for.
  */
-import { minHealthyDefault } from '../../protocol/records/job/update.ts'
+import { minHealthyDefault, minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Client } from './client.ts'
@@ -61,7 +61,10 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     )
     trouble = isDone
       ? undefined
-      : (troubleOf(awaited) ?? (await downloads.look(job, awaited)) ?? (await hindrance.look()))
+      : (troubleOf(awaited) ??
+        longerProofOf(job, awaited) ??
+        (await downloads.look(job, awaited)) ??
+        (await hindrance.look()))
     return {
       text: `${progress(job, proven)}${trouble === undefined ? '' : `; ${trouble}`}`,
       isDone,
@@ -200,6 +203,17 @@ function troubleOf(all: readonly Allocation[]): string | undefined {
     return why === undefined ? [] : { createdAt, text: `slot ${slot}: ${why.split('\n')[0]}` }
   })
   return reasons.sort((a, b) => b.createdAt - a.createdAt)[0]?.text
+}
+
+/** Says why an instance that is healthy does not count after the usual time. */
+export function longerProofOf(
+  { spec }: Pick<Job, 'spec'>,
+  all: readonly Allocation[],
+): string | undefined {
+  const found = all.find(({ healthy, proven, failures }) => healthy && !proven && failures > 0)
+  if (found === undefined) return undefined
+  const seconds = minHealthyMs(spec, found.failures) / 1000
+  return `slot ${found.slot} has failed before, so it has to be healthy for ${seconds}s`
 }
 
 /** Finds out what a job waits for. That costs the agent a search, so it is asked only every few seconds. */

@@ -16,9 +16,6 @@ export function notInTime(body: AllocationBody): string {
   return `not healthy in time${trouble === undefined ? '' : ` (${trouble})`}`
 }
 
-/** With the default of 10 s, an allocation has to be healthy for at most 320 s. */
-const doublingsMax = 5
-
 /**
  * An allocation that fails soon after it has proved itself has to be healthy for twice as long the next time. So does
  * the next one in the slot after a failure. Otherwise a version that lives for fifteen seconds would replace good
@@ -73,8 +70,8 @@ export class Proof {
 
   #provenAt(spec: JobSpec | undefined): Millis | undefined {
     if (this.#healthySince === undefined) return undefined
-    const doublings = Math.min(this.#lapses + this.#failures, doublingsMax)
-    return this.#healthySince + (spec === undefined ? 0 : minHealthyMs(spec) * 2 ** doublings)
+    const failures = this.#lapses + this.#failures
+    return this.#healthySince + (spec === undefined ? 0 : minHealthyMs(spec, failures))
   }
 
   /** Only services have a deadline. */

@@ -90,7 +90,19 @@ export const updateSchema = object({
 
 export const minHealthyDefault = '10s'
 
-/** How long an allocation has to be healthy before it counts. A batch proves itself by its end. */
-export function minHealthyMs({ type, update }: Pick<JobSpec, 'type' | 'update'>): Millis {
-  return type === 'batch' ? 0 : durationMs(update.minHealthyTime ?? minHealthyDefault)
+/** With the default of 10 s, an allocation has to be healthy for at most 320 s. */
+const doublingsMax = 5
+
+/**
+ * How long an allocation has to be healthy before it counts. Each failure of its slot in a row doubles that time
+ * (placement/host/proof.ts). A batch proves itself by its end.
+ */
+export function minHealthyMs(
+  { type, update }: Pick<JobSpec, 'type' | 'update'>,
+  failures = 0,
+): Millis {
+  if (type === 'batch') return 0
+  return (
+    durationMs(update.minHealthyTime ?? minHealthyDefault) * 2 ** Math.min(failures, doublingsMax)
+  )
 }

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Job } from '../../../node/api/jobs.ts'
-import { countProven } from '../../../node/cli/wait-job.ts'
+import { countProven, longerProofOf } from '../../../node/cli/wait-job.ts'
 
 const test = suite('cli/wait-job')
 
@@ -26,5 +26,14 @@ for (const [state, ofRun, ofScale] of counted)
     assert.is(countProven(job, slots, false), ofRun)
     assert.is(countProven(job, slots, true), ofScale)
   })
+
+test('a healthy instance that takes longer to count says how long', () => {
+  const job = { spec: { type: 'service', update: { minHealthyTime: '20s' } } } as Job
+  const after = (failures: number) =>
+    longerProofOf(job, [{ slot: 2, healthy: true, proven: false, failures } as Allocation])
+  assert.is(after(0), undefined)
+  assert.is(after(2), 'slot 2 has failed before, so it has to be healthy for 80s')
+  assert.match(after(9)!, /for 640s$/)
+})
 
 test.run()
