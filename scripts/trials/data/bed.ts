@@ -14,7 +14,7 @@ import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { giveDownloads } from '../../cluster/downloads.ts'
 
-export const patience = '--timeout 20m'
+export const patience = '--timeout 40m'
 
 /** Each machine has HDFS in a directory below this one. */
 export const mounts = join(tmpdir(), `starling-mounts-${process.pid}`)
@@ -48,7 +48,7 @@ export class Bed {
   /** Runs `starling` with these words, as a shell reads them. Resolves with what it prints. */
   async say(words: string, input: string | AsyncIterable<Buffer> = ''): Promise<string> {
     const [enter, ...host] = this.network.options.wrap(0)
-    const child = spawn(enter!, [...host, 'timeout', '30m', 'sh', '-c', `"$0" ${words}`, program], {
+    const child = spawn(enter!, [...host, 'timeout', '60m', 'sh', '-c', `"$0" ${words}`, program], {
       cwd: this.cluster.directory,
       env: { PATH: process.env.PATH, STARLING_API: this.first.api },
     })

@@ -36,8 +36,9 @@ jobs:
     count: 3
     constraints: [{ attribute: node.name, operator: unique }]
     volumes: [{ name: data, size: "{package.index}" }]
-    # One that has started needs a moment to read the journal before the next one may stop.
-    update: { minHealthyTime: 20s, healthyDeadline: 10m }
+    # One that has started needs a moment to read the journal before the next one may stop. With many files, or on a busy
+    # machine, its start takes many minutes.
+    update: { minHealthyTime: 20s, healthyDeadline: 1h, progressDeadline: 1h }
     services:
       - { name: "{package.base}", port: name, listen: 8020 }
       - { name: "{package.base}", port: web, listen: 9870 }
@@ -195,6 +196,7 @@ jobs:
         resources: { cpu: 100, memory: 256 }
   - id: "{package.name}-data"
     type: system
+    update: { healthyDeadline: 1h, progressDeadline: 1h }
     volumes: [{ name: data, size: "{package.disk}" }]
     tasks:
       - name: data

@@ -22,7 +22,7 @@ jobs:
     count: "{package.servers}"
     constraints: [{ attribute: node.name, operator: unique }]
     volumes: [{ name: data, size: "{package.disk}" }]
-    update: { healthyDeadline: 10m }
+    update: { healthyDeadline: 20m, progressDeadline: 20m }
     services: [{ name: "{package.base}", port: client, listen: 2181 }]
     tasks:
       - name: server
