@@ -1,0 +1,25 @@
+/** What a door makes of a foreign file: jobs, and a note for everything that did not carry over. */
+
+export interface Note {
+  /** The field in the words of the foreign file, such as `services.db.privileged`. Empty for the file as a whole. */
+  readonly path: string
+  /** Whole sentences: what happens in place of what the field asks for, or what to change. */
+  readonly text: string
+  /** Where the field is written, such as `compose.yaml:12` or `Deployment web`. */
+  readonly place?: string
+  /** The jobs must not run as they are: something is missing in them, or a restriction would not hold. */
+  readonly isRefusal?: boolean
+}
+
+export interface ConvertedJob {
+  /** As somebody would write it. Fields that are undefined count as left out. */
+  readonly job: { readonly [field: string]: unknown }
+  readonly notes: readonly Note[]
+}
+
+export interface Conversion {
+  /** In the order in which they are to be submitted. */
+  readonly jobs: readonly ConvertedJob[]
+  /** Those that belong to no job. */
+  readonly notes: readonly Note[]
+}
