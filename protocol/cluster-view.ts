@@ -69,6 +69,7 @@ export function createView(sources: Sources): ClusterView {
     apartMs: () => replica.antiEntropy.apartMs(sources.now()),
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
+    record: (key) => replica.get(key),
     nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
     node: (member) =>
       membership.stateOf(member) === undefined && !lostVoters().includes(member)
@@ -96,6 +97,10 @@ export function createView(sources: Sources): ClusterView {
     },
     history: (id) => viewHistory(id, replica),
     plan: (spec, ifMatch) => viewPlan(spec, ifMatch, sources),
+    foresee: (command) => {
+      const outcome = sources.requests.foresee(command, sources.now())
+      return 'problem' in outcome ? outcome.problem : undefined
+    },
     runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
     why: (id, only) => explain(id, scheduleSources(sources), only),
     allocations: (filter = {}) => selectAllocations(inventory, filter).map(allocationView),

@@ -1,19 +1,27 @@
-/** The secrets and variables that this member holds. */
+/** The secrets, the variables and the documents of doors that this member holds. */
 import { compareText, millisOf } from './base/id.ts'
-import type { ClusterView, SecretView, VariableView } from './contract/view.ts'
+import type { ClusterView, DocumentView, SecretView, VariableView } from './contract/view.ts'
 import { kinds } from './records/kinds.ts'
 import { secretVersion, valueIdOf } from './records/secret.ts'
 import type { Replica } from './replication/replica.ts'
 
-type DocumentView = Pick<ClusterView, 'secrets' | 'secret' | 'variables' | 'variable'>
+type Views = Pick<ClusterView, 'secrets' | 'secret' | 'variables' | 'variable' | 'documents'>
 
-export function viewDocuments(replica: Replica): DocumentView {
+export function viewDocuments(replica: Replica): Views {
   return {
     secrets: () => viewSecrets(replica),
     secret: (name) => viewSecret(kinds.secret.key(name), replica),
     variables: () => viewVariables(replica),
     variable: (name) => viewVariable(kinds.variable.key(name), replica),
+    documents: () =>
+      [...replica.keys(kinds.document.prefix)].flatMap((key) => viewDocument(key, replica)),
   }
+}
+
+function viewDocument(key: string, replica: Replica): DocumentView[] {
+  const { body: written, stamp, author } = replica.get(key)!
+  const body = kinds.document.read(written)
+  return body === undefined ? [] : [{ name: kinds.document.idsOf(key)[0], body, stamp, author }]
 }
 
 function viewSecrets(replica: Replica): SecretView[] {

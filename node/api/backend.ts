@@ -23,8 +23,8 @@ export interface Backend {
   readonly tokens: readonly string[] | undefined
   /** Whether this is the token of a task that runs. */
   isOfTask(token: string): boolean
-  /** Seals the values of secrets. */
-  readonly sealer: Pick<Sealer, 'seal' | 'nameOf' | 'standingOf'>
+  /** Seals the values of secrets. Only the documents of doors are opened again for clients. */
+  readonly sealer: Pick<Sealer, 'seal' | 'open' | 'nameOf' | 'standingOf'>
   view(): ClusterView
   request(command: Command): Promise<Reply>
   /** What a task of this node has written. */

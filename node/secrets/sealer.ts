@@ -19,6 +19,11 @@ const tagBytes = 16
 export const keyStandings = ['current', 'former', 'next', 'unknown'] as const
 export type KeyStanding = (typeof keyStandings)[number]
 
+/** The name under which a door's document is sealed. No secret has it, so neither opens as the other. */
+export function sealedAs(document: string): string {
+  return `document ${document}`
+}
+
 export class Sealer {
   /** The name of the key that seals. */
   readonly key: string

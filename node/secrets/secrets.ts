@@ -4,21 +4,21 @@
  */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
-import type { ClusterView, SecretView } from '../../protocol/contract/view.ts'
+import type { ClusterView, DocumentView, SecretView } from '../../protocol/contract/view.ts'
 import { secretNotSet } from '../../protocol/placement/job/documents.ts'
 import type { OwnValues } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Sealed } from '../../protocol/records/secret.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'
-import { Sealer } from './sealer.ts'
+import { Sealer, sealedAs } from './sealer.ts'
 
 /** Somebody who replaces the key looks whether all seals are renewed. */
 const tendIntervalMs = 5000
 
 export interface SecretsInit {
   readonly keyring: Keyring
-  readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets'>
+  readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets' | 'documents'>
   readonly request: (command: Command) => Promise<Reply>
   readonly warn: (text: string) => void
 }
@@ -82,6 +82,7 @@ export class Secrets {
     try {
       for (const secret of view().secrets())
         if (sealer.standingOf(secret.sealed) === 'former') await this.#renew(secret)
+      for (const document of view().documents()) await this.#renewDocument(document)
     } finally {
       this.#isSealing = false
     }
@@ -110,6 +111,13 @@ export class Secrets {
     const earlier = before && this.renewed(name, before.sealed)
     const request = { name, ifMatch, sealed: renewed, before: earlier, copies: null }
     await this.#init.request({ type: 'reseal-secret', ...request })
+  }
+
+  async #renewDocument({ name, stamp: ifStamp, body: { key, text } }: DocumentView): Promise<void> {
+    const body = key === undefined ? undefined : this.renewed(sealedAs(name), { key, text })
+    if (body === undefined || body.key === key) return
+    const change = { documents: [{ name, body, ifStamp }], steps: [], isRewording: true }
+    await this.#init.request({ type: 'write-together', ...change, copies: null })
   }
 
   /** Returns the value under the key in use, if a former one has sealed it. */

@@ -34,6 +34,10 @@ export const limits = {
   settingsPerJob: 4096,
   /** Variables that are set by one request: 256 records of 1 KiB are one message. */
   variablesPerChange: 256,
+  /** Characters of a door's document, one byte each, with 4 KiB left for the rest of the record. */
+  documentLength: 60 * kib,
+  /** A key has 256 characters, of which 9 say that it is that of a document. */
+  documentNameLength: 247,
   /** The value of a shared key, and seven that it replaced or won against. */
   versionsPerKey: 8,
   /** Keys on a member's list of what it keeps: 8,192 × 5 B = 40 KiB. A member that runs more forgets nothing. */

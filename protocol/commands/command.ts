@@ -59,7 +59,7 @@ export type Outcome =
   | { readonly accepted: Accepted; readonly confirm: readonly string[] }
   | {
       readonly writes: readonly Write[]
-      readonly notification?: Notification
+      readonly notifications?: readonly Notification[]
       /** `dots` name the writes, in their order. */
       readonly accepted: (dots: readonly Dot[]) => Accepted
     }

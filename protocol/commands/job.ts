@@ -159,7 +159,7 @@ export function writeSpec(
     writes.push({ key: kinds.count.key(spec.id), body: { count: spec.count } })
   return {
     writes,
-    notification: jobChanged(spec.id, job === undefined ? 'submitted' : 'updated', facts),
+    notifications: [jobChanged(spec.id, job === undefined ? 'submitted' : 'updated', facts)],
     accepted: ([dot]) => ({
       created: job === undefined,
       id: spec.id,
@@ -199,7 +199,7 @@ function scale(command: CommandOf<'scale-job'>, facts: Facts): Outcome {
   if (count === job.count) return { accepted: unchanged(job), confirm: keysOf(job.id) }
   return {
     writes: [{ key: kinds.count.key(job.id), body: { count } }],
-    notification: jobChanged(job.id, 'scaled', facts),
+    notifications: [jobChanged(job.id, 'scaled', facts)],
     accepted: () => unchanged(job),
   }
 }
@@ -214,7 +214,7 @@ function remove(command: CommandOf<'delete-job'>, facts: Facts): Outcome {
   const keys = [...keysOfJob(job.id), ...ofRuns].filter((key) => hasValue(key, facts))
   return {
     writes: keys.map((key) => ({ key, body: null })),
-    notification: jobChanged(job.id, 'deleted', facts),
+    notifications: [jobChanged(job.id, 'deleted', facts)],
     accepted: () => unchanged(job),
   }
 }

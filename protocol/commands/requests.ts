@@ -18,7 +18,7 @@ import { decide, keysOf } from './rules.ts'
 /** A command whose writes wait for their copies. */
 interface Pending {
   readonly accepted: Accepted
-  readonly notification: Notification | undefined
+  readonly notifications: readonly Notification[]
   /** How many copies the client asked for; null for the default. */
   readonly asked: number | null
 }
@@ -72,10 +72,10 @@ export class Requests {
       const pending = this.#pending.get(request)
       if (pending === undefined) continue
       this.#pending.delete(request)
-      const { accepted, notification, asked } = pending
+      const { accepted, notifications, asked } = pending
       if (outcome === 'written') {
         reply(request, { ok: true, ...accepted, copies }, out)
-        if (notification) out.push({ type: 'notify', notification })
+        for (const notification of notifications) out.push({ type: 'notify', notification })
       } else if (outcome === 'too-few-copies') refuse(request, tooFewCopies(asked, copies), out)
       else refuse(request, refusal(outcome, diskRefuses), out)
     }
@@ -120,7 +120,7 @@ export class Requests {
 
   #write(
     request: RequestId,
-    { writes, notification, accepted }: Extract<Outcome, { writes: unknown }>,
+    { writes, notifications = [], accepted }: Extract<Outcome, { writes: unknown }>,
     asked: number | null,
     now: Millis,
     out: EffectSink,
@@ -134,7 +134,7 @@ export class Requests {
         out,
       )
     }
-    this.#pending.set(request, { accepted: accepted(proposed.versions), notification, asked })
+    this.#pending.set(request, { accepted: accepted(proposed.versions), notifications, asked })
   }
 
   #confirm(
@@ -146,7 +146,7 @@ export class Requests {
   ): void {
     const refused = this.#replica.confirm(request, confirm, asked, now, out)
     if (refused) return refuse(request, refusal(refused, tooMany), out)
-    this.#pending.set(request, { accepted, notification: undefined, asked })
+    this.#pending.set(request, { accepted, notifications: [], asked })
   }
 
   #stop({ member, body }: Placed, now: Millis, out: EffectSink): void {

@@ -6,6 +6,7 @@ import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { nodeRules } from './node.ts'
 import { secretRules } from './secret.ts'
+import { togetherRules } from './together.ts'
 import { variableRules } from './variable.ts'
 import { volumeRules } from './volume.ts'
 
@@ -18,6 +19,7 @@ const rules: Rules<CommandType> = {
   ...secretRules,
   ...variableRules,
   ...volumeRules,
+  ...togetherRules({ decide, keysOf }),
 }
 
 function ruleOf<Type extends CommandType>({ type }: { readonly type: Type }): Rule<Type> {

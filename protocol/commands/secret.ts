@@ -79,7 +79,7 @@ function remove({ name, ifMatch }: CommandOf<'delete-secret'>, facts: Facts): Ou
   const accepted = { created: false, id: name, version: held.version }
   return {
     writes: [{ key: kinds.secret.key(name), body: null }],
-    notification: secretChanged(name, 'deleted', facts),
+    notifications: [secretChanged(name, 'deleted', facts)],
     accepted: () => accepted,
   }
 }
@@ -102,7 +102,7 @@ function written(id: string, write: Write, created: boolean, notification?: Noti
     id,
     version: secretVersion(dot!),
   })
-  return { writes: [write], accepted, ...(notification && { notification }) }
+  return { writes: [write], accepted, notifications: notification ? [notification] : [] }
 }
 
 function mismatch(

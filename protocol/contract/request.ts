@@ -1,6 +1,7 @@
 /** What a local client asks of the core, and what it is answered. Reads do not come here: they use the view. */
-import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { Issue } from '../base/schema.ts'
+import type { DocumentBody } from '../records/document.ts'
 import type { Sealed } from '../records/secret.ts'
 
 interface Write {
@@ -16,7 +17,29 @@ interface GuardedWrite extends Write {
 /** `create` refuses what exists with another content, `replace` what does not exist. */
 export type WriteMode = 'create' | 'replace' | 'upsert'
 
+export interface DocumentChange {
+  readonly name: string
+  /** null deletes the document. */
+  readonly body: DocumentBody | null
+  /** The stamp that the client saw, or 0 if it saw no document. The write is refused at any other. */
+  readonly ifStamp?: Stamp | undefined
+}
+
 export type Command =
+  | Step
+  /** Stops one allocation. Its slot is placed again. */
+  | { readonly type: 'stop-allocation'; readonly allocation: AllocationId }
+  /** All of it is written, or nothing. Each step is decided by what was there before any of them. */
+  | (Write & {
+      readonly type: 'write-together'
+      readonly documents: readonly DocumentChange[]
+      readonly steps: readonly Step[]
+      /** No person has asked for these writes, so they lose to whatever others have written meanwhile. */
+      readonly isRewording?: boolean
+    })
+
+/** A command that only writes records, so it can be a part of `write-together`. */
+export type Step =
   | (GuardedWrite & {
       readonly type: 'submit-job'
       /** The job is what the client sent. The core checks it. */
@@ -66,8 +89,6 @@ export type Command =
   | (Write & { readonly type: 'label-node'; readonly member: MemberId; readonly labels: unknown })
   /** A member that is gone for good no longer counts when strict slots need more than half of the members. */
   | (Write & { readonly type: 'forget-node'; readonly member: MemberId })
-  /** Stops one allocation. Its slot is placed again. */
-  | { readonly type: 'stop-allocation'; readonly allocation: AllocationId }
   | (GuardedWrite & {
       readonly type: 'set-secret'
       readonly name: string

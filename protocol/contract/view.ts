@@ -3,10 +3,11 @@
  * for the whole cluster, from what it knows now. Lists are in a stable order.
  */
 
-import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { MemberState } from '../base/member-state.ts'
 import type { MovedAddress } from '../discovery/service-addresses.ts'
 import type { AllocationBody } from '../records/allocation.ts'
+import type { DocumentBody } from '../records/document.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
@@ -14,7 +15,7 @@ import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
-import type { Problem } from './request.ts'
+import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 
@@ -33,6 +34,8 @@ export interface ClusterView {
   travelTimes(): readonly Millis[]
   /** All records that the digest is over, by key, then newest first. */
   records(): Iterable<ReplicaRecord>
+  /** The newest record of a key, which may be a tombstone. */
+  record(key: string): ReplicaRecord | undefined
   /** By name, then id. Members that left long ago are not among them. */
   nodes(): NodeView[]
   node(member: MemberId): NodeView | undefined
@@ -64,6 +67,8 @@ export interface ClusterView {
    * What submitting the job would do, or the problem for which it would be refused. `ifMatch` is as in the command.
    */
   plan(spec: unknown, ifMatch: string | null): PlanView | { readonly problem: Problem }
+  /** The problem for which the command would be refused now, or undefined if it would not. */
+  foresee(command: Command): Problem | undefined
   /** In the order of (job, slot, created). Those of a job's runs are among them, and for a while ended ones. */
   allocations(filter?: { job?: JobId; member?: MemberId }): AllocationView[]
   allocation(id: AllocationId): AllocationView | undefined
@@ -72,6 +77,8 @@ export interface ClusterView {
   secret(name: string): SecretView | undefined
   variables(): VariableView[]
   variable(name: string): VariableView | undefined
+  /** The documents of doors, by name. */
+  documents(): DocumentView[]
   /** By job, slot and name. */
   volumes(): VolumeView[]
   services(): ServiceView[]
@@ -306,6 +313,13 @@ export interface VariableView {
   /** The member that took the value, and when. */
   setBy: MemberId
   setAt: Millis
+}
+
+export interface DocumentView {
+  name: string
+  body: DocumentBody
+  stamp: Stamp
+  author: MemberId
 }
 
 export interface CountsView {

@@ -29,7 +29,7 @@ export interface RecordKindOptions<Body> {
   /** Returns the body with corrected times, after a wrong clock had written them. Left out if the body has no times. */
   readonly moveTimes?: (body: Body, moved: Moved) => Body
   /**
-   * True if the bodies are sealed before the core sees them. Snapshots leave such records out. Only the newest version
+   * True if bodies may be sealed before the core sees them. Snapshots leave such bodies out. Only the newest version
    * of each key is kept, so that nothing stays that an old key of the cluster can open. By default false.
    */
   readonly isConfidential?: boolean

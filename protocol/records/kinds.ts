@@ -27,6 +27,7 @@ import {
   versionName,
   versionSchema,
 } from './deployment.ts'
+import { documentSchema } from './document.ts'
 import { type JobBody, jobSchema, slotCount } from './job/job.ts'
 import { serviceAddresses } from './job/service.ts'
 import { keptSchema } from './kept.ts'
@@ -145,6 +146,12 @@ export const kinds = {
   }),
   /** A text that tasks may name, and everybody may read. */
   variable: recordKind('variable/<name>', { writer: 'people', body: variableSchema }),
+  /** What a door has to give back to its clients. Manifests often have passwords in them, sealed or not. */
+  document: recordKind('document/<name>', {
+    writer: 'people',
+    body: documentSchema,
+    isConfidential: true,
+  }),
 } as const
 
 /** The kinds by what their keys begin with, up to the first `/`. */
@@ -159,7 +166,7 @@ export const keyPrefixes: readonly string[] = [...byName.keys()].map((name) => `
 
 /** The keys of all records about a job that are not its allocations. */
 export function keysOfJob(job: JobId): string[] {
-  return (byName.get('job') ?? []).map((kind) => kind.key(job))
+  return [...(byName.get('job') ?? []).map((kind) => kind.key(job)), kinds.document.key(job)]
 }
 
 /** Returns undefined for a kind that this version does not know. */

@@ -76,7 +76,8 @@ export class MemoryCluster {
   request(command: Command): Reply {
     if (this.failing !== undefined) return { ok: false, problem: this.failing }
     if ('volume' in command) return this.#written(command.volume, null)
-    if (command.type === 'set-variables') return this.#written(command.type, null)
+    if (command.type === 'set-variables' || command.type === 'write-together')
+      return this.#written(command.type, null)
     if (command.type === 'forget-node') return this.#written(command.member, null)
     switch (command.type) {
       case 'submit-job':

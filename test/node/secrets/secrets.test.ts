@@ -34,6 +34,7 @@ function agent(self: string, keyring: Ring, sealedWith: Uint8Array) {
       self,
       nodes: () => nodes,
       secrets: () => [secret],
+      documents: () => [],
       secret: (wanted) => (wanted === name ? secret : undefined),
     }),
     request: async (command) => {

@@ -1,0 +1,31 @@
+/**
+ * The documents of doors: what a client of a foreign API has to get back word for word, such as the manifest of a
+ * Deployment. The core never reads them.
+ *
+ * A document whose name is the id of a job belongs to that job, and is deleted with it. Every other name has a `:`,
+ * which no id of a job has.
+ */
+import { limits } from '../base/limits.ts'
+import { type Infer, object, optional, text } from '../base/schema.ts'
+
+const open = { keepUnknown: true }
+const content = text({ max: limits.documentLength, pattern: /^[ -~]*$/, hint: 'must be ASCII' })
+
+export const documentName = text({
+  min: 1,
+  max: limits.documentNameLength,
+  pattern: /^[!-$&-~]+$/,
+  hint: 'must be ASCII without blanks and without %',
+})
+
+/** The body of a document's record. */
+export const documentSchema = object(
+  {
+    text: content,
+    /** The name of the cluster key with which the agent has sealed the text. Left out if the text is in clear. */
+    key: optional(text({ min: 1, max: 64 })),
+  },
+  open,
+)
+
+export type DocumentBody = Infer<typeof documentSchema>
