@@ -5,7 +5,9 @@
 
 import { compareText, type JobId, type MemberId, type Millis, millisOf } from './base/id.ts'
 import { isPresent } from './base/member-state.ts'
+import type { Outcome } from './commands/command.ts'
 import type { Requests } from './commands/requests.ts'
+import type { Problem } from './contract/request.ts'
 import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from './contract/view.ts'
 import { troubleWith, viewDeployments } from './deployment-view.ts'
 import type { AddressRange } from './discovery/address-range.ts'
@@ -97,10 +99,7 @@ export function createView(sources: Sources): ClusterView {
     },
     history: (id) => viewHistory(id, replica),
     plan: (spec, ifMatch) => viewPlan(spec, ifMatch, sources),
-    foresee: (command) => {
-      const outcome = sources.requests.foresee(command, sources.now())
-      return 'problem' in outcome ? outcome.problem : undefined
-    },
+    foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
     runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
     why: (id, only) => explain(id, scheduleSources(sources), only),
     allocations: (filter = {}) => selectAllocations(inventory, filter).map(allocationView),
@@ -127,6 +126,10 @@ export function createView(sources: Sources): ClusterView {
       storageFailed: replica.storageFailed,
     }),
   }
+}
+
+function problemIn(outcome: Outcome): Problem | undefined {
+  return 'problem' in outcome ? outcome.problem : undefined
 }
 
 function scheduleSources(sources: Sources) {

@@ -1,6 +1,6 @@
 /**
  * The command with which a door writes documents together with jobs, variables and secrets. All of that reaches the
- * disk in one batch, or nothing does. Other members get the records one by one, so for a moment they may have some only.
+ * disk in one batch, or nothing does. For a moment, other members may have only some of the records.
  */
 import { canonicalLength } from '../base/bytes.ts'
 import { limits } from '../base/limits.ts'
