@@ -12,7 +12,11 @@ const entries = [
   ...['node/main', 'node/names/process', 'node/names/socket-maker'],
   ...['sim/main', 'sim/cli/seed-worker'],
 ]
-const assets = ['{node,sim}/**/*.{js,css,yaml}', 'node/catalog/packages/*/*.{json,html,sh,py,java}']
+const assets = [
+  '{node,sim}/**/*.{js,css,yaml}',
+  'node/catalog/packages/*/*.{json,html,sh,py,java}',
+  'node/doors/kubernetes/schema/*.json',
+]
 /** Native code stays in its packages. The client of Docker's engine works without its two. */
 const native = [/^classic-level$/, /^cpu-features$/, /\.node$/]
 

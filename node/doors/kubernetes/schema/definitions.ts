@@ -1,0 +1,101 @@
+/** The table of types as schemas of OpenAPI. Clients explain fields by them, and compute their patches. */
+import { readFileSync } from 'node:fs'
+import type { JsonObject } from './json.ts'
+import { type Field, findType, type KindName, structOf } from './types.ts'
+
+export type Dialect = 'v2' | 'v3'
+
+type Descriptions = { readonly [type: string]: { readonly [field: string]: string } }
+
+const plainScalars: { readonly [type: string]: JsonObject } = {
+  string: { type: 'string' },
+  boolean: { type: 'boolean' },
+  int32: { type: 'integer', format: 'int32' },
+  int64: { type: 'integer', format: 'int64' },
+  bytes: { type: 'string', format: 'byte' },
+  time: { type: 'string', format: 'date-time' },
+  microtime: { type: 'string', format: 'date-time' },
+  any: { type: 'object' },
+}
+
+/** These take numbers as well as strings. Version 2 cannot say so, and clients let any scalar pass for a string. */
+const namedScalars: { readonly [type: string]: string } = {
+  quantity: 'io.k8s.apimachinery.pkg.api.resource.Quantity',
+  'int-or-string': 'io.k8s.apimachinery.pkg.util.intstr.IntOrString',
+}
+
+export function groupVersionKind({ apiVersion, kind }: KindName): JsonObject {
+  const [version, group = ''] = apiVersion.split('/').reverse()
+  return { group, kind, version: version! }
+}
+
+function fullName(type: string): string {
+  const prefix = type.startsWith('meta.') ? 'io.k8s.apimachinery.pkg.apis' : 'io.k8s.api'
+  return namedScalars[type] ?? `${prefix}.${type}`
+}
+
+export function referenceTo(type: string, dialect: Dialect): JsonObject {
+  return { $ref: `#/${dialect === 'v2' ? 'definitions' : 'components/schemas'}/${fullName(type)}` }
+}
+
+/** The schemas of these kinds and of all that they use, by their full names. */
+export function definitionsOf(kinds: readonly KindName[], dialect: Dialect): JsonObject {
+  const path = new URL('descriptions.json', import.meta.url)
+  const descriptions: Descriptions = JSON.parse(readFileSync(path, 'utf8')).types
+  const types = new Set(kinds.map((kind) => findType(kind)!))
+  const definitions: JsonObject = {}
+  // The loop also visits what is added to the set on the way.
+  for (const type of types) {
+    for (const field of structOf(type)?.fields.values() ?? [])
+      if (!plainScalars[field.type]) types.add(field.type)
+    const names = kinds.filter((kind) => findType(kind) === type).map(groupVersionKind)
+    definitions[fullName(type)] = {
+      ...(namedScalars[type]
+        ? scalarSchema(type, dialect)
+        : structSchema(type, descriptions[type]!, dialect)),
+      ...(names.length > 0 && { 'x-kubernetes-group-version-kind': names }),
+    }
+  }
+  return definitions
+}
+
+function scalarSchema(type: string, dialect: Dialect): JsonObject {
+  if (dialect === 'v2') return { type: 'string' }
+  return { oneOf: [{ type: 'string' }, { type: type === 'quantity' ? 'number' : 'integer' }] }
+}
+
+function structSchema(type: string, told: Descriptions[string], dialect: Dialect): JsonObject {
+  const { fields, atomic } = structOf(type)!
+  const required = [...fields].flatMap(([name, field]) => (field.required ? [name] : []))
+  const properties = [...fields].map(([name, field]) => [
+    name,
+    { description: told[name], ...fieldSchema(field, dialect), ...extensionsOf(field) },
+  ])
+  return {
+    description: told['']!,
+    type: 'object',
+    ...(required.length > 0 && { required }),
+    properties: Object.fromEntries(properties),
+    ...(atomic && { 'x-kubernetes-map-type': 'atomic' }),
+  }
+}
+
+function fieldSchema(field: Field, dialect: Dialect): JsonObject {
+  const reference = referenceTo(field.type, dialect)
+  // In version 3, a reference hides what stands beside it.
+  const one = plainScalars[field.type] ?? (dialect === 'v2' ? reference : { allOf: [reference] })
+  if (field.shape === 'list') return { type: 'array', items: one }
+  if (field.shape === 'map')
+    return { type: 'object', additionalProperties: plainScalars[field.type] ?? reference }
+  return dialect === 'v3' && field.default ? { ...one, default: field.default } : one
+}
+
+function extensionsOf({ patchStrategy, mergeKey, listType, keys, atomic }: Field): JsonObject {
+  return {
+    ...(patchStrategy && { 'x-kubernetes-patch-strategy': patchStrategy }),
+    ...(mergeKey && { 'x-kubernetes-patch-merge-key': mergeKey }),
+    ...(listType && { 'x-kubernetes-list-type': listType }),
+    ...(keys && { 'x-kubernetes-list-map-keys': [...keys] }),
+    ...(atomic && { 'x-kubernetes-map-type': 'atomic' }),
+  }
+}

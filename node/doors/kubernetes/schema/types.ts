@@ -1,0 +1,96 @@
+/** The built-in types of Kubernetes. `scripts/reference/kubernetes-types.ts` makes their table, `types.json`. */
+import { readFileSync } from 'node:fs'
+import { badRequest } from './status-error.ts'
+
+export interface KindName {
+  readonly apiVersion: string
+  readonly kind: string
+}
+
+/** What a value must be. */
+export interface Shape {
+  /**
+   * The name of a struct, such as `core.v1.Pod`, or one of `string`, `boolean`, `int32`, `int64`, `bytes`, `time`,
+   * `microtime`, `quantity`, `int-or-string` and `any`. With a `shape`, this is the type of the elements.
+   */
+  readonly type: string
+  readonly shape?: 'list' | 'map'
+  /** For strategic merge patches: a list with `merge` in its strategy is merged, and all others are replaced. */
+  readonly patchStrategy?: string
+  readonly mergeKey?: string
+  /** For server-side apply: the elements are told apart by their values or by `keys`. Other lists are one value. */
+  readonly listType?: 'set' | 'map'
+  readonly keys?: readonly string[]
+  /** For server-side apply: the map or struct is one value, with one owner. */
+  readonly atomic?: boolean
+}
+
+export interface Field extends Shape {
+  /** Its number in protobuf. `apiVersion` and `kind` have 0, because they travel outside of the object. */
+  readonly number: number
+  /** The numbers of the messages that protobuf puts around it, and JSON does not. */
+  readonly within?: readonly number[]
+  /** Without this, Go takes an empty text, 0 and false for "not given". */
+  readonly zero?: 'pointer' | 'kept'
+  readonly required?: boolean
+  readonly default?: string | number | boolean
+}
+
+export interface StoredType {
+  readonly atomic?: boolean
+  readonly fields: { readonly [name: string]: Field }
+}
+
+export interface Struct {
+  readonly atomic: boolean
+  readonly fields: ReadonlyMap<string, Field>
+}
+
+interface Table {
+  readonly kinds: ReadonlyMap<string, string>
+  readonly structs: ReadonlyMap<string, Struct>
+}
+
+let loaded: Table | undefined
+
+function load(): Table {
+  const { kinds, types } = JSON.parse(readFileSync(new URL('types.json', import.meta.url), 'utf8'))
+  const structs = Object.entries<StoredType>(types).map(
+    ([name, { atomic = false, fields }]) =>
+      [name, { atomic, fields: new Map(Object.entries(fields)) }] as const,
+  )
+  return { kinds: new Map(Object.entries(kinds)), structs: new Map(structs) }
+}
+
+function table(): Table {
+  loaded ??= load()
+  return loaded
+}
+
+/** Undefined for a scalar. */
+export function structOf(type: string): Struct | undefined {
+  return table().structs.get(type)
+}
+
+/** Old clients send `v1beta1` of a few kinds, which has the fields of `v1`. Every group has the same DeleteOptions. */
+export function findType({ apiVersion, kind }: KindName): string | undefined {
+  const version = kind === 'DeleteOptions' ? 'v1' : apiVersion.replace(/\/v1beta1$/, '/v1')
+  return table().kinds.get(`${version} ${kind}`)
+}
+
+/** Throws a 400 if the kind is not in the table. */
+export function shapeOf(name: KindName): Shape {
+  const type = findType(name)
+  if (type !== undefined) return { type }
+  throw badRequest(`no kind "${name.kind}" is registered for version "${name.apiVersion}"`)
+}
+
+export function elementOf({ type }: Shape): Shape {
+  return { type }
+}
+
+/** The shape of what a struct or a map has at this key. An unknown field may have anything. */
+export function childOf(parent: Shape, key: string): Shape {
+  if (parent.shape === 'map') return elementOf(parent)
+  return structOf(parent.type)?.fields.get(key) ?? { type: 'any' }
+}
