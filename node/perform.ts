@@ -30,11 +30,13 @@ import { namedServices } from '../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../protocol/records/job/task.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import { after } from './base/timer.ts'
+import { variablesFrom } from './documents/bundles.ts'
 import { secretsIn, type TaskFiles } from './documents/task-files.ts'
 import type { Network } from './network/network.ts'
-import { type PlacedTask, runnableTask, taskStart } from './runtime/environment.ts'
+import { type PlacedTask, runnableTask, taskStart, withVariables } from './runtime/environment.ts'
 import type { Guards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
+import { startTask, stopTask } from './runtime/hooks.ts'
 import type { PortTable } from './runtime/ports.ts'
 import { type Runtime, RuntimeFailure } from './runtime/runtime.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
@@ -54,7 +56,8 @@ export interface World {
     Network,
     'send' | 'publish' | 'keepLinks' | 'knock' | 'provide' | 'withdraw'
   >
-  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove'> & Partial<Pick<Runtimes, 'engine'>>
+  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec'> &
+    Partial<Pick<Runtimes, 'engine'>>
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
   readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
   /** Tasks are told this about their node. */
@@ -73,7 +76,7 @@ export interface World {
   readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
   readonly volumes: VolumeDirectories
   readonly guards: Pick<Guards, 'extend' | 'guardFor' | 'remove'>
-  readonly taskFiles: Pick<TaskFiles, 'complete' | 'prepare' | 'watch' | 'unwatch' | 'remove'>
+  readonly taskFiles: Omit<TaskFiles, 'forget' | 'keepOnly' | 'secretsOf' | 'look' | 'stop'>
   readonly transfers: Pick<VolumeTransfers, 'send'>
   /** Where the tasks of a job find their DNS resolver, if they have one of their own. */
   resolverFor(job: JobId): Promise<string | undefined>
@@ -260,23 +263,31 @@ export class Performer {
     const secrets = this.#world.secrets.variablesOf(effect.task, placed.documents)
     const login = this.#world.secrets.loginOf(effect.task)
     const services = serviceVariables(this.#world.servicesNear(start.job))
-    const env = { ...services, ...access, ...start.env, ...secrets }
+    const bundles = variablesFrom(effect.task.docker?.envFrom ?? [], placed.bundles ?? {})
+    const whole = withVariables(start, { services, access, bundles, secrets })
+    const directories = this.#world.taskFiles.mountsOf(placed)
+    const logins = this.#world.taskFiles.loginsOf(placed)
     // The runtime has to hear of the start at once, because a stop may follow.
     const resolver = this.#world.resolverFor(start.job)
     const files = this.#world.artifacts.prepare(start)
-    const volumes = this.#world.volumes.prepare(effect)
+    const volumes = this.#world.volumes.prepare(effect).then((own) => [...own, ...directories])
     const links = this.#world.taskFiles.prepare(placed)
     for (const each of [volumes, links]) each.catch(() => undefined)
     const { guardedUntil } = effect
     const guard = guardedUntil !== undefined && {
       guard: this.#world.guards.guardFor(start, guardedUntil),
     }
-    const more = { ...files, ...guard, ...login, groupPorts }
-    const { pid, containerId } = await this.#world.runtimes
-      .start({ ...start, env, resolver, volumes, links, mayBegin, ...more })
-      .catch((error) => {
-        throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
-      })
+    const more = { ...files, ...guard, ...login, logins, groupPorts }
+    const { pid, containerId } = await startTask(this.#world.runtimes, {
+      ...whole,
+      resolver,
+      volumes,
+      links,
+      mayBegin,
+      ...more,
+    }).catch((error) => {
+      throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
+    })
     return { type: 'task-started', id, allocation, task: start.task, pid, containerId }
   }
 
@@ -285,7 +296,9 @@ export class Performer {
     const address = this.#world.slotAddress(effect.job, effect.slot)
     const { allocation, task, volumes = [] } = effect
     const pathOf = (volume: TaskVolume) =>
-      task.docker ? volume.path : this.#world.volumes.pathOf(volume, allocation)
+      task.docker
+        ? (task.docker.volumes?.find(({ name }) => name === volume.name)?.target ?? volume.path)
+        : this.#world.volumes.pathOf(volume, allocation)
     const volumePaths = Object.fromEntries(volumes.map((each) => [each.name, pathOf(each)]))
     const peers = asksForPeers(task) ? this.#world.peersOf(effect.job) : {}
     const endpoints = this.#world.endpointsFor(effect.job, task)
@@ -297,13 +310,14 @@ export class Performer {
     return { ...effect, node, host, address, volumePaths, peers, endpoints, services }
   }
 
-  async #stopTask({ id, allocation, task, delayMs, graceMs }: StopTask): Promise<Event> {
+  async #stopTask({ id, allocation, task, delayMs, graceMs, command }: StopTask): Promise<Event> {
     this.#world.artifacts.cancel({ allocation, task })
     if (delayMs > 0) {
       await new Promise<void>((resolve) => after(delayMs, resolve))
       await this.#world.clientsHaveLeft(allocation)
     }
-    const { exitCode } = await this.#world.runtimes.stop({ allocation, task }, graceMs)
+    const ref = { allocation, task }
+    const { exitCode } = await stopTask(this.#world.runtimes, ref, graceMs, command)
     return { type: 'task-stopped', id, allocation, task, exitCode }
   }
 }

@@ -23,9 +23,12 @@ export function viewServices(
   for (const { id, spec } of offering)
     for (const service of spec.services) {
       const name = serviceIn(id, service.name)
-      const { ports, udpPorts, isSticky } = offered.get(name) ?? nothingOffered
+      const before = offered.get(name) ?? nothingOffered
+      const { ports, udpPorts, isSticky } = before
       const listen = listenPortOf(spec.tasks, service) ?? []
       offered.set(name, {
+        ...before,
+        ...(service.slotNames && { slotNames: { ...before.slotNames, [id]: service.slotNames } }),
         ports: isUdp(spec.tasks, service) ? ports : ports.concat(listen),
         udpPorts: isUdp(spec.tasks, service) ? udpPorts.concat(listen) : udpPorts,
         isSticky: isSticky || service.sessionAffinity === 'client-ip',
@@ -65,7 +68,9 @@ function endpointsOf(
   return spec.services.flatMap((service) => {
     const port = body.ports[service.port]
     if (host === undefined || port === undefined) return []
-    const place = { allocation: body.id, job, member, host, port, healthy: isServing(body) }
+    if ((service.slot ?? body.slot) !== body.slot) return []
+    const healthy = service.evenUnhealthy || isServing(body)
+    const place = { allocation: body.id, job, member, host, port, healthy }
     const standby = body.healthy && body.isStandby && { isStandby: true }
     const { name, port: portName, weight = 1, tags } = service
     const at = { listen: listenPortOf(spec.tasks, service), isUdp: isUdp(spec.tasks, service) }

@@ -265,7 +265,7 @@ function notesOn(spec: JobSpec, replaced: number): string[] {
   const pace = replaced > parallel ? `At most ${parallel} change at the same time. ` : ''
   if (type === 'system')
     return [`${pace}A node has changed once its instance has been healthy for ${minHealthyTime}.`]
-  const isAlone = order === 'stop-first' || runsAlone(spec)
+  const isAlone = order !== 'start-first' || runsAlone(spec)
   const next = isAlone
     ? 'before the new one starts'
     : `once the new one has been healthy for ${minHealthyTime}`

@@ -38,8 +38,7 @@ export class SecretFiles {
   /** Writes the files anew, each at once, and returns where the task finds them. */
   async write(ref: TaskRef, task: TaskSpec, texts: readonly TextFile[]): Promise<FileLink[]> {
     if (texts.length === 0) return []
-    if (!this.#isInMemory())
-      throw new RuntimeFailure('memory-missing', noMemory(this.#memory), true)
+    this.#requireMemory()
     const user = await userOf(task)
     this.#makeRoot()
     const own = this.#directoryOf(ref)
@@ -59,6 +58,14 @@ export class SecretFiles {
       links.push({ path, source })
     }
     return links
+  }
+
+  /** Returns where the `directories` of a container go. */
+  placeOfDirectories(ref: TaskRef): string {
+    this.#requireMemory()
+    this.#makeRoot()
+    mkdirSync(this.#directoryOf(ref), { recursive: true, mode: 0o700 })
+    return join(this.#directoryOf(ref), 'directories')
   }
 
   /** Keeps what the next agent has to know of the files of a task that goes on. */
@@ -100,6 +107,11 @@ export class SecretFiles {
 
   #directoryOf({ allocation, task }: TaskRef): string {
     return join(this.#root, `${allocation}.${task}`)
+  }
+
+  #requireMemory(): void {
+    if (!this.#isInMemory())
+      throw new RuntimeFailure('memory-missing', noMemory(this.#memory), true)
   }
 
   #isInMemory(): boolean {

@@ -13,6 +13,7 @@ import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { variableNotSet } from '../../protocol/placement/job/documents.ts'
 import { type FileSpec, followsChanges } from '../../protocol/records/job/file.ts'
+import { bundlesOf, hasLiveDirectories, mountedTexts } from '../../protocol/records/job/mount.ts'
 import { documentsIn, type OwnValues } from '../../protocol/records/job/placeholder.ts'
 import { type PlacedTask, textsOf } from '../runtime/environment.ts'
 import {
@@ -21,10 +22,13 @@ import {
   RuntimeFailure,
   type TaskRef,
   taskKey,
+  type VolumeMount,
 } from '../runtime/runtime.ts'
 import type { Secrets } from '../secrets/secrets.ts'
+import { type ReadDocument, readBundles, readLogins, secretLines } from './bundles.ts'
 import { GivenSettings } from './given-settings.ts'
 import { SecretFiles } from './secret-files.ts'
+import { prepareDirectories, updateDirectories } from './task-directories.ts'
 
 /** News that come together make one change. */
 const gatherMs = 250
@@ -34,7 +38,7 @@ const retryMs = 5000
 const settleMs = 10_000
 
 export interface TaskFilesInit {
-  readonly view: () => Pick<ClusterView, 'variable'>
+  readonly view: () => Pick<ClusterView, 'variable' | 'secret'>
   readonly secrets: Pick<Secrets, 'valueOf' | 'open' | 'renewed'>
   readonly runtimes: Pick<Runtime, 'signal' | 'writeTexts'>
   /** Tells the agents of a machine apart. */
@@ -70,9 +74,10 @@ export class TaskFiles {
 
   /** Adds the values of all that the task names. Throws a RuntimeFailure if one is not set or cannot be opened. */
   complete(placed: PlacedTask): PlacedTask {
-    const { env, files = [] } = placed.task
+    const { env, files = [], docker } = placed.task
     const inEnv = Object.values(env).filter((value) => typeof value === 'string')
-    const named = [...inEnv, ...files.map(({ text }) => text)].flatMap(documentsIn)
+    const texts = [...inEnv, ...files.map(({ text }) => text), ...mountedTexts(docker)]
+    const named = texts.flatMap(documentsIn)
     const given = Object.entries(this.#settings.of(placed.allocation, placed.given))
     const documents = Object.fromEntries(
       given.map(([name, value]) => [name, this.#open(name, value)]),
@@ -80,7 +85,23 @@ export class TaskFiles {
     for (const { kind, name } of named)
       documents[`${kind}.${name}`] ??=
         kind === 'secret' ? this.#init.secrets.valueOf(name) : this.#variable(name)
-    return { ...placed, documents }
+    return { ...placed, documents, bundles: readBundles(docker, this.#read) }
+  }
+
+  readonly #read: ReadDocument = ({ kind, name }) => {
+    const { view, secrets } = this.#init
+    if (kind === 'var') return view().variable(name)?.value
+    return view().secret(name) && secrets.valueOf(name)
+  }
+
+  loginsOf({ task }: PlacedTask): string[] {
+    return readLogins(task.docker, this.#read)
+  }
+
+  /** Writes the `directories` of a container that is about to start, and returns what it mounts. */
+  mountsOf(placed: PlacedTask): VolumeMount[] {
+    if (placed.task.docker?.directories === undefined) return []
+    return prepareDirectories(this.#secretFiles.placeOfDirectories(refOf(placed)), placed)
   }
 
   #open(name: string, given: GivenValue): string {
@@ -127,7 +148,7 @@ export class TaskFiles {
     const waitMs = this.#init.settleMs ?? settleMs
     const signalsFrom = performance.now() + waitMs
     this.#watched.set(taskKey(ref), { ref, signalsFrom, placed, placedNow })
-    if (task.files?.some(followsChanges)) this.look()
+    if (isFollowing({ placed })) this.look()
     if (task.files?.some(sendsSignal)) setTimeout(() => this.look(), waitMs + 1).unref()
   }
 
@@ -149,7 +170,6 @@ export class TaskFiles {
   /** Something has happened in the cluster. */
   look(afterMs = gatherMs): void {
     if (this.#timer !== undefined) return
-    const isFollowing = ({ placed }: Watched) => placed.task.files?.some(followsChanges)
     if (![...this.#watched.values()].some(isFollowing)) return
     this.#timer = setTimeout(() => void this.#lookAll(), afterMs).unref()
   }
@@ -164,10 +184,11 @@ export class TaskFiles {
     if (this.#isLooking) return this.look()
     this.#isLooking = true
     for (const each of [...this.#watched.values()])
-      if (each.placed.task.files?.some(followsChanges))
+      if (isFollowing(each) && this.#watched.get(taskKey(each.ref)) === each)
         await this.#update(each).catch((error: Error & { code?: string }) => {
           // What was deleted stays in the file until it is set again.
           if (error.code === 'secret-missing' || !this.#watched.has(taskKey(each.ref))) return
+          if (error.code === 'bundle-refused') return
           // It is about to start again, with the files as they are then.
           if (error.code === 'not-running') return
           this.#init.warn(`files of ${taskKey(each.ref)} are not up to date: ${error.message}`)
@@ -181,6 +202,8 @@ export class TaskFiles {
     const isSettled = performance.now() >= signalsFrom
     const secretFiles = this.#secretFiles
     const placed = this.complete(placedNow())
+    if (hasLiveDirectories(placed.task.docker))
+      updateDirectories(secretFiles.placeOfDirectories(ref), placed)
     const texts = textsOf(placed)
     const [before, now] = [await secretFiles.noted(ref), digestsOf(texts)]
     const changed = texts.filter(
@@ -196,6 +219,10 @@ export class TaskFiles {
     for (const signal of new Set(changed.flatMap(signalOf))) await runtimes.signal(ref, signal)
     await secretFiles.note(ref, { ...before, ...digestsOf(changed) })
   }
+}
+
+function isFollowing({ placed: { task } }: Pick<Watched, 'placed'>): boolean {
+  return task.files?.some(followsChanges) || hasLiveDirectories(task.docker)
 }
 
 function refOf({ allocation, task }: PlacedTask): TaskRef {
@@ -221,8 +248,11 @@ function digestsOf(texts: readonly FileSpec[]): { readonly [path: string]: strin
 }
 
 /** Those of the values that nobody else may see. */
-export function secretsIn({ documents = {} }: Pick<PlacedTask, 'documents'>): OwnValues {
-  return Object.fromEntries(
-    Object.entries(documents).filter(([name]) => name.startsWith('secret.')),
+export function secretsIn({ documents = {}, bundles = {}, task }: PlacedTask): OwnValues {
+  const whole = Object.entries(documents).filter(([name]) => name.startsWith('secret.'))
+  // An optional bundle that is not set has nothing to hide.
+  const named = bundlesOf(task.docker).flatMap(({ kind, name }) =>
+    kind === 'secret' ? [[`secret.${name}`, '']] : [],
   )
+  return { ...Object.fromEntries([...named, ...whole]), ...secretLines(bundles) }
 }

@@ -15,7 +15,7 @@ import type {
 
 type View = Pick<
   ClusterView,
-  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations'
+  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations' | 'variables'
 >
 
 /** `api` is the URL at which the agent's API listens. */
@@ -38,7 +38,10 @@ export function readTable(view: View, api: string, range: AddressRange): NameTab
   return {
     self: view.self,
     cidr: range.cidr,
-    services: view.services().flatMap(toNamed),
+    services: view
+      .services()
+      .flatMap((each) => toNamed(each).map((named) => ({ ...named, ...membersOf(each, slots) }))),
+    ...aliasesOf(view),
     slots: slots.flatMap(toNamed),
     api: apiAt(new URL(api), view.self, range.api),
     resolvers: Object.fromEntries(resolvers),
@@ -61,6 +64,33 @@ function toNamed(service: ServiceView): NamedService[] {
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
   return [{ name, address, ...byProtocol, isSticky }]
+}
+
+function membersOf(
+  { slotNames, endpoints }: ServiceView,
+  slots: readonly SlotView[],
+): Pick<NamedService, 'members'> {
+  if (slotNames === undefined) return {}
+  const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
+  const members = slots.flatMap(({ job, slot, address, endpoints: [first] }) => {
+    if (address === undefined || !Object.hasOwn(slotNames, job)) return []
+    return [
+      [`${slotNames[job]}-${slot}`, { address, isHealthy: healthy.has(first?.allocation ?? '') }],
+    ]
+  })
+  return { members: Object.fromEntries(members) }
+}
+
+/** The variable `shop/db.cname` makes `db` of the folder `shop` another name for its value. */
+function aliasesOf(view: View): Pick<NameTable, 'aliases'> {
+  const aliases = view
+    .variables()
+    .flatMap(({ name, value }) =>
+      name.endsWith('.cname')
+        ? [[name.slice(0, -'.cname'.length), value.trim().toLowerCase().replace(/\.$/, '')]]
+        : [],
+    )
+  return aliases.length === 0 ? {} : { aliases: Object.fromEntries(aliases) }
 }
 
 function jobsOf(

@@ -16,6 +16,7 @@ interface Parts {
   readonly resolvers: Entries
   readonly nodes: Entries
   readonly jobs: Entries
+  readonly aliases: Entries
 }
 
 /** The entries that are new or different. Those that are gone are null. */
@@ -35,18 +36,19 @@ export function withChanges(table: NameTable, changes: TableChanges): NameTable 
   const old = partsOf(table)
   const now = eachPart((part) => merged(old[part], changes[part])) as unknown as TableParts
   const [services, slots] = [Object.values(now.services), Object.values(now.slots)]
-  return { ...table, ...now, services, slots }
+  const { aliases = {}, ...whole } = { ...table, ...now, services, slots }
+  return Object.keys(aliases).length === 0 ? whole : { ...whole, aliases }
 }
 
-interface TableParts extends Pick<NameTable, 'resolvers' | 'nodes' | 'jobs'> {
+interface TableParts extends Pick<NameTable, 'resolvers' | 'nodes' | 'jobs' | 'aliases'> {
   readonly services: { readonly [name: string]: NamedService }
   readonly slots: { readonly [name: string]: NamedService }
 }
 
-function partsOf({ services, slots, resolvers, nodes, jobs }: NameTable): Parts {
+function partsOf({ services, slots, resolvers, nodes, jobs, aliases = {} }: NameTable): Parts {
   const parts: TableParts = {
     ...{ services: byName(services), slots: byName(slots) },
-    ...{ resolvers, nodes, jobs },
+    ...{ resolvers, nodes, jobs, aliases },
   }
   return parts as unknown as Parts
 }
@@ -54,7 +56,7 @@ function partsOf({ services, slots, resolvers, nodes, jobs }: NameTable): Parts 
 function eachPart(make: (part: keyof Parts) => Entries): Parts {
   const [services, slots] = [make('services'), make('slots')]
   const [resolvers, nodes, jobs] = [make('resolvers'), make('nodes'), make('jobs')]
-  return { services, slots, resolvers, nodes, jobs }
+  return { services, slots, resolvers, nodes, jobs, aliases: make('aliases') }
 }
 
 function byName(services: readonly NamedService[]): TableParts['services'] {
@@ -72,7 +74,8 @@ function differences(before: Entries, after: Entries): Entries {
   ])
 }
 
-function merged(entries: Entries, changes: Entries): Entries {
+/** An older agent does not tell of all parts. */
+function merged(entries: Entries, changes: Entries = {}): Entries {
   const all = { ...entries, ...changes }
   for (const [key, entry] of Object.entries(changes)) if (entry === null) delete all[key]
   return all

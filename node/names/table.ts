@@ -26,6 +26,14 @@ export interface NamedService {
   readonly udpPorts?: InstancesByPort
   /** Connections of one client go to the same instance. */
   readonly isSticky?: boolean
+  /** If it has these, its name leads to them in place of its address. They are by names such as `pg-0`. */
+  readonly members?: { readonly [name: string]: NamedMember }
+}
+
+/** A slot with an address of its own, as a part of a service. */
+export interface NamedMember {
+  readonly address: string
+  readonly isHealthy: boolean
 }
 
 export interface InstancesByPort {
@@ -70,6 +78,8 @@ export interface NameTable {
   readonly api?: NamedService | undefined
   /** The addresses of the folders' resolvers. The folder of jobs that are in none is an empty text. */
   readonly resolvers: { readonly [folder: string]: string }
+  /** By names such as `shop/db`: the other names that they stand for. */
+  readonly aliases?: { readonly [name: string]: string }
   /** The nodes that are there, by id. */
   readonly nodes: { readonly [id: string]: NamedNode }
   /** The slots that have addresses of their own, such as `shop/kafka#0`. Their instances need not be healthy. */

@@ -5,8 +5,11 @@
 
 import type { GivenValues } from '../../protocol/contract/effect.ts'
 import { placeholderIssues } from '../../protocol/placement/job/submission.ts'
+import type { Bundle } from '../../protocol/records/bundle.ts'
 import { type FileSpec, isSecret } from '../../protocol/records/job/file.ts'
+import { instanceOf } from '../../protocol/records/job/job-id.ts'
 import {
+  expand,
   fillIn,
   fillInTask,
   isHarmless,
@@ -43,6 +46,8 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly services?: { readonly [name: string]: string }
   /** The values of the variables and secrets that the task names, such as `var.shop/limit`. */
   readonly documents?: OwnValues
+  /** The same for its bundles. */
+  readonly bundles?: { readonly [name: string]: Bundle }
 }
 
 /**
@@ -68,13 +73,18 @@ export function runnableTask(placed: PlacedTask): TaskSpec {
 
 /** The files of the task that come from texts in its job, as they have to be now. */
 export function textsOf(placed: PlacedTask): (TextFile & FileSpec & { isSecret: boolean })[] {
-  const { task, documents } = placed
-  const values = ownValues(placed)
-  return (task.files ?? []).map((file) => ({
+  const fill = textFiller(placed)
+  return (placed.task.files ?? []).map((file) => ({
     ...file,
-    text: fillIn(file.text, values, documents),
+    text: fill(file.text),
     isSecret: isSecret(file),
   }))
+}
+
+/** Returns a function that fills in the text of a file. */
+export function textFiller(placed: PlacedTask): (text: string) => string {
+  const values = ownValues(placed)
+  return (text) => fillIn(text, values, placed.documents)
 }
 
 function ownValues(placed: PlacedTask): OwnValues {
@@ -82,6 +92,7 @@ function ownValues(placed: PlacedTask): OwnValues {
   const { volumePaths = {}, peers = {}, endpoints = {}, services = {} } = placed
   const values: { [name: string]: string } = {
     ...{ job, slot: String(slot), allocation, task: task.name, node, host },
+    instance: instanceOf(allocation),
     ...(address !== undefined && { address }),
   }
   for (const [name, port] of Object.entries(ports)) values[`port.${name}`] = String(port)
@@ -108,5 +119,45 @@ export function taskEnvironment(placed: PlacedTask): { [name: string]: string } 
   const given = Object.entries(placed.task.env).flatMap(([name, value]) =>
     typeof value === 'string' ? [[name, fillIn(value, values, placed.documents)]] : [],
   )
-  return Object.fromEntries([...own, ...given])
+  const isWanted = ([name]: string[]) =>
+    name!.startsWith('STARLING_') || !placed.task.withoutEnv?.includes('own')
+  return Object.fromEntries([...own.filter(isWanted), ...given])
+}
+
+type Variables = TaskStart['env']
+
+/** The variables that a task gets besides those of `taskEnvironment`. */
+export interface MoreVariables {
+  readonly services: Variables
+  readonly access: Variables
+  readonly bundles: Variables
+  readonly secrets: Variables
+}
+
+/** Returns the start with all of its variables, and with `$(NAME)` replaced if the task asks for that. */
+export function withVariables(start: TaskStart, more: MoreVariables): TaskStart {
+  const { env: written, docker, withoutEnv = [] } = start.spec
+  const isWritten = ([name]: [string, string]) => Object.hasOwn(written, name)
+  const texts = Object.entries(start.env).filter(isWritten)
+  const others = {
+    ...(!withoutEnv.includes('services') && more.services),
+    ...(!withoutEnv.includes('token') && more.access),
+    ...Object.fromEntries(Object.entries(start.env).filter((each) => !isWritten(each))),
+    ...{ ...more.bundles, ...more.secrets },
+  }
+  const by = (known: Variables) => (text: string) =>
+    docker?.expand
+      ? expand(text, (name) => (Object.hasOwn(known, name) ? known[name] : undefined))
+      : text
+  const env = {
+    ...others,
+    ...Object.fromEntries(texts.map(([name, text]) => [name, by(others)(text)])),
+  }
+  if (docker === undefined) return { ...start, env }
+  const entrypoint = docker.entrypoint && { entrypoint: docker.entrypoint.map(by(env)) }
+  const spec = {
+    ...start.spec,
+    docker: { ...docker, args: docker.args.map(by(env)), ...entrypoint },
+  }
+  return { ...start, env, spec, fromBundles: Object.keys(more.bundles) }
 }

@@ -179,6 +179,8 @@ export class CheckMonitor {
     const delayMs = isUp ? intervalMs : Math.min(intervalMs, earlyDelayMs)
     // The first full interval ends at any moment within it. Later ones are up to 10 % shorter.
     const spread = isUp && check.runs === 0 ? 1 : 0.1
+    const heldMs = check.startedAtMs + durationMs(check.spec.delay ?? '0s') - performance.now()
+    if (heldMs > 0) return Math.min(timerMaxMs, Math.ceil(heldMs))
     return Math.round(delayMs * (1 - spread * this.#random()))
   }
 

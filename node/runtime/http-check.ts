@@ -1,7 +1,7 @@
 /** Sends the request of an `http` check, and judges the answer. */
 import type { IncomingMessage } from 'node:http'
 import { type CheckSpec, goodStatuses } from '../../protocol/records/job/check.ts'
-import { http } from '../base/http.ts'
+import { httpFor } from '../base/http.ts'
 import type { CheckResult, CheckTarget } from './check.ts'
 
 /** So much of an answer is searched for the wanted text, or read to be shown. */
@@ -23,7 +23,9 @@ export function checkHttp(
 ): Promise<CheckResult> {
   return new Promise((resolve) => {
     const { method = 'GET', headers, path } = spec
-    const request = http.request({
+    const request = httpFor(spec.tls ? 'https:' : 'http:').request({
+      // A certificate names the service, and not the port of one instance.
+      rejectUnauthorized: false,
       ...{ host, port, method, path: requestPath(path), agent: false },
       headers: { 'user-agent': 'starling-check', ...headers, connection: 'close' },
     })

@@ -25,6 +25,7 @@ export function taskKey({ allocation, task }: TaskRef): string {
 export interface VolumeMount {
   readonly source: string
   readonly target: string
+  readonly readOnly?: boolean
 }
 
 export interface TaskStart extends TaskRef {
@@ -55,6 +56,10 @@ export interface TaskStart extends TaskRef {
   readonly resolver?: Promise<string | undefined>
   /** The value of the secret that `docker.credentials` names. The task itself does not get it. */
   readonly registryPassword?: string
+  /** The values of the secrets that `docker.logins` names: files such as `config.json` of Docker. */
+  readonly logins?: readonly string[]
+  /** The names of the variables that come from bundles. */
+  readonly fromBundles?: readonly string[]
   /** The ports of all tasks in its network, if it shares one. */
   readonly groupPorts?: TaskSpec['ports'] | undefined
   /** Undefined on a node without GPUs. */

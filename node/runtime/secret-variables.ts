@@ -3,6 +3,7 @@
  * from the task's own process, where the kernel keeps them for as long as the task runs.
  */
 import { readFileSync } from 'node:fs'
+import { bundlesOf, mountedTexts } from '../../protocol/records/job/mount.ts'
 import { documentsIn } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { isRunning, type ProcessIdentity } from './process-identity.ts'
@@ -21,9 +22,13 @@ export function secretVariablesOf({ env }: Pick<TaskSpec, 'env'>): string[] {
   return Object.keys(env).filter((variable) => typeof env[variable] !== 'string')
 }
 
-/** The names of the secrets in the files of a task, such as `secret.shop/key`. */
-export function secretNamesOf({ files = [] }: Pick<TaskSpec, 'files'>): string[] {
-  const named = files.flatMap(({ text }) => documentsIn(text))
+/** The names of the secrets in the files and bundles of a task, such as `secret.shop/key`. */
+export function secretNamesOf({
+  files = [],
+  docker,
+}: Pick<TaskSpec, 'files' | 'docker'>): string[] {
+  const texts = [...files.map(({ text }) => text), ...mountedTexts(docker)]
+  const named = [...texts.flatMap(documentsIn), ...bundlesOf(docker)]
   return named.flatMap(({ kind, name }) => (kind === 'secret' ? [`secret.${name}`] : []))
 }
 

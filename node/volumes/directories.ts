@@ -17,11 +17,13 @@ import {
 } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { TaskVolume } from '../../protocol/contract/effect.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { requireUser } from '../runtime/command.ts'
 import { RuntimeFailure, type VolumeMount } from '../runtime/runtime.ts'
 import { unpackInto } from './archive.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
+import { prepareSubPath } from './sub-path.ts'
 
 interface Wanted {
   readonly allocation: string
@@ -112,10 +114,15 @@ export class VolumeDirectories {
         const message = `volume ${volume.name} could not be made: ${error.message}`
         throw new RuntimeFailure('volume-failed', message, true, error)
       })
-    return volumes.map((volume) => ({
-      source: this.pathOf(volume, allocation),
-      target: volume.path,
-    }))
+    const wanted: NonNullable<DockerSpec['volumes']> =
+      task.docker?.volumes ?? volumes.map(({ name, path }) => ({ name, target: path }))
+    const mounts: VolumeMount[] = []
+    for (const { name, subPath, ...mount } of wanted) {
+      const volume = volumes.find((each) => each.name === name)
+      const whole = this.pathOf(volume ?? { id: null, name }, allocation)
+      mounts.push({ ...mount, source: subPath ? await prepareSubPath(whole, subPath) : whole })
+    }
+    return mounts
   }
 
   async remove(id: string): Promise<void> {

@@ -176,6 +176,8 @@ export interface TaskVolume {
  */
 export interface StopTask {
   readonly type: 'stop-task'
+  /** It runs beside the task before the stop signal, within `graceMs`. */
+  readonly command?: readonly string[]
   readonly id: EffectId
   readonly allocation: AllocationId
   readonly task: string

@@ -12,6 +12,8 @@ export interface ServiceView {
   /** Connections of one client go to the same instance. */
   isSticky: boolean
   endpoints: EndpointView[]
+  /** By job: how its slots are called below the name of the service. Left out if no job says so. */
+  slotNames?: { readonly [job: JobId]: string }
 }
 
 /** A slot with an address of its own. `healthy` says that it takes connections, which it does as soon as it runs. */

@@ -78,6 +78,7 @@ async function create(): Promise<Subject> {
       withdraw: (name) => acts.push(`withdraw ${name}`),
     },
     runtimes: {
+      exec: async () => ({ exitCode: 0, output: '' }),
       start(task) {
         started.add(task.allocation)
         return tracked(runtimes.start(task))
@@ -105,6 +106,8 @@ async function create(): Promise<Subject> {
     transfers: { send: async () => undefined },
     node: { name: 'n1', host: '127.0.0.1' },
     taskFiles: {
+      loginsOf: () => [],
+      mountsOf: () => [],
       complete: (placed) => placed,
       prepare: async () => [],
       watch: () => undefined,

@@ -13,7 +13,11 @@ export type PackedRecords = readonly Uint8Array[]
 
 /** `elsewhere`: the name is none of the cluster's, so others have to be asked. */
 type Missing = 'no such name' | 'elsewhere'
-type Meaning = readonly DnsRecord[] | Missing
+/** The name stands for another one, which is none of the cluster's. */
+export interface Alias {
+  readonly alias: string
+}
+type Meaning = readonly DnsRecord[] | Missing | Alias
 
 const typeCodes: { readonly [type: string]: number } = {
   ...{ A: 1, NS: 2, SOA: 6, PTR: 12, TXT: 16, AAAA: 28, SRV: 33 },
@@ -37,12 +41,15 @@ export class Answers {
     this.#zone = new Zone(table)
   }
 
-  find({ name, type }: Pick<Query, 'name' | 'type'>, folder: string): PackedRecords | Missing {
+  find(
+    { name, type }: Pick<Query, 'name' | 'type'>,
+    folder: string,
+  ): PackedRecords | Missing | Alias {
     const key = `${type} ${name}${folder}`
     const kept = this.#kept.get(key)
     if (kept !== undefined) return kept
     const records = this.#lookUp(labelsIn(name), folderLabel(folder))
-    if (typeof records === 'string') return records
+    if (typeof records === 'string' || 'alias' in records) return records
     const packed = ofType(records, type).map(toBytes)
     if (this.#kept.size >= keptMax) this.#kept.clear()
     this.#kept.set(key, packed)
@@ -53,18 +60,31 @@ export class Answers {
    * A task means a service of its own folder by `db`, and one of the folder `shop` by `db.shop` and, as in Kubernetes,
    * by `db.shop.svc.cluster.local`.
    */
-  #lookUp(labels: readonly string[], folder: string): Meaning {
+  #lookUp(labels: readonly string[], folder: string, mayBeAlias = true): Meaning {
     // No name of ours has such a label. With the dots between labels it would look like one.
     if (labels.some((label) => label.includes('.'))) return 'no such name'
     const path = labels.slice(0, -1)
     if (labels.at(-1) === domain) return this.#zone.find(path) ?? 'no such name'
     if (labels.at(-1) === mesosDomain) return this.#zone.find(path) ?? 'elsewhere'
     if (labels.at(-1) === 'arpa') return this.#nameOf(labels.join('.'))
-    if (labels.length === 1) return this.#zone.findIn(folder, labels) ?? 'elsewhere'
+    const findIn = (of: string, path: readonly string[]) =>
+      this.#zone.findIn(of, path) ?? (mayBeAlias ? this.#follow(of, path) : undefined)
+    if (labels.length === 1) return findIn(folder, labels) ?? 'elsewhere'
     if (publicDomains.includes(labels.at(-1)!)) return 'elsewhere'
     const short = withoutKubernetes(labels)
     const of = short.at(-1) === 'default' ? '' : short.at(-1)!
-    return (short.length > 1 && this.#zone.findIn(of, short.slice(0, -1))) || 'elsewhere'
+    const inOther = short.length > 1 ? findIn(of, short.slice(0, -1)) : undefined
+    // The slot `pg-0.db` of its own folder.
+    const member = labels.length === 2 ? this.#zone.findMemberIn(folder, labels) : undefined
+    return inOther ?? member ?? 'elsewhere'
+  }
+
+  /** An alias that names another one is not followed further, since they could form a circle. */
+  #follow(folder: string, path: readonly string[]): Meaning | undefined {
+    const alias = this.#zone.aliasIn(folder, path)
+    if (alias === undefined) return undefined
+    const meaning = this.#lookUp(alias.split('.'), folder, false)
+    return meaning === 'elsewhere' ? { alias } : meaning
   }
 
   #nameOf(address: string): Meaning {

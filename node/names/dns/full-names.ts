@@ -14,6 +14,11 @@ export function slotName(job: string, slot: string): string {
   return `${slot}.${labelsOf(job)}.job.${domain}`
 }
 
+/** `pg-0.db.shop.svc.cluster.local`. Programs that ask for the members of a service expect the form of Kubernetes. */
+export function memberName(member: string, service: string): string {
+  return `${member}.${labelsOf(service)}${service.includes('/') ? '' : '.default'}.svc.cluster.local`
+}
+
 export function nodeName(name: string): string {
   return `${toLabel(name)}.node.${domain}`
 }

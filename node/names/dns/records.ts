@@ -9,7 +9,7 @@ import type {
   NamedSlot,
   NameTable,
 } from '../table.ts'
-import { domain, nodeName } from './full-names.ts'
+import { domain, memberName, nodeName } from './full-names.ts'
 import { headerLength } from './query.ts'
 
 export interface DnsRecord {
@@ -49,13 +49,35 @@ export function placeRecords(places: readonly Place[], { self = '', nodes }: Nod
 }
 
 export function serviceRecords(service: NamedService, nodes: Nodes): DnsRecord[] {
-  const { address, ports, udpPorts = {} } = service
+  const { address, ports, udpPorts = {}, members } = service
+  if (members !== undefined)
+    return memberRecords(service, Object.keys({ ...ports, ...udpPorts }).slice(0, 1))
   return [
     ...addressRecords([address], serviceTtl),
     ...placeRecords([...instancesOf(ports), ...instancesOf(udpPorts)], nodes),
     ...Object.keys(ports).map((port) => textRecord({ port })),
     ...Object.keys(udpPorts).map((port) => textRecord({ port, protocol: 'udp' })),
   ]
+}
+
+/** Of a service whose name leads to its slots: the addresses of the healthy ones, and these ports at each. */
+export function memberRecords(
+  { name, members = {} }: NamedService,
+  ports: readonly string[],
+): DnsRecord[] {
+  const healthy = Object.entries(members).filter(([, { isHealthy }]) => isHealthy)
+  const places = healthy.flatMap(([member]) =>
+    ports.map((port): DnsRecord => {
+      const data = {
+        priority: nearPriority,
+        weight: 1,
+        port: Number(port),
+        target: memberName(member, name),
+      }
+      return { type: 'SRV', ttl: movingTtl, data }
+    }),
+  )
+  return [...addressRecords(healthy.map(([, { address }]) => address)), ...places]
 }
 
 export function instancesOf(ports: InstancesByPort = {}): Instance[] {

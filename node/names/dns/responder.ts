@@ -1,5 +1,5 @@
 /** Answers the packets that clients send, from the names of the cluster. */
-import { Answers } from './answers.ts'
+import { type Alias, Answers } from './answers.ts'
 import { type Query, rcodes, readQuery } from './query.ts'
 import { writeRefusal, writeReply, writeUnknownVersion } from './reply.ts'
 import type { ZoneTable } from './zone.ts'
@@ -15,7 +15,11 @@ export class Responder {
    * Returns the reply, undefined for what gets none, or the query if others have to be asked. `folder` is that of whose
    * resolver was asked.
    */
-  answer(bytes: Buffer, folder: string, isUdp: boolean): Buffer | Query | undefined {
+  answer(
+    bytes: Buffer,
+    folder: string,
+    isUdp: boolean,
+  ): Buffer | (Query & Partial<Alias>) | undefined {
     const query = readQuery(bytes)
     if (query === undefined) return undefined
     if (typeof query === 'number') return writeRefusal(bytes, query)
@@ -25,6 +29,7 @@ export class Responder {
     const found = this.#answers.find(query, folder)
     if (found === 'elsewhere') return query
     if (found === 'no such name') return writeReply(asked, [], rcodes.noSuchName)
+    if ('alias' in found) return { ...query, ...found }
     return writeReply(asked, found, rcodes.none)
   }
 }

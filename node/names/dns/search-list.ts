@@ -18,14 +18,14 @@ export async function searchFor(
 ): Promise<PackedRecords | undefined> {
   const [short] = labelsIn(name)
   for (const domain of await forwarder.searchList()) {
-    const found = await ask(`${short}.${domain}`, type, forwarder)
+    const found = await askFor(`${short}.${domain}`, type, forwarder)
     if (found !== undefined) return found
   }
   return undefined
 }
 
 /** Resolves with undefined if there is no such name, and with an empty list if it has no records of this type. */
-async function ask(
+export async function askFor(
   name: string,
   type: number,
   forwarder: Forwarder,

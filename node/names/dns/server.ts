@@ -7,7 +7,7 @@ import { readFrames, toFrame } from './frames.ts'
 import { isShort, rcodes } from './query.ts'
 import { type Asked, writeReply } from './reply.ts'
 import { Responder } from './responder.ts'
-import { searchFor } from './search-list.ts'
+import { askFor, searchFor } from './search-list.ts'
 
 const tcpClientsMax = 1000
 const tcpIdleMs = 10_000
@@ -69,15 +69,17 @@ export class DnsServer {
     const asked = { bytes, query: answer, isUdp }
     // What others say may be anything, and must not end this process.
     const failure = () => writeReply(asked, [], rcodes.failed)
-    void this.#askOthers(asked).catch(failure).then(send)
+    void this.#askOthers(asked, answer.alias).catch(failure).then(send)
   }
 
-  async #askOthers(asked: Asked): Promise<Buffer> {
+  async #askOthers(asked: Asked, alias: string | undefined): Promise<Buffer> {
     const { bytes, query, isUdp } = asked
-    if (!isShort(query))
+    if (alias === undefined && !isShort(query))
       return (await this.#forwarder.ask(bytes, isUdp)) ?? writeReply(asked, [], rcodes.failed)
     // musl waits for seconds unless it hears that there is no such name.
-    const found = await searchFor(query, this.#forwarder)
+    const found = await (alias === undefined
+      ? searchFor(query, this.#forwarder)
+      : askFor(alias, query.type, this.#forwarder))
     return writeReply(asked, found ?? [], found === undefined ? rcodes.noSuchName : rcodes.none)
   }
 }

@@ -3,6 +3,7 @@
  *
  * - `db.service.starling`, and `db.shop.service.starling` for one of the folder `shop`: the address of the service
  * - `_http._tcp.db.service.starling`: where the port `http` of its instances is
+ * - `pg-0.db.service.starling`: a slot of a service with `slotNames`
  * - `web.job.starling`, `0.web.job.starling`: the nodes on which a job and a slot run
  * - `n1.node.starling`: a node
  * - `api.starling`: the API, at an address that each node has for it; `_http._tcp.api.starling`: where agents have it
@@ -12,7 +13,7 @@
  */
 import { type AddressRange, rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
-import type { NameTable } from '../table.ts'
+import type { Instance, NameTable } from '../table.ts'
 import { folderLabel, labelsOf, mesosLabel, toLabel } from './full-names.ts'
 import {
   addressRecords,
@@ -20,6 +21,7 @@ import {
   apiInstances,
   type DnsRecord,
   instancesOf,
+  memberRecords,
   nodeRecords,
   placeRecords,
   placesOf,
@@ -48,6 +50,10 @@ export class Zone {
   /** The jobs by the names that Mesos-DNS would give them. */
   readonly #tasks = lazily(
     () => new Map(Object.entries(this.#table.jobs).map(([id, slots]) => [mesosLabel(id), slots])),
+  )
+  readonly #aliases = lazily(
+    () =>
+      new Map(Object.entries(this.#table.aliases ?? {}).map(([name, to]) => [labelsOf(name), to])),
   )
   readonly #nodes = lazily(
     () => new Map(Object.values(this.#table.nodes).map((node) => [toLabel(node.name), node])),
@@ -104,11 +110,28 @@ export class Zone {
   #findService(path: readonly string[]): Records {
     const { labels, port, protocol } = splitPort(path)
     const service = this.#services().get(labels.join('.'))
-    if (service === undefined) return this.#above(path)
+    if (service === undefined) return this.#findMember(path) ?? this.#above(path)
     if (port === undefined) return serviceRecords(service, this.#table)
-    const instances = instancesOf(protocol === '_udp' ? service.udpPorts : service.ports)
-    const wanted = instances.filter(({ portName }) => portName === port)
-    return portRecords(placeRecords(wanted, this.#table))
+    const ports = (protocol === '_udp' ? service.udpPorts : service.ports) ?? {}
+    const isWanted = ({ portName }: Instance) => portName === port
+    if (service.members === undefined)
+      return portRecords(placeRecords(instancesOf(ports).filter(isWanted), this.#table))
+    const numbers = Object.keys(ports).filter((number) => ports[number]!.some(isWanted))
+    return portRecords(memberRecords(service, numbers).filter(({ type }) => type === 'SRV'))
+  }
+
+  findMemberIn(folder: string, path: readonly string[]): Records {
+    return this.#findMember(folder === '' ? path : [...path, folder])
+  }
+
+  #findMember([name = '', ...rest]: readonly string[]): Records {
+    const { members = {} } = this.#services().get(rest.join('.')) ?? {}
+    return Object.hasOwn(members, name) ? addressRecords([members[name]!.address]) : undefined
+  }
+
+  /** Returns the name for which this one stands. `folder` is as for `findIn`. */
+  aliasIn(folder: string, path: readonly string[]): string | undefined {
+    return this.#aliases().get((folder === '' ? path : [...path, folder]).join('.'))
   }
 
   /** What a slot says of its ports has no protocol, so they are found by each. */

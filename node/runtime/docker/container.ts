@@ -1,7 +1,8 @@
 /**
  * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
  * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts: memory
- * is a hard limit without swap, CPU is a weight, and the number of processes is limited.
+ * is a hard limit without swap, CPU is a weight, and the number of processes is limited. `docker.limits` changes the
+ * first two.
  */
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
@@ -39,13 +40,18 @@ export interface Attachments {
 
 /** Docker refuses a lower limit. */
 const memoryMinMib = 6
+const cpuPeriodUs = 100_000
+/** The kernel refuses a shorter share of a period. */
+const quotaMinUs = 1000
+/** The kernel has room for 64 characters, and a label of DNS for 63. */
+const hostnameMax = 63
 
 export function containerOptions(
   task: TaskStart,
   settings: ContainerSettings,
   given: Attachments & {
     readonly resolver?: string | undefined
-    readonly volumes?: readonly (VolumeMount & { readonly readOnly?: boolean })[] | undefined
+    readonly volumes?: readonly VolumeMount[] | undefined
     /** In place of the one that the job names. */
     readonly image?: string | undefined
   } = {},
@@ -75,9 +81,11 @@ export function containerOptions(
     }).map(([name, value]) => `${name}=${value}`),
     Labels: labelsOf({ ...task, ...settings }),
     ExposedPorts,
+    ...(!group && hostnameOf(spec)),
     HostConfig: {
       ...hostConfig(task, spec, settings),
       ...network,
+      ...(!group && hostsOf(spec)),
       Mounts: [...spec.mounts.map(mountOf), ...volumes.map(mountOf)],
       ...(gpus?.ids.length && {
         DeviceRequests: [{ Driver: 'nvidia', DeviceIDs: [...gpus.ids], Capabilities: [['gpu']] }],
@@ -103,16 +111,30 @@ export function holderOptions(
     StopSignal: 'SIGKILL',
     Labels,
     ExposedPorts,
-    HostConfig: { ...network, CapDrop: ['ALL'], LogConfig: { Type: 'none', Config: {} } },
+    ...hostnameOf(task.spec.docker!),
+    HostConfig: {
+      ...network,
+      ...hostsOf(task.spec.docker!),
+      CapDrop: ['ALL'],
+      LogConfig: { Type: 'none', Config: {} },
+    },
   }
 }
 
 function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettings): HostConfig {
-  const { cpu, memory } = task.spec.resources
+  const { cpu } = task.spec.resources
+  const { memory = task.spec.resources.memory, cpu: cpuMax = 0 } = spec.limits ?? {}
   const memoryBytes = Math.max(memory, memoryMinMib) * bytesPerMib
   return {
     ...(memory > 0 && { Memory: memoryBytes, MemorySwap: memoryBytes }),
     CpuShares: cpuShares(cpu),
+    ...(cpuMax > 0 && {
+      CpuPeriod: cpuPeriodUs,
+      CpuQuota: Math.max(quotaMinUs, (cpuMax * cpuPeriodUs) / 1000),
+    }),
+    ...(spec.groups && { GroupAdd: spec.groups }),
+    ...(spec.sysctls && { Sysctls: spec.sysctls }),
+    ...(spec.noNewPrivileges && { SecurityOpt: ['no-new-privileges'] }),
     PidsLimit: processesMax,
     ReadonlyRootfs: spec.readOnly,
     RestartPolicy: { Name: 'no' },
@@ -121,6 +143,19 @@ function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettin
     LogConfig: logConfig(spec, settings),
     ...wishesOf(spec),
   }
+}
+
+function hostnameOf({ hostname }: DockerSpec): ContainerCreateOptions {
+  if (hostname === undefined) return {}
+  const [name = '', ...domain] = hostname.split('.')
+  const Domainname = domain.join('.')
+  // The engine writes the domain into the kernel as well.
+  const fits = Domainname.length <= hostnameMax
+  return { Hostname: name.slice(0, hostnameMax), ...(fits && { Domainname }) }
+}
+
+function hostsOf({ hosts }: DockerSpec): HostConfig {
+  return hosts ? { ExtraHosts: hosts.map(({ name, address }) => `${name}:${address}`) } : {}
 }
 
 function wishesOf({
@@ -170,9 +205,11 @@ function logConfig(
   return { Type: driver, Config: { ...limits, ...options } }
 }
 
-function mountOf({ source, target, readOnly = false }: VolumeMount & { readOnly?: boolean }) {
+function mountOf({ source, target, readOnly = false, create }: VolumeMount & { create?: boolean }) {
   const type = source.startsWith('/') ? ('bind' as const) : ('volume' as const)
-  return { Type: type, Source: source, Target: target, ReadOnly: readOnly }
+  const BindOptions = { Propagation: 'rprivate', CreateMountpoint: true } as const
+  const made = create && type === 'bind' && { BindOptions }
+  return { Type: type, Source: source, Target: target, ReadOnly: readOnly, ...made }
 }
 
 /** All but `ExposedPorts` belong into `HostConfig`. */

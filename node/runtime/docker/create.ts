@@ -7,7 +7,7 @@ import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
 import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
-import { ask, inspect, removeContainer } from './engine/engine.ts'
+import { ask, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, readLabels } from './engine/labels.ts'
 import type { GroupNetworks } from './group-networks.ts'
@@ -19,6 +19,9 @@ import { resolverFor } from './resolver.ts'
 
 /** Where a container finds the files that are kept elsewhere. */
 const linkedPath = '/starling-files'
+
+/** The programs of s6-overlay and systemd. */
+const ownInit = /^(\/usr)?(\/sbin)?\/init$|\/systemd$/
 
 export class ContainerCreator {
   readonly #docker: Docker
@@ -50,9 +53,12 @@ export class ContainerCreator {
     signal: AbortSignal,
   ): Promise<string> {
     await requireAccess(task.spec.docker!, this.#settings.hostPaths)
+    // The directories that it mounts are written anew for each start.
+    await task.volumes
     const attached = { gpus: await task.gpus, group: await this.#networks.open(task) }
     const id =
       had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
+    if (task.spec.docker!.nonRoot) requireNonRoot((await inspect(this.#docker, id))?.Config.User)
     // Without a HEALTHCHECK the start fails now, and not when the grace of the check is over.
     if (task.spec.checks.some(({ type }) => type === 'image'))
       await healthCommandOf(this.#docker, id)
@@ -71,9 +77,14 @@ export class ContainerCreator {
     const given = { ...attached, resolver, volumes: mounts, image: loaded }
     const options = containerOptions(task, this.#settings, given)
     const { pull } = task.spec.docker!
-    if (pull === 'always' && file === undefined)
-      await unlessCancelled(this.#images.pull(task), signal)
-    const create = (): Promise<Docker.Container> => this.#docker.createContainer(options)
+    if ((pull === 'always' || pull === 'possible') && file === undefined)
+      await unlessCancelled(this.#images.pull(task), signal).catch(
+        async (failure: RuntimeFailure) => {
+          const mayGoOn = pull === 'possible' && failure.code === 'image-missing'
+          if (!mayGoOn || !(await inspectImage(this.#docker, options.Image!))) throw failure
+        },
+      )
+    const create = () => this.#createWith(options)
     const created = await ask('create-failed', create()).catch(async (failure: RuntimeFailure) => {
       if (statusOf(failure.cause) === 409)
         return (await this.#reuse(task, attached)) ?? (await create())
@@ -86,6 +97,16 @@ export class ContainerCreator {
     await putNodeFiles(this.#docker, created.id, files, this.#directory)
     if (task.payload !== undefined) await this.#addPayload(created.id, task.payload)
     return created.id
+  }
+
+  /** An image that begins with an init process of its own gets none of the engine, since that has to be the first. */
+  async #createWith(options: Docker.ContainerCreateOptions): Promise<Docker.Container> {
+    const created = await this.#docker.createContainer(options)
+    const { Path } = await created.inspect()
+    if (!ownInit.test(Path)) return created
+    await created.remove({ v: true })
+    const HostConfig = { ...options.HostConfig, Init: false }
+    return await this.#docker.createContainer({ ...options, HostConfig })
   }
 
   /** Writes the files that come from texts in the job. The engine makes the directories that are missing. */
@@ -127,16 +148,24 @@ export class ContainerCreator {
 /** Whether a container was made with the secrets, the GPUs and the network that the task has now. */
 function isUpToDate(
   { Config, HostConfig }: Docker.ContainerInspectInfo,
-  { env, spec }: TaskStart,
+  { env, spec, fromBundles = [] }: TaskStart,
   { gpus, group }: Attachments,
 ): boolean {
-  const secrets = Object.fromEntries(secretVariablesOf(spec).map((name) => [name, env[name]]))
+  const names = [...secretVariablesOf(spec), ...fromBundles]
+  const secrets = Object.fromEntries(names.map((name) => [name, env[name]]))
   return (
     Object.entries({ ...secrets, ...gpus?.env }).every((pair) =>
       Config.Env.includes(pair.join('=')),
     ) &&
     (group === undefined || HostConfig.NetworkMode === group)
   )
+}
+
+/** Only the image knows the number of a user that has a name, so that may be 0. */
+function requireNonRoot(user = ''): void {
+  if (/^0*[1-9]\d*(:|$)/.test(user)) return
+  const message = `it must not run as root, and its user is ${user || 'root'}: give it the number of another user`
+  throw new RuntimeFailure('user-refused', message, true)
 }
 
 export function cancelled(): RuntimeFailure {

@@ -3,7 +3,7 @@
  * the device of a disk, some capabilities, and the options of log drivers lead there, too.
  */
 import { realpath, stat } from 'node:fs/promises'
-import { resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import { RuntimeFailure } from '../runtime.ts'
 
@@ -93,7 +93,8 @@ function refusal(message: string): RuntimeFailure {
   return new RuntimeFailure('host-path-refused', message, true)
 }
 
-/** A link could lead outside. The engine refuses what is not there. */
+/** A link could lead outside, also on the way to a directory that the engine is still to make. */
 async function real(path: string): Promise<string> {
-  return await realpath(path).catch(() => path)
+  const ofParent = async () => join(await real(dirname(path)), basename(path))
+  return await realpath(path).catch(() => (dirname(path) === path ? path : ofParent()))
 }

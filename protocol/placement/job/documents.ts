@@ -1,6 +1,7 @@
 /** The secrets and variables that a job names, and whether they are set. No allocation begins without them. */
 import { remembered } from '../../base/remembered.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import { bundlesOf, type FileSource, mountedTexts } from '../../records/job/mount.ts'
 import { documentsIn } from '../../records/job/placeholder.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
@@ -24,6 +25,7 @@ export const secretsOf = remembered(({ tasks }: Tasks): readonly string[] =>
     ...secretsInEnv(tasks),
     ...tasks.flatMap(({ docker }) => docker?.credentials?.password.secret ?? []),
     ...namesIn(textsOf(tasks), 'secret'),
+    ...neededBundles(tasks, 'secret'),
   ]),
 )
 
@@ -34,11 +36,17 @@ function secretsInEnv(tasks: JobSpec['tasks']): string[] {
 
 /** Returns the names of all variables that the job's tasks get, each once. */
 export const variablesOf = remembered(({ tasks }: Tasks): readonly string[] =>
-  once(namesIn(textsOf(tasks), 'var')),
+  once([...namesIn(textsOf(tasks), 'var'), ...neededBundles(tasks, 'var')]),
 )
 
+function neededBundles(tasks: JobSpec['tasks'], kind: Kind): string[] {
+  const all = tasks.flatMap(({ docker }) => bundlesOf(docker))
+  return all.flatMap((each) => (each.kind === kind && !each.isOptional ? [each.name] : []))
+}
+
 function textsOf(tasks: JobSpec['tasks']): string[] {
-  return tasks.flatMap(({ env, files = [] }) => [
+  return tasks.flatMap(({ env, files = [], docker }) => [
+    ...mountedTexts(docker),
     ...Object.values(env).filter((value) => typeof value === 'string'),
     ...files.map(({ text }) => text),
   ])
@@ -67,9 +75,18 @@ export function wayOfSecret(
       .map(({ onChange }) => onChange),
   )
   if (secretsInEnv(tasks).includes(secret)) ways.add(undefined)
+  for (const { docker } of tasks) {
+    if (docker?.envFrom?.some((each) => each.secret === secret)) ways.add(undefined)
+    for (const { files, subPath } of docker?.directories ?? [])
+      if (files.some((each) => isInFile(secret, each))) ways.add(subPath ? undefined : 'nothing')
+  }
   if (type === 'batch' || ways.size === 0) return undefined
   if (ways.has('restart')) return 'roll-out'
   return ways.has(undefined) ? 'restart' : 'file'
+}
+
+function isInFile(name: string, { secret, text = '' }: FileSource): boolean {
+  return secret === name || namesIn([text], 'secret').includes(name)
 }
 
 type Records = Pick<PlacementContext, 'read' | 'versions'>

@@ -31,6 +31,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
     if (task.docker !== undefined && task.stopSignalTo === 'all')
       complain(join(path, `tasks[${i}].stopSignalTo`), onlyToMain)
     checkPlaces(task, join(path, `tasks[${i}]`), complain)
+    checkNamedParts(task, job, join(path, `tasks[${i}]`), complain)
     checkTmpfs(task, join(path, `tasks[${i}]`), complain)
     const hindrance = task.artifacts && hindranceOfArtifacts(task)
     if (hindrance !== undefined) complain(join(path, `tasks[${i}].artifacts`), hindrance)
@@ -78,12 +79,15 @@ const onlyToMain =
 type Complain = (path: string, message: string) => void
 
 /** Clients of one port would now and then reach the other. */
-function checkServices({ services, tasks }: JobSpec, path: string, complain: Complain): void {
+function checkServices(job: JobSpec, path: string, complain: Complain): void {
+  const { services, tasks, slotAddresses } = job
   const places = services.map((each) => {
     const listen = listenPortOf(tasks, each)
     return `${each.name} ${listen ?? each.port} ${listen && isUdp(tasks, each)}`
   })
-  services.forEach(({ name, port }, i) => {
+  services.forEach(({ name, port, slotNames }, i) => {
+    if (slotNames !== undefined && !slotAddresses)
+      complain(join(path, `services[${i}].slotNames`), 'needs slotAddresses: true in the job')
     const other = services[places.indexOf(places[i]!)]!
     if (other.port !== port)
       complain(
@@ -108,6 +112,19 @@ function checkGroupPorts({ tasks }: JobSpec, path: string, complain: Complain): 
           `must be another one: the task ${other} listens on ${container} in the same network`,
         )
     })
+  })
+}
+
+function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: Complain): void {
+  task.docker?.volumes?.forEach(({ name }, i) => {
+    if (!job.volumes?.some((volume) => volume.name === name))
+      complain(join(path, `docker.volumes[${i}].name`), 'names no volume of the job')
+  })
+  const near = job.tasks.filter((each) => each === task || each.docker?.network === 'group')
+  const ports = near.flatMap(({ ports }) => ports.filter(({ protocol }) => protocol !== 'udp'))
+  task.checks.forEach(({ port }, i) => {
+    if (port !== undefined && !ports.some(({ name }) => name === port))
+      complain(join(path, `checks[${i}].port`), 'names no port for TCP of this task or its group')
   })
 }
 
@@ -158,7 +175,8 @@ export function placeholderIssues(task: TaskSpec, names: readonly string[]): Iss
   const problemOf = ({ path, text }: Text): string | undefined => {
     if (text.includes('\0')) return 'must not have a null byte in it'
     if (ofCommands.has(path)) return ofCommands.get(path)
-    const [part] = /^env\.|^files\[\d+\]\.text$/.exec(path) ?? []
+    if (path === 'docker.hostname') return wrongName(text, names)
+    const [part] = /^env\.|files\[\d+\]\.text$/.exec(path) ?? []
     if (part === undefined) return placeholderElsewhere(text)
     return wrongDocument(text, part === 'env.') ?? wrongName(text, names)
   }
@@ -263,9 +281,10 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
 /** A variable that the user has set in `env` is left alone, because the program may read it itself. */
 function shellVariable(
   text: string,
-  { env }: TaskSpec,
+  { env, docker, withoutEnv }: TaskSpec,
   names: readonly string[],
 ): string | undefined {
+  if (docker?.expand || withoutEnv?.includes('own')) return undefined
   for (const [found, ...groups] of text.matchAll(variable)) {
     const wanted = groups.find((each) => each !== undefined) ?? ''
     const name = names.find((each) => variableOf(each) === wanted)

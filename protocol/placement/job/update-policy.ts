@@ -18,7 +18,7 @@ export function minHealthyOf(spec: JobSpec, count: number): number {
   if (typeof minHealthy === 'number') return Math.min(minHealthy, count)
   if (minHealthy !== undefined) return Math.ceil((count * Number.parseInt(minHealthy, 10)) / 100)
   const isExclusive =
-    order === 'stop-first' ||
+    order !== 'start-first' ||
     spec.type !== 'service' ||
     fixedPorts(spec).length + stablePortNames(spec).length > 0 ||
     runsAlone(spec)
@@ -31,7 +31,7 @@ export function minHealthyOf(spec: JobSpec, count: number): number {
  * `stop-first` or `singleton`.
  */
 export function stopsFirst({ spec }: Pick<Job, 'spec'>): boolean {
-  return spec.type === 'batch' || spec.update.order === 'stop-first' || runsAlone(spec)
+  return spec.type === 'batch' || spec.update.order !== 'start-first' || runsAlone(spec)
 }
 
 /** How many slots try a new version before somebody promotes it. */

@@ -12,7 +12,7 @@
 import { earliest } from '../../base/deadline.ts'
 import { isEnded, isProven } from '../../records/allocation.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
-import type { Job } from '../job/job.ts'
+import { isCurrent, type Job } from '../job/job.ts'
 import { isNotedAsProven } from '../job/proven-version.ts'
 import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
@@ -20,7 +20,7 @@ import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
 import { findOutcome, progressDeadline } from './outcome.ts'
 import { planRollout } from './rollout.ts'
 import { takeTurns } from './turns.ts'
-import { failureOf, type SlotView, viewSlot } from './verdict.ts'
+import { failureOf, type SlotView, viewSlot, waiting } from './verdict.ts'
 
 export function reconcile(input: ReconcileInput): JobPlan {
   const { job } = input
@@ -29,7 +29,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const trial = bySlot.findIndex((placed) => failureOf(job, placed) !== undefined)
   const facts = { ...input, trialSlot: trial < 0 ? undefined : trial }
   const views = bySlot.map((placed, slot) => viewSlot(slot, placed, facts, stop))
-  const slots = takeTurns(views, input)
+  const slots = takeTurns(afterOldOnes(views, input), input)
   const present = input.allocations.filter(({ member }) => input.statusOf(member).type !== 'lost')
   const isTried = areCanariesHealthy(job, present)
   const rollout = planRollout(job, slots, { isWaiting: input.isWaiting ?? false, isTried })
@@ -51,6 +51,20 @@ export function reconcile(input: ReconcileInput): JobPlan {
     wakeAt: earliest(rollout.wakeAt, progressBy, ...wait.map((each) => each.until)),
   }
   return awaitMissing(plan, input)
+}
+
+/** With `stop-all-first` no slot is placed while an allocation of another version is on its way out. */
+function afterOldOnes(views: SlotView[], input: ReconcileInput): SlotView[] {
+  const { job, allocations, statusOf, stopping } = input
+  if (job.spec.update.order !== 'stop-all-first') return views
+  const isOnItsWay = ({ member, body }: Placed) =>
+    !isCurrent(job, body) &&
+    statusOf(member).type === 'here' &&
+    (body.state === 'stopping' || (!isEnded(body.state) && stopping.has(body.id)))
+  if (!allocations.some(isOnItsWay)) return views
+  return views.map((view) =>
+    view.verdict.type === 'place' ? { ...view, verdict: waiting(view.slot, 'stopping') } : view,
+  )
 }
 
 function slotsOf({ job, allocations }: ReconcileInput): Placed[][] {

@@ -329,6 +329,6 @@ export function failureOf(job: Job, placed: readonly Placed[]): Failure | undefi
   return { failures, retryAt, reason: latest.body.reason ?? undefined }
 }
 
-function waiting(slot: number, reason: WaitReason, until?: Millis): Verdict {
+export function waiting(slot: number, reason: WaitReason, until?: Millis): Verdict {
   return { type: 'wait', wait: { slot, reason, until } }
 }

@@ -5,6 +5,7 @@ import type { AllocationBody } from '../../records/allocation.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { followsChanges } from '../../records/job/file.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import { hasLiveDirectories } from '../../records/job/mount.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import { isStartupOver } from './health.ts'
 import type { RunStep, Step } from './step.ts'
@@ -49,7 +50,9 @@ export function stopTask(
   const unwatched = unwatchChecks(run, body, out)
   const id = issue()
   const task = run.status.name
-  out.push({ type: 'stop-task', id, allocation: body.id, task, delayMs, graceMs })
+  const command = run.spec?.beforeStop
+  const hook = command !== undefined && graceMs > 0 && { command }
+  out.push({ type: 'stop-task', id, allocation: body.id, task, delayMs, graceMs, ...hook })
   return stopAsked(unwatched, id)
 }
 
@@ -57,8 +60,8 @@ function graceOf({ spec }: TaskRun): Millis {
   return spec === undefined ? stopGraceDefaultMs : durationMs(spec.stopGrace)
 }
 
-function needsWatch({ checks, files = [] }: TaskSpec): boolean {
-  return checks.length > 0 || files.some(followsChanges)
+function needsWatch({ checks, files = [], docker }: TaskSpec): boolean {
+  return checks.length > 0 || files.some(followsChanges) || hasLiveDirectories(docker)
 }
 
 /** Lets the driver run the health checks of the task, and keep its files up to date. */

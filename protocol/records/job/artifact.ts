@@ -12,7 +12,7 @@ import {
   refine,
   text,
 } from '../../base/schema.ts'
-import { leadsOutside } from './path.ts'
+import { leadsOutside } from './file.ts'
 
 export const digestSchema = text({
   min: 64,

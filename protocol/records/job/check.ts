@@ -1,5 +1,6 @@
 /** The checks of a task, which say whether it is healthy. */
 import {
+  boolean,
   choice,
   described,
   dictionary,
@@ -72,7 +73,8 @@ export const checkSchema = refine(
       ),
     ),
     port: described(
-      'The name of the port of this task that `http`, `tcp` and `grpc` connect to. They need it.',
+      'The name of the port that `http`, `tcp` and `grpc` connect to. They need it. It is one of this task, or of ' +
+        'another one in its group.',
       optional(shortName),
       'http',
     ),
@@ -101,6 +103,10 @@ export const checkSchema = refine(
       optional(text({ min: 1, max: 1024 })),
       '"status":"ok"',
     ),
+    tls: described(
+      'Whether `http` speaks HTTPS. Any certificate is accepted.',
+      optional(boolean()),
+    ),
     service: described(
       'The service that `grpc` asks about. If it is left out, the check is about the whole server.',
       optional(text({ max: 255 })),
@@ -114,6 +120,11 @@ export const checkSchema = refine(
     interval: described(
       'The time between two checks, at least `100ms`. While a task starts, it is checked more often.',
       withDefault(duration, '5s'),
+    ),
+    delay: described(
+      'How long after the start of the task the check runs first. It is a part of `grace`.',
+      optional(duration),
+      '10s',
     ),
     timeout: described('A check that takes longer has failed.', withDefault(duration, '2s')),
     grace: described(
@@ -151,6 +162,7 @@ const onlyFor = [
   ['headers', 'http'],
   ['status', 'http'],
   ['body', 'http'],
+  ['tls', 'http'],
   ['service', 'grpc'],
 ] as const
 

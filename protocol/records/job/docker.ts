@@ -17,21 +17,18 @@ import {
   withDefault,
 } from '../../base/schema.ts'
 import { digestSchema } from './artifact.ts'
+import { jobIdSchema } from './job-id.ts'
+import {
+  absolutePath,
+  directorySchema,
+  envSourceSchema,
+  mountSchema,
+  volumeMountSchema,
+} from './mount.ts'
 import { part } from './part.ts'
-import { argument } from './placeholder.ts'
+import { argument, fillableText } from './placeholder.ts'
+import { limitsSchema } from './resources.ts'
 import { secretReference } from './variable.ts'
-
-const absolutePath = text({ min: 1, max: 4096, pattern: /^\//, hint: 'must be an absolute path' })
-
-const mountSchema = object({
-  source: described(
-    'A path on the node, which has to be there, or the name of a volume of the Docker engine, which is made if needed.',
-    text({ min: 1, max: 4096 }),
-    'web-data',
-  ),
-  target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
-  readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
-})
 
 /** People write these fields as they know them from `docker run`, so the refusal shows the form that is meant. */
 function writtenAs<T>(form: string, schema: Schema<T>): Schema<T> {
@@ -163,6 +160,11 @@ const logsSchema = object({
   ),
 })
 
+const hostSchema = object({
+  name: described('The name.', text({ min: 1, max: 253, pattern: /^[\w.-]+$/ }), 'db.example'),
+  address: described('Its IP address.', text({ min: 1, max: 45 }), '10.0.0.7'),
+})
+
 export const dockerSchema = part({
   image: described(
     'The image. Without a tag it is `latest`.',
@@ -225,6 +227,7 @@ export const dockerSchema = part({
         missing: 'if the node does not have it',
         always:
           'for each new container. A task that is restarted in its instance keeps the one that it has',
+        possible: 'the same, but if the pull fails and the node has the image, it takes that',
         never: 'not at all: the start fails if the node does not have the image',
       }),
       'missing',
@@ -269,6 +272,66 @@ export const dockerSchema = part({
     size: 50,
     files: 5,
   }),
+  volumes: described(
+    'The volumes of the job that the container sees. If it is left out, it sees all, each at its `path`.',
+    optional(list(volumeMountSchema, 32)),
+    [{ name: 'data', target: '/var/lib/data' }],
+  ),
+  directories: described(
+    'Directories with files from variables and secrets, which the container can only read. They are in the memory ' +
+      'of the node, and follow changes while the task runs: all files of one at once.',
+    optional(list(directorySchema, 32)),
+    [{ target: '/etc/server', files: [{ variable: 'shop/settings' }] }],
+  ),
+  envFrom: described(
+    'Environment variables from bundles, as they are when the task starts. Later ones win, and `env` wins over all.',
+    optional(list(envSourceSchema, 256)),
+    [{ secret: 'shop/db', key: 'password', as: 'DB_PASSWORD' }],
+  ),
+  expand: described(
+    'Whether `$(NAME)` stands for an environment variable, and `$$` for `$`, as in Kubernetes. `entrypoint` and ' +
+      '`args` can name all of them, and everybody on the node can read those. The texts in `env` ' +
+      'cannot name each other.',
+    optional(boolean()),
+  ),
+  logins: described(
+    'Secrets with a `config.json` of Docker, as their value or under the key `.dockerconfigjson`. The first that ' +
+      'knows the registry pulls the image. Those that are not set are passed over.',
+    optional(list(jobIdSchema, 8)),
+    ['shop/registry'],
+  ),
+  limits: described('What the container may use beyond its `resources`.', optional(limitsSchema), {
+    memory: 512,
+  }),
+  hostname: described(
+    'The name of the host in the container. What follows its first dot is the domain. A group has that of the task ' +
+      'that starts first.',
+    optional(fillableText(512)),
+    'db-{starling.slot}',
+  ),
+  hosts: described(
+    'More lines for `/etc/hosts`. A group has those of the task that starts first.',
+    optional(list(hostSchema, 64)),
+    [{ name: 'db.example', address: '10.0.0.7' }],
+  ),
+  sysctls: described(
+    "Settings of the kernel for the container's own network and IPC.",
+    optional(dictionary(text({ max: 256 }), 32, /^[a-z][\w./-]{0,127}$/)),
+    { 'net.core.somaxconn': '1024' },
+  ),
+  groups: described(
+    'More groups of the user, by number or name.',
+    optional(list(text({ min: 1, max: 64 }), 64)),
+    ['999'],
+  ),
+  nonRoot: described(
+    'Whether the start fails unless the user, here or in the image, is a number other than 0.',
+    optional(boolean()),
+  ),
+  noNewPrivileges: described(
+    'Whether programs with the setuid bit, such as `sudo`, get no more rights than their caller.',
+    optional(boolean()),
+  ),
 })
 
 export type DockerSpec = Infer<typeof dockerSchema>

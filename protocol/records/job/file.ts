@@ -9,7 +9,6 @@ import {
   refine,
   text,
 } from '../../base/schema.ts'
-import { leadsOutside } from './path.ts'
 import { argument, documentsIn } from './placeholder.ts'
 
 const plainPath = text({ min: 1, max: 1024 })
@@ -83,6 +82,11 @@ export function plainPathOf(path: string): string {
     .split('/')
     .filter((part) => part !== '' && part !== '.')
     .join('/')
+}
+
+/** Each part of a path has to go one step further into its directory. */
+export function leadsOutside(path: string): boolean {
+  return path.startsWith('/') || path.split('/').includes('..')
 }
 
 /** Returns what is wrong with the path, or undefined if the task can find a file there. */

@@ -107,3 +107,8 @@ export function isWithin(folder: string, id: JobId): boolean {
 export function allocationIdOf(job: JobId, slot: number, digits: string): AllocationId {
   return `${job.replace(/[/@]/g, '_')}.${slot}.${digits}`
 }
+
+/** The eight digits by which the allocation differs from all others of its slot. */
+export function instanceOf(allocation: AllocationId): string {
+  return allocation.slice(allocation.lastIndexOf('.') + 1)
+}

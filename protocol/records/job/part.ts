@@ -10,7 +10,7 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'secret secrets secretRef vault',
     'a task names a secret in its env, as in PASSWORD: { secret: shop/db }',
   ],
-  ['envFrom env_file envFile', 'write each variable into the env of a task'],
+  ['envFrom env_file envFile', 'write envFrom: [{ variable: NAME }] in docker, or env in a task'],
   ['env environment', 'write env: { NAME: value } in a task'],
   [
     'template templates configs',
@@ -53,10 +53,7 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'write checks in a task',
   ],
   ['kill_timeout stop_grace_period terminationGracePeriodSeconds', 'write stopGrace in a task'],
-  [
-    'shutdown_delay lifecycle preStop',
-    'write stopDelay in a task, and let the program act on its stop signal',
-  ],
+  ['shutdown_delay lifecycle preStop', 'write stopDelay or beforeStop in a task'],
   ['user working_dir workingDir work_dir', 'write user and directory in process or docker'],
   ['podManagementPolicy', 'write firstStart: slot-0-first'],
   ['initContainers init_containers', 'write a task with role: init'],

@@ -30,7 +30,7 @@ export function placeholderNames(
 ): string[] {
   const ports = tasks.flatMap((each) => each.ports.map(({ name }) => name))
   const inside = task.docker ? task.ports.map(({ name }) => `containerPort.${name}`) : []
-  const own = ['job', 'slot', 'allocation', 'task', 'node', 'host']
+  const own = ['job', 'slot', 'allocation', 'instance', 'task', 'node', 'host']
   if (slotAddresses) own.push('address')
   const paths = volumes.map(({ name }) => `volume.${name}`)
   const reached = ports.flatMap((name) => [`port.${name}`, `peers.${name}`])
@@ -86,6 +86,25 @@ export function fillIn(text: string, values: OwnValues, documents: OwnValues = {
   })
 }
 
+/** Returns a text of which `fillIn` makes this one. */
+export function withoutPlaceholders(text: string): string {
+  return text.replace(/\{starling\.[^{}]*\}/g, '\\$&')
+}
+
+/**
+ * Replaces `$(NAME)` by what `lookUp` returns, and `$$` by `dollar`. An unknown name stays as it is written. These are
+ * the rules of Kubernetes (third_party/forked/golang/expansion).
+ */
+export function expand(
+  text: string,
+  lookUp: (name: string) => string | undefined,
+  dollar = '$',
+): string {
+  return text.replace(/\$\$|\$\(([^)]*)\)/g, (found, name: string | undefined) =>
+    name === undefined ? dollar : (lookUp(name) ?? found),
+  )
+}
+
 export interface NamedDocument {
   readonly kind: 'var' | 'secret'
   readonly name: string
@@ -120,6 +139,7 @@ export function fillInTask(task: TaskSpec, fillText: (text: string) => string): 
       docker: {
         ...docker,
         args: fill(docker.args),
+        ...(docker.hostname && { hostname: fillText(docker.hostname) }),
         ...(docker.entrypoint && { entrypoint: fill(docker.entrypoint) }),
       },
     }),

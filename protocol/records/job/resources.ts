@@ -1,5 +1,5 @@
 /** What a node has, or what a slot takes, in whole numbers. */
-import { described, integer, withDefault } from '../../base/schema.ts'
+import { described, integer, object, optional, withDefault } from '../../base/schema.ts'
 import { shared } from '../../base/sharing.ts'
 import { part } from './part.ts'
 
@@ -32,6 +32,20 @@ export const resourcesSchema = part({
     'Whole GPUs of NVIDIA, which no other task gets while this one runs. `$STARLING_GPUS` has their numbers. A ' +
       'container sees only these, and a process is told of them in `$CUDA_VISIBLE_DEVICES`.',
     withDefault(integer(0, 1024), 0),
+  ),
+})
+
+export const limitsSchema = object({
+  cpu: described(
+    'The most CPU that it gets, in millicores, also on an idle node. If it is left out or 0, there is no limit.',
+    optional(integer(0, 1_000_000)),
+    1500,
+  ),
+  memory: described(
+    'The memory in MiB at which it is killed, in place of `resources.memory`. With 0 there is no limit. The node ' +
+      'keeps only `resources.memory` free for it.',
+    optional(integer(0, 16_777_216)),
+    512,
   ),
 })
 

@@ -1,6 +1,8 @@
 /** The names under which others find the ports of a job. */
 import type { JobId } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
 import {
+  boolean,
   choice,
   described,
   dictionary,
@@ -52,6 +54,21 @@ export const serviceSchema = object({
       }),
     ),
     'client-ip',
+  ),
+  slot: described(
+    'The one slot to which the service leads. If it is left out, it leads to all.',
+    optional(integer(0, limits.slotsPerJob)),
+    0,
+  ),
+  evenUnhealthy: described(
+    'Whether the service also leads to instances that run and are not healthy.',
+    optional(boolean()),
+  ),
+  slotNames: described(
+    'For a job with `slotAddresses`: in DNS the name of the service has the addresses of its slots, and not its own. ' +
+      'With `slotNames: pg`, slot 0 of the service `db` is also `pg-0.db`, healthy or not.',
+    optional(text({ min: 1, max: 63, pattern: /^[a-z0-9-]+$/, hint: 'must be a DNS label' })),
+    'pg',
   ),
   tags: described(
     'Words for those who look the service up. Starling itself does not use them.',

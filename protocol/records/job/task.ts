@@ -15,6 +15,7 @@ import {
   omittable,
   optional,
   refine,
+  text,
   withDefault,
 } from '../../base/schema.ts'
 import { artifactSchema } from './artifact.ts'
@@ -22,6 +23,7 @@ import { checkSchema } from './check.ts'
 import { dockerSchema } from './docker.ts'
 import { duration, durationMs } from './duration.ts'
 import { fileSchema, pathProblem, signals } from './file.ts'
+import { envName } from './mount.ts'
 import { shortName } from './name.ts'
 import { part } from './part.ts'
 import { argument } from './placeholder.ts'
@@ -30,7 +32,9 @@ import { resourcesSchema } from './resources.ts'
 import { isBeside, roleSchema } from './role.ts'
 import { textOrSecret } from './variable.ts'
 
-const environment = dictionary(textOrSecret(argument), 256, /^[A-Za-z_][A-Za-z0-9_]*$/)
+const environment = dictionary(textOrSecret(argument), 256, envName)
+const shellName = /^[A-Za-z_][A-Za-z0-9_]*$/
+const hook = list(text({ max: 16_384 }), 64, 1)
 
 const portSchema = object({
   name: described(
@@ -157,10 +161,42 @@ export const taskSchema = refine(
       optional(duration),
       '10s',
     ),
+    afterStart: described(
+      'A command that runs beside the task right after each start. The task counts as started when that has ended ' +
+        'with 0. If it fails, or takes more than five minutes, the start has failed.',
+      optional(hook),
+      ['/bin/warm-up'],
+    ),
+    beforeStop: described(
+      'A command that runs beside the task before it gets its stop signal. Its time is taken from `stopGrace`.',
+      optional(hook),
+      ['nginx', '-s', 'quit'],
+    ),
+    startsFirst: described(
+      'For a sidecar: it takes its turn among the `init` tasks, in the order of the list. Those behind it, and the ' +
+        'main tasks, start when it runs and its checks for `startup` have passed.',
+      optional(boolean()),
+    ),
+    withoutEnv: described(
+      'Environment variables of Starling that the task does not get. `own` are those such as `HOST` and ' +
+        '`PORT_HTTP`, whose names do not begin with `STARLING_`. `services` are those such as `DB_SERVICE_HOST`. ' +
+        '`token` are `STARLING_TOKEN` and `STARLING_API`.',
+      optional(list(literal('own', 'services', 'token'), 3)),
+      ['own'],
+    ),
+    revision: described(
+      'Any text. Like every change of a task, another one replaces the instances.',
+      optional(text({ max: 256 })),
+      '2026-12-18',
+    ),
   }),
   (value, path, complain) => {
     if ((value.process === undefined) === (value.docker === undefined))
       complain(path, 'must have exactly one of process and docker')
+    if (value.startsFirst && value.role !== 'sidecar')
+      complain(`${path}.startsFirst`, 'is only for a task with role: sidecar')
+    for (const name of value.process ? Object.keys(value.env) : [])
+      if (!shellName.test(name)) complain(`${path}.env.${name}`, 'is not a valid name')
     value.files?.forEach((file, i) => {
       const problem = pathProblem(file, value.docker !== undefined)
       if (problem !== undefined) complain(`${path}.files[${i}].path`, problem)
@@ -176,7 +212,7 @@ export const taskSchema = refine(
           'must not be image, since a process has none: write a `command` check',
         )
       const port = value.ports.find(({ name }) => name === each.port)
-      if (each.port !== undefined && port === undefined)
+      if (each.port !== undefined && port === undefined && value.docker?.network !== 'group')
         complain(`${path}.checks[${i}].port`, `names no port of this task`)
       if (port?.protocol === 'udp')
         complain(

@@ -42,6 +42,9 @@ export const updateSchema = object({
         'start-first':
           'the new one starts, and the old one stops when the new one has proved itself',
         'stop-first': 'the old one stops, so two of them never run at the same time',
+        'stop-all-first':
+          'the same, and no new one starts while any old one is being stopped. With `parallel` as high as ' +
+          '`count`, two versions never run at the same time',
       }),
       'start-first',
     ),

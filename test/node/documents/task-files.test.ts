@@ -19,7 +19,7 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
     throw new Error('the files have no secrets')
   }
   const taskFiles = new TaskFiles({
-    view: () => ({ variable: () => ({ value }) as never }),
+    view: () => ({ secret: () => undefined, variable: () => ({ value }) as never }),
     secrets: { valueOf: nothing, open: nothing, renewed: nothing },
     runtimes: {
       signal: async (_, signal) => void acts.push(signal),

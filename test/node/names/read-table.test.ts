@@ -12,7 +12,14 @@ reading('a node is there while its agent lives, or is away and has left its task
   const isThere = (state: string, awayUntil: number | null) => {
     const nodes = () => [{ id: 'a', state, body: { ...body, awayUntil } }]
     const none = () => []
-    const view = { self: 'a', nodes, services: none, slots: none, addresses: () => new Map() }
+    const view = {
+      self: 'a',
+      nodes,
+      services: none,
+      slots: none,
+      variables: none,
+      addresses: () => new Map(),
+    }
     const all = { ...view, allocations: none, time: () => now } as never
     return Object.keys(readTable(all, 'http://127.0.0.1:1', usualRange).nodes).length === 1
   }

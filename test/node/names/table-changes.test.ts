@@ -14,7 +14,7 @@ const before: NameTable = {
 
 changing('only what is different is told', () => {
   const moved = { ...db, ports: { 80: [{ node: 'a', host: 'a', port: 2 }] } }
-  const nothing = { slots: {}, resolvers: {}, nodes: {}, jobs: {} }
+  const nothing = { slots: {}, resolvers: {}, nodes: {}, jobs: {}, aliases: {} }
   const table: [string, NameTable, object | undefined][] = [
     ['nothing', structuredClone(before), undefined],
     [

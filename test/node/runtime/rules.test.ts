@@ -130,6 +130,7 @@ test('a task is told about itself', () => {
   assert.equal(taskEnvironment({ ...of, node: 'n1', host: '10.0.0.1' }), {
     STARLING_JOB: 'shop',
     STARLING_ALLOCATION: 'a',
+    STARLING_INSTANCE: 'a',
     STARLING_SLOT: '2',
     STARLING_TASK: 'web',
     STARLING_NODE: 'n1',

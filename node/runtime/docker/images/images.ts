@@ -39,11 +39,11 @@ export class Images {
   pull(task: TaskStart): Promise<void> {
     const name = withTag(task.spec.docker!.image)
     const login = loginOf(task)
-    const key = JSON.stringify([name, login])
+    const key = JSON.stringify([name, login, task.logins])
     if (!this.#pulling.has(key)) {
       const pull = new Pull(name)
       const run = async () =>
-        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name)))
+        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name, task.logins)))
       const done = this.brought.note(name, run).finally(() => this.#pulling.delete(key))
       this.#pulling.set(key, { pull, jobs: new Set(), done })
     }

@@ -28,8 +28,19 @@ const helperTimeoutMs = 30_000
 const howToLogIn =
   'write docker.credentials in the task, or run `docker login` as the user of the agent'
 
-/** Never rejects, since a public image can be pulled in spite of a broken file or helper. */
-export async function storedLogin(docker: Docker, image: string): Promise<Login> {
+/**
+ * `given` are such files that the task has brought, which come first. Never rejects, since a public image can be pulled
+ * in spite of a broken file or helper.
+ */
+export async function storedLogin(
+  docker: Docker,
+  image: string,
+  given: readonly string[] = [],
+): Promise<Login> {
+  for (const text of given) {
+    const auth = await givenAuth(docker, image, text).catch(() => undefined)
+    if (auth) return { auth, advice: 'a login of docker.logins was used; check that secret' }
+  }
   const file = join(process.env.DOCKER_CONFIG || join(homedir(), '.docker'), 'config.json')
   try {
     const config = await readConfig(file)
@@ -40,6 +51,15 @@ export async function storedLogin(docker: Docker, image: string): Promise<Login>
   } catch (error) {
     return { advice: `${file} gave no login, because ${(error as Error).message}; ${howToLogIn}` }
   }
+}
+
+/** A task may not name a helper, since the agent would run that program. */
+async function givenAuth(docker: Docker, image: string, text: string): Promise<Login['auth']> {
+  const { auths = {} } = parse<Config>(text, 'it')
+  const server = await serverOf(docker, image)
+  // People write the default registry by its short name, too.
+  const short = server.includes('index.docker.io') && auths['docker.io']
+  return await authIn({ auths: { ...(short && { [server]: short }), ...auths } }, server)
 }
 
 async function readConfig(file: string): Promise<Config | undefined> {
