@@ -1,0 +1,79 @@
+/** A container of a pod becomes a task of the same name. */
+import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
+import { type DockerDraft, type TaskDraft, unlessEmpty } from './draft.ts'
+import { needsExpansion, readEnvironment } from './environment.ts'
+import type { Fields } from './fields.ts'
+import { jobIdOf } from './names.ts'
+import { type Pod, readNetwork } from './pod.ts'
+import type { PodPorts } from './ports.ts'
+import { readLifecycle, readProbes } from './probes.ts'
+import { readResources } from './resources.ts'
+import { readSecurity } from './security.ts'
+import { type PodVolumes, readMounts } from './volumes.ts'
+
+export interface Shared {
+  readonly pod: Pod
+  readonly ports: PodPorts
+  readonly volumes: PodVolumes
+}
+
+/** The task still lacks its ports, since the probes of other containers and Services may add to them. */
+export function readContainer(container: Fields, { pod, ports, volumes }: Shared): TaskDraft {
+  const { spec } = pod
+  const { env, envFrom } = readEnvironment(container, pod)
+  const { resources, limits } = readResources(container.child('resources'))
+  const [entrypoint, args] = ['command', 'args'].map((name) => container.texts(name).map(withoutPlaceholders)) as [string[], string[]]
+  const docker: DockerDraft = {
+    ...readImage(container, pod),
+    ...{ entrypoint: unlessEmpty(entrypoint), args: unlessEmpty(args) },
+    expand: needsExpansion([...entrypoint, ...args, ...Object.values(env)]) || undefined,
+    ...{ directory: container.text('workingDir'), envFrom: unlessEmpty(envFrom), limits },
+    ...readNetwork(pod),
+    ...readSecurity(spec, container),
+    ...readMounts(container, volumes, { pod, env }),
+  }
+  container.accept('stdin', 'stdinOnce', 'tty')
+  container.ignore('terminationMessagePath', 'the reason of an end is its exit code', '/dev/termination-log')
+  container.ignore('terminationMessagePolicy', 'the last lines are in the log', 'File')
+  return {
+    ...{ name: container.required('name'), ...roleOf(container, spec), docker },
+    env: unlessEmpty({ ...env, ...awaitedBy(pod) }),
+    ...{ withoutEnv: withoutEnv(spec), resources, checks: unlessEmpty(readProbes(container, ports)) },
+    ...readLifecycle(container.child('lifecycle'), spec.integer('terminationGracePeriodSeconds') ?? 30),
+    revision: pod.hash,
+  }
+}
+
+function roleOf(container: Fields, spec: Fields): TaskDraft {
+  if (!spec.list('initContainers').includes(container)) return {}
+  if (container.text('restartPolicy') === 'Always') return { role: 'sidecar', startsFirst: true }
+  container.ignore('restartPolicy', 'an init container is repeated as its pod says')
+  return { role: 'init' }
+}
+
+const pulls = { IfNotPresent: undefined, Always: 'possible', Never: 'never' } as const
+
+function readImage(container: Fields, { spec, namespace }: Pod): DockerDraft {
+  const image = container.required('image')
+  const isLatest = !/@|:[^/]*$/.test(image) || image.endsWith(':latest')
+  const policy = isLatest
+    ? container.oneOf('imagePullPolicy', 'Always', 'IfNotPresent', 'Never')
+    : container.oneOf('imagePullPolicy', 'IfNotPresent', 'Always', 'Never')
+  const names = spec.list('imagePullSecrets').flatMap((each) => each.text('name') ?? [])
+  const logins = names.map((name) => jobIdOf('Secret', namespace, name))
+  return { image, pull: pulls[policy], logins: unlessEmpty(logins) }
+}
+
+/** Many programs would try to listen on Starling's `$HOST`, which is the address of the node. */
+function withoutEnv(spec: Fields): TaskDraft['withoutEnv'] {
+  const without: NonNullable<TaskDraft['withoutEnv']> = ['own']
+  if (spec.flag('enableServiceLinks') === false) without.push('services')
+  if (spec.flag('automountServiceAccountToken') === false) without.push('token')
+  return without
+}
+
+/** No instance begins while its job names a variable that is not set. Nobody sets these, and the job changes instead. */
+function awaitedBy({ needs }: Pod): { [name: string]: string } {
+  const names = needs.awaited.map((name) => `{starling.var.${name}}`)
+  return names.length === 0 ? {} : { STARLING_WAITS_FOR: names.join(' ') }
+}

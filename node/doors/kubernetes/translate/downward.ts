@@ -1,0 +1,61 @@
+/** What a pod may be told about itself, by `fieldRef` and `resourceFieldRef`. The texts may have placeholders. */
+import { slotsWithAddress } from '../../../../protocol/records/job/service.ts'
+import type { Fields, Labels } from './fields.ts'
+import { containersOf, type Pod } from './pod.ts'
+import { amountOf, inUnits, limitOf, requestOf } from './resources.ts'
+
+/** `source` has one of the two references. Returns undefined if there is no value to tell. */
+export function downwardValue(source: Fields, container: Fields, pod: Pod): string | undefined {
+  if (source.has('fieldRef')) return fieldValue(source.child('fieldRef'), pod)
+  return resourceValue(source.child('resourceFieldRef'), container, pod)
+}
+
+function fieldValue(reference: Fields, pod: Pod): string | undefined {
+  reference.accept('apiVersion')
+  const path = reference.required('fieldPath')
+  const [, map, key] = /^metadata\.(labels|annotations)(?:\['(.*)'\])?$/.exec(path) ?? []
+  if (map !== undefined) return fromMap(map === 'labels' ? pod.labels : pod.annotations, key)
+  if (/^status\.podIPs?$/.test(path)) return addressOf(reference, pod)
+  const account = pod.spec.value.serviceAccountName
+  const values = new Map([
+    ['metadata.name', pod.podName],
+    ['metadata.namespace', pod.namespace],
+    ['metadata.uid', '{starling.allocation}'],
+    ['spec.nodeName', '{starling.node}'],
+    ['spec.serviceAccountName', typeof account === 'string' ? account : 'default'],
+    ['status.hostIP', '{starling.host}'],
+    ['status.hostIPs', '{starling.host}'],
+  ])
+  return values.get(path) ?? reference.refuse('fieldPath', `must be a label, an annotation, status.podIP or one of ${[...values.keys()].join(', ')}`)
+}
+
+function fromMap(map: Labels, key: string | undefined): string {
+  if (key !== undefined) return Object.hasOwn(map, key) ? map[key]! : ''
+  const keys = Object.keys(map).sort()
+  return keys.map((each) => `${each}=${JSON.stringify(map[each])}`).join('\n')
+}
+
+/** The address within the container leads nowhere on other machines, and the one that does is not in the container. */
+function addressOf(reference: Fields, { spec, type, count, needs }: Pod): string {
+  if (spec.flag('hostNetwork')) return '{starling.host}'
+  if (type !== 'service' || count > slotsWithAddress) {
+    reference.warn('fieldPath', 'gives the address of the node, since this pod has none of its own: let the program listen on 0.0.0.0')
+    return '{starling.host}'
+  }
+  needs.hasSlotAddresses = true
+  reference.warn('fieldPath', 'gives an address at which others reach the ports of the pod, and on which it cannot listen: let the program listen on 0.0.0.0')
+  return '{starling.address}'
+}
+
+function resourceValue(reference: Fields, own: Fields, { spec }: Pod): string | undefined {
+  const wanted = reference.text('containerName')
+  const container = wanted === undefined ? own : containersOf(spec).find((each) => each.text('name') === wanted)
+  const [, kind, name] = /^(limits|requests)\.(.+)$/.exec(reference.required('resource')) ?? []
+  const divisor = amountOf(reference, 'divisor') || 1
+  if (container === undefined) return reference.refuse('containerName', 'must name a container of the pod')
+  if (name === undefined) return reference.refuse('resource', 'must be such as limits.cpu or requests.memory')
+  const resources = container.child('resources')
+  const amount = kind === 'limits' ? limitOf(resources, name) : (requestOf(resources, name) ?? 0)
+  if (amount !== undefined) return String(inUnits(amount, divisor))
+  return reference.warn('resource', `is left out, since the container has no limit for ${name}: give it one`)
+}

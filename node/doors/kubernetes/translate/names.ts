@@ -1,0 +1,59 @@
+/** What the objects of Kubernetes are called in Starling, and what its instances are called as pods. */
+import { fingerprint } from '../../../../protocol/base/hash.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { instanceOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { isObject, type Json } from '../schema/json.ts'
+
+export const workloadKinds: readonly string[] = [
+  ...['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'],
+  ...['Pod', 'ReplicaSet', 'ReplicationController'],
+]
+
+/** The namespace `default` is no folder at all, and `a--b` is the folder `a/b`. */
+export function folderOf(namespace: string): string {
+  return namespace === 'default' ? '' : namespace.replaceAll('--', '/')
+}
+
+/** Also the name of the variable or the secret that an object of another kind becomes. */
+export function jobIdOf(kind: string, namespace: string, name: string): string {
+  const folder = folderOf(namespace)
+  const last = kind === 'Deployment' ? name : `${name}.${kind.toLowerCase()}`
+  return folder === '' ? last : `${folder}/${last}`
+}
+
+/** Ten hexadecimal digits, which change with anything in the template but the order of its keys. */
+export function templateHash(template: Json | undefined): string {
+  const sorted = (_: string, value: unknown) =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value
+  return fingerprint(JSON.stringify(template ?? {}, sorted)).slice(0, 10)
+}
+
+interface Instance {
+  readonly id: string
+  readonly slot: number
+}
+
+export function podName(kind: string, name: string, hash: string, { id, slot }: Instance): string {
+  return podNameWith(kind, name, hash, { instance: instanceOf(id), slot: String(slot) })
+}
+
+/** The name with placeholders, which the node of each instance fills in. */
+export function podNamePattern(kind: string, name: string, hash: string): string {
+  return podNameWith(kind, name, hash, { instance: '{starling.instance}', slot: '{starling.slot}' })
+}
+
+function podNameWith(kind: string, name: string, hash: string, { instance, slot }: { instance: string; slot: string }): string {
+  if (kind === 'Pod') return name
+  if (kind === 'StatefulSet') return `${name}-${slot}`
+  return kind === 'Deployment' ? `${name}-${hash}-${instance}` : `${name}-${instance}`
+}
+
+/** Returns the name that the containers of the instance see. Undefined for a job that is not made of a workload. */
+export function podNameOf({ id, tasks }: JobSpec, instance: Instance): string | undefined {
+  const hash = tasks[0]?.revision ?? ''
+  if (!/^[0-9a-f]{10}$/.test(hash)) return undefined
+  const last = jobOfRun(id).split('/').at(-1)!
+  const kind = workloadKinds.find((each) => last.endsWith(`.${each.toLowerCase()}`))
+  const name = kind === undefined ? last : last.slice(0, -kind.length - 1)
+  return podName(kind ?? 'Deployment', name, hash, instance)
+}

@@ -1,0 +1,96 @@
+/** What the parts of a pod have to know of the whole, and the fields that are about all of its containers. */
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { JsonObject } from '../schema/json.ts'
+import { type DockerDraft, unlessEmpty } from './draft.ts'
+import { Fields, type Labels } from './fields.ts'
+
+/** What a workload is translated with. */
+export interface Surroundings {
+  /** The Services, claims, disruption budgets and workloads of its namespace. All else is passed over. */
+  readonly objects: readonly JsonObject[]
+  /** What the workload was last translated to. */
+  readonly previous?: JobSpec | undefined
+}
+
+export interface Pod {
+  /** These three are those of the workload. */
+  readonly kind: string
+  readonly name: string
+  readonly namespace: string
+  /** The name of each pod, with placeholders. */
+  readonly podName: string
+  readonly hash: string
+  /** With those that Kubernetes adds. Their values may have placeholders. */
+  readonly labels: Labels
+  readonly annotations: Labels
+  readonly spec: Fields
+  /** The spec of the workload. For a bare pod it is the same as `spec`. */
+  readonly owner: Fields
+  readonly type: JobSpec['type']
+  readonly count: number
+  readonly around: Surroundings
+  /** What the parts have found out that the job needs. */
+  readonly needs: { hasSlotAddresses: boolean; readonly awaited: string[] }
+}
+
+/** Returns the objects of a kind in the order of their names, so that the job does not depend on who lists them. */
+export function objectsOf({ around }: Pick<Pod, 'around'>, kind: string): Fields[] {
+  const all = around.objects.filter((each) => each.kind === kind).map((each) => new Fields(each))
+  return all.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
+}
+
+export function nameOf(object: Fields): string {
+  return object.child('metadata').text('name') ?? ''
+}
+
+/** The init containers come first. */
+export function containersOf(spec: Fields): Fields[] {
+  return [...spec.list('initContainers'), ...spec.list('containers')]
+}
+
+/** A single container needs no second one that holds its network. */
+export function readNetwork(pod: Pod): DockerDraft {
+  const { spec } = pod
+  const hosts = spec.list('hostAliases').flatMap((alias) => {
+    const address = alias.required('ip')
+    return alias.texts('hostnames').map((name) => ({ name, address }))
+  })
+  const hostname = hostnameOf(pod)
+  if (spec.flag('hostNetwork')) return { network: 'host', hosts: unlessEmpty(hosts) }
+  const network = containersOf(spec).length > 1 ? 'group' : undefined
+  return { network, hostname, hosts: unlessEmpty(hosts) }
+}
+
+function hostnameOf({ kind, namespace, podName, spec, owner }: Pod): string {
+  const written = spec.text('hostname')
+  const service = kind === 'StatefulSet' ? owner.text('serviceName') : undefined
+  if (service !== undefined) return `${podName}.${service}.${namespace}.svc.cluster.local`
+  return kind === 'StatefulSet' ? podName : (written ?? podName)
+}
+
+const dns = 'each pod finds the services of the cluster first, and then what its node finds'
+const namespaces = 'each container sees only its own processes and shared memory'
+
+/** Tells of the fields of a pod that ask for something that Starling does not have. */
+export function checkPod({ spec }: Pod): void {
+  spec.ignore('dnsPolicy', dns, 'ClusterFirst', 'ClusterFirstWithHostNet')
+  spec.ignore('dnsConfig', dns)
+  spec.ignore('subdomain', 'only the pods of a StatefulSet have names of their own in DNS')
+  spec.ignore('setHostnameAsFQDN', '`hostname -f` prints the whole name', false)
+  for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace']) spec.ignore(name, namespaces, false)
+  for (const name of ['serviceAccountName', 'serviceAccount'])
+    if (name === 'serviceAccount' && spec.has('serviceAccountName')) spec.accept(name)
+    else spec.ignore(name, 'pods get no token for the API of Kubernetes', 'default')
+  spec.ignore('schedulerName', 'Starling places all pods itself', 'default-scheduler')
+  spec.ignore('priorityClassName', 'all pods have the same priority')
+  spec.ignore('priority', 'all pods have the same priority', 0)
+  spec.ignore('readinessGates', 'a pod is ready when its containers are')
+  spec.ignore('tolerations', 'no taint keeps a pod from a node')
+  // No pod is ever stopped to make room for another.
+  spec.accept('preemptionPolicy')
+  spec.forbid('hostUsers', 'containers have the users of their node; remove it', true)
+  spec.forbid('runtimeClassName', 'containers run with the default runtime of Docker; remove it', 'nvidia', 'runc')
+  spec.forbid('schedulingGates', 'a pod is placed at once; remove the gates')
+  spec.forbid('resourceClaims', 'no devices are handed out but GPUs; ask for nvidia.com/gpu')
+  spec.child('os').forbid('name', 'all nodes run Linux', 'linux')
+}

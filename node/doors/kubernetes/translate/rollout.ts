@@ -1,0 +1,88 @@
+/** How the pods of a workload are replaced: its strategy, and the disruption budgets that select it. */
+import { forEver, type JobDraft, seconds } from './draft.ts'
+import type { Fields } from './fields.ts'
+import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { selects } from './selector.ts'
+
+type Update = NonNullable<JobDraft['update']>
+/** A number of pods, or a share of them such as `25%`. */
+type Amount = number | string
+
+const parallelMax = 1000
+
+/** `isExclusive`: the old pod of a slot has to stop first, because of a volume or a port of the node. */
+export function readRollout(pod: Pod, isExclusive: boolean): Update {
+  const { kind, owner } = pod
+  const deadline = kind === 'Deployment' ? (owner.integer('progressDeadlineSeconds') ?? 600) : undefined
+  const strategy = withBudgets(strategyOf(pod, isExclusive), pod, isExclusive)
+  // Kubernetes never goes back by itself, and never gives up a pod that is not ready.
+  return {
+    ...strategy,
+    minHealthyTime: seconds(owner.integer('minReadySeconds') ?? 0),
+    ...{ healthyDeadline: forEver, progressDeadline: seconds(deadline) ?? forEver, autoRevert: false },
+  }
+}
+
+function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {
+  if (kind === 'Pod') return { order: 'stop-first' }
+  if (kind === 'StatefulSet' || kind === 'DaemonSet') return oneByOne(owner.child('updateStrategy'), count)
+  const strategy = owner.child('strategy')
+  if (strategy.oneOf('type', 'RollingUpdate', 'Recreate') === 'Recreate')
+    return { order: 'stop-all-first', parallel: parallelMax }
+  const rolling = strategy.child('rollingUpdate')
+  const [surge = '25%', unavailable = '25%'] = ['maxSurge', 'maxUnavailable'].map((name) => amountIn(rolling, name))
+  const [more, fewer] = [podsOf(surge, count, Math.ceil), podsOf(unavailable, count, Math.floor)]
+  if (isExclusive || podsOf(surge, 100, Math.ceil) === 0) return { order: 'stop-first', parallel: bounded(fewer) }
+  return { parallel: bounded(more), minHealthy: allBut(unavailable, count) }
+}
+
+function oneByOne(strategy: Fields, count: number): Update {
+  strategy.ignore('type', 'a change of the template replaces the pods one after the other', 'RollingUpdate')
+  const rolling = strategy.child('rollingUpdate')
+  rolling.forbid('partition', 'a change of the template reaches all pods; remove it', 0)
+  rolling.ignore('maxSurge', 'the old pod of a node stops first', 0, '0%')
+  return { order: 'stop-first', parallel: bounded(podsOf(amountIn(rolling, 'maxUnavailable') ?? 1, count, Math.ceil)) }
+}
+
+/**
+ * A job has one promise for roll-outs and drains. So a budget also holds up roll-outs, and where the old pod has to
+ * stop first it has to let one go.
+ */
+function withBudgets(update: Update, pod: Pod, isExclusive: boolean): Update {
+  const { count, labels, type, owner } = pod
+  const stopsFirst = isExclusive || update.order !== undefined
+  let { minHealthy } = update
+  for (const budget of type === 'service' ? objectsOf(pod, 'PodDisruptionBudget') : []) {
+    const spec = budget.child('spec')
+    if (!selects(spec.child('selector'), labels)) continue
+    let wanted = amountIn(spec, 'minAvailable') ?? allBut(amountIn(spec, 'maxUnavailable') ?? count, count)
+    const most = update.order === 'stop-all-first' ? 0 : Math.max(0, count - 1)
+    if (stopsFirst && podsOf(wanted, count, Math.ceil) > most) {
+      owner.warn('replicas', `are not kept as the budget ${nameOf(budget)} asks, since no pod could be replaced then: a drain leaves ${most} of them`)
+      wanted = most
+    }
+    const kept = minHealthy ?? (stopsFirst ? count - (update.parallel ?? 1) : count)
+    if (podsOf(wanted, count, Math.ceil) > podsOf(kept, count, Math.ceil)) minHealthy = wanted
+  }
+  return { ...update, minHealthy }
+}
+
+function amountIn(fields: Fields, name: string): Amount | undefined {
+  const amount = fields.numberOrText(name)
+  if (amount === undefined || /^\d+%?$/.test(String(amount))) return /^\d+$/.test(String(amount)) ? Number(amount) : amount
+  return fields.refuse(name, 'must be a number, or a share such as 25%')
+}
+
+function podsOf(amount: Amount, count: number, round: (pods: number) => number): number {
+  return typeof amount === 'number' ? amount : round((Number.parseInt(amount, 10) * count) / 100)
+}
+
+/** A share stays one, so that it also holds after `starling scale`. */
+function allBut(amount: Amount, count: number): Amount {
+  if (amount === 0) return '100%'
+  return typeof amount === 'number' ? Math.max(0, count - amount) : `${Math.max(0, 100 - Number.parseInt(amount, 10))}%`
+}
+
+function bounded(pods: number): number {
+  return Math.min(Math.max(1, pods), parallelMax)
+}

@@ -1,0 +1,122 @@
+/** On which nodes the pods of a workload may run, and on which they had better. */
+import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
+import { type JobDraft, unlessEmpty } from './draft.ts'
+import type { Fields } from './fields.ts'
+import type { Pod } from './pod.ts'
+import { selects } from './selector.ts'
+
+const required = 'requiredDuringSchedulingIgnoredDuringExecution'
+const preferred = 'preferredDuringSchedulingIgnoredDuringExecution'
+
+const attributes = new Map([
+  ['kubernetes.io/hostname', 'node.name'],
+  ['metadata.name', 'node.name'],
+  ['topology.kubernetes.io/zone', 'label.zone'],
+  ['failure-domain.beta.kubernetes.io/zone', 'label.zone'],
+])
+
+function attributeOf(key: string): string {
+  return attributes.get(key) ?? `label.${key}`
+}
+
+export function readScheduling(pod: Pod): JobDraft {
+  const { spec } = pod
+  const [affinity, node] = [spec.child('affinity'), spec.text('nodeName')]
+  const apart = readAntiAffinity(affinity.child('podAntiAffinity'), pod)
+  const constraints = [
+    ...(node === undefined ? [] : [{ attribute: 'node.name', operator: '=', value: node } as const]),
+    ...Object.entries(spec.labels('nodeSelector')).flatMap(([key, value]) =>
+      constraintsOf({ key, operator: 'In', values: [value] }, (why) => spec.refuse('nodeSelector', why)),
+    ),
+    ...readTerms(affinity.child('nodeAffinity').child(required)),
+    ...apart.unique.map((attribute) => ({ attribute, operator: 'unique' }) as const),
+  ]
+  const near = affinity.child('podAffinity')
+  near.forbid(required, 'no pod is placed by where others are; put the containers into one pod, or give both the same nodeSelector')
+  near.ignore(preferred, 'no pod is placed by where others are')
+  const spread = [...new Set([...apart.spread, ...readSpread(pod)])].map((attribute) => ({ attribute }))
+  const affinities = affinity.child('nodeAffinity').list(preferred).flatMap(readPreference)
+  return { constraints: unlessEmpty(constraints), spread: unlessEmpty(spread), affinities: unlessEmpty(affinities) }
+}
+
+interface Requirement {
+  readonly key: string
+  readonly operator: string
+  readonly values: readonly string[]
+}
+
+function requirementsOf(term: Fields): Requirement[] {
+  return [...term.list('matchExpressions'), ...term.list('matchFields')].map((each) => ({
+    ...{ key: each.required('key'), operator: each.required('operator') },
+    values: each.texts('values'),
+  }))
+}
+
+const architectures = ['amd64', 'arm64', 'arm', 'ppc64le', 's390x', 'riscv64']
+
+function constraintsOf({ key, operator, values }: Requirement, refuse: (why: string) => void): Constraint[] {
+  const attribute = attributeOf(key)
+  if (/^(beta\.)?kubernetes\.io\/os$/.test(key)) {
+    const isMet = { In: values.includes('linux'), NotIn: !values.includes('linux'), Exists: true }[operator]
+    if (!isMet) refuse('is not possible: all nodes run Linux')
+    return []
+  }
+  // A node has this label only if its operator has given it one. Those without it have to do.
+  if (/^(beta\.)?kubernetes\.io\/arch$/.test(key) && operator === 'In') {
+    const others = architectures.filter((each) => !values.includes(each)).join('|')
+    return [{ attribute: 'label.kubernetes.io/arch', operator: 'unlike', value: others }]
+  }
+  const [value, isOne] = [values.join('|'), values.length === 1]
+  if (operator === 'In') return [{ attribute, operator: isOne ? '=' : 'like', value }]
+  if (operator === 'NotIn') return [{ attribute, operator: isOne ? '!=' : 'unlike', value }]
+  if (operator === 'Exists') return [{ attribute, operator: 'like', value: '*' }]
+  if (operator === 'DoesNotExist') return [{ attribute, operator: 'unlike', value: '*' }]
+  refuse(`is not possible with the operator ${operator}: list the values with In`)
+  return []
+}
+
+/** A node has to meet one of the terms, and all constraints of a job. So several terms have to become one. */
+function readTerms(selector: Fields): Constraint[] {
+  const refuse = (why: string) => selector.refuse('nodeSelectorTerms', why)
+  const terms = selector.list('nodeSelectorTerms').map(requirementsOf)
+  if (terms.length <= 1) return terms.flat().flatMap((each) => constraintsOf(each, refuse))
+  const [first, ...others] = terms.flat()
+  const isLike = ({ key, operator }: Requirement) => key === first!.key && operator === 'In'
+  if (terms.every((term) => term.length === 1 && isLike(term[0]!)))
+    return constraintsOf({ ...first!, values: [first!, ...others].flatMap(({ values }) => values) }, refuse)
+  return refuse('is not possible with several terms: give the nodes one label, and ask for that') ?? []
+}
+
+function readPreference(preference: Fields): NonNullable<JobDraft['affinities']> {
+  const weight = preference.integer('weight') ?? 1
+  const [first, ...others] = requirementsOf(preference.child('preference'))
+  const sign = first?.operator === 'In' ? 1 : first?.operator === 'NotIn' ? -1 : 0
+  if (first === undefined || sign === 0 || others.length > 0)
+    return preference.warn('', 'is ignored: a preference has to be one expression with In or NotIn') ?? []
+  return first.values.map((value) => ({ attribute: attributeOf(first.key), value, weight: sign * weight }))
+}
+
+/** Returns the attributes of which no two pods may have the same, and those of which they should not. */
+function readAntiAffinity(apart: Fields, pod: Pod): { unique: string[]; spread: string[] } {
+  const weighted = apart.list(preferred).map((each) => {
+    each.accept('weight')
+    return each.child('podAffinityTerm')
+  })
+  const own = (term: Fields) => ownTopology(term, pod)
+  return { unique: apart.list(required).flatMap(own), spread: weighted.flatMap(own) }
+}
+
+function ownTopology(term: Fields, { labels }: Pod): string[] {
+  term.accept('namespaces', 'namespaceSelector', 'matchLabelKeys')
+  if (selects(term.child('labelSelector'), labels)) return [attributeOf(term.required('topologyKey'))]
+  return term.warn('', 'is ignored: pods are kept apart only from those of their own workload') ?? []
+}
+
+function readSpread(pod: Pod): string[] {
+  return pod.spec.list('topologySpreadConstraints').flatMap((each) => {
+    each.accept('maxSkew', 'nodeAffinityPolicy', 'nodeTaintsPolicy')
+    if (each.text('whenUnsatisfiable') === 'DoNotSchedule')
+      each.warn('whenUnsatisfiable', 'counts as ScheduleAnyway: pods are spread evenly as far as there is room')
+    return ownTopology(each, pod)
+  })
+}

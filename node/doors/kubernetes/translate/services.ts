@@ -1,0 +1,131 @@
+/** A Service is offered by the job of each workload that it selects. */
+import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records/job/service.ts'
+import type { JsonObject } from '../schema/json.ts'
+import type { Draft } from './draft.ts'
+import { Fields, type Labels, noRemarks, type Remarks } from './fields.ts'
+import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { type PodPort, type PodPorts, type Protocol, protocolOf } from './ports.ts'
+
+interface ServicePort {
+  readonly port: number
+  readonly target: number | string
+  readonly protocol: Protocol
+}
+
+interface Service {
+  readonly name: string
+  readonly selector: Labels
+  readonly isHeadless: boolean
+  readonly ports: readonly ServicePort[]
+  readonly manner: Draft<ServiceSpec>
+}
+
+/** Returns what there is to say of the Service's own fields. */
+export function checkService(service: JsonObject): Remarks {
+  const remarks = noRemarks()
+  const object = new Fields(service, remarks)
+  readService(object)
+  object.child('spec').finish()
+  return remarks
+}
+
+const fromOutside = 'the machines of the cluster reach the service by its name and address. For clients outside, give the container a hostPort'
+
+function readService(object: Fields): Service {
+  const spec = object.child('spec')
+  const type = spec.oneOf('type', 'ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName')
+  const selector = spec.labels('selector')
+  if (type === 'NodePort') spec.warn('type', `opens no port on the nodes: ${fromOutside}`)
+  if (type === 'LoadBalancer') spec.warn('type', `brings no load balancer: ${fromOutside}`)
+  if (type === 'ExternalName') spec.required('externalName')
+  else if (!spec.has('selector'))
+    spec.warn('selector', 'is missing, so the service leads nowhere: add one, or write type: ExternalName for a host outside')
+  checkRouting(spec)
+  const ports = spec.list('ports').map((each) => {
+    // What `type` is told holds for these, too.
+    each.accept('name', 'nodePort', 'appProtocol')
+    const port = each.integer('port') ?? each.refuse('port', 'is required') ?? 0
+    const target = each.numberOrText('targetPort') || port
+    return { port, target: /^\d+$/.test(String(target)) ? Number(target) : target, protocol: protocolOf(each) }
+  })
+  const isSticky = spec.oneOf('sessionAffinity', 'None', 'ClientIP') === 'ClientIP'
+  const manner = {
+    sessionAffinity: isSticky ? ('client-ip' as const) : undefined,
+    evenUnhealthy: spec.flag('publishNotReadyAddresses') || undefined,
+  }
+  const isHeadless = spec.text('clusterIP') === 'None'
+  return { name: nameOf(object), selector: type === 'ExternalName' ? {} : selector, isHeadless, ports, manner }
+}
+
+function checkRouting(spec: Fields): void {
+  // The server fills these in. The address is the one that the name has in Starling.
+  spec.accept('clusterIPs', 'ipFamilies', 'allocateLoadBalancerNodePorts', 'healthCheckNodePort')
+  // Nothing comes from outside, a client keeps its pod without a time limit, and near pods are preferred anyway.
+  spec.accept('externalTrafficPolicy', 'sessionAffinityConfig', 'trafficDistribution')
+  spec.ignore('ipFamilyPolicy', 'services have addresses of IPv4 only', 'SingleStack', 'PreferDualStack')
+  spec.ignore('internalTrafficPolicy', 'connections go to the pods of all nodes', 'Cluster')
+  for (const name of ['externalIPs', 'loadBalancerIP', 'loadBalancerClass']) spec.ignore(name, fromOutside)
+  spec.forbid('loadBalancerSourceRanges', 'whoever reaches a node reaches the ports of its pods; remove it, and use the firewall of the nodes')
+}
+
+/** It adds the ports that no container declares. */
+export function servicesOf(pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
+  const selecting = objectsOf(pod, 'Service').map(readService).flatMap((service) => {
+    const slot = selectedSlot(service.selector, pod.labels)
+    return slot === 'none' ? [] : [{ ...service, slot: slot === 'all' ? undefined : slot }]
+  })
+  addPorts(selecting.flatMap((service) => service.ports), pod, ports)
+  return selecting.flatMap((service) => {
+    const hasSlots = service.isHeadless && service.slot === undefined && pod.type === 'service' && pod.count <= slotsWithAddress
+    if (hasSlots) pod.needs.hasSlotAddresses = true
+    const slotNames = hasSlots ? pod.name.replaceAll('.', '-').slice(0, 59) : undefined
+    const { name, slot, manner } = service
+    return offeredPorts(service, pod, ports).map((port) => ({ name, ...port, slot, slotNames, ...manner }))
+  })
+}
+
+/** The labels that Kubernetes gives to one pod of a StatefulSet end with the placeholder of its slot. */
+function selectedSlot(selector: Labels, labels: Labels): number | 'all' | 'none' {
+  let selected: number | 'all' | 'none' = Object.keys(selector).length > 0 ? 'all' : 'none'
+  for (const [key, wanted] of Object.entries(selector)) {
+    if (!Object.hasOwn(labels, key)) return 'none'
+    if (labels[key] === wanted) continue
+    const slot = Number(/\d{1,4}$/.exec(wanted)?.[0])
+    if (labels[key]!.replace('{starling.slot}', String(slot)) !== wanted) return 'none'
+    selected = slot
+  }
+  return selected
+}
+
+/**
+ * A port is published when its pod starts, so a new one replaces the pods. Those that a Service has asked for earlier
+ * stay until the template changes, so that no other change of a Service does that.
+ */
+function addPorts(wanted: readonly ServicePort[], { spec, around, hash }: Pod, ports: PodPorts): void {
+  const tasks = around.previous?.tasks.filter(({ revision }) => revision === hash) ?? []
+  const had = tasks.flatMap((task) => task.ports).map(({ container = 0, protocol }) => ({ target: container, protocol: protocol === 'udp' ? ('UDP' as const) : ('TCP' as const) }))
+  const owner = spec.list('containers')[0]
+  const numbered = [...had, ...wanted].filter(({ target }) => typeof target === 'number')
+  numbered.sort((a, b) => Number(a.target) - Number(b.target) || a.protocol.charCodeAt(0) - b.protocol.charCodeAt(0))
+  for (const { target, protocol } of numbered) {
+    if (owner === undefined || ports.find(target, protocol)) continue
+    ports.add(Number(target), protocol, owner.required('name'))
+    if (tasks.length > 0 && !had.some((each) => each.target === target && each.protocol === protocol))
+      owner.warn('ports', `lacks the port ${target} that a Service leads to, so the pods are replaced once: declare it to avoid that`)
+  }
+}
+
+/** Clients of a headless service connect to the pods' own ports, whichever it lists. */
+function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
+  const found = service.ports.flatMap(({ port, target, protocol }) => {
+    const own = ports.find(target, protocol)
+    if (own === undefined)
+      spec.list('containers')[0]?.warn('ports', `has no port ${target} for ${protocol}, so the Service ${service.name} does not lead there: give a port that name`)
+    return own === undefined ? [] : [{ own, listen: port }]
+  })
+  const whole = (own: PodPort) => ({ port: own.name, listen: own.number })
+  if (!service.isHeadless) return found.map(({ own, listen }) => ({ port: own.name, listen }))
+  if (ports.all.length === 0)
+    spec.list('containers')[0]?.warn('ports', `is empty, so the Service ${service.name} does not lead here: declare the ports of the program`)
+  return found.length > 0 ? [...new Set(found.map(({ own }) => own))].map(whole) : ports.all.map(whole)
+}
