@@ -5,7 +5,9 @@
  * Sizes (5 MB to 1.5 GB, half of them below 80 MB) and speed (40 MB/s) are assumed, not measured. Not modelled: layers
  * that images share, a busy registry, and images that are removed.
  */
+
 import { hashText } from '../../protocol/base/hash.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import { Delay } from '../base/quantile.ts'
 
 const bytesPerSecond = 40_000_000
@@ -22,7 +24,7 @@ export class Images {
   readonly #presentAt = new Map<string, number>()
 
   /** Pulls the image if that is needed, and returns the microseconds until it is there. */
-  waitUs(image: string, pull: 'missing' | 'always' | 'never', nowUs: number): number {
+  waitUs(image: string, pull: DockerSpec['pull'], nowUs: number): number {
     const known = this.#presentAt.get(image)
     if (known !== undefined && known > nowUs) {
       this.counts.shared++

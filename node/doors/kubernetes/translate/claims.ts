@@ -20,7 +20,9 @@ export function readClaim(spec: Fields): number {
   for (const name of ['dataSource', 'dataSourceRef'])
     spec.forbid(name, 'a claim begins as an empty directory; fill it with an init container')
   const requests = spec.child('resources').child('requests')
-  return inUnits(amountOf(requests, 'storage'), mib) ?? requests.refuse('storage', 'is required') ?? 0
+  return (
+    inUnits(amountOf(requests, 'storage'), mib) ?? requests.refuse('storage', 'is required') ?? 0
+  )
 }
 
 /** Returns the volume for the claim that a pod names, or undefined if there is none. */
@@ -34,7 +36,10 @@ export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | und
   const had = pod.around.previous?.volumes?.find((each) => each.name === name && !each.keep)
   if (had !== undefined) return had
   pod.needs.awaited.push(jobIdOf('PersistentVolumeClaim', pod.namespace, name))
-  return source.warn('claimName', `names the claim ${name}, which does not exist: the pods wait until it is created`)
+  return source.warn(
+    'claimName',
+    `names the claim ${name}, which does not exist: the pods wait until it is created`,
+  )
 }
 
 function whyNotAlone(claim: string, pod: Pod): string | undefined {
@@ -46,7 +51,10 @@ function whyNotAlone(claim: string, pod: Pod): string | undefined {
     return `${count} pods cannot share a volume; run one pod, or a StatefulSet with volumeClaimTemplates`
   const isUser = pod.around.previous?.volumes?.some(({ name }) => name === claim)
   const other = isUser ? undefined : otherUserOf(claim, pod)
-  return other && `${other} uses the claim ${claim}, and two pods cannot share a volume; put the containers into one pod`
+  return (
+    other &&
+    `${other} uses the claim ${claim}, and two pods cannot share a volume; put the containers into one pod`
+  )
 }
 
 function otherUserOf(claim: string, pod: Pod): string | undefined {
@@ -54,7 +62,9 @@ function otherUserOf(claim: string, pod: Pod): string | undefined {
     for (const other of objectsOf(pod, kind)) {
       if (kind === pod.kind && nameOf(other) === pod.name) continue
       const spec = (kind === 'Pod' ? other : other.child('spec').child('template')).child('spec')
-      const names = spec.list('volumes').map((each) => each.child('persistentVolumeClaim').text('claimName'))
+      const names = spec
+        .list('volumes')
+        .map((each) => each.child('persistentVolumeClaim').text('claimName'))
       if (names.includes(claim)) return `the ${kind} ${nameOf(other)}`
     }
   return undefined

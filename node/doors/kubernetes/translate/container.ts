@@ -22,7 +22,9 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
   const { spec } = pod
   const { env, envFrom } = readEnvironment(container, pod)
   const { resources, limits } = readResources(container.child('resources'))
-  const [entrypoint, args] = ['command', 'args'].map((name) => container.texts(name).map(withoutPlaceholders)) as [string[], string[]]
+  const [entrypoint, args] = ['command', 'args'].map((name) =>
+    container.texts(name).map(withoutPlaceholders),
+  ) as [string[], string[]]
   const docker: DockerDraft = {
     ...readImage(container, pod),
     ...{ entrypoint: unlessEmpty(entrypoint), args: unlessEmpty(args) },
@@ -33,13 +35,24 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     ...readMounts(container, volumes, { pod, env }),
   }
   container.accept('stdin', 'stdinOnce', 'tty')
-  container.ignore('terminationMessagePath', 'the reason of an end is its exit code', '/dev/termination-log')
+  container.ignore(
+    'terminationMessagePath',
+    'the reason of an end is its exit code',
+    '/dev/termination-log',
+  )
   container.ignore('terminationMessagePolicy', 'the last lines are in the log', 'File')
   return {
     ...{ name: container.required('name'), ...roleOf(container, spec), docker },
     env: unlessEmpty({ ...env, ...awaitedBy(pod) }),
-    ...{ withoutEnv: withoutEnv(spec), resources, checks: unlessEmpty(readProbes(container, ports)) },
-    ...readLifecycle(container.child('lifecycle'), spec.integer('terminationGracePeriodSeconds') ?? 30),
+    ...{
+      withoutEnv: withoutEnv(spec),
+      resources,
+      checks: unlessEmpty(readProbes(container, ports)),
+    },
+    ...readLifecycle(
+      container.child('lifecycle'),
+      spec.integer('terminationGracePeriodSeconds') ?? 30,
+    ),
     revision: pod.hash,
   }
 }
@@ -72,7 +85,7 @@ function withoutEnv(spec: Fields): TaskDraft['withoutEnv'] {
   return without
 }
 
-/** No instance begins while its job names a variable that is not set. Nobody sets these, and the job changes instead. */
+/** No instance begins while its job names a variable that is not set. The job changes when the claim comes. */
 function awaitedBy({ needs }: Pod): { [name: string]: string } {
   const names = needs.awaited.map((name) => `{starling.var.${name}}`)
   return names.length === 0 ? {} : { STARLING_WAITS_FOR: names.join(' ') }

@@ -11,13 +11,19 @@ import { translateWorkload } from './workload.ts'
 
 /** `documents` are as somebody wrote them. The values of Secrets are in nothing that this returns. */
 export function convertManifest(documents: readonly unknown[]): Conversion {
-  const all = documents.flatMap((each) => (isObject(each) && Array.isArray(each.items) ? each.items : (each ?? [])))
+  const all = documents.flatMap((each) =>
+    isObject(each) && Array.isArray(each.items) ? each.items : (each ?? []),
+  )
   const objects = all.filter(isObject).filter(({ kind }) => typeof kind === 'string')
   const jobs = objects.filter(isWorkload).map((each) => convertWorkload(each, objects))
   const others = objects.filter((each) => !isWorkload(each))
   const notes = others.flatMap((each) => notesOf(remarksOn(each, jobs), each))
   if (objects.length < all.length)
-    notes.push({ path: '', text: 'A document is no object of Kubernetes: give it a kind, or remove it.', isRefusal: true })
+    notes.push({
+      path: '',
+      text: 'A document is no object of Kubernetes: give it a kind, or remove it.',
+      isRefusal: true,
+    })
   return { jobs, notes }
 }
 
@@ -33,19 +39,31 @@ function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): Conv
   const objects = all.filter((each) => namespaceOf(each) === namespaceOf(workload))
   const { draft, isPaused, ...remarks } = translateWorkload(workload, { objects })
   if (isPaused)
-    remarks.warnings.push({ path: workload.kind === 'CronJob' ? 'spec.suspend' : 'spec.paused', message: `is no field of a job: run \`starling pause ${draft.id}\`` })
+    remarks.warnings.push({
+      path: workload.kind === 'CronJob' ? 'spec.suspend' : 'spec.paused',
+      message: `is no field of a job: run \`starling pause ${draft.id}\``,
+    })
   return { job: draft, notes: notesOf(remarks, workload) }
 }
 
 function notesOf({ warnings, refusals }: Remarks, object: JsonObject): Note[] {
   const place = `${object.kind} ${nameOf(new Fields(object))}`
-  const note = ({ path, message }: Remarks['warnings'][number]) => ({ path, place, text: `It ${message}.` })
+  const note = ({ path, message }: Remarks['warnings'][number]) => ({
+    path,
+    place,
+    text: `It ${message}.`,
+  })
   return [...refusals.map((each) => ({ ...note(each), isRefusal: true })), ...warnings.map(note)]
 }
 
 /** These are a part of the jobs, or only hold them. */
 const absorbed = ['Namespace', 'PodDisruptionBudget']
-const restricting = ['NetworkPolicy', 'ValidatingAdmissionPolicy', 'ValidatingWebhookConfiguration', 'PodSecurityPolicy']
+const restricting = [
+  'NetworkPolicy',
+  'ValidatingAdmissionPolicy',
+  'ValidatingWebhookConfiguration',
+  'PodSecurityPolicy',
+]
 
 function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks {
   const remarks = noRemarks()
@@ -55,8 +73,12 @@ function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks 
   if (kind === 'ConfigMap' || kind === 'Secret') return settingRemarks(written)
   if (kind === 'PersistentVolumeClaim') readClaim(object.child('spec'))
   else if (restricting.includes(kind))
-    object.refuse('', 'restricts access, and Starling cannot enforce that: remove it if the jobs may run without it')
-  else if (!absorbed.includes(kind)) object.warn('', 'is left out, since a job has nothing in its place')
+    object.refuse(
+      '',
+      'restricts access, and Starling cannot enforce that: remove it if the jobs may run without it',
+    )
+  else if (!absorbed.includes(kind))
+    object.warn('', 'is left out, since a job has nothing in its place')
   return remarks
 }
 
@@ -68,7 +90,10 @@ function serviceRemarks(service: JsonObject, jobs: readonly ConvertedJob[]): Rem
     String(job.id).replace(/[^/]*$/, '') === folder &&
     ((job.services ?? []) as { name: string }[]).some(({ name }) => name === nameOf(object))
   if (object.child('spec').has('selector') && !jobs.some(offers))
-    object.warn('spec.selector', 'selects no workload of this file: convert the Service together with its workload')
+    object.warn(
+      'spec.selector',
+      'selects no workload of this file: convert the Service together with its workload',
+    )
   return { ...remarks, warnings: [...remarks.warnings, ...settingRemarks(service).warnings] }
 }
 
@@ -76,8 +101,17 @@ function settingRemarks(object: JsonObject): Remarks {
   const { variables, secrets, refusals } = settingsOf(object)
   const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`
   const messages = [
-    ...Object.entries(variables).map(([name, value]) => `becomes a variable: run \`starling vars set ${quoted(`${name}=${value}`)}\``),
-    ...Object.keys(secrets).slice(-1).map((name) => `becomes a secret, whose values are not shown here: run \`starling secret set ${name}\`, and give it a JSON object of the keys and their values`),
+    ...Object.entries(variables).map(
+      ([name, value]) =>
+        `becomes a variable: run \`starling vars set ${quoted(`${name}=${value}`)}\``,
+    ),
+    ...Object.keys(secrets)
+      .slice(-1)
+      .map(
+        (name) =>
+          `becomes a secret, whose values are not shown here: run \`starling secret set ${name}\`, ` +
+          'and give it a JSON object of the keys and their values',
+      ),
   ]
   return { refusals, warnings: messages.map((message) => ({ path: '', message })) }
 }

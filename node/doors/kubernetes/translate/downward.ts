@@ -26,7 +26,13 @@ function fieldValue(reference: Fields, pod: Pod): string | undefined {
     ['status.hostIP', '{starling.host}'],
     ['status.hostIPs', '{starling.host}'],
   ])
-  return values.get(path) ?? reference.refuse('fieldPath', `must be a label, an annotation, status.podIP or one of ${[...values.keys()].join(', ')}`)
+  return (
+    values.get(path) ??
+    reference.refuse(
+      'fieldPath',
+      `must be a label, an annotation, status.podIP or one of ${[...values.keys()].join(', ')}`,
+    )
+  )
 }
 
 function fromMap(map: Labels, key: string | undefined): string {
@@ -39,23 +45,36 @@ function fromMap(map: Labels, key: string | undefined): string {
 function addressOf(reference: Fields, { spec, type, count, needs }: Pod): string {
   if (spec.flag('hostNetwork')) return '{starling.host}'
   if (type !== 'service' || count > slotsWithAddress) {
-    reference.warn('fieldPath', 'gives the address of the node, since this pod has none of its own: let the program listen on 0.0.0.0')
+    reference.warn(
+      'fieldPath',
+      'gives the address of the node, since this pod has none of its own: let the program listen on 0.0.0.0',
+    )
     return '{starling.host}'
   }
   needs.hasSlotAddresses = true
-  reference.warn('fieldPath', 'gives an address at which others reach the ports of the pod, and on which it cannot listen: let the program listen on 0.0.0.0')
+  reference.warn(
+    'fieldPath',
+    'gives an address at which others reach the ports of the pod, and on which it cannot listen: ' +
+      'let the program listen on 0.0.0.0',
+  )
   return '{starling.address}'
 }
 
 function resourceValue(reference: Fields, own: Fields, { spec }: Pod): string | undefined {
   const wanted = reference.text('containerName')
-  const container = wanted === undefined ? own : containersOf(spec).find((each) => each.text('name') === wanted)
+  const container =
+    wanted === undefined ? own : containersOf(spec).find((each) => each.text('name') === wanted)
   const [, kind, name] = /^(limits|requests)\.(.+)$/.exec(reference.required('resource')) ?? []
   const divisor = amountOf(reference, 'divisor') || 1
-  if (container === undefined) return reference.refuse('containerName', 'must name a container of the pod')
-  if (name === undefined) return reference.refuse('resource', 'must be such as limits.cpu or requests.memory')
+  if (container === undefined)
+    return reference.refuse('containerName', 'must name a container of the pod')
+  if (name === undefined)
+    return reference.refuse('resource', 'must be such as limits.cpu or requests.memory')
   const resources = container.child('resources')
   const amount = kind === 'limits' ? limitOf(resources, name) : (requestOf(resources, name) ?? 0)
   if (amount !== undefined) return String(inUnits(amount, divisor))
-  return reference.warn('resource', `is left out, since the container has no limit for ${name}: give it one`)
+  return reference.warn(
+    'resource',
+    `is left out, since the container has no limit for ${name}: give it one`,
+  )
 }

@@ -31,9 +31,12 @@ export function readEnvironment(container: Fields, pod: Pod): Environment {
     const [before, later] = [variables.slice(0, i).map(isNamed), variables.slice(i).map(isNamed)]
     // The node would fill in what Kubernetes leaves as it is, since it comes later.
     const lookUp = (wanted: string) =>
-      texts.get(wanted) ?? (later.includes(wanted) && !before.includes(wanted) ? `$$(${wanted})` : undefined)
+      texts.get(wanted) ??
+      (later.includes(wanted) && !before.includes(wanted) ? `$$(${wanted})` : undefined)
     const text = source.isThere
-      ? key === undefined ? toldOfItself(source, container, pod) : undefined
+      ? key === undefined
+        ? toldOfItself(source, container, pod)
+        : undefined
       : expand(withoutPlaceholders(variable.text('value') ?? ''), lookUp, '$$')
     if (text === undefined) texts.delete(name)
     else texts.set(name, text)
@@ -44,7 +47,10 @@ export function readEnvironment(container: Fields, pod: Pod): Environment {
 function toldOfItself(source: Fields, container: Fields, pod: Pod): string | undefined {
   if (source.has('fieldRef') || source.has('resourceFieldRef'))
     return downwardValue(source, container, pod)?.replaceAll('$', '$$$$')
-  return source.refuse('', 'must have one of configMapKeyRef, secretKeyRef, fieldRef and resourceFieldRef')
+  return source.refuse(
+    '',
+    'must have one of configMapKeyRef, secretKeyRef, fieldRef and resourceFieldRef',
+  )
 }
 
 function oneKey(source: Fields, { namespace }: Pod): Draft<EnvSource> | undefined {

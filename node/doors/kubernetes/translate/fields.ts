@@ -62,7 +62,8 @@ export class Fields {
   }
 
   integer(name: string): number | undefined {
-    const isCount = (value: Json): value is number => Number.isSafeInteger(value) && Number(value) >= 0
+    const isCount = (value: Json): value is number =>
+      Number.isSafeInteger(value) && Number(value) >= 0
     return this.#typed(name, 'a whole number that is not negative', isCount)
   }
 
@@ -71,7 +72,11 @@ export class Fields {
   }
 
   numberOrText(name: string): number | string | undefined {
-    return this.#typed(name, 'a number or a string', (value) => typeof value === 'number' || isText(value))
+    return this.#typed(
+      name,
+      'a number or a string',
+      (value) => typeof value === 'number' || isText(value),
+    )
   }
 
   texts(name: string): string[] {
@@ -101,7 +106,8 @@ export class Fields {
   }
 
   list(name: string): Fields[] {
-    const areObjects = (value: Json): value is JsonObject[] => Array.isArray(value) && value.every(isObject)
+    const areObjects = (value: Json): value is JsonObject[] =>
+      Array.isArray(value) && value.every(isObject)
     return this.#childrenOf(name, () =>
       (this.#typed(name, 'a list of objects', areObjects) ?? []).map(
         (each, i) => new Fields(each, this.#remarks, `${join(this.path, name)}[${i}]`),
@@ -170,7 +176,11 @@ export class Fields {
     return children
   }
 
-  #typed<T extends Json>(name: string, type: string, is: (value: Json) => value is T): T | undefined {
+  #typed<T extends Json>(
+    name: string,
+    type: string,
+    is: (value: Json) => value is T,
+  ): T | undefined {
     const value = this.take(name)
     if (value === undefined || is(value)) return value as T | undefined
     return this.refuse(name, `must be ${type}`)

@@ -7,7 +7,10 @@ export interface Shape {
   readonly template: Fields
   /** The spec of the object that owns the pods. */
   readonly owner: Fields
-  readonly job: JobDraft & { readonly type: 'service' | 'batch' | 'system'; readonly count?: number }
+  readonly job: JobDraft & {
+    readonly type: 'service' | 'batch' | 'system'
+    readonly count?: number
+  }
   readonly isPaused?: boolean | undefined
   /** The labels that Kubernetes adds to the pods. */
   readonly labels?: Labels
@@ -27,7 +30,8 @@ export function shapeOf(kind: string, object: Fields, name: string): Shape {
   // The server compares the selector with the template, and keeps the history.
   spec.accept('selector', 'revisionHistoryLimit')
   template.child('spec').oneOf('restartPolicy', 'Always')
-  if (kind === 'DaemonSet') return { template, owner: spec, job: { type: 'system', restart: again } }
+  if (kind === 'DaemonSet')
+    return { template, owner: spec, job: { type: 'system', restart: again } }
   const job = { type: 'service', count: spec.integer('replicas') ?? 1, restart: again } as const
   if (kind === 'StatefulSet') return stateful({ template, owner: spec, job }, name)
   return { template, owner: spec, job, isPaused: spec.flag('paused') }
@@ -35,21 +39,29 @@ export function shapeOf(kind: string, object: Fields, name: string): Shape {
 
 function stateful(shape: Shape, name: string): Shape {
   const { owner } = shape
-  const isOrdered = owner.oneOf('podManagementPolicy', 'OrderedReady', 'Parallel') === 'OrderedReady'
+  const isOrdered =
+    owner.oneOf('podManagementPolicy', 'OrderedReady', 'Parallel') === 'OrderedReady'
   owner.child('ordinals').forbid('start', 'pods are counted from 0; remove it', 0)
   for (const when of ['whenDeleted', 'whenScaled'])
-    owner.child('persistentVolumeClaimRetentionPolicy').ignore(when, 'a volume stays until `starling volume delete` removes it', 'Retain')
+    owner
+      .child('persistentVolumeClaimRetentionPolicy')
+      .ignore(when, 'a volume stays until `starling volume delete` removes it', 'Retain')
   const labels = {
     'statefulset.kubernetes.io/pod-name': `${name}-{starling.slot}`,
     'apps.kubernetes.io/pod-index': '{starling.slot}',
   }
-  return { ...shape, labels, job: { ...shape.job, firstStart: isOrdered ? 'slot-0-first' : undefined } }
+  return {
+    ...shape,
+    labels,
+    job: { ...shape.job, firstStart: isOrdered ? 'slot-0-first' : undefined },
+  }
 }
 
 function barePod(object: Fields): Shape {
   const owner = object.child('spec')
   const policy = owner.oneOf('restartPolicy', 'Always', 'OnFailure', 'Never')
-  if (policy === 'Always') return { template: object, owner, job: { type: 'service', count: 1, restart: again } }
+  if (policy === 'Always')
+    return { template: object, owner, job: { type: 'service', count: 1, restart: again } }
   const restart = { ...again, attempts: policy === 'Never' ? 0 : attemptsMax }
   const batch = { deadline: seconds(owner.integer('activeDeadlineSeconds')), keep: forEver }
   return { template: object, owner, job: { type: 'batch', count: 1, restart, batch } }
@@ -73,14 +85,22 @@ function batch(spec: Fields, name: string): Shape {
   const job = {
     type: 'batch',
     count: spec.flag('suspend') || parallelism === 0 ? 0 : completions,
-    restart: { ...again, attempts: Math.min(limits.find((each) => each !== undefined)!, attemptsMax) },
+    restart: {
+      ...again,
+      attempts: Math.min(limits.find((each) => each !== undefined)!, attemptsMax),
+    },
     batch: {
       parallelism: parallelism || undefined,
       deadline: seconds(spec.integer('activeDeadlineSeconds')),
       keep: ttl === undefined ? forEver : seconds(Math.max(ttl, keepMinSeconds)),
     },
   } as const
-  return { template, owner: spec, job, labels: { 'job-name': name, 'batch.kubernetes.io/job-name': name, ...index } }
+  return {
+    template,
+    owner: spec,
+    job,
+    labels: { 'job-name': name, 'batch.kubernetes.io/job-name': name, ...index },
+  }
 }
 
 const concurrencies = { Allow: undefined, Forbid: 'forbid', Replace: 'replace' } as const
@@ -92,7 +112,9 @@ function scheduled(spec: Fields, name: string): Shape {
   const history = 'the last 20 runs are kept'
   spec.ignore('successfulJobsHistoryLimit', history, 3)
   spec.ignore('failedJobsHistoryLimit', history, 1)
-  const [, zone, times = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(spec.required('schedule').trim())!
+  const [, zone, times = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(
+    spec.required('schedule').trim(),
+  )!
   const [, every] = /^@every\s+(\S+)$/.exec(times) ?? []
   const schedule = {
     // To Kubernetes a question mark is the same as a star.

@@ -24,7 +24,9 @@ export function jobIdOf(kind: string, namespace: string, name: string): string {
 /** Ten hexadecimal digits, which change with anything in the template but the order of its keys. */
 export function templateHash(template: Json | undefined): string {
   const sorted = (_: string, value: unknown) =>
-    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value
+    isObject(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value
   return fingerprint(JSON.stringify(template ?? {}, sorted)).slice(0, 10)
 }
 
@@ -42,7 +44,12 @@ export function podNamePattern(kind: string, name: string, hash: string): string
   return podNameWith(kind, name, hash, { instance: '{starling.instance}', slot: '{starling.slot}' })
 }
 
-function podNameWith(kind: string, name: string, hash: string, { instance, slot }: { instance: string; slot: string }): string {
+function podNameWith(
+  kind: string,
+  name: string,
+  hash: string,
+  { instance, slot }: { instance: string; slot: string },
+): string {
   if (kind === 'Pod') return name
   if (kind === 'StatefulSet') return `${name}-${slot}`
   return kind === 'Deployment' ? `${name}-${hash}-${instance}` : `${name}-${instance}`

@@ -21,36 +21,61 @@ export function workloadOf(job: JobSpec): ShownWorkload {
   const { type, count, update, schedule } = job
   const template = podTemplateOf(job)
   const selector = { matchLabels: labelsOf(job) }
-  const shown = (apiVersion: string, kind: string, spec: object) => ({ apiVersion, kind, spec: toJson(spec) })
+  const shown = (apiVersion: string, kind: string, spec: object) => ({
+    apiVersion,
+    kind,
+    spec: toJson(spec),
+  })
   if (type === 'system') {
-    const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: update.parallel } }
+    const updateStrategy = {
+      type: 'RollingUpdate',
+      rollingUpdate: { maxSurge: 0, maxUnavailable: update.parallel },
+    }
     return shown('apps/v1', 'DaemonSet', { selector, template, updateStrategy })
   }
   if (type === 'service') {
-    const [maxSurge, maxUnavailable] = update.order === 'start-first' ? [update.parallel, 0] : [0, update.parallel]
-    const strategy = update.order === 'stop-all-first' ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate: { maxSurge, maxUnavailable } }
+    const [maxSurge, maxUnavailable] =
+      update.order === 'start-first' ? [update.parallel, 0] : [0, update.parallel]
+    const strategy =
+      update.order === 'stop-all-first'
+        ? { type: 'Recreate' }
+        : { type: 'RollingUpdate', rollingUpdate: { maxSurge, maxUnavailable } }
     return shown('apps/v1', 'Deployment', { replicas: count, selector, template, strategy })
   }
   const run = {
-    ...{ completions: count, parallelism: job.batch?.parallelism ?? count, backoffLimit: job.restart.attempts },
+    ...{
+      completions: count,
+      parallelism: job.batch?.parallelism ?? count,
+      backoffLimit: job.restart.attempts,
+    },
     ...{ activeDeadlineSeconds: job.batch?.deadline && secondsOf(job.batch.deadline), template },
   }
   if (schedule === undefined) return shown('batch/v1', 'Job', { ...run, selector })
   const { cron, every, after, timezone, concurrency = 'allow' } = schedule
   return shown('batch/v1', 'CronJob', {
     ...{ schedule: cron ?? (every ? `@every ${every}` : `@after ${after}`), timeZone: timezone },
-    ...{ concurrencyPolicy: { allow: 'Allow', forbid: 'Forbid', replace: 'Replace' }[concurrency], jobTemplate: { spec: run } },
+    ...{
+      concurrencyPolicy: { allow: 'Allow', forbid: 'Forbid', replace: 'Replace' }[concurrency],
+      jobTemplate: { spec: run },
+    },
   })
 }
 
 function labelsOf({ id }: JobSpec) {
-  return { 'starling/job': id.slice(id.lastIndexOf('/') + 1).replace('@', '-').slice(0, 63) }
+  return {
+    'starling/job': id
+      .slice(id.lastIndexOf('/') + 1)
+      .replace('@', '-')
+      .slice(0, 63),
+  }
 }
 
 export function podTemplateOf(job: JobSpec): JsonObject {
   const { tasks, volumes = [], constraints, type } = job
   const isFirst = (task: TaskSpec) => isAhead(task) || task.startsFirst
-  const wanted = constraints.filter(({ attribute, operator }) => operator === '=' && attribute.startsWith('label.'))
+  const wanted = constraints.filter(
+    ({ attribute, operator }) => operator === '=' && attribute.startsWith('label.'),
+  )
   const spec = {
     initContainers: unlessEmpty(tasks.filter(isFirst).map((task) => containerOf(task, job))),
     containers: tasks.filter((task) => !isFirst(task)).map((task) => containerOf(task, job)),
@@ -61,7 +86,11 @@ export function podTemplateOf(job: JobSpec): JsonObject {
           : { name, emptyDir: { medium: keep === 'memory' ? 'Memory' : undefined } },
       ),
     ),
-    nodeSelector: unlessEmpty(Object.fromEntries(wanted.map(({ attribute, value }) => [attribute.slice('label.'.length), value]))),
+    nodeSelector: unlessEmpty(
+      Object.fromEntries(
+        wanted.map(({ attribute, value }) => [attribute.slice('label.'.length), value]),
+      ),
+    ),
     hostNetwork: tasks.every(({ docker }) => (docker?.network ?? 'host') === 'host') || undefined,
     restartPolicy: type === 'batch' ? 'OnFailure' : 'Always',
     terminationGracePeriodSeconds: Math.max(...tasks.map(({ stopGrace }) => secondsOf(stopGrace))),
@@ -72,9 +101,13 @@ export function podTemplateOf(job: JobSpec): JsonObject {
 /** A process has no image, and is shown with the word `process` in its place. */
 function containerOf(task: TaskSpec, { volumes = [] }: JobSpec) {
   const { name, docker, process: program, env, ports, checks } = task
-  const mounts = docker?.volumes ?? volumes.map(({ name, path = `/volumes/${name}` }) => ({ name, target: path }))
+  const mounts =
+    docker?.volumes ??
+    volumes.map(({ name, path = `/volumes/${name}` }) => ({ name, target: path }))
   const probe = (purpose: string) => {
-    const check = checks.find((each) => (each.for ?? (purpose === 'startup' ? '' : purpose)) === purpose)
+    const check = checks.find(
+      (each) => (each.for ?? (purpose === 'startup' ? '' : purpose)) === purpose,
+    )
     return check && probeOf(check, task)
   }
   return {
@@ -83,17 +116,27 @@ function containerOf(task: TaskSpec, { volumes = [] }: JobSpec) {
     restartPolicy: task.startsFirst ? 'Always' : undefined,
     env: unlessEmpty(
       Object.entries(env).map(([name, value]) =>
-        typeof value === 'string' ? { name, value } : { name, valueFrom: { secretKeyRef: { name: value.secret, key: 'value' } } },
+        typeof value === 'string'
+          ? { name, value }
+          : { name, valueFrom: { secretKeyRef: { name: value.secret, key: 'value' } } },
       ),
     ),
     ports: unlessEmpty(
       ports.flatMap(({ name, host, container = host, protocol = 'tcp' }) =>
-        container === undefined ? [] : [{ name, containerPort: container, hostPort: host, protocol: protocol.toUpperCase() }],
+        container === undefined
+          ? []
+          : [{ name, containerPort: container, hostPort: host, protocol: protocol.toUpperCase() }],
       ),
     ),
     resources: resourcesOf(task),
-    volumeMounts: unlessEmpty(mounts.map(({ target, ...mount }) => ({ ...mount, mountPath: target }))),
-    ...{ startupProbe: probe('startup'), livenessProbe: probe('liveness'), readinessProbe: probe('readiness') },
+    volumeMounts: unlessEmpty(
+      mounts.map(({ target, ...mount }) => ({ ...mount, mountPath: target })),
+    ),
+    ...{
+      startupProbe: probe('startup'),
+      livenessProbe: probe('liveness'),
+      readinessProbe: probe('readiness'),
+    },
   }
 }
 

@@ -77,7 +77,8 @@ export function checkPod({ spec }: Pod): void {
   spec.ignore('dnsConfig', dns)
   spec.ignore('subdomain', 'only the pods of a StatefulSet have names of their own in DNS')
   spec.ignore('setHostnameAsFQDN', '`hostname -f` prints the whole name', false)
-  for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace']) spec.ignore(name, namespaces, false)
+  for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace'])
+    spec.ignore(name, namespaces, false)
   for (const name of ['serviceAccountName', 'serviceAccount'])
     if (name === 'serviceAccount' && spec.has('serviceAccountName')) spec.accept(name)
     else spec.ignore(name, 'pods get no token for the API of Kubernetes', 'default')
@@ -89,7 +90,12 @@ export function checkPod({ spec }: Pod): void {
   // No pod is ever stopped to make room for another.
   spec.accept('preemptionPolicy')
   spec.forbid('hostUsers', 'containers have the users of their node; remove it', true)
-  spec.forbid('runtimeClassName', 'containers run with the default runtime of Docker; remove it', 'nvidia', 'runc')
+  spec.forbid(
+    'runtimeClassName',
+    'containers run with the default runtime of Docker; remove it',
+    'nvidia',
+    'runc',
+  )
   spec.forbid('schedulingGates', 'a pod is placed at once; remove the gates')
   spec.forbid('resourceClaims', 'no devices are handed out but GPUs; ask for nvidia.com/gpu')
   spec.child('os').forbid('name', 'all nodes run Linux', 'linux')

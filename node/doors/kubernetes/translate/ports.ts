@@ -43,14 +43,18 @@ export class PodPorts {
       if (number === undefined) continue
       const isFree = name !== undefined && !this.#named.has(name) && !/^(tcp|udp)-\d+$/.test(name)
       const wish = { ...(isFree && { name }), host: host || undefined }
-      const added = this.find(number, protocol) ?? this.add(number, protocol, container.required('name'), wish)
+      const added =
+        this.find(number, protocol) ?? this.add(number, protocol, container.required('name'), wish)
       if (name !== undefined && !this.#named.has(name)) this.#named.set(name, added)
     }
   }
 
   /** `wanted` is a number, or the name that a container gives to one. */
   find(wanted: number | string, protocol: Protocol): PodPort | undefined {
-    const all = typeof wanted === 'string' ? [this.#named.get(wanted)] : this.#ports.filter(({ number }) => number === wanted)
+    const all =
+      typeof wanted === 'string'
+        ? [this.#named.get(wanted)]
+        : this.#ports.filter(({ number }) => number === wanted)
     return all.find((port) => port?.protocol === protocol)
   }
 

@@ -15,7 +15,9 @@ const eagerSeconds = 30
 export function readProbes(container: Fields, ports: PodPorts): Check[] {
   return purposes.flatMap((purpose) => {
     const probe = container.child(`${purpose}Probe`)
-    return probe.isThere ? [{ ...actionOf(probe, container, ports), ...timesOf(probe, purpose) }] : []
+    return probe.isThere
+      ? [{ ...actionOf(probe, container, ports), ...timesOf(probe, purpose) }]
+      : []
   })
 }
 
@@ -28,15 +30,19 @@ function timesOf(probe: Fields, purpose: (typeof purposes)[number]): Check {
   const timeout = seconds(probe.integer('timeoutSeconds') || 1)
   if (purpose === 'startup')
     return { ...times, timeout, grace: seconds(delay + period * failures), failures: 1 }
-  if (failures > failuresMax) probe.warn('failureThreshold', `counts as ${failuresMax}, which is the most`)
+  if (failures > failuresMax)
+    probe.warn('failureThreshold', `counts as ${failuresMax}, which is the most`)
   const grace = seconds(purpose === 'readiness' ? delay + eagerSeconds : delay)
   return { ...times, timeout, grace, failures: Math.min(failures, failuresMax) }
 }
 
 function actionOf(probe: Fields, container: Fields, ports: PodPorts): Check {
-  const [exec, http, tcp, grpc] = ['exec', 'httpGet', 'tcpSocket', 'grpc'].map((name) => probe.child(name)) as [Fields, Fields, Fields, Fields]
+  const [exec, http, tcp, grpc] = ['exec', 'httpGet', 'tcpSocket', 'grpc'].map((name) =>
+    probe.child(name),
+  ) as [Fields, Fields, Fields, Fields]
   const port = (action: Fields) => portOf(action, container, ports)
-  if (exec.isThere) return { type: 'command', command: commandOf(exec, container).map(withoutPlaceholders) }
+  if (exec.isThere)
+    return { type: 'command', command: commandOf(exec, container).map(withoutPlaceholders) }
   if (http.isThere) return { type: 'http', port: port(http), ...requestOf(http) }
   if (tcp.isThere) return { type: 'tcp', port: port(tcp) }
   if (grpc.isThere) return { type: 'grpc', port: port(grpc), service: grpc.text('service') }
@@ -46,12 +52,17 @@ function actionOf(probe: Fields, container: Fields, ports: PodPorts): Check {
 /** As in Kubernetes, the command of a probe can name only the variables that have a plain `value`. */
 function commandOf(exec: Fields, container: Fields): string[] {
   const valueFor = (name: string) =>
-    container.list('env').findLast((each) => each.text('name') === name)?.text('value')
+    container
+      .list('env')
+      .findLast((each) => each.text('name') === name)
+      ?.text('value')
   return exec.texts('command').map((each) => expand(each, valueFor))
 }
 
 function requestOf(http: Fields): Check {
-  const written = http.list('httpHeaders').map((each) => [each.required('name').toLowerCase(), each.text('value') ?? ''])
+  const written = http
+    .list('httpHeaders')
+    .map((each) => [each.required('name').toLowerCase(), each.text('value') ?? ''])
   // Some programs know a probe by this name, and leave it out of their logs or let it pass without a login.
   const headers = { 'user-agent': 'kube-probe/1.32', ...Object.fromEntries(written) }
   const tls = http.oneOf('scheme', 'HTTP', 'HTTPS') === 'HTTPS' || undefined
@@ -65,7 +76,10 @@ function portOf(action: Fields, container: Fields, ports: PodPorts): string | un
   const found = ports.find(wanted, 'TCP')
   if (found !== undefined) return found.name
   if (typeof wanted === 'number') return ports.add(wanted, 'TCP', container.required('name')).name
-  return action.refuse('port', 'must be a number, or the name of a port for TCP that a container declares')
+  return action.refuse(
+    'port',
+    'must be a number, or the name of a port for TCP that a container declares',
+  )
 }
 
 /** `grace` is the pod's `terminationGracePeriodSeconds`, of which a `preStop` takes its time. */
@@ -74,7 +88,8 @@ export function readLifecycle(lifecycle: Fields, grace: number): TaskDraft {
   for (const hook of [postStart, preStop])
     for (const name of ['httpGet', 'tcpSocket'])
       hook.ignore(name, 'a hook can only run a command; write it as exec')
-  const command = (hook: Fields) => (hook.has('exec') ? hook.child('exec').texts('command') : undefined)
+  const command = (hook: Fields) =>
+    hook.has('exec') ? hook.child('exec').texts('command') : undefined
   const sleep = Math.min(preStop.child('sleep').integer('seconds') ?? 0, grace)
   return {
     ...{ afterStart: command(postStart), beforeStop: command(preStop) },

@@ -12,11 +12,16 @@ const usualMode = 0o644
 
 /** Returns undefined for a volume of another kind. */
 export function projectedFiles(volume: Fields, pod: Pod): File[] | undefined {
-  const kind = ['configMap', 'secret', 'downwardAPI', 'projected'].find((each) => volume.child(each).isThere)
+  const kind = ['configMap', 'secret', 'downwardAPI', 'projected'].find(
+    (each) => volume.child(each).isThere,
+  )
   if (kind === undefined) return undefined
   const source = volume.child(kind)
   const mode = source.integer('defaultMode')
-  const files = kind === 'projected' ? source.list('sources').flatMap((each) => filesOf(each, 'name', pod)) : filesOf(volume, 'secretName', pod)
+  const files =
+    kind === 'projected'
+      ? source.list('sources').flatMap((each) => filesOf(each, 'name', pod))
+      : filesOf(volume, 'secretName', pod)
   return files.map((file) => {
     const wanted = (file.mode ?? mode ?? usualMode) & 0o777
     return { ...file, mode: wanted === usualMode ? undefined : wanted }
@@ -26,17 +31,27 @@ export function projectedFiles(volume: Fields, pod: Pod): File[] | undefined {
 /** `secretField` is where a secret has its name. */
 function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
   const { namespace, spec } = pod
-  source.ignore('serviceAccountToken', 'pods get no token for the API of Kubernetes, so the file is missing')
+  source.ignore(
+    'serviceAccountToken',
+    'pods get no token for the API of Kubernetes, so the file is missing',
+  )
   if (source.child('downwardAPI').isThere)
-    return source.child('downwardAPI').list('items').flatMap((item) => {
-      const [as, mode] = [item.required('path'), item.integer('mode')]
-      const text = downwardValue(item, spec.list('containers')[0] ?? item, pod)
-      return text === undefined ? [] : [{ text, as, mode }]
-    })
+    return source
+      .child('downwardAPI')
+      .list('items')
+      .flatMap((item) => {
+        const [as, mode] = [item.required('path'), item.integer('mode')]
+        const text = downwardValue(item, spec.list('containers')[0] ?? item, pod)
+        return text === undefined ? [] : [{ text, as, mode }]
+      })
   const isSecret = source.child('secret').isThere
   const reference = source.child(isSecret ? 'secret' : 'configMap')
   if (!reference.isThere) return []
-  const bundle = bundleNamed(reference, { isSecret, namespace, field: isSecret ? secretField : 'name' })
+  const bundle = bundleNamed(reference, {
+    isSecret,
+    namespace,
+    field: isSecret ? secretField : 'name',
+  })
   const items = reference.list('items').map((item) => ({
     ...bundle,
     ...{ key: item.required('key'), as: item.required('path'), mode: item.integer('mode') },

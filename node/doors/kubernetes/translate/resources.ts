@@ -1,5 +1,5 @@
 /** The requests and limits of a container. */
-import type { TaskDraft, DockerDraft } from './draft.ts'
+import type { DockerDraft, TaskDraft } from './draft.ts'
 import type { Fields } from './fields.ts'
 
 export const mib = 2 ** 20
@@ -14,7 +14,8 @@ const factors: { readonly [suffix: string]: number } = {
 export function amountOf(fields: Fields, name: string): number | undefined {
   const written = fields.numberOrText(name)
   if (written === undefined) return undefined
-  const [, digits, suffix = ''] = /^\+?([\d.]+(?:[eE][+-]?\d+)?)([A-Za-z]{0,2})$/.exec(String(written)) ?? []
+  const [, digits, suffix = ''] =
+    /^\+?([\d.]+(?:[eE][+-]?\d+)?)([A-Za-z]{0,2})$/.exec(String(written)) ?? []
   const amount = Number(digits) * (factors[suffix] ?? Number.NaN)
   if (Number.isFinite(amount)) return amount
   return fields.refuse(name, 'must be an amount such as 500m, 2 or 128Mi')
@@ -35,7 +36,9 @@ export function limitOf(resources: Fields, name: string): number | undefined {
 }
 
 /** A container that asks for nothing is promised nothing, and has no limit. */
-export function readResources(resources: Fields): Pick<TaskDraft, 'resources'> & Pick<DockerDraft, 'limits'> {
+export function readResources(
+  resources: Fields,
+): Pick<TaskDraft, 'resources'> & Pick<DockerDraft, 'limits'> {
   const [requests, limits] = [resources.child('requests'), resources.child('limits')]
   const memory = inUnits(requestOf(resources, 'memory'), mib) ?? 0
   const memoryMax = inUnits(limitOf(resources, 'memory'), mib) ?? 0
@@ -51,7 +54,12 @@ export function readResources(resources: Fields): Pick<TaskDraft, 'resources'> &
   for (const each of [requests, limits])
     for (const name of Object.keys(each.value))
       if (!['cpu', 'memory', 'ephemeral-storage', gpu].includes(name))
-        each.forbid(name, `nodes offer only cpu, memory, ephemeral-storage and ${gpu}; remove it`, 0, '0')
+        each.forbid(
+          name,
+          `nodes offer only cpu, memory, ephemeral-storage and ${gpu}; remove it`,
+          0,
+          '0',
+        )
   const isPlain = memoryMax === memory && cpuMax === undefined
   return { resources: asked, limits: isPlain ? undefined : { cpu: cpuMax, memory: memoryMax } }
 }

@@ -13,35 +13,51 @@ const parallelMax = 1000
 /** `isExclusive`: the old pod of a slot has to stop first, because of a volume or a port of the node. */
 export function readRollout(pod: Pod, isExclusive: boolean): Update {
   const { kind, owner } = pod
-  const deadline = kind === 'Deployment' ? (owner.integer('progressDeadlineSeconds') ?? 600) : undefined
+  const deadline =
+    kind === 'Deployment' ? (owner.integer('progressDeadlineSeconds') ?? 600) : undefined
   const strategy = withBudgets(strategyOf(pod, isExclusive), pod, isExclusive)
   // Kubernetes never goes back by itself, and never gives up a pod that is not ready.
   return {
     ...strategy,
     minHealthyTime: seconds(owner.integer('minReadySeconds') ?? 0),
-    ...{ healthyDeadline: forEver, progressDeadline: seconds(deadline) ?? forEver, autoRevert: false },
+    ...{
+      healthyDeadline: forEver,
+      progressDeadline: seconds(deadline) ?? forEver,
+      autoRevert: false,
+    },
   }
 }
 
 function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {
   if (kind === 'Pod') return { order: 'stop-first' }
-  if (kind === 'StatefulSet' || kind === 'DaemonSet') return oneByOne(owner.child('updateStrategy'), count)
+  if (kind === 'StatefulSet' || kind === 'DaemonSet')
+    return oneByOne(owner.child('updateStrategy'), count)
   const strategy = owner.child('strategy')
   if (strategy.oneOf('type', 'RollingUpdate', 'Recreate') === 'Recreate')
     return { order: 'stop-all-first', parallel: parallelMax }
   const rolling = strategy.child('rollingUpdate')
-  const [surge = '25%', unavailable = '25%'] = ['maxSurge', 'maxUnavailable'].map((name) => amountIn(rolling, name))
+  const [surge = '25%', unavailable = '25%'] = ['maxSurge', 'maxUnavailable'].map((name) =>
+    amountIn(rolling, name),
+  )
   const [more, fewer] = [podsOf(surge, count, Math.ceil), podsOf(unavailable, count, Math.floor)]
-  if (isExclusive || podsOf(surge, 100, Math.ceil) === 0) return { order: 'stop-first', parallel: bounded(fewer) }
+  if (isExclusive || podsOf(surge, 100, Math.ceil) === 0)
+    return { order: 'stop-first', parallel: bounded(fewer) }
   return { parallel: bounded(more), minHealthy: allBut(unavailable, count) }
 }
 
 function oneByOne(strategy: Fields, count: number): Update {
-  strategy.ignore('type', 'a change of the template replaces the pods one after the other', 'RollingUpdate')
+  strategy.ignore(
+    'type',
+    'a change of the template replaces the pods one after the other',
+    'RollingUpdate',
+  )
   const rolling = strategy.child('rollingUpdate')
   rolling.forbid('partition', 'a change of the template reaches all pods; remove it', 0)
   rolling.ignore('maxSurge', 'the old pod of a node stops first', 0, '0%')
-  return { order: 'stop-first', parallel: bounded(podsOf(amountIn(rolling, 'maxUnavailable') ?? 1, count, Math.ceil)) }
+  return {
+    order: 'stop-first',
+    parallel: bounded(podsOf(amountIn(rolling, 'maxUnavailable') ?? 1, count, Math.ceil)),
+  }
 }
 
 /**
@@ -55,10 +71,15 @@ function withBudgets(update: Update, pod: Pod, isExclusive: boolean): Update {
   for (const budget of type === 'service' ? objectsOf(pod, 'PodDisruptionBudget') : []) {
     const spec = budget.child('spec')
     if (!selects(spec.child('selector'), labels)) continue
-    let wanted = amountIn(spec, 'minAvailable') ?? allBut(amountIn(spec, 'maxUnavailable') ?? count, count)
+    let wanted =
+      amountIn(spec, 'minAvailable') ?? allBut(amountIn(spec, 'maxUnavailable') ?? count, count)
     const most = update.order === 'stop-all-first' ? 0 : Math.max(0, count - 1)
     if (stopsFirst && podsOf(wanted, count, Math.ceil) > most) {
-      owner.warn('replicas', `are not kept as the budget ${nameOf(budget)} asks, since no pod could be replaced then: a drain leaves ${most} of them`)
+      owner.warn(
+        'replicas',
+        `is not kept as the budget ${nameOf(budget)} asks, since no pod could be replaced then: ` +
+          `a drain leaves ${most} pods`,
+      )
       wanted = most
     }
     const kept = minHealthy ?? (stopsFirst ? count - (update.parallel ?? 1) : count)
@@ -69,7 +90,8 @@ function withBudgets(update: Update, pod: Pod, isExclusive: boolean): Update {
 
 function amountIn(fields: Fields, name: string): Amount | undefined {
   const amount = fields.numberOrText(name)
-  if (amount === undefined || /^\d+%?$/.test(String(amount))) return /^\d+$/.test(String(amount)) ? Number(amount) : amount
+  if (amount === undefined || /^\d+%?$/.test(String(amount)))
+    return /^\d+$/.test(String(amount)) ? Number(amount) : amount
   return fields.refuse(name, 'must be a number, or a share such as 25%')
 }
 
@@ -80,7 +102,9 @@ function podsOf(amount: Amount, count: number, round: (pods: number) => number):
 /** A share stays one, so that it also holds after `starling scale`. */
 function allBut(amount: Amount, count: number): Amount {
   if (amount === 0) return '100%'
-  return typeof amount === 'number' ? Math.max(0, count - amount) : `${Math.max(0, 100 - Number.parseInt(amount, 10))}%`
+  return typeof amount === 'number'
+    ? Math.max(0, count - amount)
+    : `${Math.max(0, 100 - Number.parseInt(amount, 10))}%`
 }
 
 function bounded(pods: number): number {

@@ -24,19 +24,32 @@ export function readScheduling(pod: Pod): JobDraft {
   const [affinity, node] = [spec.child('affinity'), spec.text('nodeName')]
   const apart = readAntiAffinity(affinity.child('podAntiAffinity'), pod)
   const constraints = [
-    ...(node === undefined ? [] : [{ attribute: 'node.name', operator: '=', value: node } as const]),
+    ...(node === undefined
+      ? []
+      : [{ attribute: 'node.name', operator: '=', value: node } as const]),
     ...Object.entries(spec.labels('nodeSelector')).flatMap(([key, value]) =>
-      constraintsOf({ key, operator: 'In', values: [value] }, (why) => spec.refuse('nodeSelector', why)),
+      constraintsOf({ key, operator: 'In', values: [value] }, (why) =>
+        spec.refuse('nodeSelector', why),
+      ),
     ),
     ...readTerms(affinity.child('nodeAffinity').child(required)),
     ...apart.unique.map((attribute) => ({ attribute, operator: 'unique' }) as const),
   ]
   const near = affinity.child('podAffinity')
-  near.forbid(required, 'no pod is placed by where others are; put the containers into one pod, or give both the same nodeSelector')
+  near.forbid(
+    required,
+    'no pod is placed by where others are; put the containers into one pod, or give both the same nodeSelector',
+  )
   near.ignore(preferred, 'no pod is placed by where others are')
-  const spread = [...new Set([...apart.spread, ...readSpread(pod)])].map((attribute) => ({ attribute }))
+  const spread = [...new Set([...apart.spread, ...readSpread(pod)])].map((attribute) => ({
+    attribute,
+  }))
   const affinities = affinity.child('nodeAffinity').list(preferred).flatMap(readPreference)
-  return { constraints: unlessEmpty(constraints), spread: unlessEmpty(spread), affinities: unlessEmpty(affinities) }
+  return {
+    constraints: unlessEmpty(constraints),
+    spread: unlessEmpty(spread),
+    affinities: unlessEmpty(affinities),
+  }
 }
 
 interface Requirement {
@@ -54,10 +67,15 @@ function requirementsOf(term: Fields): Requirement[] {
 
 const architectures = ['amd64', 'arm64', 'arm', 'ppc64le', 's390x', 'riscv64']
 
-function constraintsOf({ key, operator, values }: Requirement, refuse: (why: string) => void): Constraint[] {
+function constraintsOf(
+  { key, operator, values }: Requirement,
+  refuse: (why: string) => void,
+): Constraint[] {
   const attribute = attributeOf(key)
   if (/^(beta\.)?kubernetes\.io\/os$/.test(key)) {
-    const isMet = { In: values.includes('linux'), NotIn: !values.includes('linux'), Exists: true }[operator]
+    const isMet = { In: values.includes('linux'), NotIn: !values.includes('linux'), Exists: true }[
+      operator
+    ]
     if (!isMet) refuse('is not possible: all nodes run Linux')
     return []
   }
@@ -83,8 +101,13 @@ function readTerms(selector: Fields): Constraint[] {
   const [first, ...others] = terms.flat()
   const isLike = ({ key, operator }: Requirement) => key === first!.key && operator === 'In'
   if (terms.every((term) => term.length === 1 && isLike(term[0]!)))
-    return constraintsOf({ ...first!, values: [first!, ...others].flatMap(({ values }) => values) }, refuse)
-  return refuse('is not possible with several terms: give the nodes one label, and ask for that') ?? []
+    return constraintsOf(
+      { ...first!, values: [first!, ...others].flatMap(({ values }) => values) },
+      refuse,
+    )
+  return (
+    refuse('is not possible with several terms: give the nodes one label, and ask for that') ?? []
+  )
 }
 
 function readPreference(preference: Fields): NonNullable<JobDraft['affinities']> {
@@ -92,8 +115,15 @@ function readPreference(preference: Fields): NonNullable<JobDraft['affinities']>
   const [first, ...others] = requirementsOf(preference.child('preference'))
   const sign = first?.operator === 'In' ? 1 : first?.operator === 'NotIn' ? -1 : 0
   if (first === undefined || sign === 0 || others.length > 0)
-    return preference.warn('', 'is ignored: a preference has to be one expression with In or NotIn') ?? []
-  return first.values.map((value) => ({ attribute: attributeOf(first.key), value, weight: sign * weight }))
+    return (
+      preference.warn('', 'is ignored: a preference has to be one expression with In or NotIn') ??
+      []
+    )
+  return first.values.map((value) => ({
+    attribute: attributeOf(first.key),
+    value,
+    weight: sign * weight,
+  }))
 }
 
 /** Returns the attributes of which no two pods may have the same, and those of which they should not. */
@@ -108,15 +138,21 @@ function readAntiAffinity(apart: Fields, pod: Pod): { unique: string[]; spread: 
 
 function ownTopology(term: Fields, { labels }: Pod): string[] {
   term.accept('namespaces', 'namespaceSelector', 'matchLabelKeys')
-  if (selects(term.child('labelSelector'), labels)) return [attributeOf(term.required('topologyKey'))]
-  return term.warn('', 'is ignored: pods are kept apart only from those of their own workload') ?? []
+  if (selects(term.child('labelSelector'), labels))
+    return [attributeOf(term.required('topologyKey'))]
+  return (
+    term.warn('', 'is ignored: pods are kept apart only from those of their own workload') ?? []
+  )
 }
 
 function readSpread(pod: Pod): string[] {
   return pod.spec.list('topologySpreadConstraints').flatMap((each) => {
     each.accept('maxSkew', 'nodeAffinityPolicy', 'nodeTaintsPolicy')
     if (each.text('whenUnsatisfiable') === 'DoNotSchedule')
-      each.warn('whenUnsatisfiable', 'counts as ScheduleAnyway: pods are spread evenly as far as there is room')
+      each.warn(
+        'whenUnsatisfiable',
+        'counts as ScheduleAnyway: pods are spread evenly as far as there is room',
+      )
     return ownTopology(each, pod)
   })
 }

@@ -4,12 +4,22 @@ import type { Fields } from './fields.ts'
 
 /** The settings of the container win over those of its pod. */
 export function readSecurity(spec: Fields, container: Fields): DockerDraft {
-  const [ofPod, own] = [spec, container].map((each) => each.child('securityContext').restricting()) as [Fields, Fields]
+  const [ofPod, own] = [spec, container].map((each) =>
+    each.child('securityContext').restricting(),
+  ) as [Fields, Fields]
   for (const context of [ofPod, own]) checkProfiles(context)
-  own.forbid('privileged', 'no container gets all rights of its node; remove it, and name what is needed in capabilities.add', false)
+  own.forbid(
+    'privileged',
+    'no container gets all rights of its node; remove it, and name what is needed in capabilities.add',
+    false,
+  )
   own.ignore('procMount', 'Docker hides the usual parts of /proc', 'Default')
-  const nonRoot = [own.flag('runAsNonRoot'), ofPod.flag('runAsNonRoot')].find((each) => each !== undefined)
-  const sysctls = ofPod.list('sysctls').map((each) => [each.required('name'), each.required('value')])
+  const nonRoot = [own.flag('runAsNonRoot'), ofPod.flag('runAsNonRoot')].find(
+    (each) => each !== undefined,
+  )
+  const sysctls = ofPod
+    .list('sysctls')
+    .map((each) => [each.required('name'), each.required('value')])
   return {
     user: userOf(ofPod, own),
     groups: unlessEmpty(groupsOf(ofPod)),
@@ -33,13 +43,20 @@ function userOf(ofPod: Fields, own: Fields): string | undefined {
   if (user !== undefined) return group === undefined ? String(user) : `${user}:${group}`
   if (group === undefined) return undefined
   const context = own.has('runAsGroup') ? own : ofPod
-  return context.refuse('runAsGroup', 'is not possible alone, since Docker would run the container as root: add runAsUser')
+  return context.refuse(
+    'runAsGroup',
+    'is not possible alone, since Docker would run the container as root: add runAsUser',
+  )
 }
 
 function groupsOf(ofPod: Fields): string[] {
   // Everybody may write into a new volume, so the owner of its files never has to be changed.
   ofPod.accept('fsGroupChangePolicy')
-  ofPod.forbid('supplementalGroupsPolicy', 'a user keeps the groups that its image gives it; remove it', 'Merge')
+  ofPod.forbid(
+    'supplementalGroupsPolicy',
+    'a user keeps the groups that its image gives it; remove it',
+    'Merge',
+  )
   const groups = [ofPod.integer('fsGroup') ?? [], ofPod.take('supplementalGroups') ?? []].flat()
   return [...new Set(groups.map(String))]
 }
@@ -55,9 +72,13 @@ function capabilitiesOf(capabilities: Fields): DockerDraft['capabilities'] {
 function checkProfiles(context: Fields): void {
   for (const name of ['seccompProfile', 'appArmorProfile']) {
     const type = context.child(name).oneOf('type', 'RuntimeDefault', 'Unconfined', 'Localhost')
-    if (type === 'Unconfined') context.warn(name, 'is ignored: the default profile of Docker applies')
+    if (type === 'Unconfined')
+      context.warn(name, 'is ignored: the default profile of Docker applies')
     if (type === 'Localhost')
-      context.refuse(name, 'is not possible: only the default profile of Docker can be applied; write type: RuntimeDefault')
+      context.refuse(
+        name,
+        'is not possible: only the default profile of Docker can be applied; write type: RuntimeDefault',
+      )
   }
   context.forbid('seLinuxOptions', 'containers get no labels of SELinux; remove it')
   context.accept('windowsOptions', 'seLinuxChangePolicy')
@@ -67,5 +88,8 @@ function checkProfiles(context: Fields): void {
 export function checkProfileAnnotations(metadata: Fields): void {
   for (const [key, profile] of Object.entries(metadata.labels('annotations')))
     if (key.startsWith('container.apparmor.security.') && profile.startsWith('localhost/'))
-      metadata.refuse(`annotations.${key}`, 'is not possible: only the default profile of Docker can be applied; write runtime/default')
+      metadata.refuse(
+        `annotations.${key}`,
+        'is not possible: only the default profile of Docker can be applied; write runtime/default',
+      )
 }

@@ -2,7 +2,9 @@
 import type { Fields, Labels } from './fields.ts'
 
 export function selects(selector: Fields, labels: Labels): boolean {
-  const areEqual = Object.entries(selector.labels('matchLabels')).every(([key, value]) => labels[key] === value)
+  const areEqual = Object.entries(selector.labels('matchLabels')).every(
+    ([key, value]) => labels[key] === value,
+  )
   const results = selector.list('matchExpressions').map((expression) => {
     const [key, values] = [expression.required('key'), expression.texts('values')]
     const isThere = Object.hasOwn(labels, key)

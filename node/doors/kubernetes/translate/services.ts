@@ -29,7 +29,9 @@ export function checkService(service: JsonObject): Remarks {
   return remarks
 }
 
-const fromOutside = 'the machines of the cluster reach the service by its name and address. For clients outside, give the container a hostPort'
+const fromOutside =
+  'the machines of the cluster reach the service by its name and address. For clients outside, ' +
+  'give the container a hostPort'
 
 function readService(object: Fields): Service {
   const spec = object.child('spec')
@@ -39,14 +41,21 @@ function readService(object: Fields): Service {
   if (type === 'LoadBalancer') spec.warn('type', `brings no load balancer: ${fromOutside}`)
   if (type === 'ExternalName') spec.required('externalName')
   else if (!spec.has('selector'))
-    spec.warn('selector', 'is missing, so the service leads nowhere: add one, or write type: ExternalName for a host outside')
+    spec.warn(
+      'selector',
+      'is missing, so the service leads nowhere: add one, or write type: ExternalName for a host outside',
+    )
   checkRouting(spec)
   const ports = spec.list('ports').map((each) => {
     // What `type` is told holds for these, too.
     each.accept('name', 'nodePort', 'appProtocol')
     const port = each.integer('port') ?? each.refuse('port', 'is required') ?? 0
     const target = each.numberOrText('targetPort') || port
-    return { port, target: /^\d+$/.test(String(target)) ? Number(target) : target, protocol: protocolOf(each) }
+    return {
+      port,
+      target: /^\d+$/.test(String(target)) ? Number(target) : target,
+      protocol: protocolOf(each),
+    }
   })
   const isSticky = spec.oneOf('sessionAffinity', 'None', 'ClientIP') === 'ClientIP'
   const manner = {
@@ -54,7 +63,13 @@ function readService(object: Fields): Service {
     evenUnhealthy: spec.flag('publishNotReadyAddresses') || undefined,
   }
   const isHeadless = spec.text('clusterIP') === 'None'
-  return { name: nameOf(object), selector: type === 'ExternalName' ? {} : selector, isHeadless, ports, manner }
+  return {
+    name: nameOf(object),
+    selector: type === 'ExternalName' ? {} : selector,
+    isHeadless,
+    ports,
+    manner,
+  }
 }
 
 function checkRouting(spec: Fields): void {
@@ -62,25 +77,50 @@ function checkRouting(spec: Fields): void {
   spec.accept('clusterIPs', 'ipFamilies', 'allocateLoadBalancerNodePorts', 'healthCheckNodePort')
   // Nothing comes from outside, a client keeps its pod without a time limit, and near pods are preferred anyway.
   spec.accept('externalTrafficPolicy', 'sessionAffinityConfig', 'trafficDistribution')
-  spec.ignore('ipFamilyPolicy', 'services have addresses of IPv4 only', 'SingleStack', 'PreferDualStack')
+  spec.ignore(
+    'ipFamilyPolicy',
+    'services have addresses of IPv4 only',
+    'SingleStack',
+    'PreferDualStack',
+  )
   spec.ignore('internalTrafficPolicy', 'connections go to the pods of all nodes', 'Cluster')
-  for (const name of ['externalIPs', 'loadBalancerIP', 'loadBalancerClass']) spec.ignore(name, fromOutside)
-  spec.forbid('loadBalancerSourceRanges', 'whoever reaches a node reaches the ports of its pods; remove it, and use the firewall of the nodes')
+  for (const name of ['externalIPs', 'loadBalancerIP', 'loadBalancerClass'])
+    spec.ignore(name, fromOutside)
+  spec.forbid(
+    'loadBalancerSourceRanges',
+    'whoever reaches a node reaches the ports of its pods; remove it, and use the firewall of the nodes',
+  )
 }
 
 /** It adds the ports that no container declares. */
 export function servicesOf(pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
-  const selecting = objectsOf(pod, 'Service').map(readService).flatMap((service) => {
-    const slot = selectedSlot(service.selector, pod.labels)
-    return slot === 'none' ? [] : [{ ...service, slot: slot === 'all' ? undefined : slot }]
-  })
-  addPorts(selecting.flatMap((service) => service.ports), pod, ports)
+  const selecting = objectsOf(pod, 'Service')
+    .map(readService)
+    .flatMap((service) => {
+      const slot = selectedSlot(service.selector, pod.labels)
+      return slot === 'none' ? [] : [{ ...service, slot: slot === 'all' ? undefined : slot }]
+    })
+  addPorts(
+    selecting.flatMap((service) => service.ports),
+    pod,
+    ports,
+  )
   return selecting.flatMap((service) => {
-    const hasSlots = service.isHeadless && service.slot === undefined && pod.type === 'service' && pod.count <= slotsWithAddress
+    const hasSlots =
+      service.isHeadless &&
+      service.slot === undefined &&
+      pod.type === 'service' &&
+      pod.count <= slotsWithAddress
     if (hasSlots) pod.needs.hasSlotAddresses = true
     const slotNames = hasSlots ? pod.name.replaceAll('.', '-').slice(0, 59) : undefined
     const { name, slot, manner } = service
-    return offeredPorts(service, pod, ports).map((port) => ({ name, ...port, slot, slotNames, ...manner }))
+    return offeredPorts(service, pod, ports).map((port) => ({
+      name,
+      ...port,
+      slot,
+      slotNames,
+      ...manner,
+    }))
   })
 }
 
@@ -101,17 +141,35 @@ function selectedSlot(selector: Labels, labels: Labels): number | 'all' | 'none'
  * A port is published when its pod starts, so a new one replaces the pods. Those that a Service has asked for earlier
  * stay until the template changes, so that no other change of a Service does that.
  */
-function addPorts(wanted: readonly ServicePort[], { spec, around, hash }: Pod, ports: PodPorts): void {
+function addPorts(
+  wanted: readonly ServicePort[],
+  { spec, around, hash }: Pod,
+  ports: PodPorts,
+): void {
   const tasks = around.previous?.tasks.filter(({ revision }) => revision === hash) ?? []
-  const had = tasks.flatMap((task) => task.ports).map(({ container = 0, protocol }) => ({ target: container, protocol: protocol === 'udp' ? ('UDP' as const) : ('TCP' as const) }))
+  const had = tasks
+    .flatMap((task) => task.ports)
+    .map(({ container = 0, protocol }) => ({
+      target: container,
+      protocol: protocol === 'udp' ? ('UDP' as const) : ('TCP' as const),
+    }))
   const owner = spec.list('containers')[0]
   const numbered = [...had, ...wanted].filter(({ target }) => typeof target === 'number')
-  numbered.sort((a, b) => Number(a.target) - Number(b.target) || a.protocol.charCodeAt(0) - b.protocol.charCodeAt(0))
+  numbered.sort(
+    (a, b) =>
+      Number(a.target) - Number(b.target) || a.protocol.charCodeAt(0) - b.protocol.charCodeAt(0),
+  )
   for (const { target, protocol } of numbered) {
     if (owner === undefined || ports.find(target, protocol)) continue
     ports.add(Number(target), protocol, owner.required('name'))
-    if (tasks.length > 0 && !had.some((each) => each.target === target && each.protocol === protocol))
-      owner.warn('ports', `lacks the port ${target} that a Service leads to, so the pods are replaced once: declare it to avoid that`)
+    if (
+      tasks.length > 0 &&
+      !had.some((each) => each.target === target && each.protocol === protocol)
+    )
+      owner.warn(
+        'ports',
+        `lacks the port ${target} that a Service leads to, so the pods are replaced once: declare it to avoid that`,
+      )
   }
 }
 
@@ -120,12 +178,25 @@ function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<S
   const found = service.ports.flatMap(({ port, target, protocol }) => {
     const own = ports.find(target, protocol)
     if (own === undefined)
-      spec.list('containers')[0]?.warn('ports', `has no port ${target} for ${protocol}, so the Service ${service.name} does not lead there: give a port that name`)
+      spec
+        .list('containers')[0]
+        ?.warn(
+          'ports',
+          `has no port ${target} for ${protocol}, so the Service ${service.name} does not lead there: ` +
+            'give a port that name',
+        )
     return own === undefined ? [] : [{ own, listen: port }]
   })
   const whole = (own: PodPort) => ({ port: own.name, listen: own.number })
   if (!service.isHeadless) return found.map(({ own, listen }) => ({ port: own.name, listen }))
   if (ports.all.length === 0)
-    spec.list('containers')[0]?.warn('ports', `is empty, so the Service ${service.name} does not lead here: declare the ports of the program`)
-  return found.length > 0 ? [...new Set(found.map(({ own }) => own))].map(whole) : ports.all.map(whole)
+    spec
+      .list('containers')[0]
+      ?.warn(
+        'ports',
+        `is empty, so the Service ${service.name} does not lead here: declare the ports of the program`,
+      )
+  return found.length > 0
+    ? [...new Set(found.map(({ own }) => own))].map(whole)
+    : ports.all.map(whole)
 }

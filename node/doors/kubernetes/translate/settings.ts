@@ -3,7 +3,11 @@
  * Secret is one bundle (protocol/records/bundle.ts), so its keys may have any form, and they all change at once.
  */
 import { isUtf8 } from 'node:buffer'
-import { type BundleValue, bundleLengthMax, writeBundle } from '../../../../protocol/records/bundle.ts'
+import {
+  type BundleValue,
+  bundleLengthMax,
+  writeBundle,
+} from '../../../../protocol/records/bundle.ts'
 import type { JsonObject } from '../schema/json.ts'
 import { Fields, type Labels, noRemarks, type Remark } from './fields.ts'
 import { jobIdOf } from './names.ts'
@@ -18,7 +22,10 @@ export interface Settings {
 /** Helm keeps each release in a Secret, or in a ConfigMap. They are large, and no pod reads them. */
 function isRelease(object: Fields): boolean {
   const metadata = object.child('metadata')
-  return metadata.labels('labels').owner === 'helm' && /^sh\.helm\.release\./.test(metadata.text('name') ?? '')
+  return (
+    metadata.labels('labels').owner === 'helm' &&
+    /^sh\.helm\.release\./.test(metadata.text('name') ?? '')
+  )
 }
 
 /** An object of another kind becomes nothing. */
@@ -27,24 +34,35 @@ export function settingsOf(written: JsonObject): Settings {
   const object = new Fields(written, remarks)
   const metadata = object.child('metadata')
   const [kind, spec] = [object.text('kind'), object.child('spec')]
-  const nameFor = (kind: string) => jobIdOf(kind, metadata.text('namespace') ?? 'default', metadata.required('name'))
+  const nameFor = (kind: string) =>
+    jobIdOf(kind, metadata.text('namespace') ?? 'default', metadata.required('name'))
   const nothing = { variables: {}, secrets: {}, refusals: remarks.refusals }
   if (kind === 'Service' && spec.text('type') === 'ExternalName')
     return { ...nothing, variables: { [nameFor('cname')]: spec.required('externalName') } }
   if ((kind !== 'ConfigMap' && kind !== 'Secret') || isRelease(object)) return nothing
   const [encoded, plain] = kind === 'Secret' ? ['data', 'stringData'] : ['binaryData', 'data']
-  const decoded = Object.entries(object.labels(encoded)).map(([key, text]) => [key, decode(text)] as const)
+  const decoded = Object.entries(object.labels(encoded)).map(
+    ([key, text]) => [key, decode(text)] as const,
+  )
   const bundle = { ...Object.fromEntries(decoded), ...object.labels(plain) }
-  const sorted = Object.keys(bundle).sort().map((key) => [key, bundle[key]!])
+  const sorted = Object.keys(bundle)
+    .sort()
+    .map((key) => [key, bundle[key]!])
   const values = writeBundle(nameFor(kind), Object.fromEntries(sorted))
-  if (values !== undefined) return { ...nothing, [kind === 'Secret' ? 'secrets' : 'variables']: values }
-  object.refuse('data', `must have at most ${bundleLengthMax / 1024} KiB: split the ${kind}, or put the files into the image`)
+  if (values !== undefined)
+    return { ...nothing, [kind === 'Secret' ? 'secrets' : 'variables']: values }
+  object.refuse(
+    'data',
+    `must have at most ${bundleLengthMax / 1024} KiB: split the ${kind}, or put the files into the image`,
+  )
   return nothing
 }
 
 function decode(base64: string): BundleValue {
   const bytes = Buffer.from(base64, 'base64')
-  return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : { base64: bytes.toString('base64') }
+  return isUtf8(bytes) && !bytes.includes(0)
+    ? bytes.toString()
+    : { base64: bytes.toString('base64') }
 }
 
 /** Returns how a job names the ConfigMap or the Secret of a reference. `field` is where that has the name. */
@@ -53,5 +71,8 @@ export function bundleNamed(
   { isSecret, namespace, field = 'name' }: { isSecret: boolean; namespace: string; field?: string },
 ): { variable?: string; secret?: string; optional: true | undefined } {
   const name = jobIdOf(isSecret ? 'Secret' : 'ConfigMap', namespace, reference.required(field))
-  return { [isSecret ? 'secret' : 'variable']: name, optional: reference.flag('optional') || undefined }
+  return {
+    [isSecret ? 'secret' : 'variable']: name,
+    optional: reference.flag('optional') || undefined,
+  }
 }

@@ -22,11 +22,13 @@ interface PodVolume {
 /** By the names that the containers know. */
 export type PodVolumes = ReadonlyMap<string, PodVolume>
 
-/** Kubernetes lets a volume in memory grow until its pod is killed. Here it needs a size, and takes only what is used. */
+/** Kubernetes lets a volume in memory grow until its pod is killed. Here it needs a limit. */
 const memoryMib = 1024
 
 export function readVolumes(pod: Pod): PodVolumes {
-  const volumes = pod.spec.list('volumes').map((each) => [each.required('name'), readVolume(each, pod)] as const)
+  const volumes = pod.spec
+    .list('volumes')
+    .map((each) => [each.required('name'), readVolume(each, pod)] as const)
   const templates = pod.kind === 'StatefulSet' ? pod.owner.list('volumeClaimTemplates') : []
   const claimed = templates.map((template) => {
     const name = nameOf(template)
@@ -47,17 +49,23 @@ function readVolume(volume: Fields, pod: Pod): PodVolume {
   const name = volume.required('name')
   const files = projectedFiles(volume, pod)
   if (files !== undefined) return { files }
-  const [kind = 'emptyDir'] = Object.keys(volume.value).filter((each) => each !== 'name' && volume.value[each] !== null)
+  const [kind = 'emptyDir'] = Object.keys(volume.value).filter(
+    (each) => each !== 'name' && volume.value[each] !== null,
+  )
   const source = volume.child(kind)
   if (kind === 'emptyDir') return { own: emptyDirectory(name, source) }
   if (kind === 'hostPath') return { host: hostPath(source) }
-  if (kind === 'persistentVolumeClaim') return { readOnly: source.flag('readOnly'), own: claimedVolume(source, pod) }
+  if (kind === 'persistentVolumeClaim')
+    return { readOnly: source.flag('readOnly'), own: claimedVolume(source, pod) }
   if (kind === 'ephemeral') {
     const template = source.child('volumeClaimTemplate')
     template.accept('metadata')
     return { own: { name, keep: 'none', size: readClaim(template.child('spec')) } }
   }
-  volume.refuse(kind, 'is not possible: use a claim, or mount it on each node and name that directory in a hostPath')
+  volume.refuse(
+    kind,
+    'is not possible: use a claim, or mount it on each node and name that directory in a hostPath',
+  )
   return {}
 }
 
@@ -65,47 +73,83 @@ function emptyDirectory(name: string, source: Fields): Draft<VolumeSpec> {
   const size = inUnits(amountOf(source, 'sizeLimit'), mib)
   if (source.text('medium') === 'Memory') return { name, keep: 'memory', size: size || memoryMib }
   source.forbid('medium', 'a volume is on the disk or in memory; write Memory, or remove it')
-  if (size) source.warn('sizeLimit', 'is ignored: a volume on the disk may grow while that has room')
+  if (size)
+    source.warn('sizeLimit', 'is ignored: a volume on the disk may grow while that has room')
   return { name, keep: 'none', size: 0 }
 }
 
 function hostPath(source: Fields): NonNullable<PodVolume['host']> {
   const type = source.text('type') ?? 'DirectoryOrCreate'
   if (type === 'FileOrCreate') source.warn('type', 'counts as File: make the file on each node')
-  if (type.endsWith('Device')) source.warn('type', 'only shows the device: the container may not open it')
+  if (type.endsWith('Device'))
+    source.warn('type', 'only shows the device: the container may not open it')
   const path = source.required('path')
   if (path !== '' && !path.startsWith('/')) source.refuse('path', 'must be an absolute path')
   return { path, create: type === 'DirectoryOrCreate' || undefined }
 }
 
 /** `env` has the plain variables of the container. */
-export function readMounts(container: Fields, volumes: PodVolumes, { pod, env }: { pod: Pod; env: Labels }): DockerDraft {
-  const found: Required<{ [name in 'volumes' | 'directories' | 'mounts']: NonNullable<DockerDraft[name]> }> = { volumes: [], directories: [], mounts: [] }
+export function readMounts(
+  container: Fields,
+  volumes: PodVolumes,
+  { pod, env }: { pod: Pod; env: Labels },
+): DockerDraft {
+  const found: Required<{
+    [name in 'volumes' | 'directories' | 'mounts']: NonNullable<DockerDraft[name]>
+  }> = { volumes: [], directories: [], mounts: [] }
   container.forbid('volumeDevices', 'a volume is a directory; use volumeMounts')
   for (const mount of container.list('volumeMounts')) {
-    const volume = volumes.get(mount.required('name')) ?? mount.refuse('name', 'must name a volume of the pod') ?? {}
+    const volume =
+      volumes.get(mount.required('name')) ??
+      mount.refuse('name', 'must name a volume of the pod') ??
+      {}
     const target = posix.resolve('/', mount.required('mountPath'))
     const subPath = subPathOf(mount, env)
     const readOnly = mount.flag('readOnly') || volume.readOnly || undefined
-    mount.forbid('recursiveReadOnly', 'older engines let a container write to mounts within it; write IfPossible', 'Disabled', 'IfPossible')
-    mount.ignore('mountPropagation', 'the container sees what was mounted when it started, and nobody sees its mounts', 'None')
+    mount.forbid(
+      'recursiveReadOnly',
+      'older engines let a container write to mounts within it; write IfPossible',
+      'Disabled',
+      'IfPossible',
+    )
+    mount.ignore(
+      'mountPropagation',
+      'the container sees what was mounted when it started, and nobody sees its mounts',
+      'None',
+    )
     const { own, files, host } = volume
     if (own) found.volumes.push({ name: own.name, target, subPath, readOnly })
     if (files) found.directories.push({ target, files, subPath, group: fileGroupOf(pod.spec) })
-    if (host) found.mounts.push({ source: posix.join(host.path, subPath ?? ''), target, readOnly, create: host.create })
+    if (host)
+      found.mounts.push({
+        source: posix.join(host.path, subPath ?? ''),
+        target,
+        readOnly,
+        create: host.create,
+      })
   }
   // Without this list the container would see all volumes of the job.
   const own = volumesOfJob(volumes).length > 0 ? found.volumes : undefined
-  return { volumes: own, directories: unlessEmpty(found.directories), mounts: unlessEmpty(found.mounts) }
+  return {
+    volumes: own,
+    directories: unlessEmpty(found.directories),
+    mounts: unlessEmpty(found.mounts),
+  }
 }
 
 function subPathOf(mount: Fields, env: Labels): string | undefined {
   const expression = mount.text('subPathExpr')
   const field = expression === undefined ? 'subPath' : 'subPathExpr'
-  const path = expression === undefined ? mount.text('subPath') : expand(expression, (name) => (Object.hasOwn(env, name) ? env[name] : undefined))
+  const path =
+    expression === undefined
+      ? mount.text('subPath')
+      : expand(expression, (name) => (Object.hasOwn(env, name) ? env[name] : undefined))
   if (path === undefined || path === '.') return undefined
   if (path.startsWith('/') || path.split('/').includes('..'))
     return mount.refuse(field, 'must be a path within the volume')
   if (expression === undefined || !/\$\(|\{starling\./.test(path)) return path
-  return mount.refuse(field, 'can name only variables that are the same in all pods; write a subPath')
+  return mount.refuse(
+    field,
+    'can name only variables that are the same in all pods; write a subPath',
+  )
 }

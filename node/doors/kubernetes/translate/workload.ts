@@ -35,7 +35,11 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   const object = new Fields(workload, remarks)
   const kind = object.oneOf('kind', ...(workloadKinds as [string, ...string[]]))
   const metadata = object.child('metadata')
-  const names = { kind, name: metadata.required('name'), namespace: metadata.text('namespace') ?? 'default' }
+  const names = {
+    kind,
+    name: metadata.required('name'),
+    namespace: metadata.text('namespace') ?? 'default',
+  }
   const shape = shapeOf(kind, object, names.name)
   const pod = podOf(shape, names, around)
   const draft = { id: jobIdOf(kind, names.namespace, names.name), ...shape.job, ...readPod(pod) }
@@ -47,7 +51,11 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   return { ...told, job: undefined, refusals: checked.issues.map((each) => asRemark(each, pod)) }
 }
 
-function podOf({ template, owner, job, labels }: Shape, names: Pick<Pod, 'kind' | 'name' | 'namespace'>, around: Surroundings): Pod {
+function podOf(
+  { template, owner, job, labels }: Shape,
+  names: Pick<Pod, 'kind' | 'name' | 'namespace'>,
+  around: Surroundings,
+): Pod {
   const { kind, name } = names
   const [metadata, spec] = [template.child('metadata'), template.child('spec')]
   metadata.accept('name', 'namespace', 'creationTimestamp')
@@ -64,7 +72,9 @@ function podOf({ template, owner, job, labels }: Shape, names: Pick<Pod, 'kind' 
 }
 
 function plain(labels: Labels): Labels {
-  return Object.fromEntries(Object.entries(labels).map(([key, value]) => [key, withoutPlaceholders(value)]))
+  return Object.fromEntries(
+    Object.entries(labels).map(([key, value]) => [key, withoutPlaceholders(value)]),
+  )
 }
 
 const indexKey = 'batch.kubernetes.io/job-completion-index'
@@ -76,16 +86,23 @@ function indexIn(labels: Labels): Labels {
 function readPod(pod: Pod): JobDraft {
   const { spec, kind, type, count, needs } = pod
   const containers = containersOf(spec)
-  if (spec.list('containers').length === 0) spec.refuse('containers', 'must have at least one container')
+  if (spec.list('containers').length === 0)
+    spec.refuse('containers', 'must have at least one container')
   const ports = new PodPorts(spec.flag('hostNetwork') ?? false)
   for (const container of containers) ports.declare(container)
   const podVolumes = readVolumes(pod)
-  const withoutPorts = containers.map((each) => readContainer(each, { pod, ports, volumes: podVolumes }))
+  const withoutPorts = containers.map((each) =>
+    readContainer(each, { pod, ports, volumes: podVolumes }),
+  )
   const services = servicesOf(pod, ports)
-  const tasks = withoutPorts.map((task) => ({ ...withIndex(task, pod), ports: unlessEmpty(ports.of(task.name!)) }))
+  const tasks = withoutPorts.map((task) => ({
+    ...withIndex(task, pod),
+    ports: unlessEmpty(ports.of(task.name!)),
+  }))
   const volumes = volumesOfJob(podVolumes)
   const isKept = volumes.some(({ keep }) => keep === undefined)
-  const isExclusive = isKept || tasks.some((task) => task.ports?.some(({ host }) => host !== undefined))
+  const isExclusive =
+    isKept || tasks.some((task) => task.ports?.some(({ host }) => host !== undefined))
   const isStateful = kind === 'StatefulSet'
   checkPod(pod)
   return {
@@ -112,6 +129,12 @@ function asRemark({ path, message }: Issue, { kind, spec, owner }: Pod): Remark 
     schedule: 'spec.schedule',
     volumes: `${spec.path}.volumes`,
   }
-  const place = index === undefined ? places[/^\w+/.exec(path)?.[0] ?? ''] : containersOf(spec)[Number(index)]?.path
-  return { path: place ?? spec.path, message: `is not possible as it is: in its job, ${rest} ${message}` }
+  const place =
+    index === undefined
+      ? places[/^\w+/.exec(path)?.[0] ?? '']
+      : containersOf(spec)[Number(index)]?.path
+  return {
+    path: place ?? spec.path,
+    message: `is not possible as it is: in its job, ${rest} ${message}`,
+  }
 }

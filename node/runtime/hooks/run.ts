@@ -1,6 +1,6 @@
 /** Starts and stops a task, with the commands that run beside it after its start and before its stop signal. */
-import type { Millis } from '../../protocol/base/id.ts'
-import { timerMaxMs } from '../base/timer.ts'
+import type { Millis } from '../../../protocol/base/id.ts'
+import { timerMaxMs } from '../../base/timer.ts'
 import {
   type Runtime,
   RuntimeFailure,
@@ -8,7 +8,7 @@ import {
   type TaskRef,
   type TaskStart,
   type TaskStarted,
-} from './runtime.ts'
+} from '../runtime.ts'
 
 type Runtimes = Pick<Runtime, 'start' | 'exec' | 'stop'>
 
