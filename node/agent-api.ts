@@ -3,6 +3,7 @@ import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { adviceRoutes } from './advice/routes.ts'
 import type { Backend } from './api/backend.ts'
+import { accessRoute, credentialsOf } from './api/cluster/access.ts'
 import { type Api, createApi } from './api/server.ts'
 import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
@@ -14,6 +15,9 @@ import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import type { Driver } from './driver.ts'
+import { isLoopback } from './http/auth.ts'
+import { apiToken } from './identity/cluster-key.ts'
+import type { Keyring } from './identity/keyring.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
 import type { Names } from './names/names.ts'
@@ -31,7 +35,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly tokens: readonly string[] | undefined
+  readonly keyring: Keyring
   readonly taskAccess: Pick<TaskAccess, 'isOfTask'>
   readonly settings: Settings
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -63,10 +67,12 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...variableRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
+    accessRoute(backend, parts.keyring),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
-  return createApi(backend, { onError, routes })
+  const credentials = () => credentialsOf(backend, parts.keyring)
+  return createApi(backend, { onError, credentials, routes })
 }
 
 function createBackend(parts: BackendParts): Backend {
@@ -74,7 +80,7 @@ function createBackend(parts: BackendParts): Backend {
   return {
     self: parts.self,
     version,
-    tokens: parts.tokens,
+    tokens: isLoopback(parts.settings.api.host) ? undefined : parts.keyring.keys.map(apiToken),
     isOfTask: (token) => parts.taskAccess.isOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,

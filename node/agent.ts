@@ -26,7 +26,6 @@ import { beginCore } from './begin-core.ts'
 import { TaskFiles } from './documents/task-files.ts'
 import { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
-import { apiToken } from './identity/cluster-key.ts'
 import { type DataDirectory, openDataDirectory } from './identity/data-directory.ts'
 import { IdentityClaim } from './identity/identity-claim.ts'
 import { listenFailure } from './listen-failure.ts'
@@ -368,7 +367,7 @@ export class Agent {
     const { host, port } = settings.api
     const parts = {
       self: this.self,
-      tokens: isLoopback(host) ? undefined : this.#directory.keyring.keys.map(apiToken),
+      keyring: this.#directory.keyring,
       taskAccess: this.#taskAccess,
       settings,
       ...this.#adapters,

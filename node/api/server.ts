@@ -32,6 +32,7 @@ import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
 import { type Route, route } from '../http/route.ts'
+import { acceptTls, type Credentials } from '../http/tls.ts'
 import { routeUpgrades, wantsWebSocket } from '../http/upgrade.ts'
 import { parseYamlOf, withPositions } from '../job-file/positions.ts'
 import { jobSchemaRoute } from '../job-file/schema.ts'
@@ -64,6 +65,8 @@ export interface ApiOptions {
   keepAliveMs?: number
   /** How long a request may take to arrive, unless it brings a file. @default 30 s */
   requestTimeoutMs?: number
+  /** With these the API also speaks TLS, on the same port. */
+  credentials?: () => Promise<Credentials>
   /** Further routes. */
   routes?: readonly Route[]
 }
@@ -99,6 +102,8 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const agents = otherAgentsOf(backend)
   const routes = allRoutes(backend, { feed, failures, agents, further: options.routes ?? [] })
   const app = createServer(routes, options)
+  const { credentials } = options
+  const endSilent = credentials && acceptTls(app.server, credentials, headersTimeoutMs)
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
   const isOfTask = (token: string) => backend.isOfTask(token)
@@ -142,6 +147,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       failures.close()
       const force = setTimeout(() => app.server.closeAllConnections(), closeGraceMs)
       for (const response of following) response.destroy()
+      endSilent?.()
       await app.close()
       clearTimeout(force)
     },

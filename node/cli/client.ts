@@ -44,12 +44,12 @@ interface ProblemBody {
 }
 
 export class Client {
-  readonly #api: URL
-  readonly #token: string | undefined
+  readonly api: URL
+  readonly token: string | undefined
 
   constructor(api: URL, token: string | undefined) {
-    this.#api = api
-    this.#token = token
+    this.api = api
+    this.token = token
   }
 
   async get<T>(path: string, query: Query = {}): Promise<T> {
@@ -87,14 +87,14 @@ export class Client {
   async refusalIn(answer: IncomingMessage): Promise<CommandFailure> {
     const text = await readAll(answer)
     if (answer.statusCode === 401)
-      return new CommandFailure(this.#token === undefined ? tokenNeeded : tokenRefused)
+      return new CommandFailure(this.token === undefined ? tokenNeeded : tokenRefused)
     return failureOf(answer.statusCode ?? 0, text)
   }
 
   /** Opens a WebSocket, and rejects as `open` does. Nothing is read from it before `createWebSocketStream`. */
   async openWebSocket(path: string, query: URLSearchParams, protocol: string): Promise<WebSocket> {
     const { WebSocket } = await import('ws')
-    const url = new URL(`${path}?${query}`, this.#api)
+    const url = new URL(`${path}?${query}`, this.api)
     url.protocol = url.protocol.replace('http', 'ws')
     const headers = this.#authorization()
     const socket = new WebSocket(url, protocol, { headers, perMessageDeflate: false })
@@ -108,12 +108,12 @@ export class Client {
       socket.once('unexpected-response', (_request, answer) => {
         this.refusalIn(answer).then(reject, reject)
       })
-      socket.once('error', (error) => reject(unreachable(this.#api, error)))
+      socket.once('error', (error) => reject(unreachable(this.api, error)))
     })
   }
 
   #authorization(): { authorization?: string } {
-    return this.#token === undefined ? {} : { authorization: `Bearer ${this.#token}` }
+    return this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }
   }
 
   #send({
@@ -125,7 +125,7 @@ export class Client {
     headers,
     signal,
   }: Ask): Promise<IncomingMessage> {
-    const url = new URL(path, this.#api)
+    const url = new URL(path, this.api)
     for (const [name, value] of Object.entries(query))
       if (value !== undefined) url.searchParams.set(name, String(value))
     const text = body === undefined ? undefined : JSON.stringify(body)
@@ -151,7 +151,7 @@ export class Client {
       })
       asked.once('error', (error: Error & { code?: string }) => {
         const isUnderWay = archive !== undefined && error.code !== 'ECONNREFUSED'
-        reject(isUnderWay ? new CommandFailure(brokeOff) : unreachable(this.#api, error))
+        reject(isUnderWay ? new CommandFailure(brokeOff) : unreachable(this.api, error))
       })
       if (archive === undefined) asked.end(text)
       else

@@ -62,6 +62,10 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['uninstall'],
     load: async () => (await import('./packages/uninstall.ts')).addUninstall,
   },
+  {
+    verbs: ['kubeconfig'],
+    load: async () => (await import('./access/kubeconfig.ts')).addKubeconfig,
+  },
   { verbs: ['advice'], load: async () => (await import('./explain/advice.ts')).addAdvice },
   { verbs: ['events', 'failures'], load: async () => (await import('./events.ts')).addEvents },
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },

@@ -1,0 +1,71 @@
+/** What a client needs to reach the API of any agent with TLS: whom to trust, and where the agents are. */
+import { hostname, networkInterfaces } from 'node:os'
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import { type Infer, integer, list, object, text } from '../../../protocol/base/schema.ts'
+import { type Route, route } from '../../http/route.ts'
+import type { Credentials } from '../../http/tls.ts'
+import type { Keyring } from '../../identity/keyring.ts'
+import type { Backend } from '../backend.ts'
+
+/** Every agent is certified for this name, so a client may go on with any of them. */
+const apiName = 'api.starling'
+/** A client tries one address after the other, and so many do not fail together. */
+const agentsTold = 32
+
+const anyText = text({ max: 4096 })
+const accessSchema = object({
+  cluster: anyText,
+  /** The certificate of the cluster's authority, in PEM. */
+  authority: anyText,
+  name: anyText,
+  /** The URL of the agent that has answered. */
+  api: anyText,
+  /** Agents whose API other machines reach. */
+  agents: list(object({ node: anyText, host: anyText, port: integer(1, 65_535) }), agentsTold),
+})
+
+export type ApiAccess = Infer<typeof accessSchema>
+
+type Source = Pick<Backend, 'view' | 'api'>
+
+export function accessRoute(backend: Source, { cluster, keys }: Keyring): Route {
+  return route({
+    method: 'GET',
+    path: '/v1/cluster/access',
+    summary:
+      'The authority that certifies the agents for TLS, their common name, and their addresses',
+    answers: { 200: { shape: { name: 'Access', schema: accessSchema } } },
+    async handle(): Promise<ApiAccess> {
+      const { authorityCertificate } = await import('../../identity/authority.ts')
+      const authority = authorityCertificate(keys[0])
+      return { cluster, authority, name: apiName, api: backend.api(), agents: agentsOf(backend) }
+    },
+  })
+}
+
+function agentsOf(backend: Source): ApiAccess['agents'] {
+  const present = backend
+    .view()
+    .nodes()
+    .filter(({ state }) => isPresent(state))
+  const open = present.flatMap(({ body }) =>
+    body?.apiPort ? [{ node: body.name, host: body.host, port: body.apiPort }] : [],
+  )
+  return open.slice(0, agentsTold)
+}
+
+/** Certifies this agent for the common name, and for the names and addresses that its machine has now. */
+export async function credentialsOf(backend: Source, { keys }: Keyring): Promise<Credentials> {
+  const { serverCredentials } = await import('../../identity/authority.ts')
+  const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
+  const advertised = new URL(backend.api()).hostname.replace(/^\[|\]$/g, '')
+  const names = [apiName, 'localhost', advertised, hostname()]
+  // Clients refuse a whole certificate for one name that is not ASCII.
+  const hosts = [...names, ...addresses.map(({ address }) => address)].filter((host) =>
+    /^[\w.:-]+$/.test(host),
+  )
+  return serverCredentials(keys, [...new Set(hosts)].slice(0, hostsCertified))
+}
+
+/** A handshake carries all of them: 256 × 18 bytes. */
+const hostsCertified = 256

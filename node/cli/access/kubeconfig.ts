@@ -1,0 +1,88 @@
+/** `kubeconfig`: what kubectl, helm and the libraries of Kubernetes need to talk to the cluster. */
+import { lookup } from 'node:dns/promises'
+import type { Command } from 'commander'
+import { stringify } from 'yaml'
+import type { ApiAccess } from '../../api/cluster/access.ts'
+import { isLoopback } from '../../http/auth.ts'
+import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { CommandFailure } from '../failure.ts'
+
+interface Options extends CommonOptions {
+  readonly hosts?: boolean
+  readonly direct?: boolean
+}
+
+export function addKubeconfig(program: Command): void {
+  talking(program, 'kubeconfig', 'Print a kubeconfig, with which kubectl and helm use this cluster')
+    .option('--hosts', 'print the lines for /etc/hosts, for a machine without our DNS')
+    .option('--direct', 'use only the agent that is asked, which needs no name')
+    .action(async (options: Options, command: Command) => {
+      const client = clientOf(options, command)
+      const access = await client.get<ApiAccess>('/v1/cluster/access')
+      if (options.hosts) return print(await hostsLines(access))
+      const isDirect = options.direct || agentsOnPort(access).length === 0 || isLocal(access)
+      const server = isDirect ? client.api.host : `${access.name}:${portOf(access)}`
+      print(stringify(kubeconfig(access, server, client.token), { lineWidth: 0 }))
+      if (!isDirect) await warnOfGaps(access)
+    })
+}
+
+function kubeconfig({ cluster: id, authority, name }: ApiAccess, server: string, token?: string) {
+  const title = `starling-${id}`
+  const cluster = {
+    server: `https://${server}`,
+    'certificate-authority-data': Buffer.from(authority).toString('base64'),
+    // The agent may be reached through a tunnel, at an address that it does not know.
+    ...(!server.startsWith(`${name}:`) && { 'tls-server-name': name }),
+  }
+  return {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: title, cluster }],
+    // An agent on the loopback wants no token, but without one kubectl asks for a password.
+    users: [{ name: title, user: { token: token ?? 'none' } }],
+    contexts: [{ name: title, context: { cluster: title, user: title } }],
+    'current-context': title,
+  }
+}
+
+function portOf({ api }: ApiAccess): number {
+  return Number(new URL(api).port || 80)
+}
+
+function isLocal({ api }: ApiAccess): boolean {
+  return isLoopback(new URL(api).hostname.replace(/^\[|\]$/g, ''))
+}
+
+/** A name has addresses and no ports, so only agents with the same port can stand in for each other. */
+function agentsOnPort(access: ApiAccess): ApiAccess['agents'] {
+  return access.agents.filter(({ port }) => port === portOf(access))
+}
+
+async function hostsLines(access: ApiAccess): Promise<string> {
+  const agents = agentsOnPort(access)
+  if (agents.length === 0)
+    throw new CommandFailure(
+      `other machines reach no agent at port ${portOf(access)}: start the agents with --api 0.0.0.0:4600. ` +
+        'On this machine the kubeconfig works without a name',
+    )
+  const lines = agents.map(async ({ node, host }) => {
+    const found = await lookup(host).catch(() => undefined)
+    if (found === undefined) return `# this machine does not know ${host}, where ${node} is\n`
+    return `${found.address} ${access.name} # ${node}\n`
+  })
+  return (await Promise.all(lines)).join('')
+}
+
+async function warnOfGaps(access: ApiAccess): Promise<void> {
+  const warn = (text: string) => process.stderr.write(`warning: ${text}\n`)
+  const others = access.agents.length - agentsOnPort(access).length
+  if (others > 0)
+    warn(`${others} of the agents have another port than ${portOf(access)}, and are not used`)
+  await lookup(access.name).catch(() =>
+    warn(
+      `this machine does not know ${access.name}: add the lines of \`starling kubeconfig --hosts\` to /etc/hosts, ` +
+        'or use --direct',
+    ),
+  )
+}

@@ -1,0 +1,68 @@
+/**
+ * Lets an HTTP server speak TLS on the same port. The first byte of a connection tells which of the two it is. So there
+ * is one address to configure and to open, and clients of plain HTTP notice nothing.
+ */
+import type { Server } from 'node:http'
+import { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import type { SecureContext } from 'node:tls'
+
+/** A key and its chain of certificates, in PEM. */
+export interface Credentials {
+  readonly key: string
+  readonly cert: string
+}
+
+/** No method of HTTP begins with this byte. */
+const handshakeRecord = 0x16
+
+/**
+ * Returns a function that ends the connections which have not sent their first byte, since the server does not know of
+ * them. `credentials` is called at the first handshake, so an agent that nobody asks with TLS does not load it.
+ */
+export function acceptTls(
+  server: Server,
+  credentials: () => Promise<Credentials>,
+  firstByteMs: number,
+): () => void {
+  const [listener] = server.listeners('connection') as ((socket: Duplex) => void)[]
+  const serve = (socket: Duplex) => listener!.call(server, socket)
+  const silent = new Set<Socket>()
+  let context: Promise<SecureContext> | undefined
+  const secure = async (socket: Socket) => {
+    const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls')
+    context ??= credentials().then(createSecureContext)
+    const options = { isServer: true, secureContext: await context, ALPNProtocols: ['http/1.1'] }
+    if (!socket.destroyed) serve(new TLSSocket(socket, options))
+  }
+  server.off('connection', listener!)
+  server.on('connection', async (socket: Duplex) => {
+    // A stream of another agent is encrypted already.
+    if (!(socket instanceof Socket)) return serve(socket)
+    silent.add(socket)
+    const first = await peek(socket, firstByteMs)
+    silent.delete(socket)
+    if (first === undefined) socket.destroy()
+    else if (first === handshakeRecord) await secure(socket)
+    else serve(socket.resume())
+  })
+  return () => {
+    for (const socket of silent) socket.destroy()
+  }
+}
+
+/** Resolves with the first byte and leaves it to be read, or with undefined if none comes in time. */
+function peek(socket: Socket, withinMs: number): Promise<number | undefined> {
+  return new Promise((resolve) => {
+    const finish = (bytes?: Buffer) => {
+      clearTimeout(timer)
+      socket.pause().off('data', finish).off('end', giveUp).off('close', giveUp)
+      if (bytes !== undefined) socket.unshift(bytes)
+      resolve(bytes?.[0])
+    }
+    const giveUp = () => finish()
+    const timer = setTimeout(giveUp, withinMs)
+    socket.on('data', finish).on('end', giveUp).on('close', giveUp)
+    socket.on('error', () => socket.destroy())
+  })
+}
