@@ -89,6 +89,7 @@ function createBackend(parts: BackendParts): Backend {
     request: (command) => driver.request(command),
     logs: (ref, options) => runtimes.logs(ref, options),
     converse: (ref, session) => runtimes.converse(ref, session),
+    engine: runtimes.engine,
     copyFrom: (ref, from) => runtimes.copyFrom(ref, from),
     copyTo: (ref, to) => runtimes.copyTo(ref, to),
     stats: (ref) => runtimes.stats(ref),

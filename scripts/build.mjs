@@ -9,7 +9,12 @@ import { build } from 'rolldown'
 
 /** The programs, and the files that a worker and another process run. */
 const entries = [
-  ...['node/main', 'node/names/process', 'node/names/socket-maker'],
+  ...[
+    'node/main',
+    'node/names/process',
+    'node/names/socket-maker',
+    'node/runtime/docker/connector',
+  ],
   ...['sim/main', 'sim/cli/seed-worker'],
 ]
 const assets = [

@@ -25,7 +25,7 @@ import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { answerExec } from './exec/answer.ts'
 import { findAllocation, findNode, findTask, nodeNames } from './find.ts'
-import { forwardWebSocket } from './proxy.ts'
+import { forwardUpgrade } from './proxy.ts'
 import {
   anyText,
   memberId,
@@ -192,7 +192,7 @@ function execRoute(backend: Backend): Route {
     endless: true,
     handle({ params, query, request, reply }) {
       const { member, body } = findAllocation(backend.view(), params.id!)
-      if (member !== backend.self) return forwardWebSocket(backend, member, request, reply)
+      if (member !== backend.self) return forwardUpgrade(backend, member, request, reply)
       const task = findTask(body, query.task)
       return answerExec(backend, { allocation: body.id, task }, query, { request, reply })
     },

@@ -8,7 +8,13 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { ServicePath } from '../names/names.ts'
 import type { CopyFrom, CopyTo } from '../runtime/files.ts'
-import type { LogLine, LogOptions, TaskRef, TaskStats } from '../runtime/runtime.ts'
+import type {
+  ContainerEngine,
+  LogLine,
+  LogOptions,
+  TaskRef,
+  TaskStats,
+} from '../runtime/runtime.ts'
 import type { Session } from '../runtime/session.ts'
 import type { Sealer } from '../secrets/sealer.ts'
 import type { Course, Peak, Sample } from '../usage/history.ts'
@@ -31,6 +37,8 @@ export interface Backend {
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]>
   /** Runs a command beside a task of this node, for somebody who talks with it. Resolves with its exit code. */
   converse(ref: TaskRef, session: Session): Promise<number>
+  /** Undefined if this node is not set up to run containers. */
+  readonly engine?: ContainerEngine | undefined
   /** A tar archive of what is at a path of a task of this node. */
   copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array>
   copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport>

@@ -39,15 +39,18 @@ type Query = Values<typeof query>
 
 const answers = { 200: { mediaType: 'text/plain', lines: lineShape }, ...elsewhere }
 
+const readersOf = new WeakMap<Backend, Set<FastifyReply>>()
+
+/** Lets only so many read logs from an agent at the same time. */
+export function admitReader(backend: Backend, reply: FastifyReply): void {
+  const readers = readersOf.get(backend) ?? new Set()
+  if (readers.size >= httpLimits.logReaders)
+    throw new RequestProblem('overloaded', 'too many clients read logs from this agent already')
+  readersOf.set(backend, readers.add(reply))
+  reply.raw.once('close', () => readers.delete(reply))
+}
+
 export function logRoutes(backend: Backend): Route[] {
-  const readers = new Set<FastifyReply>()
-  /** Lets only so many read logs at the same time. */
-  const admit = (reply: FastifyReply): void => {
-    if (readers.size >= httpLimits.logReaders)
-      throw new RequestProblem('overloaded', 'too many clients read logs from this agent already')
-    readers.add(reply)
-    reply.raw.once('close', () => readers.delete(reply))
-  }
   return [
     route({
       method: 'GET',
@@ -64,7 +67,7 @@ export function logRoutes(backend: Backend): Route[] {
         const isOwnOnly = wasForwarded(request)
         if (isOwnOnly) requireOwn(view, job)
         else requireTasks(requireJob(view, job, query), asked.task)
-        admit(reply)
+        admitReader(backend, reply)
         const lines = readJob({ backend, job, query, isOwnOnly, signal: signalOf(reply) })
         // The headers go out at once, as nodes that do not answer are told about in the text.
         return send(reply, lines, given, marksOfJob(view, job, query), true)
@@ -82,7 +85,7 @@ export function logRoutes(backend: Backend): Route[] {
         if (allocation.member !== backend.self)
           return forward(backend, allocation.member, request, reply, forwarding)
         requireTasks(allocation.body.tasks, asked.task)
-        admit(reply)
+        admitReader(backend, reply)
         const query = readQuery(backend, asked)
         const lines = readInstance(backend, allocation, query, signalOf(reply))
         const tasks = query.tasks ?? allocation.body.tasks

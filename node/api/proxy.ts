@@ -53,19 +53,21 @@ export async function forward(
   return sendAnswer(reply, await ask(backend, member, older, signal, timeoutMs))
 }
 
-/** Passes on a request for a WebSocket, and then whatever the two sides say to each other. */
-export async function forwardWebSocket(
+/** Passes on a request for a WebSocket or for SPDY, and then whatever the two sides say to each other. */
+export async function forwardUpgrade(
   backend: Backend,
   member: MemberId,
   request: FastifyRequest,
   reply: FastifyReply,
+  { timeoutMs = answerTimeoutMs }: Pick<Forwarding, 'timeoutMs'> = {},
 ): Promise<FastifyReply> {
   requireWay(backend, member, request)
-  const names = Object.keys(request.headers).filter((name) => /^(upgrade|sec-websocket)/.test(name))
+  const isPassed = (name: string) => /^(upgrade|sec-websocket|x-stream-protocol)/.test(name)
+  const names = Object.keys(request.headers).filter(isPassed)
   const passed = Object.fromEntries(names.map((name) => [name, request.headers[name]]))
   const headers = { ...passed, connection: 'Upgrade' }
-  const { url } = request
-  const answer = await ask(backend, member, url, signalOf(reply), answerTimeoutMs, { headers })
+  const { url, method } = request
+  const answer = await ask(backend, member, url, signalOf(reply), timeoutMs, { method, headers })
   if (answer.statusCode !== 101) return sendAnswer(reply, answer)
   reply.hijack()
   connect(answer, request.raw.socket)

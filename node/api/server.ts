@@ -33,7 +33,7 @@ import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
 import { type Route, route } from '../http/route.ts'
 import { acceptTls, type Credentials } from '../http/tls.ts'
-import { routeUpgrades, wantsWebSocket } from '../http/upgrade.ts'
+import { routeUpgrades, wantsUpgrade } from '../http/upgrade.ts'
 import { parseYamlOf, withPositions } from '../job-file/positions.ts'
 import { jobSchemaRoute } from '../job-file/schema.ts'
 import { parseJsonJob } from '../job-file/text.ts'
@@ -212,7 +212,7 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
       headersTimeout: Math.min(headersTimeoutMs, requestTimeoutMs),
       connectionsCheckingInterval: requestTimeoutMs,
       maxHeaderSize: httpLimits.headerBytes,
-      shouldUpgradeCallback: wantsWebSocket,
+      shouldUpgradeCallback: wantsUpgrade,
     },
     routerOptions: { maxParamLength: 2 * limits.keyLength },
     clientErrorHandler: answerClientError,

@@ -52,6 +52,8 @@ const use = object({
   nodeId: memberId,
   cpu: measured,
   memory: measured,
+  /** The share of each task that runs. Older agents do not tell it. */
+  tasks: optional(list(taskUse, 64)),
   /** What the job has asked for. */
   asked: object({ cpu: measured, memory: measured }),
   /** The most that its tasks have used, each at its own time, and since when that is known. */
@@ -68,6 +70,7 @@ const usageShape: Shape = {
 }
 
 export type Use = ReturnType<typeof toUse> & {
+  readonly tasks?: readonly (Amounts & { readonly name: string })[]
   readonly most?: Amounts & { readonly since: number }
 }
 
@@ -189,7 +192,10 @@ async function readOwn(
       ({ task }) => peaks?.get(taskKey({ allocation: id, task: task.name })) ?? [],
     )
     const most = { ...sum(highest), since: Math.min(...highest.map(({ at }) => at)) }
-    const use = toUse(own.get(id)!, nodeName(view, view.self), now)
+    const tasks = all.flatMap(({ task, stats }) =>
+      stats ? { name: task.name, cpu: stats.cpu, memory: stats.memory } : [],
+    )
+    const use = { ...toUse(own.get(id)!, nodeName(view, view.self), now), tasks }
     return highest.length === 0 ? use : { ...use, most }
   })
 }

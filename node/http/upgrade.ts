@@ -1,6 +1,6 @@
 /**
- * Answers requests for a WebSocket with the same routes as all others, so that tokens, parameters and refusals are
- * the same, too. A route that takes one calls `acceptWebSocket`.
+ * Answers requests for a WebSocket, or for the SPDY of kubectl, with the same routes as all others, so that tokens,
+ * parameters and refusals are the same, too. A route that takes a WebSocket calls `acceptWebSocket`.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Socket } from 'node:net'
@@ -17,8 +17,8 @@ const keepAliveMs = 15_000
 const closeTimeoutMs = 3_600_000
 
 /** Some HTTP clients offer HTTP/2 with each request. They get their answer as if they had not. */
-export function wantsWebSocket({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
-  return headers.upgrade?.toLowerCase() === 'websocket'
+export function wantsUpgrade({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
+  return /^(websocket|spdy\/3\.1)$/i.test(headers.upgrade ?? '')
 }
 
 export function routeUpgrades(app: FastifyInstance): void {
@@ -35,14 +35,13 @@ export function routeUpgrades(app: FastifyInstance): void {
   })
 }
 
-/** Makes the request a WebSocket that speaks this protocol. */
+/** Makes the request a WebSocket that speaks this protocol, which the client has offered. */
 export function acceptWebSocket(
   request: FastifyRequest,
   reply: FastifyReply,
   protocol: string,
   onOpen: (socket: WebSocket) => void,
 ): FastifyReply {
-  requireWebSocket(request, protocol)
   const options = {
     noServer: true,
     clientTracking: false,
@@ -62,9 +61,14 @@ export function acceptWebSocket(
   return reply
 }
 
-function requireWebSocket({ headers }: FastifyRequest, protocol: string): void {
+/** The protocols that the client would speak over a WebSocket. None if it asks for no WebSocket. */
+export function offeredProtocols({ headers }: FastifyRequest): string[] {
   const offered = headers['sec-websocket-protocol']?.split(',').map((each) => each.trim()) ?? []
-  if (wantsWebSocket({ headers }) && offered.includes(protocol)) return
+  return headers.upgrade?.toLowerCase() === 'websocket' ? offered : []
+}
+
+export function requireWebSocket(request: FastifyRequest, protocol: string): void {
+  if (offeredProtocols(request).includes(protocol)) return
   throw new RequestProblem(
     'upgrade-required',
     `ask for a WebSocket with the protocol ${protocol}`,

@@ -2,6 +2,7 @@
  * What runs tasks: there is one runtime for processes and one for Docker. A runtime starts and stops tasks, and finds
  * those that an earlier agent left running. It decides nothing: restarts, back-off and placement are up to the core.
  */
+import type { Socket } from 'node:net'
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
@@ -9,7 +10,7 @@ import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
 import type { Guard } from './guard/guards.ts'
-import type { Session } from './session.ts'
+import type { Client, Session } from './session.ts'
 
 export interface TaskRef {
   readonly allocation: AllocationId
@@ -164,6 +165,12 @@ export interface ContainerEngine {
   healthCommand(ref: TaskRef): Promise<string[]>
   /** Ends the network that the tasks of an allocation have shared, and so frees its ports. */
   closeNetwork(allocation: AllocationId): Promise<void>
+  /** Lets a client talk with the main process of a running task. Resolves with its exit code, or 0 if it goes on. */
+  attach(ref: TaskRef, client: Client): Promise<number>
+  /** Connects to any TCP port of a running task, whether it is published or not. */
+  connect(ref: TaskRef, port: number): Promise<Socket>
+  /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
+  restartedAt(ref: TaskRef): Promise<number | undefined>
   tidy(policy: TidyPolicy): Promise<void>
 }
 

@@ -7,8 +7,12 @@ import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef, taskKey } from './runtime.ts'
 import { killProcesses } from './task-processes.ts'
 
-export interface Session {
+export interface Session extends Client {
   readonly command: readonly string[]
+}
+
+/** Whoever talks with a program. */
+export interface Client {
   /** The command gets a terminal if this is there. Its stderr is then part of its stdout. */
   readonly terminal: Terminal | undefined
   readonly stdin: Readable

@@ -74,6 +74,8 @@ export function containerOptions(
     ...(spec.user !== undefined && { User: spec.user }),
     ...(spec.directory !== undefined && { WorkingDir: spec.directory }),
     ...(task.spec.stopSignal && { StopSignal: task.spec.stopSignal }),
+    ...(spec.stdin && { OpenStdin: true, StdinOnce: spec.stdin === 'once' }),
+    ...(spec.tty && { Tty: true }),
     Env: Object.entries({
       ...task.env,
       ...gpus?.env,

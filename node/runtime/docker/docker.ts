@@ -58,6 +58,7 @@ import { healthCommandOf } from './health-command.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readContainerLogs } from './logs.ts'
+import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
 
@@ -129,6 +130,7 @@ class DockerRuntime implements Runtime {
       pulls: () => this.#images.pulls(),
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),
+      ...reachInto(this.#docker, (ref) => this.#runningId(ref)),
       tidy: (policy) => tidier.tidy(policy),
     }
     this.#events = new EngineEvents({

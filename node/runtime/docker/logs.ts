@@ -5,7 +5,7 @@ import type { LogLine, LogOptions } from '../runtime.ts'
 import { ask } from './engine/engine.ts'
 import { engineFailure } from './engine/failure.ts'
 import { LineAssembler } from './lines.ts'
-import { FrameReader } from './output.ts'
+import { FrameReader, isFramed, TerminalReader } from './output.ts'
 
 /** How soon a reader notices that the container was started again. */
 const restartPollMs = 500
@@ -96,9 +96,12 @@ async function* read(
 }
 
 async function* linesOf(output: LogStream): AsyncGenerator<readonly LogLine[], void, void> {
-  const frames = new FrameReader()
+  let frames: FrameReader | TerminalReader | undefined
   const lines = new LineAssembler()
-  for await (const chunk of output) yield lines.push(frames.push(chunk))
+  for await (const chunk of output) {
+    frames ??= isFramed(chunk) ? new FrameReader() : new TerminalReader()
+    yield lines.push(frames.push(chunk))
+  }
   yield lines.rest()
 }
 

@@ -30,3 +30,22 @@ export class FrameReader {
     return frames
   }
 }
+
+/** The log of a container with a terminal has no frames, and begins with the digits of a time. */
+export function isFramed(first: Uint8Array): boolean {
+  return first[0]! <= stderrCode + 1
+}
+
+/** The end of a longer line of a terminal is dropped. */
+const terminalLineBytes = 1024 * 1024
+
+/** Makes a frame of each line in the log of a container with a terminal. */
+export class TerminalReader {
+  #rest = ''
+
+  push(chunk: Uint8Array): Frame[] {
+    const lines = (this.#rest + Buffer.from(chunk).toString('latin1')).split(/\r?\n/)
+    this.#rest = lines.pop()!.slice(0, terminalLineBytes)
+    return lines.map((line) => ({ stream: 'stdout', payload: Buffer.from(`${line}\n`, 'latin1') }))
+  }
+}

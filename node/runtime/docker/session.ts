@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { killedCode } from '../exit.ts'
-import { endSession, type Session, sessionMarker } from '../session.ts'
+import { type Client, endSession, type Session, sessionMarker } from '../session.ts'
 import { ask } from './engine/engine.ts'
 import { FrameReader } from './output.ts'
 
@@ -36,7 +36,7 @@ export async function converseInside(
   return await exitCodeOf(exec)
 }
 
-function followSize(exec: Docker.Exec, { terminal }: Session): void {
+export function followSize(exec: Docker.Exec | Docker.Container, { terminal }: Client): void {
   if (terminal === undefined) return
   const apply = () => {
     const { columns: w, rows: h } = terminal.size
@@ -47,7 +47,7 @@ function followSize(exec: Docker.Exec, { terminal }: Session): void {
   apply()
 }
 
-async function passOn(stream: Duplex, session: Session): Promise<void> {
+export async function passOn(stream: Duplex, session: Client): Promise<void> {
   // What the command does not want to read must not hold up the client.
   stream.once('close', () => session.stdin.resume())
   session.stdin.pipe(stream)

@@ -332,6 +332,12 @@ export const dockerSchema = part({
     'Whether programs with the setuid bit, such as `sudo`, get no more rights than their caller.',
     optional(boolean()),
   ),
+  stdin: described(
+    'Keeps the input of the program open, for `kubectl attach`. If it is left out, the input is empty.',
+    optional(choice({ open: 'as long as it runs', once: 'until the first client ends its input' })),
+    'once',
+  ),
+  tty: described('Whether the program has a terminal.', optional(boolean())),
 })
 
 export type DockerSpec = Infer<typeof dockerSchema>

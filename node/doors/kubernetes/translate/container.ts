@@ -31,10 +31,10 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     expand: needsExpansion([...entrypoint, ...args, ...Object.values(env)]) || undefined,
     ...{ directory: container.text('workingDir'), envFrom: unlessEmpty(envFrom), limits },
     ...readNetwork(pod),
+    ...readInput(container),
     ...readSecurity(spec, container),
     ...readMounts(container, volumes, { pod, env }),
   }
-  container.accept('stdin', 'stdinOnce', 'tty')
   container.ignore(
     'terminationMessagePath',
     'the reason of an end is its exit code',
@@ -54,6 +54,14 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
       spec.integer('terminationGracePeriodSeconds') ?? 30,
     ),
     revision: pod.hash,
+  }
+}
+
+function readInput(container: Fields): DockerDraft {
+  const until = container.flag('stdinOnce') ? 'once' : 'open'
+  return {
+    stdin: container.flag('stdin') ? until : undefined,
+    tty: container.flag('tty') || undefined,
   }
 }
 

@@ -1,0 +1,27 @@
+/** Connections to the ports of tasks. */
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+
+/** All addresses are on this machine, which answers at once or never. */
+const connectMs = 2000
+
+/** Tries one way after the other. Rejects with the failure of the first. */
+export async function firstConnection(ways: readonly (() => Promise<Socket>)[]): Promise<Socket> {
+  const failures: unknown[] = []
+  for (const way of ways)
+    try {
+      return await way()
+    } catch (error) {
+      failures.push(error)
+    }
+  throw failures[0] ?? new Error('this agent has no way into the network of the task')
+}
+
+/** Each side may end what it sends, and go on reading. */
+export async function connectTo(host: string, port: number): Promise<Socket> {
+  const socket = connect({ host, port, allowHalfOpen: true, noDelay: true })
+  const giveUp = () => socket.destroy(new Error(`${host}:${port} does not answer`))
+  const timer = setTimeout(giveUp, connectMs)
+  await once(socket, 'connect').finally(() => clearTimeout(timer))
+  return socket
+}
