@@ -14,6 +14,7 @@ import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
+import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
 import { apiToken } from './identity/cluster-key.ts'
@@ -72,7 +73,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
-  return createApi(backend, { onError, credentials, routes })
+  const doors = [kubernetesDoor(backend, onError)]
+  return createApi(backend, { onError, credentials, routes, doors })
 }
 
 function createBackend(parts: BackendParts): Backend {

@@ -61,6 +61,7 @@ export function createView(sources: Sources): ClusterView {
   const { self, membership, replica, placement, range } = sources
   const { inventory } = placement
   const nodeView = (member: MemberId) => viewNode(member, sources)
+  const jobView = (id: JobId) => viewJob(inventory.job(id)!, sources)
   const isLost = lossOf(sources)
   const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
   const allocationView = (placed: Placed) => viewAllocation(placed, isLost, sources)
@@ -80,15 +81,9 @@ export function createView(sources: Sources): ClusterView {
     memberState: (member) => membership.stateOf(member),
     watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
     addressesOf: (member) => inventory.node(member)?.addresses ?? [],
-    jobs: (isWanted = () => true) =>
-      inventory
-        .jobIds()
-        .filter(isWanted)
-        .map((id) => viewJob(inventory.job(id)!, sources)),
-    job: (id) => {
-      const job = inventory.job(id)
-      return job && viewJob(job, sources)
-    },
+    jobs: (isWanted = () => true) => inventory.jobIds().filter(isWanted).map(jobView),
+    jobIds: () => inventory.jobIds(),
+    job: (id) => inventory.job(id) && jobView(id),
     stoppedJobIds: () => stoppedJobIds(replica),
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),

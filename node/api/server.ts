@@ -69,6 +69,8 @@ export interface ApiOptions {
   credentials?: () => Promise<Credentials>
   /** Further routes. */
   routes?: readonly Route[]
+  /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
+  doors?: readonly ((app: FastifyInstance) => Promise<void>)[]
 }
 
 export interface ApiAddress {
@@ -120,6 +122,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     done()
   })
   for (const each of routes) register(app, each)
+  for (const door of options.doors ?? []) app.register(door)
   serveConsole(app, () => agents.list(Date.now()))
   return {
     async listen(host, port) {

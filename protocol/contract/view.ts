@@ -45,6 +45,8 @@ export interface ClusterView {
   addressesOf(member: MemberId): readonly string[]
   /** By id: all, or those with ids that pass. */
   jobs(isWanted?: (id: JobId) => boolean): JobView[]
+  /** Sorted. This costs far less than `jobs`. */
+  jobIds(): readonly JobId[]
   job(id: JobId): JobView | undefined
   /** Jobs that somebody has stopped, while they are kept. Sorted. */
   stoppedJobIds(): JobId[]

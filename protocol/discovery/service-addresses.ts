@@ -61,6 +61,11 @@ export function slotAddress(
   return toText(toNumber(start) + slot)
 }
 
+/** Returns the address that a service gets, unless another name has it already. */
+export function usualAddressOf(service: string, range: AddressRange): string {
+  return range.at(singleAt(hashText(service)) - first)
+}
+
 /** Something that had its address on one side of a partition, where nobody knew that an older one had it, too. */
 export interface MovedAddress {
   readonly job: JobId

@@ -67,6 +67,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     secrets: () => [...cluster.secrets.values()],
     volumes: () => (volumesIn.get(cluster) ?? [{}]).map((each) => ({ ...volumeOf(self), ...each })),
     secret: (name) => cluster.secrets.get(name),
+    jobIds: () => [...cluster.jobs.keys()].sort(),
     documents: () => [],
     record: () => undefined,
     foresee: () => undefined,

@@ -109,9 +109,8 @@ function scheduled(spec: Fields, name: string): Shape {
   const template = spec.child('jobTemplate')
   template.accept('metadata')
   const run = batch(template.child('spec'), name)
-  const history = 'the last 20 runs are kept'
-  spec.ignore('successfulJobsHistoryLimit', history, 3)
-  spec.ignore('failedJobsHistoryLimit', history, 1)
+  // The server shows no more runs than these say.
+  spec.accept('successfulJobsHistoryLimit', 'failedJobsHistoryLimit')
   const [, zone, times = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(
     spec.required('schedule').trim(),
   )!

@@ -1,0 +1,77 @@
+/** PodDisruptionBudgets. They become `update.minHealthy` of the jobs that they select, and they hold back evictions. */
+import type { Fields, KubeObject } from '../objects/object.ts'
+import { selects } from '../objects/selectors.ts'
+import { StatusError } from '../schema/status-error.ts'
+import type { State } from '../store/state.ts'
+import { age } from './columns.ts'
+import { podsIn } from './pods.ts'
+import { type Resource, storedKind, withStatus } from './resource.ts'
+
+const stored = storedKind('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets')
+
+export const budgets: Resource = {
+  ...stored,
+  shortNames: ['pdb'],
+  columns: [
+    ['Min Available', ({ spec }) => spec.minAvailable ?? 'N/A'],
+    ['Max Unavailable', ({ spec }) => spec.maxUnavailable ?? 'N/A'],
+    ['Allowed Disruptions', ({ status }) => status.disruptionsAllowed],
+    age,
+  ],
+  list: (state, scope) =>
+    stored.list(state, scope).map((held) => withStatus(held, statusOf(state, held.object))),
+}
+
+function isHealthy({ metadata, status }: KubeObject): boolean {
+  const isReady = status.conditions.some(
+    (each: Fields) => each.type === 'Ready' && each.status === 'True',
+  )
+  return isReady && metadata.deletionTimestamp === undefined
+}
+
+function statusOf(state: State, { metadata, spec }: KubeObject): Fields {
+  const pods = podsIn(state, metadata.namespace).filter(({ object }) =>
+    selects(spec.selector, object.metadata.labels),
+  )
+  const owners = new Set(pods.map(({ instance }) => instance.owner?.job))
+  const expectedPods = [...owners].reduce((sum, job) => sum + (job?.count ?? 0), 0)
+  const amount = (given: number | string) =>
+    typeof given === 'number' ? given : Math.ceil((expectedPods * Number.parseInt(given, 10)) / 100)
+  const { minAvailable = 0, maxUnavailable } = spec
+  const desiredHealthy =
+    maxUnavailable === undefined
+      ? amount(minAvailable)
+      : Math.max(0, expectedPods - amount(maxUnavailable))
+  const currentHealthy = pods.filter(({ object }) => isHealthy(object)).length
+  const disruptionsAllowed = Math.max(0, currentHealthy - desiredHealthy)
+  return {
+    observedGeneration: metadata.generation,
+    expectedPods,
+    desiredHealthy,
+    currentHealthy,
+    disruptionsAllowed,
+  }
+}
+
+/** Throws 429 if the pod may not be evicted now. `kubectl drain` then tries again. */
+export function requireBudget(state: State, pod: KubeObject): void {
+  const spent = budgets
+    .list(state, pod.metadata.namespace)
+    .find(
+      ({ object }) =>
+        object.status.disruptionsAllowed === 0 &&
+        selects(object.spec.selector, pod.metadata.labels),
+    )
+  if (spent === undefined || !isHealthy(pod)) return
+  const { metadata, status } = spent.object
+  const message =
+    `The disruption budget ${metadata.name} needs ${status.desiredHealthy} healthy ` +
+    `pods and has ${status.currentHealthy} currently`
+  const causes = [{ reason: 'DisruptionBudget', message }]
+  throw new StatusError(
+    429,
+    'TooManyRequests',
+    "Cannot evict pod as it would violate the pod's disruption budget.",
+    { causes },
+  )
+}

@@ -1,0 +1,129 @@
+/** The workloads that keep pods running: Deployments, StatefulSets, DaemonSets and ReplicationControllers. */
+import { condition, type Fields, timeOf, withMetadata } from '../objects/object.ts'
+import { hashOf } from '../store/marks.ts'
+import type { State } from '../store/state.ts'
+import { revisionAnnotation } from '../store/submit.ts'
+import { revisionsOf, type Workload } from '../store/workloads.ts'
+import { age, containers, labelsText, selector } from './columns.ts'
+import type { Column, Resource } from './resource.ts'
+import { countPods, countUpdated, observedBy, workloadKind } from './workload-kind.ts'
+
+const ready: Column = ['Ready', ({ spec, status }) => `${status.readyReplicas}/${spec.replicas}`]
+const plainDeployments = workloadKind('apps/v1', 'Deployment', 'deployments', deploymentStatus)
+
+export const deployments: Resource = {
+  ...plainDeployments,
+  shortNames: ['deploy'],
+  columns: [
+    ready,
+    ['Up-to-date', ({ status }) => status.updatedReplicas],
+    ['Available', ({ status }) => status.availableReplicas],
+    ...[age, ...containers, selector],
+  ],
+  list: (state, scope) =>
+    plainDeployments.list(state, scope).map((held) => {
+      const number = String(revisionsOf(state, held.workload).at(-1)!.number)
+      const annotations = { ...held.object.metadata.annotations, [revisionAnnotation]: number }
+      return { ...held, object: withMetadata(held.object, { annotations }) }
+    }),
+}
+
+function deploymentStatus(workload: Workload, state: State): Fields {
+  const { job, object, written } = workload
+  const counts = countPods(state, workload)
+  const updatedReplicas = countUpdated(state, workload)
+  const missing = job.count - counts.availableReplicas
+  const isAvailable = missing <= mayBeMissing(object.spec)
+  const isDone = missing <= 0 && updatedReplicas === counts.replicas
+  const at = timeOf(written)
+  const available = isAvailable
+    ? { reason: 'MinimumReplicasAvailable', message: 'Deployment has minimum availability.' }
+    : {
+        reason: 'MinimumReplicasUnavailable',
+        message: 'Deployment does not have minimum availability.',
+      }
+  const conditions = [
+    condition('Available', isAvailable, at, available),
+    condition('Progressing', true, at, progressOf(workload, isDone)),
+  ].map((each) => ({ ...each, lastUpdateTime: at }))
+  const unavailable = missing > 0 && { unavailableReplicas: missing }
+  return { ...observedBy(workload), ...counts, updatedReplicas, ...unavailable, conditions }
+}
+
+function mayBeMissing({ replicas, strategy }: Fields): number {
+  const allowed = strategy?.rollingUpdate?.maxUnavailable ?? 0
+  return typeof allowed === 'number'
+    ? allowed
+    : Math.floor((replicas * Number.parseInt(allowed, 10)) / 100)
+}
+
+/** `kubectl rollout status` ends with an error only for the reason `ProgressDeadlineExceeded`. */
+function progressOf({ job, object }: Workload, isDone: boolean): Fields {
+  const { state, reason: message } = job.deployment ?? {}
+  const set = `ReplicaSet "${object.metadata.name}-${hashOf(job.spec)}"`
+  if (object.spec.paused)
+    return { status: 'Unknown', reason: 'DeploymentPaused', message: 'Deployment is paused' }
+  if (isDone)
+    return { reason: 'NewReplicaSetAvailable', message: `${set} has successfully progressed.` }
+  if (state === 'failed' || state === 'reverted')
+    return { status: 'False', reason: 'ProgressDeadlineExceeded', message }
+  return { reason: 'ReplicaSetUpdated', message: `${set} is progressing.` }
+}
+
+export const statefulSets: Resource = {
+  ...workloadKind('apps/v1', 'StatefulSet', 'statefulsets', (workload, state) => {
+    const counts = countPods(state, workload)
+    const updatedReplicas = countUpdated(state, workload)
+    const names = revisionsOf(state, workload).map(
+      ({ hash }) => `${workload.object.metadata.name}-${hash}`,
+    )
+    const isDone = updatedReplicas === counts.replicas
+    return {
+      ...{ ...observedBy(workload), ...counts, updatedReplicas },
+      currentReplicas: isDone ? updatedReplicas : counts.replicas - updatedReplicas,
+      currentRevision: isDone ? names.at(-1) : (names.at(-2) ?? ''),
+      updateRevision: names.at(-1),
+    }
+  }),
+  shortNames: ['sts'],
+  columns: [ready, age, ...containers],
+}
+
+export const daemonSets: Resource = {
+  ...workloadKind('apps/v1', 'DaemonSet', 'daemonsets', (workload, state) => {
+    const { replicas, readyReplicas, availableReplicas } = countPods(state, workload)
+    return {
+      ...observedBy(workload),
+      ...{ desiredNumberScheduled: workload.job.count, currentNumberScheduled: replicas },
+      ...{ numberReady: readyReplicas, numberAvailable: availableReplicas, numberMisscheduled: 0 },
+      updatedNumberScheduled: countUpdated(state, workload),
+    }
+  }),
+  shortNames: ['ds'],
+  columns: [
+    ['Desired', ({ status }) => status.desiredNumberScheduled],
+    ['Current', ({ status }) => status.currentNumberScheduled],
+    ['Ready', ({ status }) => status.numberReady],
+    ['Up-to-date', ({ status }) => status.updatedNumberScheduled],
+    ['Available', ({ status }) => status.numberAvailable],
+    ['Node Selector', ({ spec }) => labelsText(spec.template.spec.nodeSelector)],
+    ...[age, ...containers, selector],
+  ],
+}
+
+export const replicaColumns: readonly Column[] = [
+  ['Desired', ({ spec }) => spec.replicas],
+  ['Current', ({ status }) => status.replicas],
+  ['Ready', ({ status }) => status.readyReplicas],
+  ...[age, ...containers],
+]
+
+export function replicaStatus(workload: Workload, state: State): Fields {
+  return { ...observedBy(workload), ...countPods(state, workload) }
+}
+
+export const replicationControllers: Resource = {
+  ...workloadKind('v1', 'ReplicationController', 'replicationcontrollers', replicaStatus),
+  shortNames: ['rc'],
+  columns: [...replicaColumns, ['Selector', ({ spec }) => labelsText(spec.selector), 'wide']],
+}

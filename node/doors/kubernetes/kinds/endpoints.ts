@@ -1,0 +1,128 @@
+/** Where the instances of Services are reached: at the addresses of their nodes. */
+import type { Stamp } from '../../../../protocol/base/id.ts'
+import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
+import { type Fields, type KubeObject, namedBy, ownedBy, uidOf } from '../objects/object.ts'
+import { instancesIn } from '../store/instances.ts'
+import type { Scope, State } from '../store/state.ts'
+import { age, listed } from './columns.ts'
+import { nodeNameOf } from './pods.ts'
+import type { Resource } from './resource.ts'
+import { nativeNameOf, servicesGone, servicesIn } from './services.ts'
+
+/** One instance of a service, with the ports that it has on its node. */
+interface Target {
+  readonly ip: string
+  readonly isReady: boolean
+  readonly about: Fields
+  readonly ports: readonly Fields[]
+  readonly changed: Stamp
+}
+
+function targetsOf(state: State, service: KubeObject): Target[] {
+  const all = state.once(
+    'services',
+    () => new Map(state.view.services().map((each) => [each.name, each])),
+  )
+  const { namespace } = service.metadata
+  const pods = state.once(`pods by allocation ${namespace}`, () =>
+    Map.groupBy(instancesIn(state, namespace), ({ allocation }) => allocation?.body.id),
+  )
+  const endpoints: ServiceView['endpoints'] =
+    all.get(nativeNameOf(namedBy(service)))?.endpoints ?? []
+  return [...Map.groupBy(endpoints, ({ allocation }) => allocation)].flatMap(
+    ([allocation, ports]) => {
+      const [{ host: ip, healthy: isReady, member }] = ports as [EndpointView]
+      return (pods.get(allocation) ?? []).map(({ name, uid, changed }) => {
+        const about = {
+          nodeName: nodeNameOf(state, member),
+          targetRef: { kind: 'Pod', namespace, name, uid },
+        }
+        return { ip, isReady, about, changed, ports: ports.map((each) => portOf(service, each)) }
+      })
+    },
+  )
+}
+
+function portOf({ spec }: KubeObject, { listen, port, isUdp: isOfUdp }: EndpointView): Fields {
+  const protocol = isOfUdp ? 'UDP' : 'TCP'
+  const name = spec.ports?.find(
+    (each: Fields) => each.port === listen && each.protocol === protocol,
+  )?.name
+  return { name: name ?? '', port, protocol }
+}
+
+function withTargets(state: State, scope: Scope) {
+  const selecting = servicesIn(state, scope).filter(
+    ({ object }) => object.spec.type !== 'ExternalName',
+  )
+  return selecting.map((held) => ({ ...held, targets: targetsOf(state, held.object) }))
+}
+
+function metadataOf(
+  { metadata: { namespace, uid, creationTimestamp, labels } }: KubeObject,
+  name: string,
+) {
+  return {
+    name,
+    namespace: namespace!,
+    uid: uidOf(`${uid} ${name}`),
+    creationTimestamp,
+    labels: labels ?? {},
+  }
+}
+
+export const endpoints: Resource = {
+  ...{ apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', shortNames: ['ep'] },
+  columns: [['Endpoints', ({ subsets = [] }) => listed(subsets.flatMap(placesIn))], age],
+  list: (state, scope) =>
+    withTargets(state, scope).map(({ object, written, targets }) => {
+      const subsets = targets.map(({ ip, isReady, about, ports }) => ({
+        [isReady ? 'addresses' : 'notReadyAddresses']: [{ ip, ...about }],
+        ports,
+      }))
+      const metadata = metadataOf(object, object.metadata.name)
+      const changed = Math.max(0, ...targets.map((each) => each.changed))
+      return {
+        written,
+        changed,
+        object: { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets },
+      }
+    }),
+  gone: servicesGone,
+}
+
+function placesIn({ addresses = [], ports }: Fields): string[] {
+  return (addresses as Fields[]).flatMap(({ ip }) =>
+    ports.map(({ port }: Fields) => `${ip}:${port}`),
+  )
+}
+
+/** All endpoints of a slice have the same ports, so each instance has a slice of its own. */
+export const endpointSlices: Resource = {
+  ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', plural: 'endpointslices' },
+  columns: [
+    ['AddressType', ({ addressType }) => addressType],
+    ['Ports', ({ ports }) => listed(ports.map(({ port }: Fields) => port))],
+    ['Endpoints', (slice) => listed(slice.endpoints[0].addresses)],
+    age,
+  ],
+  list: (state, scope) =>
+    withTargets(state, scope).flatMap(({ object, written, targets }) =>
+      targets.map((target) => ({
+        written,
+        changed: target.changed,
+        object: sliceOf(object, target),
+      })),
+    ),
+}
+
+function sliceOf(service: KubeObject, { ip, isReady, about, ports }: Target): KubeObject {
+  const own = metadataOf(service, `${service.metadata.name}-${about.targetRef.uid.slice(0, 8)}`)
+  const labels = { ...own.labels, 'kubernetes.io/service-name': service.metadata.name }
+  return {
+    ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', ports },
+    metadata: { ...own, labels, ownerReferences: ownedBy(service) },
+    addressType: ip.includes(':') ? 'IPv6' : 'IPv4',
+    endpoints: [{ addresses: [ip], conditions: { ready: isReady, serving: isReady }, ...about }],
+  }
+}

@@ -1,0 +1,111 @@
+/** Events. Nobody records them: they are what the records of allocations tell now, so they go with their pods. */
+import { stampAt } from '../../../../protocol/base/id.ts'
+import type { TaskStatus } from '../../../../protocol/records/allocation.ts'
+import { referenceTo, timeOf, uidOf } from '../objects/object.ts'
+import type { State } from '../store/state.ts'
+import { since } from './columns.ts'
+import { waitingReason, whyItWaits } from './pod-status.ts'
+import { type HeldPod, isTerminating, podsIn } from './pods.ts'
+import { type Held, type Resource, storedKind } from './resource.ts'
+
+const { list, write, remove } = storedKind('v1', 'Event', 'events')
+
+export const events: Resource = {
+  ...{ apiVersion: 'v1', kind: 'Event', plural: 'events', shortNames: ['ev'], write, remove },
+  fields: [
+    ...['kind', 'name', 'namespace', 'uid', 'apiVersion', 'fieldPath'].map(
+      (field) => `involvedObject.${field}`,
+    ),
+    ...['reason', 'type', 'reportingComponent'],
+  ],
+  columns: [
+    ['Last Seen', ({ lastTimestamp }, now) => since(lastTimestamp, now)],
+    ['Type', ({ type }) => type],
+    ['Reason', ({ reason }) => reason],
+    ['Object', ({ involvedObject: it }) => `${it?.kind?.toLowerCase()}/${it?.name}`],
+    ['Message', ({ message }) => message],
+    ['Name', ({ metadata }) => metadata.name, 'wide'],
+  ],
+  list: (state, scope) => [
+    ...list(state, scope),
+    ...podsIn(state, scope).flatMap((pod) =>
+      happeningsOf(state, pod).map((each) => eventOf(pod, each)),
+    ),
+  ],
+}
+
+interface Happening {
+  readonly reason: string
+  readonly message: string
+  readonly at: number
+  readonly isWarning?: boolean
+  readonly container?: string
+}
+
+function happeningsOf(state: State, { instance, object }: HeldPod): Happening[] {
+  const { allocation, created, changed, namespace, name } = instance
+  if (allocation === undefined)
+    return [
+      {
+        reason: 'FailedScheduling',
+        message: whyItWaits(state, instance),
+        at: changed,
+        isWarning: true,
+      },
+    ]
+  const message = `Successfully assigned ${namespace}/${name} to ${object.spec.nodeName}`
+  const stop = {
+    reason: 'Killing',
+    message: `Stopping: ${allocation.body.reason ?? 'it was deleted'}`,
+    at: changed,
+  }
+  return [
+    { reason: 'Scheduled', message, at: created },
+    ...allocation.body.tasks.flatMap((task) =>
+      ofTask(task, changed).map((each) => ({ ...each, container: task.name })),
+    ),
+    ...(isTerminating(instance) ? [stop] : []),
+  ]
+}
+
+function ofTask(task: TaskStatus, at: number): Happening[] {
+  const { name, startedAt, reason, failingCheck } = task
+  const failure = waitingReason(task) === 'CrashLoopBackOff' ? 'BackOff' : 'Failed'
+  return [
+    ...(startedAt === null
+      ? []
+      : [{ reason: 'Started', message: `Started container ${name}`, at: stampAt(startedAt) }]),
+    ...(reason === null
+      ? []
+      : [{ reason: failure, message: `${name}: ${reason}`, at, isWarning: true }]),
+    ...(failingCheck
+      ? [{ reason: 'Unhealthy', message: `${name}: ${failingCheck}`, at, isWarning: true }]
+      : []),
+  ]
+}
+
+function eventOf(
+  { object: pod }: HeldPod,
+  { reason, message, at, isWarning, container }: Happening,
+): Held {
+  const { name, namespace } = pod.metadata
+  const uid = uidOf(`${pod.metadata.uid} ${reason} ${container}`)
+  const time = timeOf(at)
+  const object = {
+    ...{ apiVersion: 'v1', kind: 'Event', reason, message, type: isWarning ? 'Warning' : 'Normal' },
+    metadata: {
+      name: `${name}.${uid.slice(-12)}`,
+      namespace: namespace!,
+      uid,
+      creationTimestamp: time,
+    },
+    involvedObject: {
+      ...referenceTo(pod),
+      namespace,
+      ...(container && { fieldPath: `spec.containers{${container}}` }),
+    },
+    ...{ firstTimestamp: time, lastTimestamp: time, count: 1 },
+    ...{ source: { component: 'starling' }, reportingComponent: 'starling' },
+  }
+  return { object, written: at }
+}

@@ -1,0 +1,133 @@
+/** The status of a pod, from the record of its allocation. */
+import { millisOf } from '../../../../protocol/base/id.ts'
+import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import {
+  hasDoneItsWork,
+  isEnded,
+  type TaskStatus,
+} from '../../../../protocol/records/allocation.ts'
+import { condition, type Fields, timeAt, timeOf } from '../objects/object.ts'
+import { type Instance, patienceMs } from '../store/instances.ts'
+import type { State } from '../store/state.ts'
+
+export function podStatus(state: State, instance: Instance, spec: Fields): Fields {
+  const { allocation, job, slot } = instance
+  const [created, qosClass] = [timeOf(instance.created), qosOf(spec)]
+  if (allocation === undefined) {
+    const why = { reason: 'Unschedulable', message: whyItWaits(state, instance) }
+    return {
+      phase: 'Pending',
+      qosClass,
+      conditions: [condition('PodScheduled', false, created, why)],
+    }
+  }
+  const { body, member } = allocation
+  const hostIP = state.view.node(member)?.body?.host ?? ''
+  const podIP = state.view.slotAddress(job.id, slot) ?? hostIP
+  const isNew = body.runningSince === null && state.now < millisOf(instance.created) + patienceMs
+  const statusesOf = (containers: Fields[] = []) =>
+    containers.map((container) => containerStatus(instance, container, isNew))
+  const [initial, main] = [statusesOf(spec.initContainers), statusesOf(spec.containers)]
+  const since = body.runningSince === null ? created : timeAt(body.runningSince)
+  const isReady = body.healthy && allocation.state === 'running'
+  return {
+    ...{ phase: phaseOf(instance, allocation), qosClass, startTime: created },
+    ...{ hostIP, hostIPs: [{ ip: hostIP }], podIP, podIPs: [{ ip: podIP }] },
+    ...(allocation.state === 'failed' && body.reason !== null && { message: body.reason }),
+    conditions: [
+      condition(
+        'Initialized',
+        initial.every(({ ready, started }) => ready || started),
+        created,
+      ),
+      ...['Ready', 'ContainersReady'].map((type) => condition(type, isReady, since)),
+      condition('PodScheduled', true, created),
+    ],
+    ...(initial.length > 0 && { initContainerStatuses: initial }),
+    containerStatuses: main,
+  }
+}
+
+function phaseOf({ job }: Instance, { state, body }: AllocationView): string {
+  if (job.type === 'batch' && state === 'complete' && body.tasks.every(isNoFailure))
+    return 'Succeeded'
+  if (job.type === 'batch' && state !== 'lost' && isEnded(state)) return 'Failed'
+  const hasRun = body.tasks.some(
+    ({ role = 'main', startedAt }) => role === 'main' && startedAt !== null,
+  )
+  return hasRun ? 'Running' : 'Pending'
+}
+
+function isNoFailure(task: TaskStatus): boolean {
+  return (task.role ?? 'main') !== 'main' || hasDoneItsWork(task)
+}
+
+function qosOf({ containers }: Fields): string {
+  const all = (containers as Fields[]).map(({ resources = {} }) => resources)
+  if (all.every(({ requests, limits }) => !requests && !limits)) return 'BestEffort'
+  const isFixed = ({ requests, limits }: Fields) =>
+    ['cpu', 'memory'].every(
+      (name) => limits?.[name] && (requests?.[name] ?? limits[name]) === limits[name],
+    )
+  return all.every(isFixed) ? 'Guaranteed' : 'Burstable'
+}
+
+/** That takes a search, and mostly all slots of a job wait for the same. So only the first is asked about. */
+export function whyItWaits(state: State, { owner, slot }: Instance): string {
+  return state.once(`why ${owner!.job.id}`, () => {
+    const why = state.view.why(owner!.job.id, slot)
+    const { reason, candidates = [] } = why?.slots.find((each) => each.slot === slot) ?? {}
+    const refusals = [...new Set(candidates.flatMap(({ refusal }) => refusal ?? []))]
+    const fitsNowhere =
+      refusals.length > 0 ? `it fits on no node (${refusals.slice(0, 3).join('; ')})` : undefined
+    return reason ?? why?.note ?? fitsNowhere ?? 'it is being placed'
+  })
+}
+
+function containerStatus(instance: Instance, { name, image = '' }: Fields, isNew: boolean): Fields {
+  const { state, body } = instance.allocation!
+  const task = body.tasks.find((each) => each.name === name)
+  const about = { name, image, imageID: '', restartCount: task?.restarts ?? 0 }
+  if (task === undefined) return { ...about, ready: false, started: false, state: { waiting: {} } }
+  const started = task.state === 'running' && state !== 'lost'
+  const isAnotherWrong = body.tasks.some(
+    (each) => each !== task && (each.failingCheck || each.state === 'backing-off'),
+  )
+  const isWell = started && (body.healthy || (isAnotherWrong && task.failingCheck === undefined))
+  const now = stateOf(instance, task, isNew)
+  const hasEndedBefore = now.terminated === undefined && task.exitCode !== null
+  return {
+    ...{ ...about, started, state: now },
+    ready: task.role === 'init' ? hasDoneItsWork(task) : isWell,
+    lastState: hasEndedBefore ? { terminated: endOf(instance, task) } : {},
+    ...(task.containerId !== null && { containerID: `docker://${task.containerId}` }),
+  }
+}
+
+function stateOf(instance: Instance, task: TaskStatus, isNew: boolean): Fields {
+  const { state, startedAt, reason: message, exitCode } = task
+  if (state === 'running') return { running: { startedAt: timeAt(startedAt ?? 0) } }
+  const isTriedAgain =
+    instance.job.type !== 'batch' && instance.allocation!.state === 'failed' && message !== null
+  if (state === 'exited' && exitCode !== null && !isTriedAgain)
+    return { terminated: endOf(instance, task) }
+  if (message !== null) return { waiting: { reason: waitingReason(task), message } }
+  const isAfterInit = instance.allocation!.body.tasks.some(({ role }) => role === 'init')
+  return { waiting: isNew ? {} : { reason: isAfterInit ? 'PodInitializing' : 'ContainerCreating' } }
+}
+
+export function waitingReason({ reason, exitCode }: TaskStatus): string {
+  if (exitCode !== null) return 'CrashLoopBackOff'
+  if (/\bimage\b/.test(reason ?? '')) return 'ImagePullBackOff'
+  return /secret|variable/.test(reason ?? '') ? 'CreateContainerConfigError' : 'RunContainerError'
+}
+
+/** The record does not say when a task has ended, so this is the time of the record. */
+function endOf(
+  { changed }: Instance,
+  { exitCode, reason: message, startedAt }: TaskStatus,
+): Fields {
+  const reason = exitCode === 0 ? 'Completed' : /memory/.test(message ?? '') ? 'OOMKilled' : 'Error'
+  const started = startedAt !== null && { startedAt: timeAt(startedAt) }
+  return { exitCode, reason, ...(message && { message }), ...started, finishedAt: timeOf(changed) }
+}

@@ -1,0 +1,71 @@
+/** Tells from the records which pods may have gone, for a watch that goes on at another agent. */
+import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Named } from '../objects/object.ts'
+import { parseDocumentName } from '../store/documents.ts'
+import {
+  type Instance,
+  instanceOf,
+  isOver,
+  nameOf,
+  patienceMs,
+  waitingPlace,
+} from '../store/instances.ts'
+import type { State } from '../store/state.ts'
+
+/** A member that has written the list of what it keeps may have forgotten an allocation that a client still knows. */
+export function podsGone(state: State, since: Stamp): Named[] | undefined {
+  if (state.changedSince(kinds.kept, since).length > 0) return undefined
+  const lost = state.view.allocations().filter((each) => each.state === 'lost')
+  const touched = [
+    ...[kinds.spec, kinds.count, kinds.runs].flatMap((kind) =>
+      state.changedSince(kind, since).map(({ ids }) => ids[0]),
+    ),
+    ...state
+      .changedSince(kinds.allocation, since)
+      .flatMap(({ ids }) => state.view.allocation(ids[1])?.body.job ?? []),
+    ...lost.map(({ body }) => body.job),
+  ]
+  const noted = state.stored('pods', undefined).filter(({ stamp }) => stamp >= since)
+  const jobs = [...new Set(touched.map(jobOfRun))]
+  return [
+    ...jobs.flatMap((job) => podsEverOf(state, job, since)),
+    ...noted.map(({ name }) => parseDocumentName(name)!),
+  ]
+}
+
+/** All pods that the job may have had since then. */
+function podsEverOf(state: State, job: string, since: Stamp): Named[] {
+  const isOld = (each: Instance) =>
+    each.allocation!.state === 'complete' && each.job.type !== 'batch' && each.changed < since
+  const all = state.view
+    .allocations({ job })
+    .flatMap((each) => instanceOf(state, undefined, each) ?? [])
+  const history = state.view.history(job).filter(({ value }) => value !== null)
+  const versions = history.flatMap(({ field, value }) =>
+    field === 'spec' ? [value as JobSpec] : [],
+  )
+  const most = Math.max(0, ...history.map(({ value }) => (value as JobSpec).count ?? value))
+  const from = Math.max(since, history.at(-1)?.stamp ?? 0)
+  const bySlot = Map.groupBy(all, ({ slot }) => slot)
+  const waited = [...Array(most).keys()].filter((slot) =>
+    mayHaveWaited(bySlot.get(slot) ?? [], from),
+  )
+  const waiting = versions.flatMap((each) =>
+    waited.map((slot) => nameOf(each, waitingPlace(job, slot))),
+  )
+  return [...all.filter((each) => !isOld(each)), ...waiting]
+}
+
+/** `ofSlot` are its allocations, the oldest first. */
+function mayHaveWaited(ofSlot: readonly Instance[], from: Stamp): boolean {
+  let held = from
+  for (const each of ofSlot) {
+    if (each.created > held + stampAt(patienceMs)) return true
+    if (!isOver(each)) return false
+    held = Math.max(held, each.changed)
+  }
+  return true
+}

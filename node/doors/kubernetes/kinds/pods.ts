@@ -1,0 +1,218 @@
+/** Pods: the allocations of all jobs, and the jobs that were written as a Pod. */
+import type { Millis } from '../../../../protocol/base/id.ts'
+import { stampAt } from '../../../../protocol/base/id.ts'
+import {
+  type Fields,
+  type KubeObject,
+  ownedBy,
+  templateIn,
+  timeAt,
+  timeOf,
+  uidOf,
+  withMetadata,
+  without,
+} from '../objects/object.ts'
+import { invalid } from '../objects/refusals.ts'
+import { isEqual } from '../schema/json.ts'
+import { documentOf } from '../store/documents.ts'
+import { type Instance, instancesIn, isOver, waitingPlace } from '../store/instances.ts'
+import { hashOf } from '../store/marks.ts'
+import type { Scope, State } from '../store/state.ts'
+import { type Plan, planWorkload } from '../store/submit.ts'
+import { templateOfVersion } from '../store/workloads.ts'
+import { age, since } from './columns.ts'
+import { podStatus } from './pod-status.ts'
+import { podsGone } from './pods-gone.ts'
+import type { Deletion, Held, Resource } from './resource.ts'
+
+export interface HeldPod extends Held {
+  readonly instance: Instance
+}
+
+export const pods: Resource = {
+  ...{ apiVersion: 'v1', kind: 'Pod', plural: 'pods', shortNames: ['po'], isInAll: true },
+  fields: [
+    ...['spec.nodeName', 'spec.restartPolicy', 'spec.schedulerName', 'spec.serviceAccountName'],
+    ...['spec.hostNetwork', 'status.phase', 'status.podIP', 'status.nominatedNodeName'],
+  ],
+  columns: [
+    [
+      'Ready',
+      ({ spec, status }) =>
+        `${statusesIn(status).filter(({ ready }) => ready).length}/${spec.containers.length}`,
+    ],
+    ['Status', summaryOf],
+    ['Restarts', restartsOf],
+    age,
+    ['IP', ({ status }) => status.podIP ?? '<none>', 'wide'],
+    ['Node', ({ spec }) => spec.nodeName ?? '<none>', 'wide'],
+    ['Nominated Node', () => '<none>', 'wide'],
+    ['Readiness Gates', () => '<none>', 'wide'],
+  ],
+  list: podsIn,
+  write: (state, object, held) => write(state, object, held as HeldPod | undefined),
+  remove: (state, held, how) => remove(state, held as HeldPod, how),
+  gone: podsGone,
+}
+
+export function podsIn(state: State, scope: Scope): HeldPod[] {
+  return state.once(`pods ${scope}`, () =>
+    instancesIn(state, scope).map((instance) => {
+      const { written, changed } = instance
+      return { instance, object: podOf(state, instance), written, changed }
+    }),
+  )
+}
+
+export function nodeNameOf(state: State, member: string): string {
+  return state.view.node(member)?.body?.name ?? member
+}
+
+export function isTerminating({ allocation, owner, note }: Instance): boolean {
+  if (owner?.object.kind === 'Pod') return false
+  const isDeleted = note?.object.metadata.deletionTimestamp !== undefined
+  return (
+    owner === undefined ||
+    isDeleted ||
+    (allocation?.state === 'stopping' && !endsByItself(allocation.body))
+  )
+}
+
+/** When the main tasks of a batch have ended, it stops its other ones. */
+function endsByItself({ tasks }: { tasks: readonly Fields[] }): boolean {
+  return tasks.every(({ role = 'main', state }) => role !== 'main' || state === 'exited')
+}
+
+function podOf(state: State, instance: Instance): KubeObject {
+  const { allocation, owner, changed } = instance
+  const base = owner?.object.kind === 'Pod' ? owner.object : fromTemplate(state, instance)
+  const spec = {
+    ...base.spec,
+    ...(allocation && { nodeName: nodeNameOf(state, allocation.member) }),
+  }
+  const grace = spec.terminationGracePeriodSeconds
+  const deletion = {
+    deletionTimestamp: timeOf(changed + stampAt(1000 * grace)),
+    deletionGracePeriodSeconds: grace,
+  }
+  const pod = { ...base, spec, status: podStatus(state, instance, spec) }
+  return isTerminating(instance) ? withMetadata(pod, deletion) : pod
+}
+
+function fromTemplate(state: State, instance: Instance): KubeObject {
+  const { name, namespace, uid, owner, job, note } = instance
+  const template =
+    job.run && owner ? templateIn(owner.object) : templateOfVersion(state, owner, job)
+  const { labels, annotations } = note?.object.metadata.labels
+    ? note.object.metadata
+    : { ...template.metadata, labels: { ...template.metadata.labels, ...labelsOf(instance) } }
+  const controller =
+    owner?.object.kind === 'Deployment' ? replicaSetOf(owner.object, hashOf(job)) : owner?.object
+  const metadata = {
+    ...{ name, namespace, uid, creationTimestamp: timeOf(instance.created), labels },
+    ...(annotations && { annotations }),
+    ...(controller && { ownerReferences: ownedBy(controller) }),
+  }
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: template.spec }
+}
+
+/** What the controllers of Kubernetes add to the labels of the template. */
+function labelsOf({ owner, job, name, slot }: Instance): Fields {
+  const kind = owner?.object.kind
+  if (kind === 'Deployment') return { 'pod-template-hash': hashOf(job) }
+  if (kind === 'DaemonSet') return { 'controller-revision-hash': hashOf(job) }
+  if (kind !== 'StatefulSet') return {}
+  return {
+    'controller-revision-hash': `${owner!.object.metadata.name}-${hashOf(job)}`,
+    'statefulset.kubernetes.io/pod-name': name,
+    'apps.kubernetes.io/pod-index': String(slot),
+  }
+}
+
+/** Only the names of the ReplicaSet that stands for one revision of a Deployment. */
+export function replicaSetOf(
+  { metadata: { name, namespace, uid } }: KubeObject,
+  hash: string,
+): KubeObject {
+  const metadata = { name: `${name}-${hash}`, namespace: namespace!, uid: uidOf(`${uid} ${hash}`) }
+  return { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata }
+}
+
+function write(state: State, object: KubeObject, held: HeldPod | undefined): Plan {
+  if (held === undefined) return planWorkload(state, object, undefined)
+  const { owner } = held.instance
+  if (owner?.object.kind === 'Pod') {
+    // The node is a part of the wish only if the client has named it at first.
+    const spec = owner.object.spec.nodeName ? object.spec : without(object.spec, 'nodeName')
+    return planWorkload(state, { ...object, spec }, owner)
+  }
+  const message = 'Forbidden: this pod is an instance of a job. Change its workload instead'
+  if (!isEqual(object.spec.containers, held.object.spec.containers))
+    throw invalid(pods, object.metadata.name, [{ path: 'spec', message }])
+  const isRelabelled = !isEqual(object.metadata.labels, held.object.metadata.labels)
+  const warning =
+    'metadata.labels of this pod do not change which workload owns it, or which Services lead to it'
+  return {
+    documents: noteOn(state, held, object.metadata),
+    warnings: isRelabelled ? [warning] : [],
+  }
+}
+
+function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, isHidden = false) {
+  const { name, uid, labels = {}, annotations, deletionTimestamp } = changed
+  // The note of a slot that waits keeps the uid by which it is found.
+  const found = instance.allocation
+    ? uid
+    : uidOf(waitingPlace(instance.owner!.job.id, instance.slot).id)
+  const metadata = { name, uid: found, labels, annotations, deletionTimestamp }
+  return state.put(documentOf('pods', instance), {
+    object: { apiVersion: 'v1', kind: object.kind, metadata },
+    isHidden,
+  })
+}
+
+/** The note makes the pod `Terminating` at once, so the next eviction counts it as gone. */
+function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
+  const { owner, allocation } = held.instance
+  if (owner === undefined) return {}
+  if (owner.object.kind === 'Pod')
+    return { steps: [{ type: 'delete-job', job: owner.job.id, ifMatch: null, copies: null }] }
+  const isHidden =
+    allocation !== undefined &&
+    (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
+  const metadata = { ...held.object.metadata, deletionTimestamp: timeAt(state.now) }
+  const stops = allocation === undefined || isOver(held.instance) ? [] : [allocation.body.id]
+  return {
+    documents: noteOn(state, held, metadata, isHidden),
+    after: stops.map((id) => ({ type: 'stop-allocation', allocation: id })),
+  }
+}
+
+function statusesIn({ containerStatuses = [] }: Fields): Fields[] {
+  return containerStatuses
+}
+
+/** What `kubectl get pods` prints as the status. */
+function summaryOf({ metadata, status }: KubeObject): string {
+  if (metadata.deletionTimestamp !== undefined) return 'Terminating'
+  const reasonOf = ({ state }: Fields) => state.waiting?.reason ?? state.terminated?.reason
+  const initial: Fields[] = status.initContainerStatuses ?? []
+  const at = status.phase === 'Running' ? -1 : initial.findIndex(({ ready }) => !ready)
+  const hindrance = at < 0 ? undefined : reasonOf(initial[at]!)
+  if (at >= 0 && status.phase !== 'Succeeded')
+    return `Init:${/^(Pod|Container)/.test(hindrance ?? 'Pod') ? `${at}/${initial.length}` : hindrance}`
+  const reasons = statusesIn(status).flatMap((each) => reasonOf(each) ?? [])
+  return (
+    reasons.find((each) => each !== 'Completed' || status.phase === 'Succeeded') ?? status.phase
+  )
+}
+
+function restartsOf({ status }: KubeObject, now: Millis): string {
+  const restarted = statusesIn(status).filter(({ restartCount }) => restartCount > 0)
+  const count = restarted.reduce((sum, { restartCount }) => sum + restartCount, 0)
+  const last = restarted
+    .flatMap(({ state }) => state.running?.startedAt ?? [])
+    .sort()
+    .at(-1)
+  return last === undefined ? String(count) : `${count} (${since(last, now)} ago)`
+}

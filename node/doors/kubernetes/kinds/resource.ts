@@ -1,0 +1,72 @@
+/** What the server has to know of a kind of object. `resources.ts` lists them all. */
+import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
+import { type KubeObject, type Named, namedBy } from '../objects/object.ts'
+import type { Naming } from '../objects/refusals.ts'
+import { documentOf, type Stored } from '../store/documents.ts'
+import type { Scope, State } from '../store/state.ts'
+import type { Plan } from '../store/submit.ts'
+
+export interface Held {
+  /** With its status, and without a `resourceVersion`. */
+  readonly object: KubeObject
+  /** When a person last changed it. A write that names an earlier version is a conflict. */
+  readonly written: Stamp
+  /** When anything about it last changed, if that is later. */
+  readonly changed?: Stamp
+}
+
+export interface Deletion {
+  /** The client wants the object to be gone at once. */
+  readonly isForced: boolean
+}
+
+/** The heading, and what is printed under it. With `wide` it is printed only for `-o wide`. */
+export type Column = readonly [string, (object: KubeObject, now: Millis) => unknown, 'wide'?]
+
+export interface Resource extends Naming {
+  /** Its objects belong to the whole cluster, and to no namespace. */
+  readonly isGlobal?: boolean
+  readonly shortNames?: readonly string[]
+  /** `kubectl get all` lists it. */
+  readonly isInAll?: boolean
+  /** What a field selector may name, besides name and namespace. */
+  readonly fields?: readonly string[]
+  /** Those that follow the name. */
+  readonly columns: readonly Column[]
+  /** In any order. Of two objects with one name the first counts. */
+  list(state: State, scope: Scope): readonly Held[]
+  /** Left out if clients cannot write it. The object is valid and has its defaults. Throws a StatusError. */
+  write?(state: State, object: KubeObject, held: Held | undefined): Plan
+  remove?(state: State, held: Held, how: Deletion): Plan
+  /**
+   * All objects that may have been deleted since then, and perhaps more. Left out, or undefined, if the records do not
+   * tell. Then a watch that comes from another agent has to begin with a list.
+   */
+  gone?(state: State, since: Stamp): readonly Named[] | undefined
+}
+
+export function heldIn(stored: Stored): Held {
+  return { object: stored.content().object, written: stored.stamp }
+}
+
+/** A kind whose objects are documents and nothing else. `warning` tells each writer what they do not do. */
+export function storedKind(apiVersion: string, kind: string, plural: string, warning?: string) {
+  const nameOf = (object: KubeObject) => documentOf(plural, namedBy(object))
+  return {
+    ...{ apiVersion, kind, plural },
+    list: (state: State, scope: Scope): Held[] => state.stored(plural, scope).map(heldIn),
+    write: (state: State, object: KubeObject): Plan => ({
+      documents: state.put(nameOf(object), { object }),
+      warnings:
+        warning === undefined ? [] : [`${kind} ${object.metadata.name} is stored, but ${warning}`],
+    }),
+    remove: (state: State, { object }: Held): Plan => ({
+      documents: state.put(nameOf(object), null),
+    }),
+    gone: (state: State, since: Stamp): Named[] => state.deletedSince(plural, since),
+  }
+}
+
+export function withStatus(held: Held, status: object): Held {
+  return { ...held, object: { ...held.object, status } }
+}

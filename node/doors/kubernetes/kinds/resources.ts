@@ -1,0 +1,78 @@
+/** All kinds that are served. Of two versions of a group the first is the preferred one. */
+import type { KubeObject } from '../objects/object.ts'
+import { cronJobs, jobs } from './batches.ts'
+import { budgets } from './budgets.ts'
+import { claims } from './claims.ts'
+import { daemonSets, deployments, replicationControllers, statefulSets } from './controllers.ts'
+import { endpointSlices, endpoints } from './endpoints.ts'
+import { events } from './events.ts'
+import { namespaces } from './namespaces.ts'
+import { nodes } from './nodes.ts'
+import { pods } from './pods.ts'
+import type { Held, Resource } from './resource.ts'
+import { controllerRevisions, replicaSets } from './revisions.ts'
+import { services } from './services.ts'
+import { configMaps, secrets } from './settings.ts'
+import { autoscalers, fromFirstAutoscaler, storedOnly, toFirstAutoscaler } from './stored-only.ts'
+
+/** In the order in which `kubectl get all` prints them. Each object is in exactly one of these. */
+export const currentResources: readonly Resource[] = [
+  ...[
+    pods,
+    replicationControllers,
+    services,
+    configMaps,
+    secrets,
+    claims,
+    endpoints,
+    events,
+    namespaces,
+    nodes,
+  ],
+  ...[daemonSets, deployments, replicaSets, statefulSets, controllerRevisions],
+  ...[autoscalers, cronJobs, jobs, budgets, endpointSlices, ...storedOnly],
+]
+
+export const resources: readonly Resource[] = [
+  ...currentResources,
+  olderVersion(autoscalers, 'autoscaling/v1', toFirstAutoscaler, fromFirstAutoscaler),
+  // kubectl 1.20 knows no other version of these.
+  olderVersion(cronJobs, 'batch/v1beta1'),
+  olderVersion(budgets, 'policy/v1beta1'),
+]
+
+type Convert = (object: KubeObject, live?: KubeObject) => KubeObject
+type Converted = Held & { readonly current: Held }
+
+function same(object: KubeObject): KubeObject {
+  return object
+}
+
+/** The same objects under another version. */
+function olderVersion(
+  of: Resource,
+  apiVersion: string,
+  to: Convert = same,
+  from: Convert = same,
+): Resource {
+  return {
+    ...{ ...of, apiVersion },
+    list: (state, scope) =>
+      of.list(state, scope).map(
+        (current): Converted => ({
+          ...current,
+          current,
+          object: { ...to(current.object), apiVersion },
+        }),
+      ),
+    write(state, object, held) {
+      const current = (held as Converted | undefined)?.current
+      return of.write!(
+        state,
+        { ...from(object, current?.object), apiVersion: of.apiVersion },
+        current,
+      )
+    },
+    remove: (state, held, how) => of.remove!(state, (held as Converted).current, how),
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * The revisions of workloads, from which `kubectl rollout` reads their history: ReplicaSets and ControllerRevisions.
+ */
+import type { Stamp } from '../../../../protocol/base/id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { type KubeObject, ownedBy, withMetadata } from '../objects/object.ts'
+import { forbidden } from '../objects/refusals.ts'
+import type { Revision } from '../store/documents.ts'
+import type { Scope, State } from '../store/state.ts'
+import { type Plan, revisionAnnotation } from '../store/submit.ts'
+import { revisionsOf, type Workload, workloadsIn } from '../store/workloads.ts'
+import { age, selector } from './columns.ts'
+import { replicaColumns, replicaStatus } from './controllers.ts'
+import { replicaSetOf } from './pods.ts'
+import type { Held, Resource } from './resource.ts'
+import { countPods, type HeldWorkload, heldWorkload, workloadKind } from './workload-kind.ts'
+
+interface HeldRevision extends HeldWorkload {
+  readonly revision: Revision
+}
+
+const ownSets = workloadKind('apps/v1', 'ReplicaSet', 'replicasets', replicaStatus)
+
+export const replicaSets: Resource = {
+  ...ownSets,
+  shortNames: ['rs'],
+  columns: [...replicaColumns, selector],
+  list: (state, scope) => [
+    ...ownSets.list(state, scope),
+    ...revisionsIn(state, scope, ['Deployment'], asReplicaSet),
+  ],
+  write(state, object, held) {
+    if (held === undefined || !('revision' in held)) return ownSets.write(state, object, held)
+    throw forbidden(
+      replicaSets,
+      object.metadata.name,
+      'it is a revision of a Deployment, so change that one',
+    )
+  },
+  remove: (state, held) =>
+    'revision' in held ? drop(state, held as HeldRevision) : ownSets.remove(state, held),
+  gone: (state, since) => (mayHaveDropped(state, since) ? undefined : []),
+}
+
+export const controllerRevisions: Resource = {
+  ...{ apiVersion: 'apps/v1', kind: 'ControllerRevision', plural: 'controllerrevisions' },
+  columns: [
+    [
+      'Controller',
+      ({
+        metadata: {
+          ownerReferences: [by],
+        },
+      }) => `${by.kind.toLowerCase()}.apps/${by.name}`,
+    ],
+    ['Revision', ({ revision }) => revision],
+    age,
+  ],
+  list: (state, scope) =>
+    revisionsIn(state, scope, ['StatefulSet', 'DaemonSet'], asControllerRevision),
+  gone: (state, since) => (mayHaveDropped(state, since) ? undefined : []),
+}
+
+type Present = (state: State, workload: Workload, revision: Revision) => KubeObject
+
+function revisionsIn(state: State, scope: Scope, of: readonly string[], present: Present): Held[] {
+  const workloads = workloadsIn(state, scope).filter(({ object }) => of.includes(object.kind))
+  return workloads.flatMap((workload) => {
+    const held = heldWorkload(state, workload, {})
+    return revisionsOf(state, workload).map((revision): HeldRevision => {
+      const origin = {
+        creationTimestamp: revision.createdAt,
+        ownerReferences: ownedBy(workload.object),
+      }
+      return { ...held, revision, object: withMetadata(present(state, workload, revision), origin) }
+    })
+  })
+}
+
+function asReplicaSet(state: State, workload: Workload, revision: Revision): KubeObject {
+  const { hash, number, template } = revision
+  const { selector, minReadySeconds } = workload.object.spec
+  const marked = (labels: object) => ({ ...labels, 'pod-template-hash': hash })
+  const labels = marked(template.metadata.labels)
+  const counts = countPods(state, workload, hash)
+  const isNewest = revision === revisionsOf(state, workload).at(-1)
+  const annotations = { ...revision.annotations, [revisionAnnotation]: String(number) }
+  return {
+    ...withMetadata(replicaSetOf(workload.object, hash), { labels, annotations, generation: 1 }),
+    spec: {
+      replicas: isNewest ? workload.job.count : counts.replicas,
+      ...(minReadySeconds && { minReadySeconds }),
+      selector: { ...selector, matchLabels: marked(selector.matchLabels) },
+      template: { ...template, metadata: { ...template.metadata, labels } },
+    },
+    status: { ...counts, observedGeneration: 1 },
+  }
+}
+
+function asControllerRevision(_: State, { object }: Workload, revision: Revision): KubeObject {
+  const { hash, number, template, annotations = {} } = revision
+  const labels = { ...template.metadata.labels, 'controller-revision-hash': hash }
+  const named = withMetadata(replicaSetOf(object, hash), { labels, annotations })
+  const data = { spec: { template: { $patch: 'replace', ...template } } }
+  return { ...named, kind: 'ControllerRevision', revision: number, data }
+}
+
+function drop(state: State, { workload, revision, object }: HeldRevision): Plan {
+  const all = revisionsOf(state, workload)
+  if (revision.hash === all.at(-1)!.hash || object.status.replicas > 0)
+    throw forbidden(
+      replicaSets,
+      object.metadata.name,
+      'its Deployment uses it, so delete or restart that one',
+    )
+  const revisions = all.filter(({ hash }) => hash !== revision.hash)
+  return {
+    documents: state.put(workload.job.id, {
+      object: workload.object,
+      revisions,
+      droppedAt: state.stamp,
+    }),
+  }
+}
+
+/** Nothing keeps the names of revisions that are gone. */
+function mayHaveDropped(state: State, since: Stamp): boolean {
+  const hasDropped = ({ content, written }: Workload) =>
+    (content ? (content.droppedAt ?? 0) : written) >= since
+  const isStopped = state.changedSince(kinds.spec, since).some(({ isDeletion }) => isDeletion)
+  return isStopped || workloadsIn(state, undefined).some(hasDropped)
+}

@@ -1,0 +1,132 @@
+/** Services. Each has the address that its name has in the cluster. */
+import type { Stamp } from '../../../../protocol/base/id.ts'
+import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
+import { usualAddressOf } from '../../../../protocol/discovery/service-addresses.ts'
+import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
+import { withDefaults } from '../objects/defaults.ts'
+import { type Fields, type Named, namedBy, uidOf, without } from '../objects/object.ts'
+import { forbidden, invalid } from '../objects/refusals.ts'
+import { selectedTag } from '../store/marks.ts'
+import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import { sentenceOf } from '../store/submit.ts'
+import { type Workload, workloadsIn } from '../store/workloads.ts'
+import { folderOf } from '../translate/names.ts'
+import { checkService } from '../translate/services.ts'
+import { age, labelsText, listed } from './columns.ts'
+import { type Held, type Resource, storedKind } from './resource.ts'
+import { withSettings } from './settings.ts'
+import { versionsSince } from './workload-kind.ts'
+
+const stored = withSettings(storedKind('v1', 'Service', 'services'))
+
+export const services: Resource = {
+  ...stored,
+  ...{ shortNames: ['svc'], isInAll: true, fields: ['spec.clusterIP', 'spec.type'] },
+  columns: [
+    ['Type', ({ spec }) => spec.type],
+    ['Cluster-IP', ({ spec }) => spec.clusterIP ?? '<none>'],
+    [
+      'External-IP',
+      ({ spec }) => spec.externalName ?? (spec.type === 'LoadBalancer' ? '<pending>' : '<none>'),
+    ],
+    ['Port(s)', ({ spec }) => listed(spec.ports?.map(portText))],
+    age,
+    ['Selector', ({ spec }) => labelsText(spec.selector), 'wide'],
+  ],
+  list: servicesIn,
+  write(state, object, held) {
+    if (held && 'offeredBy' in held) throw isPartOfJob(held)
+    const { clusterIP } = object.spec
+    const spec =
+      clusterIP === 'None' ? object.spec : without(object.spec, 'clusterIP', 'clusterIPs')
+    const { refusals, warnings } = checkService({ ...object, spec })
+    if (refusals.length > 0) throw invalid(services, object.metadata.name, refusals)
+    const address = addressOf(state, namedBy(object))
+    const isOther = ![undefined, 'None', address].includes(clusterIP)
+    const other = isOther
+      ? [`spec.clusterIP is ignored: the address follows from the name, and is ${address}`]
+      : []
+    return {
+      ...stored.write(state, { ...object, spec }, held),
+      warnings: [...warnings.map(sentenceOf), ...other],
+    }
+  },
+  remove(state, held) {
+    if ('offeredBy' in held) throw isPartOfJob(held)
+    return stored.remove(state, held)
+  },
+  gone: servicesGone,
+}
+
+function isPartOfJob(held: Held) {
+  const why = `it is a part of the job ${(held as NativeService).offeredBy}, so change or delete that one`
+  return forbidden(services, held.object.metadata.name, why)
+}
+
+export function servicesGone(state: State, since: Stamp): Named[] {
+  const ofJobs = versionsSince(state, since).flatMap((job) =>
+    job.services.map(({ name }) => ({ namespace: namespaceOf(job.id), name })),
+  )
+  return [...stored.gone(state, since), ...ofJobs]
+}
+
+function portText({ port, nodePort, protocol }: Fields): string {
+  return `${port}${nodePort ? `:${nodePort}` : ''}/${protocol}`
+}
+
+export function nativeNameOf({ namespace, name }: Named): string {
+  return [folderOf(namespace), name].filter(Boolean).join('/')
+}
+
+/** A Service that selects nothing yet is told the address that it will get, unless another name takes it first. */
+function addressOf(state: State, named: Named): string {
+  const name = nativeNameOf(named)
+  const given = state.once('addresses', () => state.view.addresses()).get(name)
+  return given ?? usualAddressOf(name, rangeOf(state.view.node(state.view.self)?.body ?? {}))
+}
+
+export function servicesIn(state: State, scope: Scope): Held[] {
+  const native = workloadsIn(state, scope).flatMap(servicesOfJob)
+  return [...stored.list(state, scope), ...native].map((held) => {
+    const { spec } = held.object
+    const clusterIP = spec.clusterIP ?? addressOf(state, namedBy(held.object))
+    const address = spec.type !== 'ExternalName' && { clusterIP, clusterIPs: [clusterIP] }
+    return {
+      ...held,
+      object: { ...held.object, spec: { ...spec, ...address }, status: { loadBalancer: {} } },
+    }
+  })
+}
+
+interface NativeService extends Held {
+  readonly offeredBy: string
+}
+
+function servicesOfJob({ job: { id, spec: job }, object, written }: Workload): NativeService[] {
+  const own = job.services.filter(({ tags }) => !tags.includes(selectedTag))
+  const { namespace, uid, creationTimestamp } = object.metadata
+  return [...Map.groupBy(own, ({ name }) => name)].map(([name, offers]) => {
+    const ports = offers.flatMap((offer) => {
+      const port = listenPortOf(job.tasks, offer)
+      const protocol = isUdp(job.tasks, offer) ? 'UDP' : 'TCP'
+      return port === undefined
+        ? []
+        : [{ name: offer.port, port, targetPort: offer.port, protocol }]
+    })
+    const metadata = {
+      name,
+      namespace: namespace!,
+      uid: uidOf(`${uid} ${name}`),
+      creationTimestamp,
+    }
+    const spec = {
+      selector: object.spec.selector?.matchLabels,
+      ...(ports.length > 0 ? { ports } : { clusterIP: 'None' }),
+    }
+    return {
+      offeredBy: id,
+      written,
+      object: withDefaults({ apiVersion: 'v1', kind: 'Service', metadata, spec }),
+    }
+  })
+}

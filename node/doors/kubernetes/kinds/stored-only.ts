@@ -1,0 +1,118 @@
+/** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
+import type { Fields, KubeObject } from '../objects/object.ts'
+import { forbidden } from '../objects/refusals.ts'
+import { age, listed } from './columns.ts'
+import { type Column, type Resource, storedKind, withStatus } from './resource.ts'
+
+const noRights =
+  'it neither grants nor restricts anything yet: whoever has the token may do everything'
+const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
+const noRoutes = 'it does nothing yet: no request is routed by it'
+const [rbac, networking] = ['rbac.authorization.k8s.io/v1', 'networking.k8s.io/v1']
+const role: Column = ['Role', ({ roleRef }) => `${roleRef?.kind}/${roleRef?.name}`]
+
+function kept(
+  apiVersion: string,
+  kind: string,
+  warning: string | undefined,
+  more: Partial<Resource> = {},
+): Resource {
+  const plural = kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')
+  return { ...storedKind(apiVersion, kind, `${plural}s`, warning), columns: [age], ...more }
+}
+
+const ingresses = kept(networking, 'Ingress', noRoutes, {
+  shortNames: ['ing'],
+  columns: [
+    ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],
+    ['Hosts', ({ spec }) => spec?.rules?.map(({ host = '*' }: Fields) => host).join(',') ?? '*'],
+    ['Address', () => ''],
+    ['Ports', ({ spec }) => listed(spec?.tls ? [80, 443] : [80])],
+    age,
+  ],
+})
+
+const networkPolicies: Resource = kept(networking, 'NetworkPolicy', undefined, {
+  shortNames: ['netpol'],
+  write(_, { metadata }) {
+    const why =
+      'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or ' +
+      'use the firewalls of the nodes'
+    throw forbidden(networkPolicies, metadata.name, why)
+  },
+})
+
+export const storedOnly: readonly Resource[] = [
+  kept('v1', 'ServiceAccount', noRights, { shortNames: ['sa'] }),
+  kept(rbac, 'Role', noRights),
+  kept(rbac, 'RoleBinding', noRights, { columns: [role, age] }),
+  kept(rbac, 'ClusterRole', noRights, { isGlobal: true }),
+  kept(rbac, 'ClusterRoleBinding', noRights, { isGlobal: true, columns: [role, age] }),
+  ingresses,
+  kept(networking, 'IngressClass', noRoutes, { isGlobal: true }),
+  networkPolicies,
+  kept('v1', 'PersistentVolume', noVolumes, { isGlobal: true, shortNames: ['pv'] }),
+  kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
+  kept('scheduling.k8s.io/v1', 'PriorityClass', 'it changes the priority of no job', {
+    isGlobal: true,
+    shortNames: ['pc'],
+  }),
+  kept('v1', 'ResourceQuota', 'it limits nothing', { shortNames: ['quota'] }),
+  kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),
+  kept('v1', 'PodTemplate', undefined),
+  kept(
+    'coordination.k8s.io/v1',
+    'Lease',
+    'it is no lock: two agents may give it to two holders at once',
+  ),
+]
+
+const scalers = storedKind(
+  'autoscaling/v2',
+  'HorizontalPodAutoscaler',
+  'horizontalpodautoscalers',
+  'it does nothing yet: use `kubectl scale`',
+)
+
+export const autoscalers: Resource = {
+  ...{ ...scalers, shortNames: ['hpa'], isInAll: true },
+  columns: [
+    ['Reference', ({ spec }) => `${spec.scaleTargetRef?.kind}/${spec.scaleTargetRef?.name}`],
+    ['Targets', () => '<unknown>'],
+    ['MinPods', ({ spec }) => spec.minReplicas],
+    ['MaxPods', ({ spec }) => spec.maxReplicas],
+    ['Replicas', ({ status }) => status.currentReplicas],
+    age,
+  ],
+  list: (state, scope) =>
+    scalers
+      .list(state, scope)
+      .map((held) => withStatus(held, { currentReplicas: 0, desiredReplicas: 0 })),
+}
+
+const isOfCpu = ({ resource }: Fields) =>
+  resource?.name === 'cpu' && resource.target?.type === 'Utilization'
+
+/** `autoscaling/v1` knows only a target for the CPU. */
+export function toFirstAutoscaler({
+  spec: { metrics = [], behavior: _, ...spec },
+  ...rest
+}: KubeObject): KubeObject {
+  const targetCPUUtilizationPercentage = metrics.find(isOfCpu)?.resource.target.averageUtilization
+  return {
+    ...rest,
+    spec: { ...spec, ...(targetCPUUtilizationPercentage && { targetCPUUtilizationPercentage }) },
+  }
+}
+
+/** What the first version cannot express stays as it is in `live`. */
+export function fromFirstAutoscaler(object: KubeObject, live: KubeObject | undefined): KubeObject {
+  const { targetCPUUtilizationPercentage: averageUtilization, ...spec } = object.spec
+  const others = (live?.spec.metrics ?? []).filter((each: Fields) => !isOfCpu(each))
+  const cpu = {
+    type: 'Resource',
+    resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
+  }
+  const metrics = averageUtilization === undefined ? others : [cpu, ...others]
+  return { ...object, spec: { ...live?.spec, ...spec, metrics } }
+}

@@ -1,0 +1,110 @@
+/** What all kinds have in common whose objects are jobs. */
+import type { Stamp } from '../../../../protocol/base/id.ts'
+import { isProven } from '../../../../protocol/records/allocation.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import {
+  type Fields,
+  type KubeObject,
+  type Named,
+  withMetadata,
+  without,
+} from '../objects/object.ts'
+import { type Instance, instancesOf } from '../store/instances.ts'
+import { hashOf } from '../store/marks.ts'
+import { namespaceOf, type Scope, type State } from '../store/state.ts'
+import { type Plan, planWorkload, revisionAnnotation } from '../store/submit.ts'
+import { identityOf, type Workload, workloadsIn } from '../store/workloads.ts'
+import { isTerminating } from './pods.ts'
+import type { Held } from './resource.ts'
+
+export interface HeldWorkload extends Held {
+  readonly workload: Workload
+}
+
+type StatusOf = (workload: Workload, state: State) => Fields
+
+export function workloadKind(apiVersion: string, kind: string, plural: string, statusOf: StatusOf) {
+  return {
+    ...{ apiVersion, kind, plural, isInAll: true },
+    list: (state: State, scope: Scope): HeldWorkload[] =>
+      workloadsIn(state, scope)
+        .filter(({ object }) => object.kind === kind)
+        .map((workload) => heldWorkload(state, workload, statusOf(workload, state))),
+    write: (state: State, object: KubeObject, held: Held | undefined): Plan =>
+      planWorkload(state, withoutRevision(object), (held as HeldWorkload | undefined)?.workload),
+    remove(_: State, held: Held): Plan {
+      const job = (held as HeldWorkload).workload.job.id
+      return { steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] }
+    },
+    gone: (state: State, since: Stamp): Named[] =>
+      versionsSince(state, since).flatMap((job) => {
+        const identity = identityOf(job)
+        return identity.kind === kind
+          ? [{ namespace: namespaceOf(job.id), name: identity.name }]
+          : []
+      }),
+  }
+}
+
+/** All versions that are kept of the jobs that have been changed or stopped since then. */
+export function versionsSince(state: State, since: Stamp): JobSpec[] {
+  const ids = new Set(state.changedSince(kinds.spec, since).map(({ ids: [id] }) => id))
+  const history = [...ids].flatMap((id) => state.view.history(id))
+  return history.flatMap(({ field, value }) =>
+    field === 'spec' && value ? [value as JobSpec] : [],
+  )
+}
+
+export function heldWorkload(state: State, workload: Workload, status: Fields): HeldWorkload {
+  const { object, written, job } = workload
+  const findings = [kinds.proven, kinds.outcomes, kinds.runs].map((kind) =>
+    state.stampOf(kind.key(job.id)),
+  )
+  const changed = instancesOf(state, workload).reduce(
+    (last, each) => Math.max(last, each.changed),
+    Math.max(...findings),
+  )
+  return { workload, written, changed, object: { ...object, status } }
+}
+
+function withoutRevision(object: KubeObject): KubeObject {
+  const annotations = without(object.metadata.annotations ?? {}, revisionAnnotation)
+  if (Object.keys(annotations).length > 0) return withMetadata(object, { annotations })
+  return { ...object, metadata: without(object.metadata, 'annotations') }
+}
+
+export interface Counts {
+  readonly replicas: number
+  readonly readyReplicas: number
+  readonly availableReplicas: number
+}
+
+/** Counts the pods that are not on their way out: all, or those of one revision. */
+export function countPods(state: State, workload: Workload, hash?: string): Counts {
+  const isCounted = (each: Instance) =>
+    !isTerminating(each) && (hash ?? hashOf(each.job)) === hashOf(each.job)
+  const counted = instancesOf(state, workload).filter(isCounted)
+  const running = counted.flatMap(({ allocation }) =>
+    allocation?.state === 'running' ? [allocation.body] : [],
+  )
+  const readyReplicas = running.filter(({ healthy }) => healthy).length
+  return {
+    replicas: counted.length,
+    readyReplicas,
+    availableReplicas: running.filter(isProven).length,
+  }
+}
+
+/** How many pods do what the newest version asks for. After `starling restart` none of the old ones does. */
+export function countUpdated(state: State, workload: Workload): number {
+  const { job } = workload
+  if (hashOf(job.activeSpec) !== hashOf(job.spec)) return 0
+  return instancesOf(state, workload).filter(
+    (each) => !isTerminating(each) && (each.allocation?.isCurrent ?? true),
+  ).length
+}
+
+export function observedBy({ object, isBehind }: Workload): { observedGeneration: number } {
+  return { observedGeneration: object.metadata.generation - (isBehind ? 1 : 0) }
+}

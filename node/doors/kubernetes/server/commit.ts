@@ -1,0 +1,30 @@
+/** Writes what a request has planned, and then brings the jobs of its namespace in line. */
+import { refusedByCore } from '../objects/refusals.ts'
+import { alignments } from '../store/align.ts'
+import type { Plan } from '../store/submit.ts'
+import { surroundingPlurals } from '../store/workloads.ts'
+import type { Call } from './call.ts'
+
+/** Resolves with warnings about jobs that could not follow. Throws what the core has refused. */
+export async function commit(
+  call: Call,
+  name: string,
+  plan: Plan,
+  isDryRun: boolean,
+): Promise<string[]> {
+  const { store, resource, namespace } = call
+  const problem = await store.commit(plan, isDryRun)
+  if (problem !== undefined) throw refusedByCore(resource, name, problem)
+  if (isDryRun || !plan.documents?.length || !surroundingPlurals.includes(resource.plural))
+    return []
+  const corrections = alignments(store.state(), namespace!)
+  const problems = await Promise.all(corrections.map((each) => store.commit(each)))
+  // What has lost against another write is tried again by the chores.
+  const refused = problems.filter((each) => each?.code === 'invalid')
+  return [
+    ...corrections.flatMap(({ warnings = [] }) => warnings),
+    ...refused.map(
+      (each) => `a job stays as it is, because ${refusedByCore(resource, name, each!).message}`,
+    ),
+  ]
+}

@@ -1,0 +1,139 @@
+/** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
+import { requireBudget } from '../kinds/budgets.ts'
+import { permanentNamespaces } from '../kinds/namespaces.ts'
+import type { Held } from '../kinds/resource.ts'
+import { currentResources } from '../kinds/resources.ts'
+import { type Fields, timeAt, withMetadata, without } from '../objects/object.ts'
+import { forbidden, groupOf, notAllowed, refusedByCore } from '../objects/refusals.ts'
+import { checkFields } from '../schema/check.ts'
+import type { Json } from '../schema/json.ts'
+import type { State } from '../store/state.ts'
+import type { Plan } from '../store/submit.ts'
+import { workloadsIn } from '../store/workloads.ts'
+import { bodyOf, type Call, isDryRun, numberOf, objectIn, success, warn } from './call.ts'
+import { commit } from './commit.ts'
+import { find, findOrRefuse, objectsOf, selectionOf, shown } from './read.ts'
+import { requireVersion } from './write.ts'
+
+export function deleteOne(call: Call): Promise<Fields> {
+  const options = optionsOf(call)
+  return call.store.inTurn(call.namespace, async () => {
+    const state = call.store.state()
+    const held = findOrRefuse(state, call)
+    await remove(call, state, held, options)
+    const left = isDryRun(call, options.dryRun) ? undefined : find(call.store.state(), call)
+    const { name, uid } = held.object.metadata
+    // Typed clients expect a Pod or a Service back, and a Status for other kinds.
+    if (left !== undefined || /^(Pod|Service|ServiceAccount)$/.test(call.resource.kind))
+      return shown(left ?? held)
+    return success({
+      name,
+      uid,
+      group: groupOf(call.resource.apiVersion),
+      kind: call.resource.plural,
+    })
+  })
+}
+
+export function deleteSelected(call: Call): Promise<Fields> {
+  const { resource, namespace } = call
+  if (resource.isGlobal ? resource.kind === 'Namespace' : namespace === undefined)
+    throw notAllowed('name one namespace: they are not all emptied by one request')
+  const [options, selection] = [optionsOf(call), selectionOf(call)]
+  return call.store.inTurn(namespace, async () => {
+    for (const { object } of selection.of(call.store.state()).values()) {
+      const state = call.store.state()
+      const held = find(state, { ...call, name: object.metadata.name })
+      if (held !== undefined) await remove(call, state, held, options)
+    }
+    return success()
+  })
+}
+
+/** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
+export function evict(call: Call): Promise<Fields> {
+  const options = checked(objectIn(call).deleteOptions ?? {})
+  return call.store.inTurn(call.namespace, async () => {
+    const state = call.store.state()
+    const held = findOrRefuse(state, call)
+    requireBudget(state, held.object)
+    await remove(call, state, held, options)
+    call.reply.code(201)
+    return { ...success(), code: 201 }
+  })
+}
+
+function checked(options: Json): Fields {
+  return checkFields({ apiVersion: 'v1', kind: 'DeleteOptions' }, options, 'Ignore').object
+}
+
+/** kubectl says in the body, and not in the query, that a deletion is only a dry run. */
+function optionsOf(call: Call): Fields {
+  const inQuery = {
+    propagationPolicy: call.query.get('propagationPolicy'),
+    orphanDependents: call.query.get('orphanDependents') === 'true',
+    gracePeriodSeconds: numberOf(call, 'gracePeriodSeconds'),
+  }
+  return {
+    ...inQuery,
+    ...((call.request.body as Buffer | undefined)?.length ? checked(bodyOf(call)) : {}),
+  }
+}
+
+async function remove(call: Call, state: State, held: Held, options: Fields): Promise<void> {
+  const { resource } = call
+  const { name } = held.object.metadata
+  if (resource.remove === undefined)
+    throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be deleted`)
+  requireVersion(call, state, held, options.preconditions ?? {})
+  if ('workload' in held && (options.propagationPolicy === 'Orphan' || options.orphanDependents))
+    throw forbidden(
+      resource,
+      name,
+      'its pods cannot stay without it, so leave out --cascade=orphan',
+    )
+  const isDry = isDryRun(call, options.dryRun)
+  const plan = planOf(call, state, held, options.gracePeriodSeconds === 0)
+  if (resource.kind === 'Namespace') await empty(call, name, isDry)
+  warn(call, await commit(call, name, plan, isDry))
+}
+
+/** An object with finalizers is only marked. The write that takes the last one away deletes it. */
+function planOf({ resource }: Call, state: State, held: Held, isForced: boolean): Plan {
+  const { finalizers, deletionTimestamp } = held.object.metadata
+  if (finalizers === undefined) return resource.remove!(state, held, { isForced })
+  if (deletionTimestamp !== undefined) return {}
+  const marked = withMetadata(without(held.object, 'status'), {
+    deletionTimestamp: timeAt(state.now),
+  })
+  return resource.write!(state, marked, held)
+}
+
+/** The jobs go first, and with them all that is computed from them. */
+async function empty(
+  { store, resource: namespaces }: Call,
+  namespace: string,
+  isDry: boolean,
+): Promise<void> {
+  if (permanentNamespaces.includes(namespace))
+    throw forbidden(namespaces, namespace, 'this namespace may not be deleted')
+  if (isDry) return
+  const carryOut = async (plans: readonly Plan[]) => {
+    for (const plan of plans) {
+      const problem = await store.commit(plan)
+      if (problem !== undefined && problem.code !== 'not-found')
+        throw refusedByCore(namespaces, namespace, problem)
+    }
+  }
+  await store.inTurn(namespace, async () => {
+    const jobs = workloadsIn(store.state(), namespace).map(({ job }) => job.id)
+    await carryOut(
+      jobs.map((job) => ({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })),
+    )
+    for (const resource of currentResources.filter((each) => !each.isGlobal && each.remove)) {
+      const state = store.state()
+      const all = [...objectsOf(state, resource, namespace).values()]
+      await carryOut(all.map((held) => resource.remove!(state, held, { isForced: false })))
+    }
+  })
+}

@@ -1,0 +1,153 @@
+/** The Kubernetes API of one agent: finds who answers a request. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Backend } from '../../../api/backend.ts'
+import { release } from '../kinds/nodes.ts'
+import { resources } from '../kinds/resources.ts'
+import type { OnError } from '../mount.ts'
+import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
+import { createOpenApi } from '../schema/openapi.ts'
+import { Store } from '../store/store.ts'
+import { type Asked, type Call, isSet, type Place, placeOf } from './call.ts'
+import { Chores } from './chores.ts'
+import { deleteOne, deleteSelected } from './delete.ts'
+import { groupList, resourceList } from './discovery.ts'
+import { extensions } from './extensions.ts'
+import { list } from './list.ts'
+import { Listings } from './listings.ts'
+import { get, type Handler, subresourcesOf } from './subresources.ts'
+import { Watches } from './watch.ts'
+import { create, patch, replace } from './write.ts'
+
+/** Long enough for a write at another agent to arrive. Chance keeps two agents from correcting the same at once. */
+const choresMs = () => 500 + 1000 * Math.random()
+
+/** Clients refuse an answer that lacks one of these, and compare two answers. */
+const unknownBuild = {
+  gitCommit: '',
+  gitTreeState: '',
+  buildDate: '1970-01-01T00:00:00Z',
+  goVersion: '',
+  compiler: '',
+}
+
+export class Door {
+  readonly #backend: Backend
+  readonly #store: Store
+  readonly #listings = new Listings()
+  readonly #watches: Watches
+  readonly #openApi = createOpenApi(
+    resources.map((each) => ({ ...each, namespaced: !each.isGlobal })),
+  )
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(backend: Backend, onError: OnError) {
+    this.#backend = backend
+    this.#store = new Store(backend)
+    this.#watches = new Watches(this.#listings, onError)
+    const chores = new Chores(this.#store)
+    const tend = async () => {
+      this.#listings.forgetOld()
+      if (backend.ready())
+        await chores.run().catch((error) => onError(error, 'the chores of the Kubernetes API'))
+      if (this.#timer !== undefined) this.#timer = setTimeout(tend, choresMs()).unref()
+    }
+    this.#timer = setTimeout(tend, choresMs()).unref()
+  }
+
+  close(): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#watches.close()
+  }
+
+  /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */
+  answer(request: FastifyRequest, reply: FastifyReply): unknown {
+    const [path = '', ...rest] = request.url.split('?')
+    const query = new URLSearchParams(rest.join('?'))
+    const place = placeOf(path)
+    if (place?.plural === undefined) return this.#describe(request, reply, path, query, place)
+    // An agent that has not read its journal would say that everything is gone.
+    if (!this.#backend.ready())
+      throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
+    const asked: Asked = {
+      ...place,
+      request,
+      reply,
+      query,
+      backend: this.#backend,
+      store: this.#store,
+    }
+    const isThere = (each: { apiVersion: string; plural: string; isGlobal?: boolean }) =>
+      each.apiVersion === place.apiVersion &&
+      each.plural === place.plural &&
+      !(each.isGlobal && place.namespace !== undefined)
+    const extension = extensions.find(isThere)
+    if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
+    const resource = resources.find(isThere)
+    if (resource === undefined) throw noSuchPath()
+    const call = { ...asked, resource }
+    return byMethod(request, this.#handlersOf(call))(call)
+  }
+
+  #handlersOf(call: Call): { readonly [method: string]: Handler } {
+    const { resource, namespace, name, subresource } = call
+    const watch = isSet(call, 'watch') && { GET: () => this.#watch(call) }
+    const isEverywhere = !resource.isGlobal && namespace === undefined
+    if (name === undefined)
+      return {
+        GET: () => list(call, this.#listings),
+        ...watch,
+        ...(!isEverywhere && { POST: create, DELETE: deleteSelected }),
+      }
+    if (isEverywhere) throw noSuchPath()
+    if (subresource === undefined)
+      return { GET: get, ...watch, PUT: replace, PATCH: patch, DELETE: deleteOne }
+    const below = subresourcesOf(resource).find((each) => each.name === subresource)
+    if (below === undefined) throw noSuchPath()
+    return below.handlers
+  }
+
+  #watch(call: Call): FastifyReply {
+    this.#watches.add(call)
+    return call.reply
+  }
+
+  #describe(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    path: string,
+    query: URLSearchParams,
+    place: Place | undefined,
+  ) {
+    byMethod(request, { GET: true })
+    if (path.startsWith('/version'))
+      return {
+        ...release,
+        ...unknownBuild,
+        platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
+      }
+    const { accept } = request.headers
+    const hash = query.get('hash')
+    const schemas = path.startsWith('/openapi/')
+      ? this.#openApi(path, hash ? { hash } : {}, accept)
+      : undefined
+    if (schemas !== undefined) return reply.headers(schemas.headers).send(Buffer.from(schemas.body))
+    const groups = groupList(path, accept)
+    // Fastify would add a charset to a text, and kubectl compares the type letter by letter.
+    if (groups !== undefined)
+      return reply
+        .header('content-type', groups.type)
+        .header('vary', 'accept')
+        .send(Buffer.from(JSON.stringify(groups.body)))
+    const found = place && resourceList(place.apiVersion)
+    if (found === undefined) throw noSuchPath()
+    return found
+  }
+}
+
+function byMethod<T>({ method }: FastifyRequest, handlers: { readonly [method: string]: T }): T {
+  const handler = handlers[method]
+  if (handler === undefined)
+    throw notAllowed(`${method} is not allowed here, only ${Object.keys(handlers).join(', ')}`)
+  return handler
+}

@@ -1,0 +1,62 @@
+/** The forms in which clients ask for objects: as they are, as a table, or only their metadata. */
+import type { Fields, KubeObject } from '../objects/object.ts'
+import type { Call } from './call.ts'
+
+const meta = 'meta.k8s.io/v1'
+
+/** The first form that the client accepts. Answers are always JSON, which every client takes in place of protobuf. */
+function formOf({ request }: Call): string | undefined {
+  const accepted = request.headers.accept?.split(',').find((each) => /json|\*/.test(each))
+  return /;\s*as=(Table|PartialObjectMetadata)/.exec(accepted ?? '')?.[1]
+}
+
+export function presentOne(call: Call, object: KubeObject, now: number): Fields {
+  const form = formOf(call)
+  if (form === 'Table')
+    return tableOf(call, [object], { resourceVersion: object.metadata.resourceVersion }, now)
+  return form === undefined ? object : metadataOf(object)
+}
+
+export function presentList(
+  call: Call,
+  items: readonly KubeObject[],
+  metadata: Fields,
+  now: number,
+): Fields {
+  const { apiVersion, kind } = call.resource
+  const form = formOf(call)
+  if (form === 'Table') return tableOf(call, items, metadata, now)
+  if (form === undefined) return { kind: `${kind}List`, apiVersion, metadata, items }
+  return { kind: `${form}List`, apiVersion: meta, metadata, items: items.map(metadataOf) }
+}
+
+function metadataOf({ metadata }: KubeObject): Fields {
+  return { kind: 'PartialObjectMetadata', apiVersion: meta, metadata }
+}
+
+function tableOf(
+  { resource, query }: Call,
+  items: readonly KubeObject[],
+  metadata: Fields,
+  now: number,
+): Fields {
+  const hasOwnName = resource.columns.some(([name]) => name === 'Name')
+  const columns = hasOwnName
+    ? resource.columns
+    : [['Name', (of: KubeObject) => of.metadata.name] as const, ...resource.columns]
+  const columnDefinitions = columns.map(([name, , wide]) => ({
+    ...{ name, type: 'string', format: name === 'Name' ? 'name' : '' },
+    ...{ description: name, priority: wide ? 1 : 0 },
+  }))
+  const rows = items.map((object) => {
+    // Of an object that was deleted before a watch came here only the name is known.
+    const isWhole = object.metadata.uid !== undefined
+    const cells = columns.map(([name, cell]) =>
+      isWhole || name === 'Name' ? String(cell(object, now) ?? '') : '',
+    )
+    const included = query.get('includeObject')
+    if (included === 'None') return { cells }
+    return { cells, object: included === 'Object' ? object : metadataOf(object) }
+  })
+  return { kind: 'Table', apiVersion: meta, metadata, columnDefinitions, rows }
+}

@@ -1,0 +1,102 @@
+/**
+ * Keeps jobs in line with what is around them. A Service is a part of each job that it selects, and so are claims and
+ * disruption budgets. They may be written before or after the workload, or at another agent in the same moment.
+ */
+import { stampAt } from '../../../../protocol/base/id.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { ServiceSpec } from '../../../../protocol/records/job/service.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { type Fields, type KubeObject, templateIn } from '../objects/object.ts'
+import { selects } from '../objects/selectors.ts'
+import { StatusError } from '../schema/status-error.ts'
+import { isTranslation, printOfValue, selectedTag } from './marks.ts'
+import type { State } from './state.ts'
+import { asItRuns, type Plan, stepsTo, translateWhole } from './submit.ts'
+import { type Workload, workloadsIn } from './workloads.ts'
+
+export interface Correction extends Plan {
+  /** It loses to whatever a person has written meanwhile, here or elsewhere. */
+  readonly isRewording: boolean
+}
+
+/** A rewording is as old as the version before it, and the deadline of a roll-out counts from there. */
+const youngMs = 30_000
+
+/** One for each job that has to change, or that cannot. */
+export function alignments(state: State, namespace: string): Correction[] {
+  return workloadsIn(state, namespace).flatMap((workload) => {
+    const { id, spec } = workload.job
+    const { job, warnings } = wantedOf(state, workload)
+    const isSame = !workload.isBehind && printOfValue(partsOf(job)) === printOfValue(partsOf(spec))
+    if (isSame && warnings.length === 0) return []
+    const isYoung = state.stampOf(kinds.spec.key(id)) > stampAt(state.now - youngMs)
+    const isRewording = isYoung || printOfValue(job.tasks) === printOfValue(spec.tasks)
+    // The count is left out, so that one that somebody sets meanwhile stays.
+    const steps = isSame ? [] : stepsTo(job, workload.job).map(withoutCount)
+    return [{ steps, warnings, isRewording }]
+  })
+}
+
+function withoutCount<T extends Fields>(step: T): T {
+  return { ...step, spec: { ...step.spec, count: undefined } }
+}
+
+/** Only these are compared. A new release may translate the rest in another way, and that must not restart anything. */
+function partsOf({ services, volumes, update, slotAddresses, singleton }: JobSpec) {
+  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton }
+}
+
+function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: string[] } {
+  const { job, object, content } = workload
+  if (!isTranslation(job.spec)) return withServices(state, workload)
+  // Its document is still on the way.
+  if (content === undefined) return { job: job.spec, warnings: [] }
+  try {
+    return {
+      job: translateWhole(state, asItRuns(state, object, workload), job.spec).job,
+      warnings: [],
+    }
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error
+    return {
+      job: job.spec,
+      warnings: [`the job ${job.id} stays as it is, because now ${error.message}`],
+    }
+  }
+}
+
+/** A native job keeps its tasks, so a Service can lead only to ports that it has. */
+function withServices(state: State, { job: { spec }, object }: Workload) {
+  const own = spec.services.filter(({ tags }) => !tags.includes(selectedTag))
+  const { labels } = templateIn(object).metadata
+  const selecting = state
+    .stored('services', object.metadata.namespace)
+    .map((stored) => stored.content().object)
+    .filter((each) => each.spec.selector && selects({ matchLabels: each.spec.selector }, labels))
+    .filter(({ metadata }) => !own.some(({ name }) => name === metadata.name))
+  const found = selecting.flatMap((service) =>
+    ((service.spec.ports ?? []) as Fields[]).map((port) => offerOf(spec, service, port)),
+  )
+  const services = [...own, ...found.filter((each) => typeof each !== 'string')]
+  return { job: { ...spec, services }, warnings: found.filter((each) => typeof each === 'string') }
+}
+
+/** Returns a sentence if the job has no such port. */
+function offerOf(
+  job: JobSpec,
+  { metadata, spec }: KubeObject,
+  wanted: Fields,
+): ServiceSpec | string {
+  const { port: listen, targetPort, protocol } = wanted
+  const port = job.tasks
+    .flatMap(({ ports }) => ports)
+    .filter((each) => (each.protocol ?? 'tcp') === protocol.toLowerCase())
+    .find(({ name, container, host }) => [name, container ?? host].includes(targetPort))
+  if (port === undefined)
+    return (
+      `the Service ${metadata.name} does not lead to the job ${job.id}, which has no port ` +
+      `${targetPort}: name one of its ports`
+    )
+  const affinity = spec.sessionAffinity === 'ClientIP' && { sessionAffinity: 'client-ip' as const }
+  return { name: metadata.name, port: port.name, listen, ...affinity, tags: [selectedTag] }
+}

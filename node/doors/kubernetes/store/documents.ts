@@ -1,0 +1,152 @@
+/**
+ * Keeps objects in replicated documents. A document is compressed JSON, and that of a Secret is sealed. What is too
+ * long for one record is split into parts, whose names are new with each write, so parts of two writes are never
+ * joined.
+ */
+import { randomBytes } from 'node:crypto'
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { MemberId, Stamp } from '../../../../protocol/base/id.ts'
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
+import type { ClusterView, DocumentView } from '../../../../protocol/contract/view.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { sealedAs } from '../../../secrets/sealer.ts'
+import type { Fields, KubeObject, Named } from '../objects/object.ts'
+import { withCode } from '../objects/refusals.ts'
+
+/** One template that a workload has had. */
+export interface Revision {
+  readonly number: number
+  readonly hash: string
+  readonly template: Fields
+  readonly createdAt: string
+  readonly annotations?: Fields
+}
+
+export interface Content {
+  readonly object: KubeObject
+  /** Of a workload, the oldest first. The job runs the last one. */
+  readonly revisions?: readonly Revision[]
+  /** When a revision was last dropped. */
+  readonly droppedAt?: Stamp
+  /** The jobs that have used a claim. */
+  readonly jobs?: readonly string[]
+  /** The volumes of a claim that waits for its deletion. */
+  readonly volumes?: readonly string[]
+  /** Somebody has deleted a pod or a run whose records stay for a while. */
+  readonly isHidden?: boolean
+}
+
+export interface Stored {
+  readonly name: string
+  readonly stamp: Stamp
+  readonly author: MemberId
+  /** The names of its parts. */
+  readonly parts: readonly string[]
+  /** Throws 500 if no key of this agent opens it. */
+  content(): Content
+}
+
+/** Sealing makes 4 characters of 3, so a part stays below the 61,440 of a document. */
+const partLength = 45_000
+const partPrefix = 'k8s-part:'
+const inParts = /^parts (\w+) (\d{1,2})$/
+
+/** The name of an object's document. A workload's has the id of its job instead. */
+export function documentOf(plural: string, { namespace, name }: Named): string {
+  return `k8s:${plural}:${namespace}:${name}`
+}
+
+export function parseDocumentName(document: string): (Named & { plural: string }) | undefined {
+  const [, plural, namespace = '', name = ''] = /^k8s:(\w+):([^:]*):(.+)$/.exec(document) ?? []
+  return plural === undefined ? undefined : { plural, namespace, name }
+}
+
+export function fitsOneRecord(content: Content): boolean {
+  return pack(content).length <= partLength
+}
+
+function pack(content: Content): string {
+  return deflateRawSync(JSON.stringify(content)).toString('base64')
+}
+
+function partNames(id: string, count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `${partPrefix}${id}:${i}`)
+}
+
+/** Reads and writes documents. It remembers only what it has unpacked, and that only while the record is the same. */
+export class Documents {
+  readonly #sealer: Backend['sealer']
+  #digest = ''
+  #all = new Map<string, Stored>()
+  #strayParts: readonly DocumentView[] = []
+
+  constructor(sealer: Backend['sealer']) {
+    this.#sealer = sealer
+  }
+
+  /** By name. An object whose new parts are still on their way is as it was before. */
+  read(view: ClusterView): ReadonlyMap<string, Stored> {
+    if (view.digest() === this.#digest) return this.#all
+    const records = new Map(view.documents().map((each) => [each.name, each]))
+    const all = new Map<string, Stored>()
+    for (const record of records.values()) {
+      if (record.name.startsWith(partPrefix)) continue
+      const known = this.#all.get(record.name)
+      const isSame = known?.stamp === record.stamp && known.author === record.author
+      const stored = isSame ? known : (this.#stored(record, records) ?? known)
+      if (stored !== undefined) all.set(record.name, stored)
+    }
+    const used = new Set([...all.values()].flatMap(({ parts }) => parts))
+    this.#strayParts = [...records.values()].filter(
+      ({ name }) => name.startsWith(partPrefix) && !used.has(name),
+    )
+    this.#digest = view.digest()
+    this.#all = all
+    return all
+  }
+
+  /** The parts that belonged to no object at the last `read`, as those of a write that has lost to another. */
+  get strayParts(): readonly DocumentView[] {
+    return this.#strayParts
+  }
+
+  /** Returns the changes that put `content` in the place of `held`. With null they delete it. */
+  changes(name: string, content: Content | null, held: Stored | undefined): DocumentChange[] {
+    const ifStamp = held?.stamp ?? 0
+    const dropped = (held?.parts ?? []).map((part) => ({ name: part, body: null }))
+    if (content === null) return held ? [{ name, body: null, ifStamp }, ...dropped] : []
+    const bodyOf = (of: string, text: string) =>
+      content.object.kind === 'Secret' ? this.#sealer.seal(sealedAs(of), text) : { text }
+    const packed = pack(content)
+    if (packed.length <= partLength)
+      return [{ name, body: bodyOf(name, packed), ifStamp }, ...dropped]
+    const [id, count] = [randomBytes(8).toString('hex'), Math.ceil(packed.length / partLength)]
+    const parts = partNames(id, count).map((part, i) => ({
+      name: part,
+      body: bodyOf(part, packed.slice(i * partLength, (i + 1) * partLength)),
+    }))
+    return [...parts, { name, body: { text: `parts ${id} ${count}` }, ifStamp }, ...dropped]
+  }
+
+  #stored(record: DocumentView, records: ReadonlyMap<string, DocumentView>): Stored | undefined {
+    const { name, stamp, author, body } = record
+    const [, id, count] = inParts.exec(body.text) ?? []
+    const parts = id === undefined ? [] : partNames(id, Number(count))
+    if (!parts.every((part) => records.has(part))) return undefined
+    const pieces = id === undefined ? [record] : parts.map((part) => records.get(part)!)
+    let content: Content | undefined
+    return { name, stamp, author, parts, content: () => (content ??= this.#unpack(name, pieces)) }
+  }
+
+  #unpack(name: string, pieces: readonly DocumentView[]): Content {
+    const texts = pieces.map(({ name: piece, body: { key, text } }) => {
+      const opened = key === undefined ? text : this.#sealer.open(sealedAs(piece), { key, text })
+      if (opened !== undefined) return opened
+      throw withCode(
+        500,
+        `${name} is sealed with key ${key}: give this node the cluster's present key file`,
+      )
+    })
+    return JSON.parse(inflateRawSync(Buffer.from(texts.join(''), 'base64')).toString())
+  }
+}

@@ -1,0 +1,196 @@
+/**
+ * Which pods there are. A pod is an allocation, or a slot that waits for one. What clients write to such a pod, such as
+ * a label, is a note beside it: a document that is deleted when the allocation is forgotten.
+ */
+import { hex32 } from '../../../../protocol/base/hash.ts'
+import { type JobId, millisOf, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
+import { allocationIdOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { keyOf, type Named, uidOf } from '../objects/object.ts'
+import { podNameOf } from '../translate/names.ts'
+import { type Content, documentOf } from './documents.ts'
+import { originOf } from './marks.ts'
+import { runsIn } from './runs.ts'
+import { isIn, lastPartOf, namespaceOf, type Scope, type State } from './state.ts'
+import { bornOf, type Workload, workloadsIn } from './workloads.ts'
+
+export interface Instance extends Named {
+  readonly uid: string
+  /** Undefined if the job has been stopped. */
+  readonly owner: Workload | undefined
+  /** The version of the job that it runs. */
+  readonly job: JobSpec
+  readonly slot: number
+  /** Undefined while the slot waits. */
+  readonly allocation: AllocationView | undefined
+  readonly note: Content | undefined
+  readonly created: Stamp
+  /** When a client last wrote it, and when anything about it last changed. */
+  readonly written: Stamp
+  readonly changed: Stamp
+}
+
+/** A slot is placed within milliseconds as a rule. It gets a pod of its own only if it has waited this long. */
+export const patienceMs = 2000
+/** Of the waiting slots of one job: 1,000 × 2 KiB of JSON. */
+const waitingShown = 1000
+
+export function instancesIn(state: State, scope: Scope): Instance[] {
+  return state.once(`instances ${scope}`, () => {
+    const runs = runsIn(state, scope).filter(({ isHidden }) => !isHidden)
+    const owners = [...workloadsIn(state, scope), ...runs]
+    return [...owners.flatMap((owner) => instancesOf(state, owner)), ...orphansIn(state, scope)]
+  })
+}
+
+export function instancesOf(state: State, owner: Workload): Instance[] {
+  return state.once(`instances of ${owner.job.id}`, () => {
+    if (hasOnlyRuns(owner.job.spec)) return []
+    const born = bornOf(state, owner.job.id)
+    const placed = allocationsOf(state, owner.job.id).flatMap((each) => {
+      const isOfThis = each.body.createdStamp > born
+      return instanceOf(state, isOfThis ? owner : undefined, each) ?? []
+    })
+    const shown = placed.filter(({ note }) => !note?.isHidden)
+    const present = shown.filter((each) => !isOver(each))
+    const all = [...present, ...endedOf(owner, shown, present)]
+    return distinct([...all, ...waitingOf(state, owner, all, placed)])
+  })
+}
+
+/** The pods of a StatefulSet have the names of their slots. The first of a name keeps it. */
+function distinct(instances: readonly Instance[]): Instance[] {
+  return [...Map.groupBy(instances, keyOf).values()].map((alike) => alike[0]!)
+}
+
+export function allocationsOf(state: State, job: JobId): readonly AllocationView[] {
+  const all = state.once('allocations', () =>
+    Map.groupBy(state.view.allocations(), ({ body }) => body.job),
+  )
+  return all.get(job) ?? []
+}
+
+export function isOver({ allocation }: Pick<Instance, 'allocation'>): boolean {
+  return allocation !== undefined && (allocation.state === 'lost' || isEnded(allocation.state))
+}
+
+/** A batch keeps the pods that have ended. A service shows the last failure of a slot until it is tried again. */
+function endedOf(
+  { job }: Workload,
+  all: readonly Instance[],
+  present: readonly Instance[],
+): Instance[] {
+  const ended = all.filter((each) => isOver(each) && each.allocation!.isCurrent).toReversed()
+  if (job.spec.type === 'batch')
+    return ended.filter(({ allocation }) => allocation!.state !== 'lost')
+  const taken = new Set(present.map(({ slot }) => slot))
+  const last = [...Map.groupBy(ended, ({ slot }) => slot).values()].map((ofSlot) => ofSlot[0]!)
+  return last.filter(
+    ({ slot, allocation }) =>
+      slot < job.count && !taken.has(slot) && allocation!.state === 'failed',
+  )
+}
+
+/** The allocations of stopped jobs, while they end. */
+function orphansIn(state: State, scope: Scope): Instance[] {
+  const ending = state.view
+    .allocations()
+    .filter((each) => isIn(scope, each.body.job) && !isOver({ allocation: each }))
+  const orphans = ending.filter(
+    ({ body }) => !state.view.record(kinds.spec.key(jobOfRun(body.job)))?.body,
+  )
+  return orphans.flatMap((each) => instanceOf(state, undefined, each) ?? [])
+}
+
+/** Undefined if nobody knows any more what it ran. */
+export function instanceOf(
+  state: State,
+  owner: Workload | undefined,
+  allocation: AllocationView,
+): Instance | undefined {
+  const { id, slot, createdStamp: created } = allocation.body
+  const job = versionOf(state, owner, allocation)
+  if (job === undefined) return undefined
+  const stamp = state.stampOf(kinds.allocation.key(allocation.member, id))
+  const found = withNote(state, owner, job, { id, slot })
+  return { ...found, allocation, created, changed: Math.max(stamp, found.written) }
+}
+
+function versionOf(state: State, owner: Workload | undefined, { isCurrent, body }: AllocationView) {
+  if (owner !== undefined && isCurrent) return owner.job.activeSpec
+  const id = jobOfRun(body.job)
+  const written = state.once(`history ${id}`, () => state.view.history(id))
+  const kept = written.find(({ field, version }) => field === 'spec' && version === body.version)
+  const proven = kinds.proven.read(state.view.record(kinds.proven.key(id))?.body ?? null)
+  const job = (kept?.value as JobSpec | undefined) ?? proven?.spec
+  return job ?? owner?.job.activeSpec ?? state.view.stoppedJob(id)?.spec
+}
+
+interface Place {
+  readonly id: string
+  readonly slot: number
+}
+
+function withNote(state: State, owner: Workload | undefined, job: JobSpec, place: Place) {
+  const named = nameOf(job, place)
+  const origin = originOf(job)
+  if (origin?.kind === 'Pod') {
+    const written = owner?.written ?? 0
+    return { ...named, owner, job, slot: place.slot, uid: origin.uid, note: undefined, written }
+  }
+  const uid = uidOf(place.id)
+  const stored = state.documents.get(documentOf('pods', named))
+  const note = stored?.content().object.metadata.uid === uid ? stored.content() : undefined
+  return { ...named, owner, job, slot: place.slot, uid, note, written: note ? stored!.stamp : 0 }
+}
+
+export function nameOf(job: JobSpec, place: Place): Named {
+  const ofNative = `${lastPartOf(jobOfRun(job.id))}-${place.slot}-${place.id.slice(-8)}`
+  return { namespace: namespaceOf(job.id), name: podNameOf(job, place) ?? ofNative }
+}
+
+/** Stands for the allocation that the slot does not have yet. */
+export function waitingPlace(job: JobId, slot: number): Place {
+  return { id: allocationIdOf(job, slot, hex32(slot)), slot }
+}
+
+function waitingOf(
+  state: State,
+  owner: Workload,
+  shown: readonly Instance[],
+  all: readonly Instance[],
+): Instance[] {
+  const { job, object } = owner
+  const isBare = object.kind === 'Pod'
+  if (!isBare && (job.waiting === 0 || job.spec.type === 'system')) return []
+  const stopped = all.filter(({ allocation }) => allocation!.state !== 'running')
+  const lastOfSlot = new Map(stopped.map(({ slot, changed }) => [slot, changed]))
+  const holding = shown.filter(
+    (each) => job.spec.type !== 'batch' || each.allocation!.state !== 'failed',
+  )
+  const taken = new Set((isBare ? shown : holding).map(({ slot }) => slot))
+  const room = Math.min(
+    waitingShown,
+    (job.spec.batch?.parallelism ?? job.count) - job.live,
+    job.waiting,
+  )
+  const slots = [...Array(isBare ? 1 : job.count).keys()].filter((slot) => !taken.has(slot))
+  return slots.slice(0, isBare ? 1 : Math.max(0, room)).flatMap((slot): Instance[] => {
+    const created = Math.max(
+      state.stampOfJob(job.id),
+      job.spec.run ? owner.written : 0,
+      lastOfSlot.get(slot) ?? 0,
+    )
+    const found = withNote(state, owner, job.activeSpec, waitingPlace(job.id, slot))
+    // A pod that waits cannot be stopped. Whoever deletes it gets another one, which waits under the same name.
+    const deleted = found.note?.object.metadata.deletionTimestamp !== undefined
+    const since = Math.max(created, deleted ? found.written : 0)
+    if (!isBare && state.now < millisOf(since) + patienceMs) return []
+    const renewed = deleted && { note: undefined, uid: uidOf(`${found.uid} ${found.written}`) }
+    const changed = Math.max(found.written, since + (isBare ? 0 : stampAt(patienceMs)))
+    return [{ ...found, ...renewed, allocation: undefined, created: since, changed }]
+  })
+}

@@ -1,0 +1,55 @@
+/**
+ * The labels by which a job says which object it was made from. They also tell whether somebody has changed it from
+ * another side since, because one of them is a fingerprint of the rest of the job.
+ */
+import { fingerprint } from '../../../../protocol/base/hash.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { type Fields, type KubeObject, without } from '../objects/object.ts'
+import { isObject } from '../schema/json.ts'
+import { jobIdOf } from '../translate/names.ts'
+import { namespaceOf } from './state.ts'
+
+const [ofObject, ofTemplate, ofJob] = ['kubernetes.object', 'kubernetes.template', 'kubernetes.job']
+
+export const markNames = [ofObject, ofTemplate, ofJob]
+
+/** The tag of those services of a job that it has because a Service selects it. */
+export const selectedTag = 'kubernetes'
+
+export function withMarks(job: JobSpec, { kind, metadata }: KubeObject, hash: string): JobSpec {
+  const marks = { [ofObject]: `${kind} ${metadata.name} ${metadata.uid}`, [ofTemplate]: hash }
+  const services = job.services.map((each) => ({ ...each, tags: [selectedTag] }))
+  const marked = { ...job, services, labels: { ...job.labels, ...marks } }
+  return { ...marked, labels: { ...marked.labels, [ofJob]: printOf(marked) } }
+}
+
+/** Undefined for a native job, also for a copy of a translated one under another id. */
+export function originOf({
+  id,
+  labels,
+}: JobSpec): { kind: string; name: string; uid: string } | undefined {
+  const [kind, name, uid] = labels[ofObject]?.split(' ') ?? []
+  if (!kind || !name || !uid) return undefined
+  return jobIdOf(kind, namespaceOf(id), name) === id ? { kind, name, uid } : undefined
+}
+
+/** Whether the job is what the door has made of an object, apart from its count. */
+export const isTranslation = remembered((job: JobSpec) => job.labels[ofJob] === printOf(job))
+
+/** Names the template of the job's pods: their `pod-template-hash`. A run has that of its schedule. */
+export const hashOf = remembered((job: JobSpec): string => {
+  const marked = isTranslation(job) || job.run !== undefined ? job.labels[ofTemplate] : undefined
+  return marked ?? printOfValue(job.tasks).slice(0, 10)
+})
+
+function printOf(job: JobSpec): string {
+  return printOfValue({ ...job, count: 0, labels: without(job.labels, ofJob) })
+}
+
+/** The order of fields does not count, because a record that has travelled has another one. */
+export function printOfValue(value: unknown): string {
+  const sorted = (fields: Fields) =>
+    Object.fromEntries(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return fingerprint(JSON.stringify(value, (_, each) => (isObject(each) ? sorted(each) : each)))
+}

@@ -1,0 +1,50 @@
+/** Where requests get the state of the cluster, and have their changes written. */
+import type { Command, Problem } from '../../../../protocol/contract/request.ts'
+import type { Backend } from '../../../api/backend.ts'
+import type { Correction } from './align.ts'
+import { Documents } from './documents.ts'
+import { State } from './state.ts'
+import type { Plan } from './submit.ts'
+
+export class Store {
+  readonly documents: Documents
+  readonly #backend: Backend
+  /** The last change of each namespace that is under way. */
+  readonly #turns = new Map<string, Promise<unknown>>()
+
+  constructor(backend: Backend) {
+    this.#backend = backend
+    this.documents = new Documents(backend.sealer)
+  }
+
+  state(): State {
+    return new State(this.#backend, this.documents)
+  }
+
+  /**
+   * Makes the changes of one namespace at this agent one after the other, so that each is decided by what the last one
+   * has left. No more can wait than the API has connections.
+   */
+  inTurn<T>(namespace: string | undefined, change: () => Promise<T>): Promise<T> {
+    const key = namespace ?? ''
+    const result = (this.#turns.get(key) ?? Promise.resolve()).then(change)
+    const turn: Promise<unknown> = result
+      .catch(() => {})
+      .then(() => this.#turns.get(key) === turn && this.#turns.delete(key))
+    this.#turns.set(key, turn)
+    return result
+  }
+
+  /** Resolves with the first refusal of the core, or with undefined if there is none. */
+  async commit(plan: Plan | Correction, isDryRun = false): Promise<Problem | undefined> {
+    const { documents = [], steps = [], after = [] } = plan
+    const isRewording = 'isRewording' in plan && plan.isRewording
+    const batch: Command = { type: 'write-together', documents, steps, isRewording, copies: null }
+    if (isDryRun) return this.#backend.view().foresee(batch)
+    for (const command of documents.length + steps.length > 0 ? [batch, ...after] : after) {
+      const reply = await this.#backend.request(command)
+      if (!reply.ok) return reply.problem
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * Each job is a workload: a Deployment, a StatefulSet, a DaemonSet, a Job, a CronJob or a Pod. The job is the truth,
+ * and its document adds the words in which it was asked for. So what is scaled, changed or stopped from another side is
+ * seen here, and no controller has to copy anything.
+ */
+import { type JobId, millisOf, type Stamp } from '../../../../protocol/base/id.ts'
+import type { JobView } from '../../../../protocol/contract/view.ts'
+import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
+import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { carryOver } from '../objects/carry-over.ts'
+import {
+  type Fields,
+  type KubeObject,
+  templateIn,
+  timeAt,
+  timeOf,
+  uidOf,
+  withMetadata,
+  withTemplate,
+} from '../objects/object.ts'
+import { translateWorkload } from '../translate/workload.ts'
+import type { Content, Revision } from './documents.ts'
+import { hashOf, isTranslation, originOf } from './marks.ts'
+import { objectOfJob, templateOfJob } from './native.ts'
+import { isIn, type Scope, type State } from './state.ts'
+
+export interface Workload {
+  readonly job: JobView
+  /** Without a status. */
+  readonly object: KubeObject
+  /** What its document says. Undefined if no client of Kubernetes has written it. */
+  readonly content: Content | undefined
+  /** When a person last changed the job or its document. */
+  readonly written: Stamp
+  /** The document has arrived, and the version of the job that was written with it has not. */
+  readonly isBehind: boolean
+}
+
+export const scalableKinds = ['Deployment', 'StatefulSet', 'ReplicaSet', 'ReplicationController']
+
+/** The runs of schedules are not among them. */
+export function workloadsIn(state: State, scope: Scope): Workload[] {
+  return state.once(`workloads ${scope}`, () =>
+    state.view
+      .jobs((id) => isIn(scope, id) && jobOfRun(id) === id)
+      .map((job) => workloadOf(state, job)),
+  )
+}
+
+export const surroundingPlurals = ['services', 'persistentvolumeclaims', 'poddisruptionbudgets']
+
+/** What the translation of a workload depends on, besides the workload. */
+export function surroundingsOf(state: State, namespace: string): KubeObject[] {
+  return state.once(`surroundings ${namespace}`, () => {
+    const ofJobs = [...state.documents.values()].filter(
+      ({ name }) => !name.includes(':') && isIn(namespace, name),
+    )
+    const all = [
+      ...surroundingPlurals.flatMap((plural) => state.stored(plural, namespace)),
+      ...ofJobs,
+    ]
+    return all.map((stored) => stored.content().object)
+  })
+}
+
+export function translate(state: State, object: KubeObject, previous: JobSpec | undefined) {
+  const { kind, metadata } = object
+  const objects = surroundingsOf(state, metadata.namespace!).filter(
+    (other) => other.kind !== kind || other.metadata.name !== metadata.name,
+  )
+  return translateWorkload(object, { objects, ...(previous && { previous }) })
+}
+
+export function bornOf(state: State, id: JobId): Stamp {
+  return kinds.spec.read(state.view.record(kinds.spec.key(id))?.body ?? null)?.born ?? 0
+}
+
+function workloadOf(state: State, job: JobView): Workload {
+  const stored = state.documents.get(job.id)
+  const content = stored && fits(stored.content().object, job.spec) ? stored.content() : undefined
+  const written = Math.max(stored?.stamp ?? 0, state.stampOfJob(job.id))
+  const isAsWritten =
+    isTranslation(job.spec) && hashOf(job.spec) === content?.revisions?.at(-1)?.hash
+  const isNewer = content !== undefined && stored!.stamp > state.stampOf(kinds.spec.key(job.id))
+  const isBehind = isNewer && isTranslation(job.spec) && !isAsWritten
+  const object =
+    content === undefined
+      ? withoutDocument(state, job)
+      : isAsWritten || isBehind
+        ? content.object
+        : asChanged(state, content, job.spec)
+  return { job, content, written, isBehind, object: withControls(object, job) }
+}
+
+/** A job can be submitted again as another type, of which its document says nothing. */
+function fits({ kind }: KubeObject, job: JobSpec): boolean {
+  const shown = objectOfJob(job).kind
+  if (kind === 'Pod') return shown !== 'CronJob' && shown !== 'DaemonSet'
+  return kind === shown || (scalableKinds.includes(kind) && scalableKinds.includes(shown))
+}
+
+function withoutDocument(state: State, { id, version, spec }: JobView): KubeObject {
+  const born = bornOf(state, id)
+  const identity = { uid: uidOf(`${id} ${born}`), creationTimestamp: timeOf(born) }
+  return withMetadata(objectOfJob(spec), { ...identity, generation: Number.parseInt(version, 10) })
+}
+
+/** The object of the document, with what somebody has changed in the job since. */
+function asChanged(state: State, { object, revisions = [] }: Content, job: JobSpec): KubeObject {
+  const earlier = revisions.find(({ hash }) => hash === hashOf(job))
+  if (earlier !== undefined && isTranslation(job)) return withTemplate(object, earlier.template)
+  const meant = translate(state, object, job).job
+  const [template, now] = [templateIn(object), templateOfJob(job).spec]
+  const spec = meant ? carryOver(template.spec, templateOfJob(meant).spec, now) : now
+  const changed = withTemplate(object, { ...template, spec })
+  if (!hasOnlyRuns(job)) return changed
+  return { ...changed, spec: { ...changed.spec, schedule: objectOfJob(job).spec.schedule } }
+}
+
+/** The count and the pause have records of their own. */
+function withControls(object: KubeObject, job: JobView): KubeObject {
+  const { kind } = object
+  const spec = {
+    ...object.spec,
+    ...(scalableKinds.includes(kind) && { replicas: job.count }),
+    ...(kind === 'Deployment' && job.deployment?.state === 'paused' && { paused: true }),
+    ...(kind === 'CronJob' && { suspend: job.state === 'paused' }),
+  }
+  return { ...object, spec }
+}
+
+/** The oldest first. The last one is that of the job's newest version. */
+export function revisionsOf(state: State, workload: Workload): readonly Revision[] {
+  return state.once(`revisions ${workload.job.id}`, () => {
+    const { job, content, object, isBehind } = workload
+    const known = content?.revisions ?? fromHistory(state, job.id)
+    const hash = hashOf(job.spec)
+    if (isBehind || known.at(-1)?.hash === hash) return known
+    const createdAt = timeOf(state.stampOf(kinds.spec.key(job.id)))
+    return withRevision(known, { hash, template: templateIn(object), createdAt })
+  })
+}
+
+/** A template that comes back gets a new number, as after `kubectl rollout undo`. */
+export function withRevision(
+  known: readonly Revision[],
+  next: Omit<Revision, 'number'>,
+): Revision[] {
+  const last = known.at(-1)
+  const number = last?.hash === next.hash ? last.number : (last?.number ?? 0) + 1
+  const createdAt = known.find(({ hash }) => hash === next.hash)?.createdAt ?? next.createdAt
+  return [...known.filter(({ hash }) => hash !== next.hash), { ...next, number, createdAt }]
+}
+
+/** The number of a revision is that of the job's first version with it. */
+function fromHistory(state: State, id: JobId): Revision[] {
+  const bornAt = millisOf(bornOf(state, id))
+  let known: Revision[] = []
+  for (const { field, value, version, at } of state.view.history(id).toReversed()) {
+    const job = value as JobSpec | null
+    if (field !== 'spec' || job === null || at < bornAt || known.at(-1)?.hash === hashOf(job))
+      continue
+    const revision = { hash: hashOf(job), template: templateOfJob(job), createdAt: timeAt(at) }
+    const others = known.filter(({ hash }) => hash !== revision.hash)
+    known = [...others, { ...revision, number: Number.parseInt(version, 10) }]
+  }
+  return known
+}
+
+/** The template from which the pods of this version of the job were made. */
+export function templateOfVersion(
+  state: State,
+  workload: Workload | undefined,
+  job: JobSpec,
+): Fields {
+  const revisions = workload === undefined ? [] : revisionsOf(state, workload)
+  return revisions.find(({ hash }) => hash === hashOf(job))?.template ?? templateOfJob(job)
+}
+
+/** The kind and the name under which a job was seen. It may have been stopped since. */
+export function identityOf(job: JobSpec): { kind: string; name: string } {
+  const { kind, metadata } = objectOfJob(job)
+  return originOf(job) ?? { kind, name: metadata.name }
+}
