@@ -22,7 +22,7 @@ import type { Held, Resource } from './resource.ts'
 /** The version of the API that is served. */
 export const release = { major: '1', minor: '32', gitVersion: 'v1.32.0+starling' }
 
-interface HeldNode extends Held {
+export interface HeldNode extends Held {
   readonly node: NodeView
 }
 

@@ -3,6 +3,7 @@
 import type { Fields } from '../objects/object.ts'
 import { checkFields } from '../schema/check.ts'
 import { type Asked, bodyOf } from './call.ts'
+import { metrics } from './metrics.ts'
 
 export interface Extension {
   readonly apiVersion: string
@@ -34,6 +35,7 @@ function review(apiVersion: string, kind: string, status: Fields): Extension {
 const all = ['*']
 
 export const extensions: readonly Extension[] = [
+  ...metrics,
   review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', { allowed: true }),
   review('authorization.k8s.io/v1', 'SelfSubjectRulesReview', {
     resourceRules: [{ verbs: all, apiGroups: all, resources: all }],
