@@ -4,6 +4,7 @@ import type { ClusterView } from '../protocol/contract/view.ts'
 import { adviceRoutes } from './advice/routes.ts'
 import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
+import { engineRoutes } from './api/engine/routes.ts'
 import { type Api, createApi } from './api/server.ts'
 import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
@@ -62,6 +63,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...whatIfRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
+    ...engineRoutes(backend),
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),

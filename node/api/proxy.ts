@@ -46,11 +46,12 @@ export async function forward(
 ): Promise<FastifyReply> {
   requireWay(backend, member, request)
   const signal = signalOf(reply)
-  const answer = await ask(backend, member, request.url, signal, timeoutMs)
+  const sent = { method: request.method === 'HEAD' ? 'GET' : request.method }
+  const answer = await ask(backend, member, request.url, signal, timeoutMs, sent)
   const older = without(request.url, newParameters)
   if (answer.statusCode !== 400 || older === request.url) return sendAnswer(reply, answer, headers)
   answer.resume()
-  return sendAnswer(reply, await ask(backend, member, older, signal, timeoutMs))
+  return sendAnswer(reply, await ask(backend, member, older, signal, timeoutMs, sent))
 }
 
 /** Passes on a request for a WebSocket or for SPDY, and then whatever the two sides say to each other. */

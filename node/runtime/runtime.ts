@@ -172,6 +172,23 @@ export interface ContainerEngine {
   /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
   restartedAt(ref: TaskRef): Promise<number | undefined>
   tidy(policy: TidyPolicy): Promise<void>
+  /** Rejects with the code `image-missing` if the engine neither has the image nor gets it. */
+  lookAtImage(name: string, mayPull: boolean): Promise<ImageFacts>
+  /** Rejects if a container that runs has the volume, or one of somebody else. */
+  removeVolume(name: string): Promise<void>
+}
+
+/** What an image says of itself. */
+export interface ImageFacts {
+  readonly id: string
+  /** Those of EXPOSE, such as `5432/tcp`. */
+  readonly ports: readonly string[]
+  /** Its ENTRYPOINT and its CMD. */
+  readonly command: readonly string[]
+  readonly env: { readonly [name: string]: string }
+  readonly hasHealthcheck: boolean
+  /** The engine has pulled it from a registry, or pushed it to one. */
+  readonly isFromRegistry: boolean
 }
 
 export interface PullProgress {

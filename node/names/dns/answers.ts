@@ -69,7 +69,8 @@ export class Answers {
     if (labels.at(-1) === 'arpa') return this.#nameOf(labels.join('.'))
     const findIn = (of: string, path: readonly string[]) =>
       this.#zone.findIn(of, path) ?? (mayBeAlias ? this.#follow(of, path) : undefined)
-    if (labels.length === 1) return findIn(folder, labels) ?? 'elsewhere'
+    // A Compose file may call a service `my_db`, which is `my-db` here.
+    if (labels.length === 1) return findIn(folder, [labels[0]!.replaceAll('_', '-')]) ?? 'elsewhere'
     if (publicDomains.includes(labels.at(-1)!)) return 'elsewhere'
     const short = withoutKubernetes(labels)
     const of = short.at(-1) === 'default' ? '' : short.at(-1)!

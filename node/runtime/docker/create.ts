@@ -3,13 +3,14 @@ import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
 import { archiveOfTexts } from '../files.ts'
-import { RuntimeFailure, type TaskStart } from '../runtime.ts'
+import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
 import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
 import { ask, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, readLabels } from './engine/labels.ts'
+import { fillFromImage } from './engine/volumes.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
 import { requireAccess } from './host-paths.ts'
@@ -93,6 +94,7 @@ export class ContainerCreator {
       await unlessCancelled(this.#images.pull(task), signal)
       return await ask('create-failed', create())
     })
+    await this.#fillVolumes(task, options.Image!, volumes ?? [])
     const files = (await task.files) ?? []
     await putNodeFiles(this.#docker, created.id, files, this.#directory)
     if (task.payload !== undefined) await this.#addPayload(created.id, task.payload)
@@ -107,6 +109,16 @@ export class ContainerCreator {
     await created.remove({ v: true })
     const HostConfig = { ...options.HostConfig, Init: false }
     return await this.#docker.createContainer({ ...options, HostConfig })
+  }
+
+  async #fillVolumes(
+    task: TaskStart,
+    image: string,
+    mounts: readonly VolumeMount[],
+  ): Promise<void> {
+    const filled = task.spec.docker!.volumes?.filter(({ fromImage }) => fromImage) ?? []
+    const wanted = mounts.filter(({ target }) => filled.some((each) => each.target === target))
+    await fillFromImage(this.#docker, { name: `${containerName(task)}-fill`, image }, wanted)
   }
 
   /** Writes the files that come from texts in the job. The engine makes the directories that are missing. */

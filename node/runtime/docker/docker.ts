@@ -51,6 +51,7 @@ import {
 import { EngineEvents } from './engine/events.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, isHolder, tasksAmong } from './engine/labels.ts'
+import { removeVolume } from './engine/volumes.ts'
 import { executeInside } from './exec.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { GroupNetworks } from './group-networks.ts'
@@ -132,6 +133,8 @@ class DockerRuntime implements Runtime {
       closeNetwork: (allocation) => this.#networks.close(allocation),
       ...reachInto(this.#docker, (ref) => this.#runningId(ref)),
       tidy: (policy) => tidier.tidy(policy),
+      lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),
+      removeVolume: (name) => removeVolume(this.#docker, options.nodeId, name),
     }
     this.#events = new EngineEvents({
       docker: this.#docker,

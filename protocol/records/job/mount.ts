@@ -52,6 +52,12 @@ export const volumeMountSchema = object({
     'db',
   ),
   readOnly: described('Whether the container may only read it.', optional(boolean()), true),
+  fromImage: described(
+    'Whether an empty volume first gets the files and the owner that the image has at `target`, as a volume of ' +
+      'Docker does.',
+    optional(boolean()),
+    true,
+  ),
 })
 
 const bundleFields = {

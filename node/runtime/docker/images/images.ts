@@ -3,9 +3,16 @@ import { createReadStream } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
-import { type NodeImage, type PullProgress, RuntimeFailure, type TaskStart } from '../../runtime.ts'
+import {
+  type ImageFacts,
+  type NodeImage,
+  type PullProgress,
+  RuntimeFailure,
+  type TaskStart,
+} from '../../runtime.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { BroughtImages } from './brought.ts'
+import { factsOf } from './facts.ts'
 import { idleProgram } from './idle-program.ts'
 import { type Login, storedLogin } from './login.ts'
 import { nameOfFile, withTag } from './name.ts'
@@ -35,21 +42,32 @@ export class Images {
     this.brought = new BroughtImages(docker, file)
   }
 
-  /** Tasks share a pull if they have the same login, so that nobody fails by the wrong password of another. */
   pull(task: TaskStart): Promise<void> {
-    const name = withTag(task.spec.docker!.image)
-    const login = loginOf(task)
-    const key = JSON.stringify([name, login, task.logins])
+    const { jobs, done } = this.#share(withTag(task.spec.docker!.image), loginOf(task), task.logins)
+    jobs.add(task.job)
+    return done
+  }
+
+  /** Tasks share a pull if they have the same login, so that nobody fails by the wrong password of another. */
+  #share(name: string, login?: Login, logins?: TaskStart['logins']): SharedPull {
+    const key = JSON.stringify([name, login, logins])
     if (!this.#pulling.has(key)) {
       const pull = new Pull(name)
       const run = async () =>
-        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name, task.logins)))
+        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name, logins)))
       const done = this.brought.note(name, run).finally(() => this.#pulling.delete(key))
       this.#pulling.set(key, { pull, jobs: new Set(), done })
     }
-    const { jobs, done } = this.#pulling.get(key)!
-    jobs.add(task.job)
-    return done
+    return this.#pulling.get(key)!
+  }
+
+  async lookAt(name: string, mayPull: boolean): Promise<ImageFacts> {
+    const facts = await factsOf(this.#docker, name)
+    if (facts !== undefined) return facts
+    if (!mayPull)
+      throw new RuntimeFailure('image-missing', `image ${name} is not on this node`, true)
+    await this.#share(withTag(name)).done
+    return await this.lookAt(name, false)
   }
 
   pulls(): PullProgress[] {

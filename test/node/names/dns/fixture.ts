@@ -24,6 +24,7 @@ export const table: NameTable = {
       udpPorts: { 514: [{ ...instance, portName: 'log' }] },
     },
     { name: 'shop/eu/db', address: '10.96.1.4', ports: { 5432: [] } },
+    { name: 'shop/my-db', address: '10.96.1.9', ports: { 5432: [] } },
     { name: 'com/github', address: '10.96.1.6', ports: { 443: [] } },
   ],
   slots: [],

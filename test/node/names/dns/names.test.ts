@@ -100,6 +100,7 @@ names('a short name means the service of the own folder', () => {
     ['web', '', '10.96.1.2'],
     ['db', '', 'elsewhere'],
     ['db', 'shop', '10.96.1.3'],
+    ['my_db', 'shop', '10.96.1.9'],
     ['db', 'shop/eu', '10.96.1.4'],
     ['web', 'shop', 'elsewhere'],
     ['db.shop', '', '10.96.1.3'],

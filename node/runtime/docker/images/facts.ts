@@ -1,0 +1,30 @@
+/** What an image says of itself. */
+import type Docker from 'dockerode'
+import type { ImageFacts } from '../../runtime.ts'
+import { connectDocker, inspectImage } from '../engine/engine.ts'
+import { withTag } from './name.ts'
+
+/** The name becomes a part of the path of a request, and must not lead to another one. */
+const imageName = /^(?!.*\.\.)\w[\w.:/@-]*$/
+
+/** Resolves with undefined if the engine does not have the image. */
+export async function factsOf(docker: Docker, name: string): Promise<ImageFacts | undefined> {
+  const found = imageName.test(name) ? await inspectImage(docker, withTag(name)) : undefined
+  if (found === undefined) return undefined
+  const { ExposedPorts, Entrypoint, Cmd, Env, Healthcheck } = (found.Config ?? {}) as Partial<
+    Docker.ContainerInspectInfo['Config']
+  >
+  return {
+    id: found.Id,
+    ports: Object.keys(ExposedPorts ?? {}).sort(),
+    command: [Entrypoint ?? [], Cmd ?? []].flat(),
+    env: Object.fromEntries((Env ?? []).map((each) => each.split(/=(.*)/s, 2))),
+    hasHealthcheck: (Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE',
+    isFromRegistry: (found.RepoDigests ?? []).length > 0,
+  }
+}
+
+/** Asks the engine that `host` names, as DOCKER_HOST does. It is no failure if there is none. */
+export function lookAtLocalImage(name: string, host: string | undefined) {
+  return factsOf(connectDocker({ host }), name).catch(() => undefined)
+}
