@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryPackage } from './trials/packages.ts'
@@ -11,6 +12,7 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  compose: tryCompose,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -23,6 +25,7 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark and YARN run together beside a web service. They work while one machine dies
   and another is replaced, and after an upgrade. It needs root, curl and 12 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

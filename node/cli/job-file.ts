@@ -20,9 +20,13 @@ interface Source {
   placeOf(path: string): string
 }
 
-/** Reads a file of JSON, or of YAML with one job in each document; `-` is standard input. */
-export async function readJobFile(file: string): Promise<WrittenJob[]> {
-  const content = file === '-' ? await text(process.stdin) : await load(file)
+/** `-` is standard input. */
+export async function readInput(file: string): Promise<string> {
+  return file === '-' ? await text(process.stdin) : await load(file)
+}
+
+/** Reads a file of JSON, or of YAML with one job in each document. */
+export function jobsIn(file: string, content: string): WrittenJob[] {
   const isJsonFile = file.endsWith('.json') || isJson(content)
   const documents = isJsonFile ? [{ text: content, firstLine: 1 }] : splitDocuments(content)
   if (documents.length === 0) throw noJob(file)

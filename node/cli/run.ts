@@ -11,6 +11,7 @@ import type { Job } from '../api/jobs.ts'
 import type { Plan } from '../api/plan.ts'
 import type { Written } from '../api/shapes.ts'
 import { exampleNamed, exampleNames } from '../job-file/examples.ts'
+import { formatOfText } from '../job-file/other-formats.ts'
 import { type QuickOptions, quickJob, quickOptions } from '../job-file/quick-job.ts'
 import type { Client } from './client.ts'
 import {
@@ -24,7 +25,7 @@ import {
 } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { CommandFailure, Refusal } from './failure.ts'
-import { askAbout, readJobFile, type WrittenJob } from './job-file.ts'
+import { askAbout, jobsIn, readInput, type WrittenJob } from './job-file.ts'
 import { jobPath } from './names.ts'
 import { pauseEnds, reasonsToWait, showPlan } from './text/plan.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
@@ -46,7 +47,7 @@ export function addRun(program: Command): void {
   const verb = reading(
     program,
     'run [words...]',
-    'Submit a job: from a file (- is standard input), or as given',
+    'Submit a job: from a job file or a Compose file (- is standard input), or as given',
   )
   addWaiting(verb, 'until all of it has proved to be healthy; for a batch, until its end')
     .usage('[options] <file>\n       starling run [options] --id <name> -- <command> [arguments]')
@@ -80,40 +81,58 @@ export function addRun(program: Command): void {
     )
     .action(async (words: string[], options: RunOptions, command: Command) => {
       if (options.example !== undefined) return print(exampleNamed(options.example))
-      const jobs = await jobsOf(words, options, command)
-      await submitAll(clientOf(options, command), jobs, options)
+      const client = clientOf(options, command)
+      if (options.id !== undefined)
+        return submitAll(client, [jobOf(words, options, command)], options)
+      const file = fileOf(words, options, command)
+      const input = await readInput(file)
+      if (formatOfText(input) !== 'compose')
+        return submitAll(client, withCount(jobsIn(file, input), options, command), options)
+      if ((options.count ?? options.checkVersion) !== undefined)
+        command.error(
+          `error: --count and --check-version are for jobs, and ${file} is a Compose file`,
+        )
+      await (await import('./doors/up.ts')).up(client, { ...options, file: [file], input })
     })
   reading(
     program,
     'plan <file>',
     'Show what `run` would do: the changed fields, and what becomes of each instance',
   ).action(async (file: string, options: CommonOptions, command: Command) => {
-    for (const plan of await askPlans(clientOf(options, command), await readJobFile(file)))
+    const [client, input] = [clientOf(options, command), await readInput(file)]
+    if (formatOfText(input) === 'compose')
+      return (await import('./doors/up.ts')).up(client, {
+        ...options,
+        file: [file],
+        input,
+        dryRun: true,
+      })
+    for (const plan of await askPlans(client, jobsIn(file, input)))
       if (options.json) printJson(plan)
       else print(showPlan(plan))
   })
 }
 
-async function jobsOf(
-  words: string[],
-  options: RunOptions,
-  command: Command,
-): Promise<readonly WrittenJob[]> {
-  if (options.id !== undefined) {
-    if (words.length === 0 && options.docker === undefined)
-      command.error('error: --id needs a command: starling run --id web -- python3 -m http.server')
-    return [{ job: quickJob(words, options) }]
-  }
+function jobOf(words: string[], options: RunOptions, command: Command): WrittenJob {
+  if (words.length === 0 && options.docker === undefined)
+    command.error('error: --id needs a command: starling run --id web -- python3 -m http.server')
+  return { job: quickJob(words, options) }
+}
+
+function fileOf(words: string[], options: RunOptions, command: Command): string {
   if (words.length !== 1) command.error('error: name one file, - for standard input, or use --id')
   const ignored = quickOptions.find((name) => options[name] !== undefined)
   if (ignored !== undefined)
     command.error(
       `error: --${ignored} belongs to a job that is given by --id; write it into the file`,
     )
-  const jobs = await readJobFile(words[0]!)
-  const { count } = options
+  return words[0]!
+}
+
+function withCount(jobs: WrittenJob[], { count }: RunOptions, command: Command): WrittenJob[] {
   if (count === undefined) return jobs
-  if (jobs.length > 1) command.error(`error: --count is for one job, and ${words[0]} has several`)
+  if (jobs.length > 1)
+    command.error(`error: --count is for one job, and ${command.args[0]} has several`)
   return jobs.map((each) => ({ ...each, job: { ...each.job, count } }))
 }
 
@@ -144,7 +163,7 @@ export async function submitAll(
 }
 
 /** A job that somebody else has changed since it was planned is refused. */
-async function submit(
+export async function submit(
   client: Client,
   given: WrittenJob,
   plan: Plan,

@@ -15,6 +15,9 @@ export interface VerbFile {
 /** In the order of the help. */
 export const verbFiles: readonly VerbFile[] = [
   { verbs: ['run', 'plan'], load: async () => (await import('./run.ts')).addRun },
+  { verbs: ['up'], load: async () => (await import('./doors/up.ts')).addUp },
+  { verbs: ['down'], load: async () => (await import('./doors/down.ts')).addDown },
+  { verbs: ['convert'], load: async () => (await import('./doors/convert.ts')).addConvert },
   { verbs: ['dispatch', 'runs'], load: async () => (await import('./dispatch.ts')).addDispatch },
   { verbs: ['status'], load: async () => (await import('./status.ts')).addStatus },
   {

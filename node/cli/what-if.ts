@@ -8,7 +8,7 @@ import type { Prediction, PredictionLine } from '../what-if/shapes.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { CommandFailure, Refusal } from './failure.ts'
-import { readJobFile } from './job-file.ts'
+import { jobsIn, readInput } from './job-file.ts'
 import { showPrediction } from './text/prediction.ts'
 
 /** Jobs are read from their files only when the whole command line is right. */
@@ -57,7 +57,7 @@ function changeOf(type: WordedChange, words: string): Change {
 
 async function read(given: Given): Promise<unknown[]> {
   if (!('file' in given)) return [given]
-  const jobs = await readJobFile(given.file)
+  const jobs = jobsIn(given.file, await readInput(given.file))
   return jobs.map(({ job }) => ({ type: 'deploy', spec: job }))
 }
 

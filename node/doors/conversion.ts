@@ -23,3 +23,18 @@ export interface Conversion {
   /** Those that belong to no job. */
   readonly notes: readonly Note[]
 }
+
+/** A file cannot be read at all. The message says where and why. */
+export class UnreadableFile extends Error {
+  override name = 'UnreadableFile'
+}
+
+export function allNotes({ jobs, notes }: Conversion): Note[] {
+  return [...notes, ...jobs.flatMap((each) => each.notes)]
+}
+
+/** `compose.yaml:12 services.db.pid: …` */
+export function showNote({ place, path, text }: Note): string {
+  const where = [place, path].filter(Boolean).join(' ')
+  return where === '' ? text : `${where}: ${text}`
+}

@@ -1,26 +1,53 @@
 /**
  * Recognises the files of other programs. Each of their fields would be refused as unknown, which tells nobody that it
- * is the wrong kind of file. So we say what it is, and what its parts are called here.
+ * is the wrong kind of file. So we say what it is, and how to run it.
  */
+import { isMap, parseDocument } from 'yaml'
 import { RequestProblem } from '../http/problem.ts'
+import { splitDocuments } from './documents.ts'
 
-const compose =
-  'This is a Docker Compose file, and not a job. Here each of its services is a job of its own, with an `id` and ' +
-  '`tasks`: `image` is `docker.image` of a task, `command` is `docker.args`, `environment` is `env`, `volumes` are ' +
-  '`docker.mounts`, `healthcheck` is in `checks`, `depends_on` is `needs`, and `replicas` is `count`.'
+export type OtherFormat = 'compose' | 'kubernetes' | 'nomad'
 
-const kubernetes =
-  'This is a Kubernetes manifest, and not a job. Here a Deployment is a job of the type `service`, a DaemonSet is ' +
-  'one of the type `system`, and a Job or CronJob one of the type `batch`: `metadata.name` is `id`, `containers` ' +
-  'are `tasks`, `replicas` is `count`, probes are `checks`, and a Service is an entry of `services`.'
+const convert = '`starling convert FILE` turns it into jobs.'
+const sentences: { readonly [format in OtherFormat]: string } = {
+  compose: `This is a Docker Compose file, and not a job. \`starling up\` runs it, and ${convert}`,
+  kubernetes: `This is a Kubernetes manifest, and not a job. kubectl applies it, and ${convert}`,
+  nomad: `This is a Nomad job, and not one of Starling. ${convert}`,
+}
 
 /** Throws if this is a file of another program. */
 export function refuseOtherFormats(content: unknown): void {
-  if (typeof content !== 'object' || content === null || 'tasks' in content) return
-  const { apiVersion, kind, services } = content as { readonly [field: string]: unknown }
-  if (typeof apiVersion === 'string' && typeof kind === 'string')
-    throw new RequestProblem('invalid', kubernetes)
-  // A job has a list of services.
-  if (typeof services === 'object' && services !== null && !Array.isArray(services))
-    throw new RequestProblem('invalid', compose)
+  if (!isObject(content)) return
+  const format = formatOf((name) => name in content, isObject(content.services))
+  if (format !== undefined) throw new RequestProblem('invalid', sentences[format])
+}
+
+/** The same for a text that may be HCL. */
+export function refuseHcl(text: string): void {
+  if (hclJob.test(text)) throw new RequestProblem('invalid', sentences.nomad)
+}
+
+const hclJob = /^job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
+
+/** Looks only at the top of the first document, so it also knows a file that has mistakes in it. */
+export function formatOfText(text: string): OtherFormat | undefined {
+  if (hclJob.test(text)) return 'nomad'
+  const { contents } = parseDocument(splitDocuments(text)[0]?.text ?? '', { logLevel: 'error' })
+  if (!isMap(contents)) return undefined
+  return formatOf((name) => contents.has(name as never), isMap(contents.get('services')))
+}
+
+/** A job has a list of services. */
+function formatOf(
+  has: (field: string) => boolean,
+  hasMapOfServices: boolean,
+): OtherFormat | undefined {
+  if (has('tasks')) return undefined
+  if (has('apiVersion') && has('kind')) return 'kubernetes'
+  if (has('Job') || has('TaskGroups')) return 'nomad'
+  return hasMapOfServices || has('include') ? 'compose' : undefined
+}
+
+function isObject(value: unknown): value is { readonly [field: string]: unknown } {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -3,7 +3,7 @@ import { keepVariablesAsWritten } from '../../protocol/records/job/variable.ts'
 import { parseJson, parseJsonAsTexts } from '../http/json.ts'
 import { parseYaml, type YamlOptions } from '../http/yaml.ts'
 import { splitDocuments } from './documents.ts'
-import { refuseOtherFormats } from './other-formats.ts'
+import { refuseHcl, refuseOtherFormats } from './other-formats.ts'
 
 export function parseJsonJob(text: string): unknown {
   const job = parseJson(text)
@@ -13,6 +13,7 @@ export function parseJsonJob(text: string): unknown {
 }
 
 export function parseYamlJob(text: string, options: YamlOptions = {}): unknown {
+  refuseHcl(text)
   const job = parseOneJob(text, options)
   refuseOtherFormats(job)
   keepVariablesAsWritten(job, () => parseYaml(text, { ...options, asTexts: true }))

@@ -28,7 +28,11 @@ export function jobFileOf(spec: JobSpec): string {
   const read = check(jobSchema, short)
   // A default can depend on other fields. Then everything is written.
   const isSame = read.ok && isDeepStrictEqual(plain(read.value), plain(spec))
-  const document = new Document(isSame ? short : spec)
+  return yamlOf(isSame ? short : spec)
+}
+
+export function yamlOf(job: unknown): string {
+  const document = new Document(job, { aliasDuplicateObjects: false })
   visit(document, {
     Seq(_, list) {
       list.flow = list.items.length > 0 && list.items.every((item) => isScalar(item))

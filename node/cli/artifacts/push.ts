@@ -57,7 +57,7 @@ async function pushFile(
 }
 
 /** Its checksum has to be known first, so it is kept on the disk for a moment. */
-async function pushImage(client: Client, name: string, options: PushOptions) {
+export async function pushImage(client: Client, name: string, options: PushOptions) {
   const { saveImage } = await import('../../runtime/docker/images/save.ts')
   const directory = await mkdtemp(join(tmpdir(), 'starling-image-'))
   const file = join(directory, 'image.tar')

@@ -20,9 +20,13 @@ export class NetBed {
 
   /** For a cluster with agent i on host i + 1. */
   readonly options = {
-    wrap: (index: number) => ['nsenter', `--net=/run/netns/starling-${this.#name}-${index + 1}`],
+    wrap: (index: number) => ['nsenter', `--net=/run/netns/${this.namespaceOf(index)}`],
     hostOf: (index: number) => `10.66.0.${index + 1}`,
     reach: (index: number, port: number) => this.#reach(index, port),
+  }
+
+  namespaceOf(index: number): string {
+    return `starling-${this.#name}-${index + 1}`
   }
 
   /** From now on these hear only each other. */

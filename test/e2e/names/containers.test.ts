@@ -9,6 +9,7 @@ import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { logsOf, submit } from '../allocations.ts'
 import { insideEngine } from '../beds/engine.ts'
 import { hasNft, strictFirewall } from '../beds/firewall.ts'
+import * as commands from '../command-line.ts'
 import { type AllocationShape, isRunning } from '../shapes.ts'
 
 const names = suite('e2e/names/containers')
@@ -91,6 +92,37 @@ names('so does a container that somebody runs by hand, on a network of its own',
 names('a container may read from the API of its node', async () => {
   assert.is(await outputOf('asking', 'bridge', askApi), 'HTTP/1.1 200 OK')
 })
+
+names(
+  'the services of a Compose file find each other, at a port that none of them declares',
+  async () => {
+    const [agent] = cluster.agents
+    const script = ask('my_web').replaceAll('$', () => '$$')
+    const services = {
+      my_web: {
+        image: image(),
+        command: 'httpd -f -p 80 -h /www',
+        volumes: ['pages:/www'],
+        restart: 'always',
+      },
+      client: {
+        image: image(),
+        command: ['sh', '-c', script],
+        restart: 'no',
+        depends_on: ['my_web'],
+      },
+    }
+    const file = JSON.stringify({ name: 'stack', services, volumes: { pages: {} } })
+    await commands.said(agent!, 'up -f -', file)
+    // The page is in the volume, which has begun with the files of the image.
+    await commands.says(agent!, 'logs stack/client', /hello from a container/)
+    assert.match(await commands.said(agent!, 'plan -', file), /my-web: nothing changes/)
+    assert.match(
+      await commands.said(agent!, 'down -p stack --volumes'),
+      /volume pages .* is deleted/,
+    )
+  },
+)
 
 if (bed !== undefined && 'skipped' in bed) {
   process.stdout.write(`skipped: ${bed.skipped}\n`)

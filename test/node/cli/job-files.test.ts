@@ -63,8 +63,8 @@ const refused: [file: string, complaint: RegExp][] = [
     /^error: -.*\n {2}-:4:17 after.jobs\[0\]: names two, which runs again and again: write schedule: /m,
   ],
   [
-    'services:\n  web:\n    image: nginx\n    ports: ["80:80"]\n',
-    /^error: -: This is a Docker Compose file/,
+    'job "web" {\n  type = "service"\n  meta { a = "b: c" }\n}\n',
+    /^error: -: This is a Nomad job/,
   ],
   [
     'apiVersion: apps/v1\nkind: Deployment\nspec: { replicas: 2 }\n',

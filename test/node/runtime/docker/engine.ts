@@ -1,5 +1,5 @@
 /** A Docker engine of the tests' own, on machines that can have one. */
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { testbed } from '../../../testbed.ts'
@@ -16,12 +16,21 @@ export interface TestEngine {
   down(): void
 }
 
+interface EngineOptions {
+  /** In a network namespace of its own, with a bridge. */
+  readonly isolated?: boolean
+  /** The same in a namespace that is there already. It ends with the engine. */
+  readonly within?: string
+  readonly isEmpty?: boolean
+}
+
 let engines = 0
 
 /** Up, and with the image, unless it is to be empty. */
-export function startEngine(options: { isolated?: boolean; isEmpty?: boolean } = {}): TestEngine {
+export function startEngine(options: EngineOptions = {}): TestEngine {
   const folder = mkdtempSync(join(tmpdir(), 'starling-engine-'))
-  const namespace = options.isolated ? `starling-${process.pid}-${engines++}` : undefined
+  const namespace = options.isolated ? `starling-${process.pid}-${engines++}` : options.within
+  if (options.within !== undefined) writeFileSync(join(folder, 'netns'), options.within)
   const engine: TestEngine = {
     socketPath: join(folder, 'docker.sock'),
     namespace,

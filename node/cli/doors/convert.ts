@@ -1,0 +1,75 @@
+/** `convert` prints the jobs that a Kubernetes manifest, a Compose file or a Nomad job stands for. It asks no agent. */
+import { dirname, resolve } from 'node:path'
+import type { Command } from 'commander'
+import { parseAllDocuments } from 'yaml'
+import { translateStack } from '../../doors/compose/translate.ts'
+import { allNotes, type Conversion } from '../../doors/conversion.ts'
+import { nativeFile } from '../../doors/native-file.ts'
+import { convertNomad } from '../../doors/nomad/convert.ts'
+import { formatOfText } from '../../job-file/other-formats.ts'
+import { lookAtLocalImage } from '../../runtime/docker/images/facts.ts'
+import { collect, print } from '../command.ts'
+import { CommandFailure } from '../failure.ts'
+import { readInput } from '../job-file.ts'
+import {
+  linesOf,
+  type ProjectFlags,
+  projectOf,
+  readable,
+  tell,
+  withProjectFlags,
+} from './project.ts'
+
+interface ConvertOptions extends ProjectFlags {
+  readonly var?: readonly string[]
+}
+
+export function addConvert(program: Command): void {
+  const verb = program
+    .command('convert <file>')
+    .description(
+      'Print a Kubernetes manifest, a Compose file or a Nomad job as jobs; - is standard input',
+    )
+  withProjectFlags(verb, 'a Compose file that is laid over the first one')
+    .option('--var <name=value>', 'a variable of a Nomad job; may be repeated', collect)
+    .action(async (file: string, options: ConvertOptions) => {
+      const conversion = await convert(file, await readInput(file), options)
+      const refusals = linesOf(allNotes(conversion).filter(({ isRefusal }) => isRefusal))
+      if (conversion.jobs.length === 0)
+        throw new CommandFailure(`nothing in ${file} makes a job`, linesOf(allNotes(conversion)))
+      print(nativeFile(conversion))
+      for (const line of refusals) tell(`warning: ${line}`)
+    })
+}
+
+async function convert(file: string, text: string, options: ConvertOptions): Promise<Conversion> {
+  const format = formatOfText(text)
+  if (format === 'compose')
+    return await convertCompose({ ...options, file: [file, ...(options.file ?? [])], input: text })
+  if (format === 'kubernetes') return await convertKubernetes(file, text)
+  if (format === undefined)
+    throw new CommandFailure(`${file} is no Kubernetes manifest, Compose file or Nomad job`)
+  const variables = new Map(options.var?.map((each) => each.split(/=(.*)/s, 2) as [string, string]))
+  return readable(() => convertNomad({ file, text, directory: dirname(resolve(file)), variables }))
+}
+
+/** The engine of this machine may know which ports the images expose. Nothing is pulled or built for that. */
+async function convertCompose(flags: ProjectFlags): Promise<Conversion> {
+  const project = await projectOf(flags)
+  const looks = translateStack(project).jobs.map(async ({ service, image }) => {
+    const facts = await lookAtLocalImage(image.name, process.env.DOCKER_HOST)
+    return facts === undefined ? [] : [[service, facts] as const]
+  })
+  return translateStack(project, {
+    images: new Map((await Promise.all(looks)).flat()),
+    isByHand: true,
+  })
+}
+
+async function convertKubernetes(file: string, text: string): Promise<Conversion> {
+  const { convertManifest } = await import('../../doors/kubernetes/translate/convert.ts')
+  const documents = parseAllDocuments(text, { merge: true })
+  const [error] = documents.flatMap(({ errors }) => errors)
+  if (error !== undefined) throw new CommandFailure(`${file}: ${error.message.split('\n')[0]}`)
+  return convertManifest(documents.flatMap((document) => document.toJS() ?? []))
+}

@@ -1,0 +1,131 @@
+/** `down` stops all jobs of a stack, and deletes its data only if it is told to. */
+import { type Command, Option } from 'commander'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { Secret } from '../../api/secrets.ts'
+import type { Volume } from '../../api/volumes.ts'
+import { projectName } from '../../doors/compose/project/project.ts'
+import { folderOfProject, jobOfService, ownFolder, stackLabel } from '../../doors/compose/stack.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, talking } from '../command.ts'
+import { isConfirmed } from '../confirm.ts'
+import { CommandFailure } from '../failure.ts'
+import { jobPath, pathOf, secretPath } from '../names.ts'
+import { findStopped } from '../packages/installed.ts'
+import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
+import { type Remembered, recall, remember } from './home.ts'
+import { jobsOfStack } from './prepare.ts'
+import { type ProjectFlags, projectOf, readable, withProjectFlags } from './project.ts'
+
+interface DownOptions extends CommonOptions, WaitOptions, ProjectFlags {
+  readonly volumes?: boolean
+  readonly yes?: boolean
+}
+
+interface Target {
+  readonly name: string
+  /** The jobs that its file describes, whether they run or not. */
+  readonly described: readonly string[]
+}
+
+export function addDown(program: Command): void {
+  const verb = talking(
+    program,
+    'down',
+    'Stop the stack of the Compose file in this directory; its volumes stay',
+  )
+  addWaiting(withProjectFlags(verb), 'until all of it has stopped, which is the default')
+    .option('--no-wait', 'return at once')
+    .option('-v, --volumes', 'delete its volumes, too, with all that is in them')
+    .option('-y, --yes', 'delete the volumes without asking')
+    .addOption(new Option('--remove-orphans').hideHelp())
+    .action(async (options: DownOptions, command: Command) =>
+      down(clientOf(options, command), await targetOf(options), options),
+    )
+}
+
+/** A stack that is named needs no file. */
+async function targetOf(options: DownOptions): Promise<Target> {
+  try {
+    const project = await projectOf(options)
+    const services = [...project.document.get('services')!.entries().keys()]
+    return { name: project.name, described: services.map((each) => jobOfService(project, each)) }
+  } catch (error) {
+    const { projectName: given, file } = options
+    if (given === undefined || file !== undefined || !(error instanceof CommandFailure)) throw error
+    return { name: readable(() => projectName(given)), described: [] }
+  }
+}
+
+async function down(client: Client, stack: Target, options: DownOptions): Promise<void> {
+  const ids = (await jobsOfStack(client, stack)).map(({ id }) => id)
+  const shared = await recall(client, stack)
+  const lines = describe(await volumesOf(client, stack), shared)
+  // As in Compose, a script that says `--volumes` means it.
+  const asks =
+    options.volumes &&
+    !options.yes &&
+    lines.length > 0 &&
+    process.stdin.isTTY &&
+    process.stderr.isTTY
+  if (
+    asks &&
+    !(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all that is in them?'))
+  )
+    throw new CommandFailure('nothing was changed')
+  if (ids.length === 0) print(`the stack ${stack.name} has no jobs\n`)
+  for (const id of ids) {
+    await client.ask({ method: 'DELETE', path: jobPath(id) })
+    print(`${id} is stopped\n`)
+  }
+  if (ids.length > 0 && (options.wait !== false || options.volumes))
+    await waitUntilStopped(client, stack.name, ids, options.timeout)
+  await deleteSecrets(client, stack)
+  if (options.volumes) await deleteVolumes(client, await volumesOf(client, stack), shared)
+  else if (lines.length > 0) print('its volumes stay; `starling down --volumes` deletes them\n')
+  if (options.volumes || shared.volumes.length === 0)
+    await remember(client, stack, shared, { node: undefined, volumes: [] })
+}
+
+/** The labels of a job tell whose it is, also for an hour after it has stopped. Later only the file does. */
+async function volumesOf(client: Client, { name, described }: Target): Promise<Volume[]> {
+  const folder = folderOfProject(name)
+  const present = await client.list<Job>('/v1/jobs', { folder })
+  const near = (await client.list<Volume>('/v1/volumes')).filter(
+    ({ job }) => folderOf(job) === folder,
+  )
+  const own: Volume[] = []
+  for (const [id, volumes] of Map.groupBy(near, ({ job }) => job)) {
+    const job = present.find((each) => each.id === id) ?? (await findStopped(client, id))
+    if (job ? job.spec.labels[stackLabel] === name : described.includes(id)) own.push(...volumes)
+  }
+  return own
+}
+
+function describe(own: readonly Volume[], { node, volumes }: Remembered): string[] {
+  return [
+    ...own.map((each) => `the volume ${each.name} of ${each.job} on ${each.node}`),
+    ...volumes.map((name) => `the volume ${name} in the engine of ${node}`),
+  ]
+}
+
+async function deleteVolumes(client: Client, own: readonly Volume[], shared: Remembered) {
+  const paths = [
+    ...own.map(({ id }) => pathOf('volumes', id)),
+    ...shared.volumes.map(
+      (name) => `${pathOf('nodes', shared.node!)}/engine-volumes/${encodeURIComponent(name)}`,
+    ),
+  ]
+  for (const [i, line] of describe(own, shared).entries()) {
+    await client.ask({ method: 'DELETE', path: paths[i]! })
+    print(`${line} is deleted\n`)
+  }
+}
+
+/** The next `up` sets them again from their files. */
+async function deleteSecrets(client: Client, stack: Target): Promise<void> {
+  for (const { name, jobs } of await client.list<Secret>('/v1/secrets', {
+    folder: ownFolder(stack),
+  }))
+    if (jobs.length === 0) await client.ask({ method: 'DELETE', path: secretPath(name) })
+}

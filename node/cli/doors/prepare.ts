@@ -1,0 +1,169 @@
+/** All that `up` and `plan` do before they change anything: they look at the cluster and the images, and translate. */
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import type { Cluster } from '../../api/cluster.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { Node } from '../../api/nodes.ts'
+import type { Volume } from '../../api/volumes.ts'
+import type { Project } from '../../doors/compose/project/project.ts'
+import { folderOfProject, serviceLabel, stackLabel } from '../../doors/compose/stack.ts'
+import {
+  type StackJob,
+  type TranslatedStack,
+  translateStack,
+} from '../../doors/compose/translate.ts'
+import { allNotes } from '../../doors/conversion.ts'
+import { toName } from '../../doors/values.ts'
+import type { Client } from '../client.ts'
+import { CommandFailure } from '../failure.ts'
+import type { WrittenJob } from '../job-file.ts'
+import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
+import { prepareImages } from './images.ts'
+import { linesOf, tell } from './project.ts'
+
+export interface StackFlags {
+  readonly build?: boolean
+  readonly node?: string
+  readonly unrestricted?: boolean
+  readonly dryRun?: boolean
+}
+
+export interface PreparedStack {
+  readonly project: Project
+  readonly jobs: readonly (StackJob & WrittenJob)[]
+  /** The jobs of services that the file no longer has. */
+  readonly orphans: readonly string[]
+  readonly home: Home
+  readonly remembered: Remembered
+  readonly nodes: readonly Node[]
+}
+
+/** Jobs that somebody has put into the folder by other means are no part of the stack. */
+export async function jobsOfStack(client: Client, project: Pick<Project, 'name'>): Promise<Job[]> {
+  const jobs = await client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
+  return jobs.filter(({ spec }) => spec.labels[stackLabel] === project.name)
+}
+
+export async function prepareStack(
+  client: Client,
+  project: Project,
+  flags: StackFlags,
+): Promise<PreparedStack> {
+  const [cluster, nodes, present, remembered] = await Promise.all([
+    client.get<Cluster>('/v1/cluster'),
+    client.list<Node>('/v1/nodes'),
+    jobsOfStack(client, project),
+    recall(client, project),
+  ])
+  const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
+  const around = {
+    home: home.node,
+    engineVolumes: remembered.volumes,
+    isLoopback: nodes.every(({ address }) => isLoopback(address)),
+    isUnrestricted: flags.unrestricted,
+  }
+  // Nobody should wait for a build only to hear that the file is refused.
+  const { jobs: first } = accepted(translateStack(project, around))
+  requireHome(home, first)
+  const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
+  const images = await prepareImages(first, {
+    ...work,
+    node: enginesAmong(nodes, cluster)[0]?.name,
+  })
+  const stack = accepted(translateStack(project, { ...around, images }))
+  const warnings = [
+    ...linesOf(allNotes(stack)),
+    ...warningsOfCluster(stack, cluster, around.isLoopback),
+  ]
+  for (const line of [...warnings, ...warningsOfHome(stack, home, remembered)])
+    tell(`warning: ${line}`)
+  for (const line of await warningsOfVolumes(client, project, stack, remembered))
+    tell(`warning: ${line}`)
+  const services = project.document.get('services')!.entries()
+  const isOrphan = ({ id, spec }: Job) =>
+    !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
+  const jobs = stack.jobs.map((each) => {
+    const { file, line, path } = services.get(each.service)!.origin
+    return { ...each, source: { document: path, placeOf: () => `${file}:${line}` } }
+  })
+  return {
+    project,
+    jobs,
+    orphans: present.filter(isOrphan).map(({ id }) => id),
+    home,
+    remembered,
+    nodes,
+  }
+}
+
+function accepted(stack: TranslatedStack): TranslatedStack {
+  const refusals = allNotes(stack).filter(({ isRefusal }) => isRefusal)
+  if (refusals.length === 0) return stack
+  throw new CommandFailure(
+    'the stack cannot run as it is written, and nothing was changed',
+    linesOf(refusals),
+  )
+}
+
+function requireHome(home: Home, jobs: readonly StackJob[]): void {
+  const bound = jobs.find(({ isAtHome, hostPaths }) => isAtHome && hostPaths.length > 0)
+  if (bound === undefined || home.isChosen) return
+  throw new CommandFailure(
+    `${bound.service} mounts ${bound.hostPaths[0]!.source}, and no node that runs containers is on this machine`,
+    ['run `starling up` on the node that has the path, or name that node with --node'],
+  )
+}
+
+function warningsOfCluster(
+  { jobs }: TranslatedStack,
+  cluster: Cluster,
+  isLoopback: boolean,
+): string[] {
+  const { servicePath, servicePathReason, name } = cluster
+  const lacksNames = jobs.length > 1 && servicePath === 'host-ports'
+  return [
+    lacksNames
+      ? `On ${name} the services do not find each other by name: ${servicePathReason}.`
+      : [],
+    !isLoopback && jobs.some(({ hasInnerPorts }) => hasInnerPorts)
+      ? 'Ports that are not published are open at a free port of their node, for whoever reaches that node.'
+      : [],
+  ].flat()
+}
+
+function warningsOfHome(
+  { jobs }: TranslatedStack,
+  home: Home,
+  { node, volumes }: Remembered,
+): string[] {
+  const hasPaths = jobs.some(({ isAtHome, hostPaths }) => isAtHome && hostPaths.length > 0)
+  return [
+    hasPaths && !home.isHere
+      ? `The host paths are those of ${home.node}, which is not this machine.`
+      : [],
+    volumes.length > 0 && node !== home.node
+      ? `What is in ${volumes.join(', ')} stays on ${node}, and does not move to ${home.node}.`
+      : [],
+  ].flat()
+}
+
+/** A volume that a second container begins to use moves into the engine, and its data does not follow. */
+async function warningsOfVolumes(
+  client: Client,
+  project: Project,
+  { jobs }: TranslatedStack,
+  known: Remembered,
+) {
+  const shared = new Set(jobs.flatMap(({ engineVolumes }) => engineVolumes))
+  const added = [...shared].filter((name) => !known.volumes.includes(name))
+  const names = added.map((name) => toName(name.slice(project.name.length + 1)))
+  const held = names.length === 0 ? [] : await client.list<Volume>('/v1/volumes')
+  return held
+    .filter(
+      ({ job, name }) => folderOf(job) === folderOfProject(project.name) && names.includes(name),
+    )
+    .map(
+      ({ id, name }) =>
+        `The volume ${name} is shared from now on, and begins empty. ` +
+        `\`starling volume archive ${id} FILE\` gets what it had.`,
+    )
+}

@@ -1,0 +1,172 @@
+/** `up` runs the services of a Compose file as jobs, and brings a stack that runs in line with its file. */
+import { type Command, Option } from 'commander'
+import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import type { Allocation } from '../../api/allocations.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { Plan } from '../../api/plan.ts'
+import type { SetSecret } from '../../api/secrets.ts'
+import type { StackJob } from '../../doors/compose/translate.ts'
+import type { Client } from '../client.ts'
+import { clientOf, print, printJson, reading } from '../command.ts'
+import { isConfirmed } from '../confirm.ts'
+import { CommandFailure } from '../failure.ts'
+import { jobPath, secretPath } from '../names.ts'
+import { askPlans, type SubmitOptions, submit } from '../run.ts'
+import { showPlan } from '../text/plan.ts'
+import { rowsOf } from '../text/table.ts'
+import { addWaiting, defaultTimeoutMs, waitFor } from '../wait.ts'
+import { waitForJob } from '../wait-job.ts'
+import { makeHostPaths, remember } from './home.ts'
+import { type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
+import { type ProjectFlags, projectOf, withProjectFlags } from './project.ts'
+
+export type UpOptions = ProjectFlags & StackFlags & SubmitOptions
+
+export function addUp(program: Command): void {
+  const verb = reading(
+    program,
+    'up [services...]',
+    'Run the services of the Compose file in this directory',
+  )
+  addWaiting(
+    withProjectFlags(verb),
+    'until all of it has proved to be healthy, which is the default',
+  )
+    .option('--no-wait', 'return as soon as the jobs are submitted')
+    .option('--build', 'build also the images that the engine here has already')
+    .option(
+      '--node <name>',
+      'the node that has the host paths and shared volumes, in place of this machine',
+    )
+    .option(
+      '--unrestricted',
+      'go on although restrictions of networks and addresses do not hold here',
+    )
+    .option('--dry-run', 'show the plan, and change nothing')
+    .option('-y, --yes', 'change and stop jobs of the stack without asking first')
+    // People type these by habit, and `up` does both anyway.
+    .addOption(new Option('-d, --detach').hideHelp())
+    .addOption(new Option('--remove-orphans').hideHelp())
+    .action((services: string[], options: UpOptions, command: Command) =>
+      up(clientOf(options, command), { ...options, wait: options.wait ?? true }, services),
+    )
+}
+
+export async function up(client: Client, options: UpOptions, services: readonly string[] = []) {
+  const stack = await prepareStack(client, await projectOf(options, services), options)
+  const plans = (await askPlans(client, stack.jobs)).map((plan, i) => inStack(plan, stack.jobs[i]!))
+  if (options.dryRun && options.json) return plans.forEach(printJson)
+  if (options.dryRun) return print(planOf(plans, stack))
+  const changed = plans.filter(({ effect }) => effect === 'change')
+  const needsConsent = changed.length + stack.orphans.length > 0 && !options.yes && !options.replace
+  if (needsConsent && !(await isConfirmed(planOf(changed, stack), 'Change the stack?')))
+    throw new CommandFailure('nothing was changed')
+  const say = (line: string) => options.json || print(`${line}\n`)
+  await settleIn(client, stack)
+  const outdated = await setSecrets(client, stack)
+  // An orphan may hold a port that a service with a new name needs.
+  for (const id of stack.orphans) {
+    await client.ask({ method: 'DELETE', path: jobPath(id) })
+    say(`${id} is stopped`)
+  }
+  for (const [i, plan] of plans.entries()) {
+    const { job } = stack.jobs[i]!
+    // A new job waits by itself. A new version does not, and would run before the migration that it comes after.
+    if (plan.effect === 'change' && options.wait)
+      for (const id of awaitedBy(job as Partial<JobSpec>)) await waitForJob(client, id, options)
+    await submit(client, stack.jobs[i]!, plan, options)
+    if (!outdated.includes(plan.job) || plan.replaces || plan.type === 'batch') continue
+    await client.ask({ method: 'POST', path: `${jobPath(plan.job)}/restart` })
+    say(`${plan.job} is restarted, since one of its secrets has changed`)
+  }
+  if (!options.wait) return
+  for (const plan of plans) await waitForService(client, plan, stack, options)
+  if (!options.json) print(await showPublished(client, stack))
+}
+
+function planOf(plans: readonly Plan[], { orphans }: PreparedStack): string {
+  const stopped = orphans.map(
+    (id) => `${id} is stopped, since the file no longer has its service\n`,
+  )
+  return [...plans.map(showPlan), ...stopped].join('\n')
+}
+
+/** Adds what only the stack knows. A plan is made before `up` sets the secrets, so it would name them as missing. */
+function inStack(plan: Plan, { whereabouts }: StackJob): Plan {
+  const isOwn = (reason = '') => reason.includes(`${folderOf(plan.job)}/compose/`)
+  const slots = plan.slots.map(({ waitsFor, ...slot }) =>
+    waitsFor === undefined || isOwn(waitsFor) ? slot : { ...slot, waitsFor },
+  )
+  const waiting = slots.filter((slot) => 'waitsFor' in slot).length
+  const notes = whereabouts === undefined ? plan.notes : [whereabouts, ...plan.notes]
+  return { ...plan, slots, notes, allocations: { ...plan.allocations, waiting } }
+}
+
+async function settleIn(client: Client, { project, jobs, home, remembered }: PreparedStack) {
+  const bound = jobs.filter(({ isAtHome }) => isAtHome)
+  if (bound.length === 0) return
+  const wanted = bound.flatMap(({ hostPaths }) => hostPaths.filter(({ create }) => create))
+  if (home.isHere) makeHostPaths(wanted.map(({ source }) => source))
+  const volumes = [...remembered.volumes, ...bound.flatMap(({ engineVolumes }) => engineVolumes)]
+  await remember(client, project, remembered, { node: home.node, volumes })
+}
+
+/** Resolves with the jobs whose instances have an earlier value of a secret. */
+async function setSecrets(client: Client, { jobs }: PreparedStack): Promise<string[]> {
+  const outdated: string[] = []
+  for (const [name, value] of new Map(jobs.flatMap(({ secrets }) => [...secrets]))) {
+    const { body } = await client.ask({ method: 'PUT', path: secretPath(name), body: { value } })
+    outdated.push(...(body as SetSecret).outdated)
+  }
+  return outdated
+}
+
+/** A batch that no service waits for may be a worker that never ends. It is enough that it has begun. */
+async function waitForService(
+  client: Client,
+  plan: Plan,
+  stack: PreparedStack,
+  options: UpOptions,
+) {
+  const { job: id, type } = plan
+  const isAwaited = stack.jobs.some(({ job }) => awaitedBy(job as Partial<JobSpec>).includes(id))
+  const look = async () => {
+    const { running, complete, failed, state } = await client.get<Job>(jobPath(id))
+    const isDone = running + complete + failed > 0 || state === 'skipped'
+    return { text: `${id}: ${state}`, isDone, isRunning: running > 0 }
+  }
+  const late = (passed: string) =>
+    new CommandFailure(`${id} has not begun after ${passed}`, [`\`starling why ${id}\` says more`])
+  try {
+    const isFree = type === 'batch' && !isAwaited
+    if (isFree && (await waitFor(look, options.timeout ?? defaultTimeoutMs, late)).isRunning) return
+    await waitForJob(client, id, options)
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error
+    const advice = `the rest of the stack goes on: \`starling up\` changes it, and \`starling down\` stops it`
+    throw new CommandFailure(error.message, [...error.details, advice], error.exitCode)
+  }
+}
+
+/** A published port is on the node of its instance, which need not be this machine. */
+async function showPublished(client: Client, { jobs, nodes }: PreparedStack): Promise<string> {
+  const rows = await Promise.all(
+    jobs.map(async ({ service, job, published }) => {
+      const path = `${jobPath(String(job.id))}/allocations`
+      const running =
+        published.length === 0 ? [] : await client.list<Allocation>(path, { state: 'running' })
+      return running.flatMap(({ node, ports }) => {
+        const host = nodes.find(({ name }) => name === node)?.address ?? node
+        return published.map((port) => [
+          service,
+          port,
+          `is at ${host}:${ports[port]}`,
+          `on ${node}`,
+        ])
+      })
+    }),
+  )
+  return rows.flat().length === 0 ? '' : `\n${rowsOf(rows.flat())}`
+}

@@ -1,0 +1,71 @@
+/**
+ * The `secrets` and `configs` of a service. Their contents go into the cluster, so they keep the service on no machine:
+ * a secret as a secret of Starling, and a config as a text in the job.
+ */
+import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
+import { httpLimits } from '../../base/limits.ts'
+import type { Field } from '../field.ts'
+import { toName } from '../values.ts'
+import { fromText } from './environment.ts'
+import { pathIn } from './project/documents.ts'
+import { ownFolder, type Service, type Stack } from './stack.ts'
+
+export interface GivenFile {
+  readonly field: Field
+  readonly target: string
+  /** With placeholders. */
+  readonly text: string
+  /** What has to be set before the job starts. */
+  readonly secret?: { readonly name: string; readonly value: string }
+}
+
+export function filesOf({ field, stack }: Service): GivenFile[] {
+  return (['secrets', 'configs'] as const).flatMap((kind) =>
+    (field.get(kind)?.items() ?? []).flatMap((item) => fileOf(stack, kind, item) ?? []),
+  )
+}
+
+function fileOf(stack: Stack, kind: 'secrets' | 'configs', field: Field): GivenFile | undefined {
+  const source = (field.isMap ? field.get('source') : field)?.text() ?? ''
+  const written = (field.isMap ? field.get('target')?.text() : undefined) ?? source
+  const target = written.startsWith('/')
+    ? written
+    : `${kind === 'secrets' ? '/run/secrets' : ''}/${written}`
+  const declared = stack.document.get(kind, source)
+  if (declared === undefined)
+    return field.refuse(
+      `The file does not say what ${source} is. Add it to the ${kind} at the top.`,
+    )
+  const given = declared.get('name')?.text() ?? source
+  if (declared.get('external')?.flag()) {
+    const [form, verb] = kind === 'secrets' ? ['secret', 'secret set'] : ['var', 'vars set']
+    declared.remark(
+      `The service waits until \`starling ${verb} ${toName(given)}\` has given this a value.`,
+    )
+    return { field, target, text: `{starling.${form}.${toName(given)}}` }
+  }
+  const value = contentOf(stack, declared)
+  if (value === undefined) return undefined
+  if (kind === 'configs' || value === '') return { field, target, text: withoutPlaceholders(value) }
+  const name = `${ownFolder(stack.project)}/${toName(source)}`
+  if (stack.isByHand)
+    field.remark(`The service waits until \`starling secret set ${name}\` has set this.`)
+  return { field, target, text: `{starling.secret.${name}}`, secret: { name, value } }
+}
+
+function contentOf({ project }: Stack, declared: Field): string | undefined {
+  const [file, variable] = [declared.get('file'), declared.get('environment')?.text()]
+  const content = file
+    ? fromText(file, pathIn(file, file.text() ?? ''), (text) => text)
+    : variable === undefined
+      ? (declared.get('content')?.text() ??
+        declared.refuse('This needs a `file`, `environment` or `content`.'))
+      : (project.variables.get(variable) ??
+        declared.refuse(`Set the variable ${variable} for this.`))
+  if (content === undefined) return undefined
+  if (Buffer.byteLength(content) <= httpLimits.secretBytes && !/[\0\uFFFD]/.test(content))
+    return content
+  return declared.refuse(
+    `This must be a text of at most ${httpLimits.secretBytes} bytes. Mount a larger or binary file in \`volumes\`.`,
+  )
+}

@@ -1,0 +1,102 @@
+/** Reads each service by itself, and finds out from how the others call it what it is and where it is reached. */
+import { limits } from '../../../protocol/base/limits.ts'
+import { textsIn } from '../field.ts'
+import { toName } from '../values.ts'
+import { modeOf, replicasOf } from './deploy.ts'
+import { environmentOf } from './environment.ts'
+import { filesOf } from './files.ts'
+import { imageOf } from './image.ts'
+import { awaitedAs, restartPolicyOf } from './lifetime.ts'
+import { namesOf, networkModeOf } from './networks.ts'
+import { declaredPorts, distinctPorts, offered, type Port } from './ports.ts'
+import { dependenciesOf } from './project/project.ts'
+import { builtSettings, mountedSettings } from './setting-files.ts'
+import type { Service } from './stack.ts'
+import { calledBy, exposedBy, isNamedIn, listenedOn, type Settings } from './undeclared-ports.ts'
+import { storageOf } from './volumes.ts'
+
+export type ReadService = ReturnType<typeof readService>
+
+export function readService(service: Service) {
+  const { name, field, stack } = service
+  field.get('profiles')?.accept()
+  field.get('attach')?.accept()
+  const [mode, count] = [modeOf(service), replicasOf(service)]
+  const storage = storageOf(service, (count ?? 1) > 1)
+  const [environment, files] = [environmentOf(service), filesOf(service)]
+  const [image, facts] = [imageOf(service), stack.images?.get(name)]
+  const commands = ['entrypoint', 'command', 'healthcheck'].flatMap(
+    (it) => field.entries().get(it) ?? [],
+  )
+  const settings: Settings = {
+    commands: [...commands.map((each) => textsIn(each).join(' ')), facts?.command.join(' ') ?? ''],
+    environment: new Map([...Object.entries(facts?.env ?? {}), ...environment]),
+    files: [...files.map(({ text }) => text), ...builtSettings(image.build?.context)],
+    mounted: storage.mounts.flatMap(({ source }) => mountedSettings(source)),
+  }
+  const network = networkModeOf(service)
+  if (network !== 'bridge')
+    for (const each of [field.get('ports'), field.get('expose')])
+      each?.warn(`Ports mean nothing with network_mode: ${network}.`)
+  const declared = network === 'bridge' ? declaredPorts(service) : []
+  const read = { mode, count, storage, environment, files, facts, settings, network, declared }
+  return {
+    ...service,
+    ...read,
+    image,
+    names: namesOf(service),
+    policy: restartPolicyOf(service),
+  }
+}
+
+/** A service that the file lets end is a batch, unless it looks like a server. */
+export function kindOf(service: ReadService, others: readonly ReadService[]) {
+  const { field, mode, count, declared, policy, names, image, facts } = service
+  if (mode === 'global') return 'system'
+  if (mode === 'replicated-job' || awaitedAs(service, 'service_completed_successfully').length > 0)
+    return 'batch'
+  if (count === 0) return 'idle'
+  const isServer =
+    declared.length > 0 ||
+    (field.get('command') === undefined && exposedBy(image.name, facts).length > 0) ||
+    field.get('healthcheck') !== undefined ||
+    awaitedAs(service, 'service_healthy').length > 0 ||
+    others.some(({ settings }) => isNamedIn(settings, names))
+  return policy.mayEnd && !isServer ? 'batch' : 'service'
+}
+
+/** A job has so many entries in `services`: one for each name and port. */
+const servicesMax = 32
+
+/** Returns `ports` of the task and `services` of the job, and which of the ports are published. */
+export function reachOf(service: ReadService, others: readonly ReadService[], isBatch: boolean) {
+  const { name, field, network, declared, names, settings, image, facts, count = 1 } = service
+  const isAlone = others.length === 0 || network !== 'bridge'
+  const called = others.flatMap((other) => calledBy(other.settings, names))
+  const found: Port[] = isAlone
+    ? []
+    : [...called, ...exposedBy(image.name, facts), ...listenedOn(settings)]
+  const all = distinctPorts([...declared, ...found])
+  const ports = all.slice(0, Math.max(limits.portsPerTask, distinctPorts(declared).length))
+  const { services, ...rest } = offered(ports, [...new Set(names.map(toName))])
+  if (services.length > servicesMax || ports.length < all.length)
+    field.remark(
+      `A job has ${servicesMax} pairs of a name and a port, so some of ${name} lead nowhere.`,
+    )
+  const isUsed = others.some(
+    (it) => isNamedIn(it.settings, names) || dependenciesOf(it.field).has(name),
+  )
+  if (!isAlone && !isBatch && ports.length === 0 && isUsed)
+    field.remark(
+      `No port of ${name} is known, so others cannot call it. If they do, add \`expose: [PORT]\`.`,
+    )
+  if (count > 1 && ports.some(({ host }) => host !== undefined))
+    field
+      .get('ports')!
+      .remark('Each replica needs a node of its own, since it takes this port there.')
+  return {
+    ...rest,
+    services: services.slice(0, servicesMax),
+    isPublished: ports.map((it) => it.isPublished),
+  }
+}

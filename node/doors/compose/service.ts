@@ -1,0 +1,146 @@
+/** Makes the job of a service that has been read. */
+import { basename } from 'node:path'
+import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
+import { pruned, toName } from '../values.ts'
+import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
+import { placementOf, resourcesOf, updateOf } from './deploy.ts'
+import { dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
+import { type ReadService, reachOf } from './read-service.ts'
+import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
+
+/** Returns the job, and what `up` has to know of it. */
+export function jobOf(service: ReadService, others: readonly ReadService[], kinds: Kinds) {
+  const { name, stack, count, storage, facts } = service
+  const kind = kinds.get(name)!
+  const type = kind === 'batch' || kind === 'system' ? kind : undefined
+  const { ports, services, isPublished } = reachOf(service, others, kind === 'batch')
+  const { checks, deadlines } = healthOf(service)
+  const isOnlyOne = checks.length > 0 && type !== 'system' && (count ?? 1) === 1
+  const { resources, limits: most } = resourcesOf(service)
+  const devices = devicesOf(service)
+  const local = [
+    ...storage.local,
+    ...devices.map(({ field, device }) => ({ field, what: device.source })),
+  ]
+  const { constraints, spread } = placementOf(service)
+  const task = pruned({
+    name: toName(name),
+    docker: { ...dockerOf(service), devices: devices.map(({ device }) => device), limits: most },
+    env: Object.fromEntries(
+      [...service.environment].map(([key, value]) => [key, withoutPlaceholders(value)]),
+    ),
+    // Programs take variables such as HOST for their own settings.
+    withoutEnv: ['own', 'services', 'token'],
+    ...{ resources, ports, checks, ...stoppingOf(service) },
+  })
+  const own = {
+    [stackLabel]: stack.project.name,
+    [serviceLabel]: name,
+    [imageLabel]: facts?.archive && facts.id,
+  }
+  const home = homeOf(service, type, local, constraints)
+  const job = pruned({
+    ...{
+      id: jobOfService(stack.project, name),
+      type,
+      count: type === 'system' ? undefined : count,
+    },
+    labels: { ...labelsOf(service), ...(!stack.isByHand && own) },
+    ...{ tasks: [task], volumes: storage.volumes },
+    // Compose leads to a container whatever its check says. Among several, the healthy ones are better.
+    services: services.map((each) => ({ ...each, ...(isOnlyOne && { evenUnhealthy: true }) })),
+    constraints: [...constraints, ...home.constraints],
+    spread,
+    restart: restartOf(service, type, ports.length > 0 || checks.length > 0),
+    ...dependenciesFor(service, kinds),
+    update: type === 'batch' ? undefined : { ...updateOf(service, count ?? 1), ...deadlines },
+  })
+  const published = ports.filter((_, i) => isPublished[i]).map((port) => port.name)
+  return {
+    job,
+    isAtHome: home.constraints.length > 0,
+    whereabouts: home.whereabouts,
+    published,
+    hasInnerPorts: published.length < ports.length,
+  }
+}
+
+function dockerOf(service: ReadService) {
+  const { image, facts, network, storage, files } = service
+  return {
+    image: image.name,
+    archive: facts?.archive,
+    pull: facts?.archive === undefined ? image.pull : undefined,
+    network: network === 'bridge' ? undefined : network,
+    ...containerOf(service),
+    volumes: storage.seen,
+    ...{ mounts: storage.mounts, tmpfs: storage.tmpfs },
+    directories: files.map(({ target, text }) => {
+      const name = basename(target)
+      return { target, subPath: name, files: [{ as: name, text }] }
+    }),
+  }
+}
+
+type Local = ReadService['storage']['local']
+
+/**
+ * Returns the constraint that keeps the service where its data is, and a sentence about it for the plan. A node that
+ * the file names is taken to have the data.
+ */
+function homeOf(
+  { name, stack: { home } }: ReadService,
+  type: string | undefined,
+  local: Local,
+  given: readonly { attribute: string; operator: string; value: string }[],
+) {
+  const named = given.find(
+    ({ attribute, operator }) => attribute === 'node.name' && operator === '=',
+  )
+  const node = named?.value ?? home
+  const what = [...new Set(local.map((each) => each.what))].join(', ')
+  if (local.length === 0) return { constraints: [] }
+  if (type === 'system') return { constraints: [], whereabouts: `Each node has its own ${what}.` }
+  if (node === undefined) {
+    local[0]!.field.remark(`Add a constraint on node.name for the node that has ${what}.`)
+    return { constraints: [] }
+  }
+  const constraints = named ? [] : [{ attribute: 'node.name', operator: '=', value: node }]
+  return { constraints, whereabouts: `${name} stays on the node ${node}, which has ${what}.` }
+}
+
+function restartOf(
+  { name, field, policy }: ReadService,
+  type: string | undefined,
+  isServer: boolean,
+) {
+  if (type === 'batch') return { ...policy.restart, attempts: policy.restart.attempts ?? 0 }
+  if (policy.mayEnd)
+    policy.field!.remark(`${name} is a server, so it is started again whenever it ends.`)
+  else if (policy.field === undefined && !isServer && type === undefined)
+    field.remark(
+      `${name} is started again whenever it ends. Write \`restart: "no"\` if it is to run once.`,
+    )
+  return { ...policy.restart, attempts: policy.mayEnd ? undefined : policy.restart.attempts }
+}
+
+/** A job has 64 labels of 256 characters, and three are ours. */
+const labelsMax = 61
+const labelLengthMax = 256
+
+function labelsOf({ field }: ReadService) {
+  const given = field.get('labels')
+  given?.remark(
+    'These are labels of the job. Programs that read labels from the Docker engine do not see them.',
+  )
+  const all = [given, field.get('deploy', 'labels')].flatMap((each) =>
+    Object.entries(mapOf(each, (label) => label)),
+  )
+  const kept = all.filter(([, label], i) => {
+    if (i < labelsMax && (label.text() ?? '').length <= labelLengthMax) return true
+    return label.warn(
+      `This label is left out: a job has ${labelsMax} of up to ${labelLengthMax} characters.`,
+    )
+  })
+  return Object.fromEntries(kept.map(([name, label]) => [name, label.text() ?? '']))
+}

@@ -1,0 +1,113 @@
+/** Turns a Compose project into jobs: one for each service, in the folder of the stack. It changes nothing anywhere. */
+import type { Conversion, ConvertedJob, Note } from '../conversion.ts'
+import { childrenOf, type Field, notesIn } from '../field.ts'
+import { requireValid, toName } from '../values.ts'
+import type { WantedImage } from './image.ts'
+import { checkNetworks } from './networks.ts'
+import { dependenciesOf, type Project } from './project/project.ts'
+import { kindOf, type ReadService, readService } from './read-service.ts'
+import { jobOf } from './service.ts'
+import type { Stack, Surroundings } from './stack.ts'
+
+export interface StackJob extends ConvertedJob {
+  readonly service: string
+  readonly image: WantedImage
+  /** By name: the values of the secrets that it needs. */
+  readonly secrets: ReadonlyMap<string, string>
+  /** The absolute paths of its node that it mounts. */
+  readonly hostPaths: readonly { readonly source: string; readonly create?: boolean }[]
+  /** It has to run on the home node of the stack. */
+  readonly isAtHome: boolean
+  /** Where its host paths and shared volumes are, for a person. Undefined if it has none. */
+  readonly whereabouts: string | undefined
+  /** The names of the ports that are meant for clients outside of the stack. */
+  readonly published: readonly string[]
+  readonly hasInnerPorts: boolean
+  /** The volumes that it has in the engine of its node, and that belong to the stack. */
+  readonly engineVolumes: readonly string[]
+}
+
+export interface TranslatedStack extends Conversion {
+  /** Those of the wanted services. Each comes after those that it depends on. */
+  readonly jobs: readonly StackJob[]
+}
+
+export function translateStack(project: Project, around: Surroundings = {}): TranslatedStack {
+  const document = project.document.copy()
+  const all = document.get('services')!.entries()
+  const services = new Map([...all].filter(([name]) => project.enabled.includes(name)))
+  const stack: Stack = { ...around, project, document, services }
+  const read = [...services].map(([name, field]) => readService({ name, field, stack }))
+  const othersOf = (service: ReadService) => read.filter((each) => each !== service)
+  const kinds = new Map(read.map((each) => [each.name, kindOf(each, othersOf(each))] as const))
+  const made = new Map(read.map((each) => [each, jobOf(each, othersOf(each), kinds)]))
+  checkNetworks(stack)
+  checkNames(read)
+  const jobs = inOrder(read)
+    .filter(({ name }) => project.wanted.includes(name))
+    .map((service) => toStackJob(service, made.get(service)!))
+  return { jobs, notes: notesOfStack(document) }
+}
+
+function toStackJob(
+  { name, field, image, files, storage }: ReadService,
+  made: ReturnType<typeof jobOf>,
+): StackJob {
+  acceptExtensions(field)
+  if (!notesIn(field).some(({ isRefusal }) => isRefusal)) requireValid(made.job, field)
+  return {
+    ...{
+      ...made,
+      notes: notesIn(field),
+      service: name,
+      image,
+      engineVolumes: storage.engineVolumes,
+    },
+    secrets: new Map(files.flatMap(({ secret }) => (secret ? [[secret.name, secret.value]] : []))),
+    hostPaths: storage.mounts.filter(({ source }) => source.startsWith('/')),
+  }
+}
+
+/** Fields that begin with `x-` are there for anchors and for other tools. */
+function acceptExtensions(field: Field): void {
+  if (field.state === 'unread' && /(^|\.)x-[^.]*$/.test(field.origin.path)) field.accept()
+  else childrenOf(field).forEach(acceptExtensions)
+}
+
+function notesOfStack(document: Field): Note[] {
+  for (const name of ['version', 'name']) document.get(name)?.accept()
+  // What no service uses has no effect in Compose, either.
+  for (const name of ['volumes', 'secrets', 'configs'])
+    for (const each of document.get(name)?.entries().values() ?? [])
+      if (each.state === 'unread') each.accept()
+  const rest = [...document.entries()].filter(([name]) => !/^(services$|x-)/.test(name))
+  for (const [, field] of rest) acceptExtensions(field)
+  return [...document.notes, ...rest.flatMap(([, field]) => notesIn(field))]
+}
+
+function checkNames(services: readonly ReadService[]): void {
+  for (const { name, field } of services) {
+    const first = services.find((other) => toName(other.name) === toName(name))!
+    if (first.name !== name)
+      field.remark(
+        `${first.name} and ${name} would both be the job ${toName(name)}. Rename one of them.`,
+        true,
+      )
+  }
+}
+
+function inOrder(services: readonly ReadService[]): ReadService[] {
+  const ordered = new Set<ReadService>()
+  const visit = (service: ReadService, way: readonly string[]) => {
+    if (ordered.has(service)) return
+    for (const [name, dependency] of dependenciesOf(service.field)) {
+      const other = services.find((each) => each.name === name)
+      if (way.includes(name))
+        dependency.refuse(`These services wait for each other: ${[...way, name].join(' → ')}.`)
+      else if (other !== undefined) visit(other, [...way, name])
+    }
+    ordered.add(service)
+  }
+  for (const service of services) visit(service, [service.name])
+  return [...ordered]
+}

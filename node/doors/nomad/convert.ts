@@ -1,0 +1,116 @@
+/** Turns a Nomad job, in HCL or in the JSON of its API, into jobs: one for each of its groups. */
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { type Conversion, UnreadableFile } from '../conversion.ts'
+import { Field, notesIn } from '../field.ts'
+import { requireValid, toName } from '../values.ts'
+import { readFields } from '../yaml-fields.ts'
+import { fromApiForm } from './api-form.ts'
+import { block, blocks, labelOf, pairsIn } from './blocks.ts'
+import { jobOfGroup } from './group.ts'
+import { readHcl } from './hcl.ts'
+
+export interface NomadSource {
+  readonly file: string
+  readonly text: string
+  /** Where the paths of `file("…")` begin. */
+  readonly directory: string
+  /** These win over the defaults of the file's variables. */
+  readonly variables?: ReadonlyMap<string, string>
+}
+
+/** Throws an UnreadableFile if the text is no job. */
+export function convertNomad(source: NomadSource): Conversion {
+  const job = source.text.trimStart().startsWith('{') ? fromJson(source) : fromHcl(source)
+  if (job === undefined) throw new UnreadableFile(`${source.file} has no job`)
+  const groups = groupsOf(job)
+  const name = [folderOf(job), toName(labelOf(job))].filter(Boolean).join('/')
+  checkWholeJob(job)
+  const jobs = groups.map((group) => {
+    const id = groups.length === 1 ? name : `${name}-${toName(labelOf(group))}`
+    labelOf(group)
+    const made = jobOfGroup(job, group, id)
+    if (!notesIn(group).some(({ isRefusal }) => isRefusal)) requireValid(made, group)
+    return { job: made, notes: notesIn(group) }
+  })
+  const ofGroups = new Set(jobs.flatMap(({ notes }) => notes))
+  return { jobs, notes: notesIn(job).filter((note) => !ofGroups.has(note)) }
+}
+
+function fromJson(source: NomadSource): Field {
+  const document = readFields(source)
+  return fromApiForm(document.get('Job') ?? document).copy()
+}
+
+/** Locals that are made of other locals. Each reading of the file knows one more of such a chain. */
+const readings = 5
+
+function fromHcl(source: NomadSource): Field | undefined {
+  let known = new Map<string, Field>()
+  const lookUp = (expression: string) => {
+    const [, path] = /^file\("(.*)"\)$/.exec(expression) ?? []
+    if (path !== undefined) return fileAt(source, path)
+    const [kind, name, ...deeper] = expression.split('.')
+    const found = known.get(`${kind}.${name}`)?.copy()
+    return deeper.length === 0 ? found : found?.get(deeper[0]!, ...deeper.slice(1))
+  }
+  for (let i = 1; i < readings; i++) known = namesIn(readHcl({ ...source, lookUp }), source)
+  return block(readHcl({ ...source, lookUp }), 'job')
+}
+
+function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<string, Field> {
+  const defaults = blocks(document, 'variable').map(
+    (it) => [labelOf(it), it.get('default')] as const,
+  )
+  const given = [...variables].map(
+    ([name, value]) => [name, new Field(document.origin, value)] as const,
+  )
+  return new Map([
+    ...[...defaults, ...pairsIn(document, 'variables'), ...given].flatMap(([name, value]) =>
+      value === undefined ? [] : [[`var.${name}`, value] as const],
+    ),
+    ...pairsIn(document, 'locals')
+      .filter(([, value]) => value.notes.length === 0)
+      .map(([name, value]) => [`local.${name}`, value] as const),
+  ])
+}
+
+function fileAt({ file, directory }: NomadSource, path: string): Field | undefined {
+  try {
+    return new Field(
+      { file, directory, path, line: 1 },
+      readFileSync(resolve(directory, path), 'utf8'),
+    )
+  } catch {
+    return undefined
+  }
+}
+
+/** A task that stands directly in the job is a group of its own. */
+function groupsOf(job: Field): Field[] {
+  const alone = blocks(job, 'task').map((task) => {
+    const entries = { label: task.get('label') ?? task.with(''), task }
+    return new Field(task.origin, new Map(Object.entries(entries)))
+  })
+  return [...blocks(job, 'group'), ...alone]
+}
+
+function folderOf(job: Field): string {
+  const namespace = job.get('namespace')?.text() ?? 'default'
+  return namespace === 'default' ? '' : toName(namespace)
+}
+
+function checkWholeJob(job: Field): void {
+  const usual = { datacenters: '*', region: 'global', node_pool: 'default' }
+  for (const [name, all] of Object.entries(usual))
+    if (
+      job
+        .get(name)
+        ?.texts()
+        .some((each) => each !== all)
+    )
+      job
+        .get(name)!
+        .warn('The job may run on all nodes. Write a constraint on a label to choose among them.')
+  job.get('name')?.accept()
+}

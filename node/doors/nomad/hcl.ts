@@ -1,0 +1,197 @@
+/**
+ * Reads the part of HCL2 that job files use: blocks, attributes, lists, objects, texts, here-documents, `var.NAME`,
+ * `local.NAME` and `file("…")`. Other expressions are skipped, and their fields get a note. Blocks of one type become a
+ * list of maps, each with its label under the key `label`. The syntax is that of github.com/hashicorp/hcl, hclsyntax.
+ */
+import { UnreadableFile } from '../conversion.ts'
+import { childrenOf, Field, type Origin, type Value } from '../field.ts'
+
+export interface HclSource extends Pick<Origin, 'file' | 'directory'> {
+  readonly text: string
+  /** Returns the value of a name such as `var.image`, or of a call such as `file("a.conf")`, if it has one. */
+  readonly lookUp: (expression: string) => Field | undefined
+}
+
+const depthMax = 64
+const blanks = /(?:[ \t\r]+|\/\*[\s\S]*?\*\/|(?:#|\/\/)[^\n]*)*/y
+const identifier = /[A-Za-z_][\w-]*/y
+/** A text may have expressions in it, and those may have texts. */
+const quoted = /"(?:\\.|\$\$\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|[$%](?!\{))*"/y
+const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
+const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
+const reference = /(?:var|local)\.[\w.-]+|file\("[^"\n]*"\)/y
+const escapes: { readonly [letter: string]: string } = { n: '\n', r: '\r', t: '\t' }
+
+/** Throws an UnreadableFile if the text is no HCL. */
+export function readHcl(source: HclSource): Field {
+  return new HclReader(source).document()
+}
+
+class HclReader {
+  readonly #source: HclSource
+  #at = 0
+  #line = 1
+
+  constructor(source: HclSource) {
+    this.#source = source
+  }
+
+  document(): Field {
+    const document = this.#body(this.#origin(''), new Map(), 0)
+    return this.#at < this.#source.text.length ? this.#fail('this } closes nothing') : document
+  }
+
+  #body(origin: Origin, entries: Map<string, Field>, depth: number): Field {
+    while (!['}', ''].includes(this.#next(true))) {
+      const name =
+        this.#take(identifier) ??
+        this.#take(quoted)?.slice(1, -1) ??
+        this.#fail('a name is expected')
+      const path = origin.path === '' ? name : `${origin.path}.${name}`
+      const isAttribute = this.#next() === '=' || this.#next() === ':'
+      if (isAttribute) this.#take(/./y)
+      const field = isAttribute ? this.#expression(path, depth + 1) : this.#block(path, depth + 1)
+      const earlier = entries.get(name)?.isList ? childrenOf(entries.get(name)!) : []
+      entries.set(
+        name,
+        isAttribute ? field : new Field({ ...field.origin, path }, [...earlier, field]),
+      )
+      if (this.#next() === ',') this.#take(/./y)
+    }
+    return new Field(origin, entries)
+  }
+
+  #block(path: string, depth: number): Field {
+    const label = this.#take(quoted)?.slice(1, -1) ?? this.#take(identifier)
+    const origin = this.#origin(label === undefined ? path : `${path}.${label}`)
+    const entries = new Map(label === undefined ? [] : [['label', new Field(origin, label)]])
+    if (this.#next() !== '{') this.#fail('= or { is expected')
+    return this.#braced(origin, entries, depth)
+  }
+
+  #braced(origin: Origin, entries: Map<string, Field>, depth: number): Field {
+    if (depth > depthMax) this.#fail('the file is nested too deeply')
+    this.#take(/./y)
+    const body = this.#body(origin, entries, depth)
+    return this.#take(/\}/y) === undefined
+      ? this.#fail(`the { of line ${origin.line} is not closed`)
+      : body
+  }
+
+  #expression(path: string, depth: number): Field {
+    this.#next()
+    const [origin, start] = [this.#origin(path), this.#at]
+    const field = this.#term(origin, depth)
+    if (field !== undefined && /^[\n,}\])]?$/.test(this.#next())) return field
+    ;[this.#at, this.#line] = [start, origin.line]
+    this.#skipExpression()
+    const written = this.#source.text.slice(start, this.#at).trim()
+    return written === ''
+      ? this.#fail('a value is expected')
+      : unknown(new Field(origin, null), written)
+  }
+
+  #term(origin: Origin, depth: number): Field | undefined {
+    if (depth > depthMax) this.#fail('the file is nested too deeply')
+    if (this.#take(/(?=[[{]\s*for\s)/y) !== undefined) return undefined
+    if (this.#next() === '{') return this.#braced(origin, new Map(), depth)
+    if (this.#next() === '[') return this.#list(origin, depth)
+    const text = this.#take(quoted)?.slice(1, -1)
+    if (text !== undefined) return this.#template(origin, text, true)
+    const [, dash, , lines] = this.#match(hereDocument) ?? []
+    if (lines !== undefined) return this.#template(origin, dash ? dedented(lines) : lines, false)
+    const word = this.#take(literal)
+    if (word !== undefined) return new Field(origin, word === 'null' ? null : word)
+    const found = this.#source.lookUp(this.#take(reference) ?? '')?.copy()
+    return found && new Field(origin, found.value, found.notes)
+  }
+
+  #list(origin: Origin, depth: number): Field {
+    const items: Field[] = []
+    this.#take(/./y)
+    while (this.#next(true) !== ']') {
+      items.push(this.#expression(`${origin.path}[${items.length}]`, depth + 1))
+      if (this.#next(true) === ',') this.#take(/./y)
+      else if (this.#next() !== ']') this.#fail(', or ] is expected')
+    }
+    this.#take(/./y)
+    return new Field(origin, items)
+  }
+
+  /** Names that only a node of Nomad knows, such as `${NOMAD_PORT_http}`, stay in the text. */
+  #template(origin: Origin, written: string, hasEscapes: boolean): Field {
+    const unknowns: string[] = []
+    const parts = /\\(?:u([\da-f]{4})|(.))|([$%])\3\{|[$%]\{\s*([^}]*?)\s*\}/gi
+    const text = written.replace(parts, (all, code, letter, sign, inside) => {
+      if (all.startsWith('\\'))
+        return hasEscapes
+          ? code
+            ? String.fromCharCode(Number.parseInt(code, 16))
+            : (escapes[letter] ?? letter)
+          : all
+      if (sign !== undefined) return `${sign}{`
+      const value: Value | undefined = this.#source.lookUp(inside)?.value
+      if (typeof value === 'string') return value
+      if (!/^\$\{\s*(?!var\.|local\.)[\w.-]+\s*\}$/.test(all)) unknowns.push(all)
+      return all
+    })
+    return unknowns.reduce(unknown, new Field(origin, text))
+  }
+
+  /** Goes on to the end of the line, of the item or of the block, whatever is in brackets and quotes before that. */
+  #skipExpression(): void {
+    for (let open = 0, next = this.#next(); next !== ''; next = this.#next()) {
+      if (open === 0 && /[\n,}\])]/.test(next)) return
+      open += Number(/[{[(]/.test(next)) - Number(/[}\])]/.test(next))
+      this.#take(quoted) ??
+        this.#take(hereDocument) ??
+        this.#take(/[^"]/y) ??
+        this.#fail('this quote is not closed')
+    }
+  }
+
+  /** Skips blanks and comments, and returns the next character, or an empty text at the end. */
+  #next(skipsLines = false): string {
+    do this.#take(blanks)
+    while (skipsLines && this.#take(/\n/y) !== undefined)
+    return this.#source.text.charAt(this.#at)
+  }
+
+  #take(form: RegExp): string | undefined {
+    return this.#match(form)?.[0]
+  }
+
+  #match(form: RegExp): RegExpExecArray | undefined {
+    form.lastIndex = this.#at
+    const found = form.exec(this.#source.text) ?? undefined
+    this.#at += found?.[0].length ?? 0
+    this.#line += (found?.[0] ?? '').split('\n').length - 1
+    return found
+  }
+
+  #origin(path: string): Origin {
+    const { file, directory } = this.#source
+    return { file, directory, path, line: this.#line }
+  }
+
+  #fail(why: string): never {
+    throw new UnreadableFile(`${this.#source.file}:${this.#line}: ${why}`)
+  }
+}
+
+function unknown(field: Field, written: string): Field {
+  const [, variable] = /^(?:\$\{\s*)?var\.([\w-]+)\s*\}?$/.exec(written) ?? []
+  const text =
+    variable === undefined
+      ? `Starling does not compute ${written.slice(0, 60)}. Write the value, or convert ` +
+        `what \`nomad job run -output\` prints.`
+      : `The variable ${variable} has no value. Give it one with --var ${variable}=VALUE.`
+  field.remark(text, true)
+  return field
+}
+
+function dedented(text: string): string {
+  const indents = text.match(/^[ \t]*(?=\S)/gm) ?? []
+  const least = indents.reduce((min, { length }) => Math.min(min, length), text.length)
+  return text.replace(new RegExp(`^[ \\t]{0,${least}}`, 'gm'), '')
+}

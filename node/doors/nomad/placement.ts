@@ -1,0 +1,66 @@
+/** The constraints, affinities and spreads of a Nomad job, its group and its tasks. */
+import type { Field } from '../field.ts'
+import { blocks } from './blocks.ts'
+
+export function placementOf(levels: readonly Field[]) {
+  const all = (type: string) => levels.flatMap((level) => blocks(level, type))
+  return {
+    constraints: all('constraint').flatMap((each) => constraintOf(each) ?? []),
+    affinities: all('affinity').flatMap((each) => affinityOf(each) ?? []),
+    spread: all('spread').flatMap((each) => {
+      const attribute = attributeOf(each.get('attribute'))
+      each.get('weight')?.accept()
+      return attribute === undefined ? [] : [{ attribute }]
+    }),
+  }
+}
+
+const ofNode = new Map([
+  ['node.unique.name', 'node.name'],
+  ['attr.unique.hostname', 'node.name'],
+])
+
+/** Nodes have no attributes but their names and labels. */
+function attributeOf(field: Field | undefined): string | undefined {
+  const written = field?.text()?.replace(/^\$\{(.*)\}$/, '$1')
+  if (written === undefined || ofNode.has(written)) return ofNode.get(written ?? '')
+  const label = written.replace(/^(meta|attr|node)\./, '')
+  if (!written.startsWith('meta.'))
+    field!.remark(`Nodes need the label ${label} for this: see \`starling label\`.`)
+  return `label.${label}`
+}
+
+function constraintOf(field: Field) {
+  const short = ['distinct_hosts', 'distinct_property'].find((name) => field.get(name))
+  const operator = short ?? field.get('operator')?.text() ?? '='
+  const value = field.get('value')?.text()
+  if (operator === 'distinct_hosts')
+    return (field.get(operator)?.text() ?? value) === 'false'
+      ? undefined
+      : { attribute: 'node.id', operator: 'unique' }
+  if (field.get('attribute')?.text()?.includes('attr.kernel.name') && value === 'linux')
+    return field.accept()
+  const attribute = attributeOf(field.get(short ?? 'attribute'))
+  if (operator === 'distinct_property')
+    return { attribute, operator: 'max-per', value: value ?? '1' }
+  if (['=', '==', 'is'].includes(operator)) return { attribute, operator: '=', value }
+  if (['!=', 'not'].includes(operator)) return { attribute, operator: '!=', value }
+  if (operator === 'is_set') return { attribute, operator: 'like', value: '*' }
+  if (operator === 'set_contains_any')
+    return { attribute, operator: 'like', value: value?.replaceAll(',', '|') }
+  return field.refuse(
+    `This constraint is left out, since Starling has no ${operator}. Write one with =, != or like.`,
+  )
+}
+
+function affinityOf(field: Field) {
+  const operator = field.get('operator')?.text() ?? '='
+  if (!['=', '==', 'is', '!=', 'not'].includes(operator))
+    return field.warn(`This affinity is left out, since Starling has no ${operator}.`)
+  const weight = (field.get('weight')?.number() ?? 50) * (['!=', 'not'].includes(operator) ? -1 : 1)
+  return {
+    attribute: attributeOf(field.get('attribute')),
+    value: field.get('value')?.text(),
+    weight,
+  }
+}

@@ -1,0 +1,79 @@
+/** Reads YAML or JSON into fields. Aliases and merge keys are resolved, and each field knows its line. */
+import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml'
+import { UnreadableFile } from './conversion.ts'
+import { Field, type Origin } from './field.ts'
+
+/** With aliases resolved: 200 services of 250 fields each. */
+const fieldsMax = 50_000
+const depthMax = 64
+
+export interface YamlSource extends Pick<Origin, 'file' | 'directory'> {
+  readonly text: string
+  /** Sees each field once, with the tag that is written before it. What it returns takes the place of the field. */
+  readonly revise?: (field: Field, tag: string | undefined) => Field
+}
+
+/** Throws an UnreadableFile if the text is no YAML, or its aliases expand without measure. */
+export function readFields({
+  text,
+  file,
+  directory,
+  revise = (field) => field,
+}: YamlSource): Field {
+  const lineCounter = new LineCounter()
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
+  const lineAt = (offset = 0) => lineCounter.linePos(offset).line
+  const fail = (offset: number | undefined, why: string): never => {
+    throw new UnreadableFile(`${file}:${lineAt(offset)}: ${why}`)
+  }
+  for (const { pos, message, code } of document.errors)
+    fail(pos[0], code === 'MULTIPLE_DOCS' ? 'a second YAML document begins here' : message)
+  const anchors = new Map<Node, Node | undefined>()
+  let count = 0
+
+  const resolved = (node: Node | null, depth: number): Node | null => {
+    if (++count > fieldsMax || depth > depthMax)
+      fail(node?.range?.[0], 'the file is nested too deeply, or its aliases expand too far')
+    if (!isAlias(node)) return node
+    // The parser searches the whole document for the anchor.
+    if (!anchors.has(node)) anchors.set(node, node.resolve(document))
+    return anchors.get(node) ?? fail(node.range?.[0], `nothing is called &${node.source}`)
+  }
+
+  /** The keys of a map itself win over merged ones, and earlier merged maps over later ones. */
+  const pairsOf = (written: Node | null, depth: number): [string, Node, Node | null][] => {
+    const node = resolved(written, depth)
+    if (isSeq(node)) return node.items.flatMap((each) => pairsOf(each as Node, depth + 1))
+    if (!isMap(node)) return fail(written?.range?.[0], 'only maps can be merged with <<')
+    const all = node.items.map(({ key, value }): [string, Node, Node | null] => [
+      isScalar(key) ? (key.source ?? '') : fail(node.range?.[0], 'a key must be a text'),
+      key as Node,
+      value as Node | null,
+    ])
+    const merged = all.flatMap(([name, , value]) =>
+      name === '<<' ? pairsOf(value, depth + 1) : [],
+    )
+    return [...all.filter(([name]) => name !== '<<'), ...merged]
+  }
+
+  const fieldOf = (written: Node | null, at: Node | null, path: string, depth: number): Field => {
+    const node = resolved(written, depth)
+    const origin = { file, directory, path, line: lineAt(at?.range?.[0]) }
+    if (isSeq(node)) {
+      const items = (node.items as Node[]).map((each, i) =>
+        fieldOf(each, each, `${path}[${i}]`, depth + 1),
+      )
+      return revise(new Field(origin, items), node.tag)
+    }
+    if (!isMap(node)) {
+      const value = isScalar(node) && node.value !== null ? (node.source ?? '') : null
+      return revise(new Field(origin, value), node?.tag)
+    }
+    const entries = new Map<string, Field>()
+    for (const [name, key, value] of pairsOf(node, depth))
+      if (!entries.has(name))
+        entries.set(name, fieldOf(value, key, path === '' ? name : `${path}.${name}`, depth + 1))
+    return revise(new Field(origin, entries), node.tag)
+  }
+  return fieldOf(document.contents, document.contents, '', 0)
+}
