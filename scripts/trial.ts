@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
@@ -13,6 +14,7 @@ const trials = {
   data: tryData,
   image: tryImage,
   compose: tryCompose,
+  together: tryTogether,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -26,6 +28,8 @@ data: HDFS, ZooKeeper, Cassandra, Spark and YARN run together beside a web servi
   and another is replaced, and after an upgrade. It needs root, curl and 12 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
+together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
+  Chromium and a console that is built.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

@@ -59,9 +59,14 @@ function tasksOf(
   const mode = network?.get('mode')?.text() ?? 'host'
   if (mode !== 'host' && mode !== 'bridge')
     network!.get('mode')!.refuse('Write `docker.network` for this mode.')
-  const ports = blocks(network, 'port')
+  // Before Nomad 0.12 each task had its ports among its resources.
+  const ofTasks = tasks.map((task) => blocks(block(block(task, 'resources'), 'network'), 'port'))
+  const ports = [...blocks(network, 'port'), ...ofTasks.flat()]
   const main = tasks.find((task) => roleOf(task) === undefined)
-  const claims = tasks.map((task) => block(task, 'config')?.get('ports')?.texts() ?? [])
+  const claims = tasks.map((task, i) => [
+    ...(block(task, 'config')?.get('ports')?.texts() ?? []),
+    ...ofTasks[i]!.map(labelOf),
+  ])
   const ownerOf = (port: string) => tasks.find((_, i) => claims[i]!.includes(port)) ?? main
   const services = [group, ...tasks]
     .flatMap((each) => blocks(each, 'service'))

@@ -14,7 +14,8 @@ export interface HclSource extends Pick<Origin, 'file' | 'directory'> {
 
 const depthMax = 64
 const blanks = /(?:[ \t\r]+|\/\*[\s\S]*?\*\/|(?:#|\/\/)[^\n]*)*/y
-const identifier = /[A-Za-z_][\w-]*/y
+/** HCL1 allowed dots in names, and Nomad still does. */
+const identifier = /[A-Za-z_][\w.-]*/y
 /** A text may have expressions in it, and those may have texts. */
 const quoted = /"(?:\\.|\$\$\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|[$%](?!\{))*"/y
 const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y

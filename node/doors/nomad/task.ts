@@ -53,7 +53,7 @@ export function taskOf(task: Field, group: FromGroup) {
       : { process: { ...processOf(driver, config, place), user }, files: templates }),
     env: Object.fromEntries(env),
     resources: { ...resourcesOf(resources), disk: group.disk },
-    ports: group.ports.map((port) => portOf(port, place)),
+    ports: group.ports.map((port) => portOf(port, place, block(config, 'port_map'))),
     checks: group.checks,
     artifacts: blocks(task, 'artifact').map((each) => artifactOf(each, place)),
     stopGrace: durationOf(task.get('kill_timeout')),
@@ -157,8 +157,8 @@ function resourcesOf(resources: Field | undefined) {
   }
 }
 
-function portOf(port: Field, { isContainer }: TaskPlace) {
-  const to = isContainer ? port.get('to')?.number() : undefined
+function portOf(port: Field, { isContainer }: TaskPlace, map: Field | undefined) {
+  const to = isContainer ? (port.get('to') ?? map?.get(labelOf(port)))?.number() : undefined
   checkHostNetwork(port.get('host_network'))
   return pruned({
     name: toName(labelOf(port)),

@@ -27,13 +27,13 @@ export class StackBed {
     mkdirSync(this.directory)
   }
 
-  /** Only the engine of the first machine has an image. */
-  static async start(options: ClusterOptions): Promise<StackBed> {
+  /** The engines of the first `stocked` machines have the stand-in image, and the others have none. */
+  static async start(options: ClusterOptions, stocked = 1): Promise<StackBed> {
     const missing = whyNoNetBed() ?? whyNoEngine()
     if (missing !== undefined) throw new Error(missing)
     const network = new NetBed(options.agents)
     const engines = Array.from({ length: options.agents }, (_, i) =>
-      startEngine({ within: network.namespaceOf(i), isEmpty: i > 0 }),
+      startEngine({ within: network.namespaceOf(i), isEmpty: i >= stocked }),
     )
     // An engine with a firewall would switch forwarding on by itself.
     const forwarding = ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward && exec "$@"', 'sh']

@@ -86,6 +86,13 @@ const container = 'driver = "docker"; config { image = "a" };'
 const batch = 'type = "batch";'
 const meanings: [Parameters<typeof jobWith>[0], string, unknown][] = [
   [
+    {
+      task: 'driver = "docker"; config { image = "a"; port_map { db = 1 } }; resources { network { port "db" {} } }',
+    },
+    'tasks.0.ports',
+    [{ name: 'db', container: 1 }],
+  ],
+  [
     { job: `${batch} periodic { crons = ["0 3 * * *"]; prohibit_overlap = true }` },
     'schedule',
     { cron: '0 3 * * *', concurrency: 'forbid' },

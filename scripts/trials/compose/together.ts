@@ -1,0 +1,117 @@
+/** One cluster runs a deployment of Kubernetes, a Compose stack and native jobs, and they share all of its room. */
+import assert from 'node:assert/strict'
+import type { Allocation } from '../../../node/api/allocations.ts'
+import type { Node } from '../../../node/api/nodes.ts'
+import { openBrowser } from '../../../test/e2e/console/browser.ts'
+import { image } from '../../../test/node/runtime/docker/engine.ts'
+import { until } from '../../cluster/cluster.ts'
+import { StackBed, step } from './bed.ts'
+import { fetching } from './shop.ts'
+
+const machines = { agents: 3, cpu: 2000, memory: 2048 }
+const patienceMs = 600_000
+const jobs = ['front', 'my-shop/api', 'worker']
+
+const files = {
+  'front.yaml': `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: front }
+spec:
+  selector: { matchLabels: { app: front } }
+  template:
+    metadata: { labels: { app: front } }
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: main
+          image: ${image}
+          args: [httpd, -f, -h, /www]
+          resources: { requests: { cpu: 550m, memory: 500Mi } }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: front }
+spec: { selector: { app: front }, ports: [{ port: 80 }] }
+`,
+  'compose.yaml': `services:
+  api:
+    image: ${image}
+    command: httpd -f -h /www
+    expose: [80]
+    stop_grace_period: 1s
+    deploy: { replicas: "\${REPLICAS:-1}", resources: { reservations: { cpus: "0.35", memory: 400M } } }
+`,
+  'worker.yaml': `id: worker
+tasks: [{ name: main, process: { command: [sleep, "3600"] }, resources: { cpu: 100, memory: 100 } }]
+`,
+}
+
+export async function tryTogether(): Promise<boolean> {
+  const bed = await StackBed.start(machines, machines.agents)
+  try {
+    bed.write({ ...files, kubeconfig: await bed.starling('kubeconfig') })
+    await step('each door starts its job, and they call each other', () => start(bed))
+    await step('each door scales its job, until the cluster is full', () => fill(bed))
+    await step('another agent and its console show all of them', () => areShown(bed))
+    return true
+  } finally {
+    await bed.stop()
+  }
+}
+
+function kubectl(bed: StackBed, words: string): Promise<string> {
+  return bed.output([
+    'kubectl',
+    '--kubeconfig=kubeconfig',
+    '--cache-dir=.kube',
+    ...words.split(' '),
+  ])
+}
+
+async function start(bed: StackBed): Promise<void> {
+  await kubectl(bed, 'apply -f front.yaml')
+  await bed.starling('up')
+  await bed.starling('run worker.yaml --wait')
+  await kubectl(bed, 'rollout status deployment/front')
+  const page = 'hello from a container'
+  assert.equal(await bed.inside('front', fetching('api.my-shop', 80, '')), page)
+  assert.equal(await bed.inside('my-shop/api', fetching('front.default.svc', 80, '')), page)
+}
+
+/** Together they ask for 4 × 550 + 5 × 350 + 19 × 100 = 5,850 of 6,000 millicores, and 5,900 of 6,144 MiB. */
+async function fill(bed: StackBed): Promise<void> {
+  await kubectl(bed, 'scale deployment/front --replicas=4')
+  await bed.starling('up --yes', { env: { REPLICAS: '5' } })
+  await bed.starling('scale worker 19')
+  const shares = async () => {
+    const nodes = await bed.list<Node>('nodes')
+    const running = await bed.list<Allocation>('allocations?state=running')
+    return (['cpu', 'memory'] as const).map((kind) => {
+      assert.ok(nodes.every(({ committed, capacity }) => committed[kind] <= capacity[kind]))
+      const taken = running.reduce((sum, { resources }) => sum + resources[kind], 0)
+      return (100 * taken) / nodes.reduce((sum, { capacity }) => sum + capacity[kind], 0)
+    })
+  }
+  await until(
+    async () => (await shares())[0]! >= 95,
+    'what runs takes 95 % of the CPU',
+    patienceMs,
+    1000,
+  )
+  const [cpu, memory] = (await shares()).map((share) => share.toFixed(1))
+  process.stdout.write(`     what runs has ${cpu} % of the CPU and ${memory} % of the memory\n`)
+}
+
+async function areShown(bed: StackBed): Promise<void> {
+  const listed = await bed.starling('jobs', { on: 2 })
+  for (const id of jobs) assert.match(listed, new RegExp(`^${id} `, 'm'))
+  const browser = await openBrowser()
+  try {
+    const page = await browser.newPage()
+    await page.goto(`${bed.cluster.agents[2]!.api}/#/jobs`, { timeout: patienceMs })
+    for (const id of jobs)
+      await page.locator(`a[href="#/jobs/${id}"]`).first().waitFor({ timeout: 60_000 })
+  } finally {
+    await browser.close()
+  }
+}
