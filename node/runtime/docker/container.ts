@@ -209,7 +209,8 @@ function logConfig(
 
 function mountOf({ source, target, readOnly = false, create }: VolumeMount & { create?: boolean }) {
   const type = source.startsWith('/') ? ('bind' as const) : ('volume' as const)
-  const BindOptions = { Propagation: 'rprivate', CreateMountpoint: true } as const
+  // The types of the library lack this option, and ask for a propagation, which the engine has to choose.
+  const BindOptions = { CreateMountpoint: true } as never
   const made = create && type === 'bind' && { BindOptions }
   return { Type: type, Source: source, Target: target, ReadOnly: readOnly, ...made }
 }

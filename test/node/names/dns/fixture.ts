@@ -26,7 +26,17 @@ export const table: NameTable = {
     { name: 'shop/eu/db', address: '10.96.1.4', ports: { 5432: [] } },
     { name: 'shop/my-db', address: '10.96.1.9', ports: { 5432: [] } },
     { name: 'com/github', address: '10.96.1.6', ports: { 443: [] } },
+    {
+      name: 'shop/pg',
+      address: '10.96.1.7',
+      ports: { 5432: [instance] },
+      members: {
+        'pg-0': { address: '10.104.1.0', isHealthy: true },
+        'pg-1': { address: '10.104.1.1', isHealthy: false },
+      },
+    },
   ],
+  aliases: { 'shop/site': 'web.default.svc.cluster.local', 'shop/loop': 'loop' },
   slots: [],
   resolvers: { '': '10.96.0.10', shop: '10.96.3.3' },
   nodes: {

@@ -38,6 +38,20 @@ names('of services', () => {
   ])
 })
 
+names('of a service that leads to its slots, and of aliases', () => {
+  check([
+    ['pg.shop.svc.cluster.local', 'A', '10.104.1.0'],
+    ['pg-1.pg.shop.svc.cluster.local', 'A', '10.104.1.1'],
+    ['pg-2.pg.shop.service.starling', 'A', 'NXDOMAIN'],
+    ['pg.shop', 'SRV', '1 1 pg-0.pg.shop.svc.cluster.local:5432'],
+    ['_http._tcp.pg.shop.svc', 'SRV', '1 1 pg-0.pg.shop.svc.cluster.local:5432'],
+    ['site.shop', 'A', '10.96.1.2'],
+    ['loop.shop', 'A', 'elsewhere'],
+    ['pg-0.pg', 'A', 'elsewhere'],
+  ])
+  assert.is(ask('pg-0.pg', 'A', 'shop'), '10.104.1.0')
+})
+
 names('of jobs, slots and nodes', () => {
   check([
     ['web.job.starling', 'A', '10.0.0.1'],

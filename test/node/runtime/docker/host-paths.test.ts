@@ -30,6 +30,7 @@ hostPaths('no link leads outside', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'starling-paths-'))
   await symlink('/etc', join(folder, 'link'))
   assert.match(await allows(join(folder, 'link'), [folder]), /may mount only/)
+  assert.match(await allows(join(folder, 'link/to-be-made'), [folder]), /may mount only/)
   assert.match(await allows(`${folder}/../..`, [folder]), /may mount only/)
   await rm(folder, { recursive: true })
 })

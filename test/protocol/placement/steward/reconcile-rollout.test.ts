@@ -10,6 +10,8 @@ rules('a roll-out', () => {
   const two = { count: 3, update: { parallel: 2 } }
   const stopFirst = { count: 3, update: { order: 'stop-first' } }
   const twoStopFirst = { count: 3, update: { parallel: 2, order: 'stop-first' } }
+  const allFirst = { count: 3, update: { parallel: 3, order: 'stop-all-first' } }
+  const halfGone = ['1@b stopping old']
   const [, second = '', third = ''] = allOld
   check([
     ['one at a time', three, allOld, 'replace 0 on a (update)'],
@@ -41,6 +43,9 @@ rules('a roll-out', () => {
       [...allOld, '0@d stopping'],
       'wait 0 stopping',
     ],
+    ['the old one of another slot still stops', twoStopFirst, halfGone, 'place 0, place 2, wait 1 stopping'],
+    ['all old ones stop first', allFirst, halfGone, 'wait 0 stopping, wait 1 stopping, wait 2 stopping'],
+    ['all old ones have stopped', allFirst, [], 'place 0, place 1, place 2'],
     ['stop first', stopFirst, allOld, 'stop and replace 0 on a (update)'],
     [
       'stop first, two',

@@ -42,6 +42,22 @@ function asked(machine: Machine): string[] {
   })
 }
 
+roles('a sidecar that starts first takes its turn, and holds up nobody when it fails later', () => {
+  const proxy = task({ name: 'proxy', role: 'sidecar', startsFirst: true })
+  const [fetch, migrate] = ['fetch', 'migrate'].map((name) => task({ name, role: 'init' }))
+  const machine = begin([], { tasks: [task({ name: 'server' }), fetch, proxy, migrate] })
+  assert.equal(asked(machine), ['start fetch'])
+  machine.started(id, 'fetch')
+  machine.exited(id, 0, 'fetch')
+  assert.equal(asked(machine), ['start proxy'])
+  machine.started(id, 'proxy')
+  assert.equal(asked(machine), ['start migrate'])
+  machine.started(id, 'migrate')
+  machine.exited(id, 1, 'proxy')
+  machine.exited(id, 0, 'migrate')
+  assert.equal(asked(machine), ['start server'])
+})
+
 roles('what comes first runs in the order of the list, and each has to succeed', () => {
   const machine = begin([['server'], ['fetch', 'init'], ['migrate', 'init'], ['ship', 'sidecar']])
   assert.equal(asked(machine), ['start fetch'])

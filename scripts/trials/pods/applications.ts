@@ -1,0 +1,49 @@
+/** The guestbook and the Online Boutique, from manifests with the published fields and with stand-ins for the images. */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { eventually, type Kubectl, patience } from './bed.ts'
+
+const manifests = new URL('../../../test/node/doors/kubernetes/translate/manifests/', import.meta.url)
+
+/** What the real images have built in: their ports, and the names that they call. */
+const builtIn: readonly (readonly [image: RegExp, env: string[]])[] = [
+  [/gb-frontend/, ['PORT=80', 'MASTER_ADDR=redis-master:6379', 'REPLICA_ADDR=redis-replica:6379']],
+  [/gb-redisslave/, ['PORT=6379', 'MASTER_ADDR=redis-master:6379']],
+  [/redis/, ['PORT=6379']],
+  [/cartservice/, ['PORT=7070']],
+]
+
+async function install(kubectl: Kubectl, name: string): Promise<void> {
+  const file = new URL(`${name}.yaml`, manifests).pathname
+  for (const [, image = ''] of readFileSync(file, 'utf8').matchAll(/ image: (\S+)/g))
+    await kubectl.addImage(image, builtIn.find(([pattern]) => pattern.test(image))?.[1] ?? [])
+  await kubectl.say(`create namespace ${name}`)
+  await kubectl.say(`-n ${name} apply -f`, file)
+  await kubectl.say(`-n ${name} wait deployment --all --for=condition=Available ${patience}`)
+}
+
+export async function guestbook(kubectl: Kubectl): Promise<void> {
+  await install(kubectl, 'guestbook')
+  const inside = (script: string) => kubectl.inside('-n guestbook deploy/redis-master', script)
+  const chain = /^frontend-\S+ on n\d\nredis-master-\S+ on n\d\nredis-replica-\S+ on n\d\nredis-master-\S+ on n\d$/
+  for (const host of ['frontend', 'frontend.guestbook.svc.cluster.local'])
+    await eventually(`${host} answers`, () => inside(`wget http://${host}/calls`), chain)
+  const byVariables = 'wget http://$REDIS_MASTER_SERVICE_HOST:$REDIS_MASTER_SERVICE_PORT'
+  assert.match(await kubectl.inside('-n guestbook deploy/frontend', byVariables), /^redis-master-/)
+  await requireAllMachines(kubectl, 'guestbook')
+}
+
+export async function shop(kubectl: Kubectl): Promise<void> {
+  await install(kubectl, 'online-boutique')
+  const services = 'frontend adservice cartservice checkoutservice currencyservice emailservice paymentservice productcatalogservice recommendationservice redis-cart shippingservice'.split(' ')
+  const ask = () => kubectl.inside('-n online-boutique deploy/loadgenerator', 'wget http://$FRONTEND_ADDR/calls')
+  const all = new RegExp(services.map((name) => `(?=[^]*(^|\n)${name}-\\S+ on n)`).join(''))
+  await eventually('one request reaches all services of the shop', ask, all)
+  await requireAllMachines(kubectl, 'online-boutique')
+}
+
+async function requireAllMachines(kubectl: Kubectl, namespace: string): Promise<void> {
+  const nodes = await kubectl.say(`-n ${namespace} get pods -o jsonpath={.items[*].spec.nodeName}`)
+  assert.deepEqual([...new Set(nodes.split(' '))].sort(), ['n1', 'n2', 'n3'])
+  await kubectl.say(`delete namespace ${namespace} ${patience}`)
+}

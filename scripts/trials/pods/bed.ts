@@ -1,0 +1,108 @@
+/** Three machines, each with a network, an engine and an agent of its own, and a real kubectl that talks to them. */
+import { execFile, execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { NetBed } from '../../../test/e2e/beds/network.ts'
+import { image, startEngine, type TestEngine } from '../../../test/node/runtime/docker/engine.ts'
+import { LocalCluster, until } from '../../cluster/cluster.ts'
+
+const run = promisify(execFile)
+const machines = 3
+/** It only ends a trial that hangs. */
+const patienceSeconds = 600
+
+/** Busybox, and stand-in.go as its program. */
+export const standIn = 'local/stand-in:1'
+
+/** What the trial asks of a cluster. */
+export interface Kubectl {
+  /** Resolves with what kubectl has printed. The words are split at blanks, and `more` are not. */
+  say(words: string, ...more: string[]): Promise<string>
+  /** Resolves with the warnings. */
+  apply(...objects: object[]): Promise<string>
+  /** Runs a script in a container. `pod` may have more words, such as `-c main`. */
+  inside(pod: string, script: string): Promise<string>
+  /** Gives each machine the stand-in under this name. `env` is what the real image has built in. */
+  addImage(name: string, env: readonly string[]): Promise<void>
+  /** A directory that all machines have. */
+  readonly directory: string
+}
+
+export const patience = `--timeout=${patienceSeconds}s`
+
+/** A question that fails, as while a pod is replaced, is asked again. */
+export async function eventually(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<void> {
+  let last = ''
+  const isSo = async () => {
+    last = await ask().catch((error: Error) => `failed: ${error.message}`)
+    return wanted.test(last)
+  }
+  await until(isSo, what, patienceSeconds * 1000, 2000).catch((error: Error) => {
+    throw new Error(`${error.message}; at last: ${last}`)
+  })
+}
+
+export class Bed implements Kubectl {
+  readonly #network = new NetBed(machines)
+  readonly #engines: TestEngine[] = []
+  readonly cluster = new LocalCluster({
+    ...this.#network.options,
+    ...{ agents: machines, runtime: 'docker', flags: ['--names', 'auto'] },
+  })
+  readonly directory = this.cluster.directory
+
+  async start(): Promise<void> {
+    const source = new URL('./stand-in.go', import.meta.url).pathname
+    const program = join(this.directory, 'stand-in')
+    await run('go', ['build', '-o', program, source], { env: { ...process.env, CGO_ENABLED: '0' } })
+    for (let i = 0; i < machines; i++) {
+      const [enter, ...host] = this.#network.options.wrap(i)
+      // An engine usually does this for its machine.
+      execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward'])
+      const engine = startEngine({ within: this.#network.namespaceOf(i) })
+      this.#engines.push(engine)
+      await docker(engine, 'create', '--name', 'mould', image)
+      await docker(engine, 'cp', program, 'mould:/bin/stand-in')
+      await docker(engine, 'cp', program, 'mould:/bin/wget')
+      await this.cluster.add([], { DOCKER_HOST: `unix://${engine.socketPath}` })
+    }
+    await this.addImage(standIn, ['PORT=8080'])
+    await this.cluster.whole()
+  }
+
+  async addImage(name: string, env: readonly string[]): Promise<void> {
+    const changes = ['CMD ["/bin/stand-in"]', ...env.map((each) => `ENV ${each}`)]
+    const flags = changes.flatMap((change) => ['--change', change])
+    await Promise.all(this.#engines.map((engine) => docker(engine, 'commit', ...flags, 'mould', name)))
+  }
+
+  async say(words: string, ...more: string[]): Promise<string> {
+    return (await this.#kubectl([...words.split(' '), ...more])).stdout.trim()
+  }
+
+  async apply(...items: object[]): Promise<string> {
+    const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items })
+    return (await this.#kubectl(['apply', '-f', '-'], list)).stderr
+  }
+
+  inside(pod: string, script: string): Promise<string> {
+    return this.say(`exec ${pod} -- sh -c`, script)
+  }
+
+  #kubectl(words: readonly string[], input = '') {
+    const flags = ['--server', this.cluster.agents[0]!.api, '--cache-dir', join(this.directory, 'cache')]
+    const running = run('kubectl', [...flags, ...words], { env: { ...process.env, KUBECONFIG: '/dev/null' } })
+    running.child.stdin!.on('error', () => undefined).end(input)
+    return running
+  }
+
+  async stop(): Promise<void> {
+    await this.cluster.stop()
+    for (const engine of this.#engines) engine.down()
+    this.#network.down()
+  }
+}
+
+function docker({ socketPath }: TestEngine, ...words: string[]) {
+  return run('docker', ['--host', `unix://${socketPath}`, ...words])
+}
