@@ -28,6 +28,10 @@ export function viewServices(
       const listen = listenPortOf(spec.tasks, service) ?? []
       offered.set(name, {
         ...before,
+        ...(service.nodePort &&
+          typeof listen === 'number' && {
+            nodePorts: { ...before.nodePorts, [service.nodePort]: listen },
+          }),
         ...(service.slotNames && { slotNames: { ...before.slotNames, [id]: service.slotNames } }),
         ports: isUdp(spec.tasks, service) ? ports : ports.concat(listen),
         udpPorts: isUdp(spec.tasks, service) ? udpPorts.concat(listen) : udpPorts,

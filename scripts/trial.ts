@@ -5,6 +5,7 @@ import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryPackage } from './trials/packages.ts'
+import { tryPods } from './trials/pods/trial.ts'
 
 const trials = {
   kafka: () => tryPackage('kafka'),
@@ -15,6 +16,7 @@ const trials = {
   image: tryImage,
   compose: tryCompose,
   together: tryTogether,
+  pods: tryPods,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -30,6 +32,8 @@ image: an image that one machine has built runs on five, none of which reaches a
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.
+pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers
+  on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

@@ -3,13 +3,13 @@
  * UDP port of each service and for the resolver of each folder.
  */
 import type { Socket as UdpSocket } from 'node:dgram'
-import type { Server, Socket } from 'node:net'
+import { isIP, type Server, type Socket } from 'node:net'
 import type { DatagramProxy } from './datagram-proxy.ts'
 import type { DnsServer } from './dns/server.ts'
 import type { ServiceProxy } from './proxy.ts'
 import type { WantedSocket } from './socket-maker.ts'
 import type { MakeSockets } from './sockets.ts'
-import type { NameTable } from './table.ts'
+import type { NamedService, NameTable } from './table.ts'
 
 const dnsPort = 53
 /** With a connection to each of them, too, they are a tenth of the files that a process may have. */
@@ -19,6 +19,11 @@ export interface Servers {
   readonly connections: ServiceProxy
   readonly datagrams: DatagramProxy
   readonly dns: DnsServer
+}
+
+interface Served extends Pick<NameTable, 'services' | 'resolvers'> {
+  /** Those whose sockets are in the network of the machine. */
+  readonly outside?: readonly NamedService[]
 }
 
 export class Listeners {
@@ -35,7 +40,7 @@ export class Listeners {
   }
 
   /** Rejects if a port cannot be listened on. It is tried again with the next table. */
-  update(table: Pick<NameTable, 'services' | 'resolvers'>): Promise<void> {
+  update(table: Served): Promise<void> {
     const change = this.#changes.then(() => this.#follow(wantedFor(table)))
     this.#changes = change.catch(() => undefined)
     return change
@@ -82,13 +87,29 @@ export class Listeners {
   }
 }
 
-function wantedFor({ services, resolvers }: Pick<NameTable, 'services' | 'resolvers'>) {
+/** The ports that this node has for services, as services at the node's own address. */
+export function nodePortServices({ self = '', nodes, services }: NameTable): NamedService[] {
+  const address = nodes[self]?.host ?? ''
+  if (!isIP(address)) return []
+  return services.flatMap(({ name, ports, isSticky = false, nodePorts }) => {
+    if (nodePorts === undefined) return []
+    const open = Object.entries(nodePorts).map(([nodePort, port]) => [nodePort, ports[port] ?? []])
+    return [{ name, address, isSticky, ports: Object.fromEntries(open) }]
+  })
+}
+
+function wantedFor({ services, resolvers, outside = [] }: Served) {
   const ports = new Set([
     dnsPort,
     ...services.flatMap((each) => Object.keys(each.ports).map(Number)),
   ])
   const wanted: WantedSocket[] = [
     ...[...ports].map((port) => ({ type: 'tcp', port, address: '0.0.0.0' }) as const),
+    ...outside.flatMap(({ address, ports }) =>
+      Object.keys(ports).map(
+        (port) => ({ type: 'tcp', port: Number(port), address, isOutside: true }) as const,
+      ),
+    ),
     ...Object.values(resolvers).map(
       (address) => ({ type: 'udp', port: dnsPort, address }) as const,
     ),

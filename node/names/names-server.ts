@@ -6,7 +6,7 @@ import { DatagramProxy } from './datagram-proxy.ts'
 import { DnsServer } from './dns/server.ts'
 import { Feeders } from './feeders.ts'
 import { KernelPath } from './kernel-path.ts'
-import { Listeners } from './listeners.ts'
+import { Listeners, nodePortServices } from './listeners.ts'
 import { ServiceProxy } from './proxy.ts'
 import type { Footprint } from './ranges/footprint.ts'
 import { mendRoute } from './service-network.ts'
@@ -88,11 +88,12 @@ export class NamesServer {
     const { services, slots } = table
     const nodes = this.#silence.mark(table.nodes)
     const called = { ...table, nodes, services: [...services, ...slots, ...apiService(table)] }
-    this.#balancer.update(called)
+    const outside = nodePortServices(table)
+    this.#balancer.update({ ...called, services: [...called.services, ...outside] })
     this.#datagrams.endLost()
     this.#endLost(Object.keys(table.nodes))
     this.#dns.update(table)
-    const isReady = this.#listeners.update(called)
+    const isReady = this.#listeners.update({ ...called, outside })
     this.#kernel ??= new KernelPath(this.#footprint)
     this.#kernel.update(called)
     const trouble = await isReady.then(

@@ -60,11 +60,11 @@ function apiAt({ hostname, port }: URL, node: string, address: string): NamedSer
 
 /** Nothing if it has no address. */
 function toNamed(service: ServiceView): NamedService[] {
-  const { name, address, ports, udpPorts, isSticky, endpoints } = service
+  const { name, address, ports, udpPorts, isSticky, nodePorts, endpoints } = service
   if (address === undefined) return []
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
-  return [{ name, address, ...byProtocol, isSticky }]
+  return [{ name, address, ...byProtocol, isSticky, ...(nodePorts && { nodePorts }) }]
 }
 
 function membersOf(

@@ -12,6 +12,8 @@ export interface WantedSocket {
   readonly type: 'tcp' | 'udp'
   readonly port: number
   readonly address: string
+  /** It is for TCP, and in the network of the machine. So this program is not asked for it. */
+  readonly isOutside?: boolean
 }
 
 /** Answers each wish with its number, and the socket or an error. */

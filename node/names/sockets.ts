@@ -1,7 +1,8 @@
 /** Gets sockets in the network of the services. */
 import { spawn } from 'node:child_process'
 import type { Socket as UdpSocket } from 'node:dgram'
-import type { Server } from 'node:net'
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { within } from './service-network.ts'
 import type { MadeSocket, WantedSocket } from './socket-maker.ts'
@@ -18,6 +19,29 @@ export type MakeSockets = (
 ) => Promise<void>
 
 export function socketsIn(network: number): MakeSockets {
+  const makeInside = maker(network)
+  return async (wanted, take) => {
+    await makeInside(
+      wanted.filter(({ isOutside }) => !isOutside),
+      take,
+    )
+    // A port of the machine may be taken, which must not keep the others closed.
+    const outside = wanted.filter(({ isOutside }) => isOutside)
+    const made = await Promise.allSettled(
+      outside.map(async (each) => take(each, await listen(each))),
+    )
+    const failed = made.find((each) => each.status === 'rejected')
+    if (failed) throw new Error(`the nodePort of a service is not open: ${failed.reason.message}`)
+  }
+}
+
+async function listen({ port, address }: WantedSocket): Promise<Server> {
+  const server = createServer().listen({ port, host: address, backlog: 1024 })
+  await once(server, 'listening')
+  return server
+}
+
+function maker(network: number): MakeSockets {
   return async (wanted, take) => {
     if (wanted.length === 0) return
     const command = within([process.execPath, '--no-warnings', program])

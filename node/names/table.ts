@@ -26,6 +26,8 @@ export interface NamedService {
   readonly udpPorts?: InstancesByPort
   /** Connections of one client go to the same instance. */
   readonly isSticky?: boolean
+  /** By the ports that each node has for it: the ports at its address. */
+  readonly nodePorts?: { readonly [nodePort: string]: number }
   /** If it has these, its name leads to them in place of its address. They are by names such as `pg-0`. */
   readonly members?: { readonly [name: string]: NamedMember }
 }

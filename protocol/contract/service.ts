@@ -12,6 +12,8 @@ export interface ServiceView {
   /** Connections of one client go to the same instance. */
   isSticky: boolean
   endpoints: EndpointView[]
+  /** By the ports that each node has for it: the ports at its address. Left out if it has none. */
+  nodePorts?: { readonly [nodePort: string]: number }
   /** By job: how its slots are called below the name of the service. Left out if no job says so. */
   slotNames?: { readonly [job: JobId]: string }
 }

@@ -9,7 +9,10 @@ import type { EndpointView, ServiceView } from '../contract/service.ts'
 export type NamedEndpoint = EndpointView & { readonly service: string }
 
 /** What the jobs say about a service. Ports may be there twice. */
-export type OfferedService = Pick<ServiceView, 'ports' | 'udpPorts' | 'isSticky' | 'slotNames'>
+export type OfferedService = Pick<
+  ServiceView,
+  'ports' | 'udpPorts' | 'isSticky' | 'slotNames' | 'nodePorts'
+>
 
 /** Sorted by name of the service. In each, healthy endpoints come first, then they are sorted by allocation. */
 export function serviceViews(
@@ -20,13 +23,14 @@ export function serviceViews(
   const byName = new Map<string, EndpointView[]>([...offered.keys()].map((name) => [name, []]))
   for (const { service, ...endpoint } of endpoints) byName.get(service)?.push(endpoint)
   return sortedEntries(byName).map(([name, found]) => {
-    const { ports, udpPorts, isSticky, slotNames } = offered.get(name)!
+    const { ports, udpPorts, isSticky, slotNames, nodePorts } = offered.get(name)!
     return {
       name,
       address: addresses.get(name),
       ports: sortedOnce(ports),
       udpPorts: sortedOnce(udpPorts),
       isSticky,
+      ...(nodePorts && { nodePorts }),
       ...(slotNames && { slotNames }),
       endpoints: found.sort(compareEndpoints),
     }

@@ -3,6 +3,7 @@
  * also publishes the ports. Tasks join it, so any of them can end and start again while the others keep their
  * connections. A holder has no label with a task, so nobody takes it for one.
  */
+import { isIPv4 } from 'node:net'
 import type Docker from 'dockerode'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
@@ -12,6 +13,7 @@ import { allocationOf, holderName, isHolder } from './engine/labels.ts'
 import type { Images } from './images/images.ts'
 import type { KnownContainers } from './known-containers.ts'
 import { resolverFor } from './resolver.ts'
+import { addSlotAddress } from './slot-address.ts'
 
 export class GroupNetworks {
   readonly #docker: Docker
@@ -47,9 +49,16 @@ export class GroupNetworks {
       if (!found?.State.Running) {
         await this.#endTasksOf(task.allocation)
         await ask('network-failed', this.#docker.getContainer(id).start())
+        await this.#addAddress(task, id)
       }
       return `container:${id}`
     })
+  }
+
+  async #addAddress({ spec, env }: TaskStart, id: string): Promise<void> {
+    const address = spec.docker?.hasAddress ? (env.STARLING_ADDRESS ?? '') : ''
+    const holder = isIPv4(address) ? await inspect(this.#docker, id) : undefined
+    if (holder !== undefined) await addSlotAddress(holder, address)
   }
 
   async #create(task: TaskStart): Promise<string> {

@@ -85,7 +85,12 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
     const listen = listenPortOf(tasks, each)
     return `${each.name} ${listen ?? each.port} ${listen && isUdp(tasks, each)}`
   })
-  services.forEach(({ name, port, slotNames }, i) => {
+  services.forEach(({ name, port, slotNames, nodePort }, i) => {
+    if (nodePort !== undefined && (isUdp(tasks, { port }) || !listenPortOf(tasks, services[i]!)))
+      complain(
+        join(path, `services[${i}].nodePort`),
+        'is only for a port for TCP that has `listen`',
+      )
     if (slotNames !== undefined && !slotAddresses)
       complain(join(path, `services[${i}].slotNames`), 'needs slotAddresses: true in the job')
     const other = services[places.indexOf(places[i]!)]!
@@ -116,6 +121,8 @@ function checkGroupPorts({ tasks }: JobSpec, path: string, complain: Complain): 
 }
 
 function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: Complain): void {
+  if (task.docker?.hasAddress && !(job.slotAddresses && task.docker.network === 'group'))
+    complain(join(path, 'docker.hasAddress'), 'needs network: group, and slotAddresses in the job')
   task.docker?.volumes?.forEach(({ name }, i) => {
     if (!job.volumes?.some((volume) => volume.name === name))
       complain(join(path, `docker.volumes[${i}].name`), 'names no volume of the job')

@@ -309,6 +309,11 @@ export const dockerSchema = part({
     optional(fillableText(512)),
     'db-{starling.slot}',
   ),
+  hasAddress: described(
+    'For `network: group` in a job with `slotAddresses`: programs can also listen on the address of their slot. The ' +
+      'task that starts first decides. The agent has to be root, and its node needs `nft`.',
+    optional(boolean()),
+  ),
   hosts: described(
     'More lines for `/etc/hosts`. A group has those of the task that starts first.',
     optional(list(hostSchema, 64)),

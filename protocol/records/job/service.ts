@@ -55,6 +55,12 @@ export const serviceSchema = object({
     ),
     'client-ip',
   ),
+  nodePort: described(
+    'A port for TCP at which each node takes connections for the service, for clients outside of the cluster. It is ' +
+      'open at the address at which other nodes reach the node, if that serves the addresses of services.',
+    optional(integer(1024, 65_535)),
+    30_080,
+  ),
   slot: described(
     'The one slot to which the service leads. If it is left out, it leads to all.',
     optional(integer(0, limits.slotsPerJob)),

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { eventually, type Kubectl, patience } from './bed.ts'
 
-const manifests = new URL('../../../test/node/doors/kubernetes/translate/manifests/', import.meta.url)
+const manifests = new URL(
+  '../../../test/node/doors/kubernetes/translate/manifests/',
+  import.meta.url,
+)
 
 /** What the real images have built in: their ports, and the names that they call. */
 const builtIn: readonly (readonly [image: RegExp, env: string[]])[] = [
@@ -25,18 +28,32 @@ async function install(kubectl: Kubectl, name: string): Promise<void> {
 export async function guestbook(kubectl: Kubectl): Promise<void> {
   await install(kubectl, 'guestbook')
   const inside = (script: string) => kubectl.inside('-n guestbook deploy/redis-master', script)
-  const chain = /^frontend-\S+ on n\d\nredis-master-\S+ on n\d\nredis-replica-\S+ on n\d\nredis-master-\S+ on n\d$/
+  const chain =
+    /^frontend-\S+ on n\d\nredis-master-\S+ on n\d\nredis-replica-\S+ on n\d\nredis-master-\S+ on n\d$/
   for (const host of ['frontend', 'frontend.guestbook.svc.cluster.local'])
     await eventually(`${host} answers`, () => inside(`wget http://${host}/calls`), chain)
   const byVariables = 'wget http://$REDIS_MASTER_SERVICE_HOST:$REDIS_MASTER_SERVICE_PORT'
   assert.match(await kubectl.inside('-n guestbook deploy/frontend', byVariables), /^redis-master-/)
+  const port = await kubectl.say(
+    '-n guestbook get service frontend -o jsonpath={.spec.ports[0].nodePort}',
+  )
+  for (const machine of [2, 3])
+    await eventually(
+      'the node port answers',
+      () => kubectl.fetch(`http://10.66.0.${machine}:${port}`),
+      /^frontend-/,
+    )
   await requireAllMachines(kubectl, 'guestbook')
 }
 
 export async function shop(kubectl: Kubectl): Promise<void> {
   await install(kubectl, 'online-boutique')
-  const services = 'frontend adservice cartservice checkoutservice currencyservice emailservice paymentservice productcatalogservice recommendationservice redis-cart shippingservice'.split(' ')
-  const ask = () => kubectl.inside('-n online-boutique deploy/loadgenerator', 'wget http://$FRONTEND_ADDR/calls')
+  const services =
+    'frontend adservice cartservice checkoutservice currencyservice emailservice paymentservice productcatalogservice recommendationservice redis-cart shippingservice'.split(
+      ' ',
+    )
+  const ask = () =>
+    kubectl.inside('-n online-boutique deploy/loadgenerator', 'wget http://$FRONTEND_ADDR/calls')
   const all = new RegExp(services.map((name) => `(?=[^]*(^|\n)${name}-\\S+ on n)`).join(''))
   await eventually('one request reaches all services of the shop', ask, all)
   await requireAllMachines(kubectl, 'online-boutique')

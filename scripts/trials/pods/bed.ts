@@ -24,6 +24,8 @@ export interface Kubectl {
   inside(pod: string, script: string): Promise<string>
   /** Gives each machine the stand-in under this name. `env` is what the real image has built in. */
   addImage(name: string, env: readonly string[]): Promise<void>
+  /** Resolves with the answer that the first machine gets from a URL. */
+  fetch(url: string): Promise<string>
   /** A directory that all machines have. */
   readonly directory: string
 }
@@ -31,7 +33,11 @@ export interface Kubectl {
 export const patience = `--timeout=${patienceSeconds}s`
 
 /** A question that fails, as while a pod is replaced, is asked again. */
-export async function eventually(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<void> {
+export async function eventually(
+  what: string,
+  ask: () => Promise<string>,
+  wanted: RegExp,
+): Promise<void> {
   let last = ''
   const isSo = async () => {
     last = await ask().catch((error: Error) => `failed: ${error.message}`)
@@ -73,7 +79,9 @@ export class Bed implements Kubectl {
   async addImage(name: string, env: readonly string[]): Promise<void> {
     const changes = ['CMD ["/bin/stand-in"]', ...env.map((each) => `ENV ${each}`)]
     const flags = changes.flatMap((change) => ['--change', change])
-    await Promise.all(this.#engines.map((engine) => docker(engine, 'commit', ...flags, 'mould', name)))
+    await Promise.all(
+      this.#engines.map((engine) => docker(engine, 'commit', ...flags, 'mould', name)),
+    )
   }
 
   async say(words: string, ...more: string[]): Promise<string> {
@@ -89,9 +97,21 @@ export class Bed implements Kubectl {
     return this.say(`exec ${pod} -- sh -c`, script)
   }
 
+  async fetch(url: string): Promise<string> {
+    const [enter, ...host] = this.#network.options.wrap(0)
+    return (await run(enter!, [...host, 'curl', '--silent', '--noproxy', '*', url])).stdout.trim()
+  }
+
   #kubectl(words: readonly string[], input = '') {
-    const flags = ['--server', this.cluster.agents[0]!.api, '--cache-dir', join(this.directory, 'cache')]
-    const running = run('kubectl', [...flags, ...words], { env: { ...process.env, KUBECONFIG: '/dev/null' } })
+    const flags = [
+      '--server',
+      this.cluster.agents[0]!.api,
+      '--cache-dir',
+      join(this.directory, 'cache'),
+    ]
+    const running = run('kubectl', [...flags, ...words], {
+      env: { ...process.env, KUBECONFIG: '/dev/null' },
+    })
     running.child.stdin!.on('error', () => undefined).end(input)
     return running
   }

@@ -21,7 +21,9 @@ export function pod(name: string, spec: object) {
 export function workload(kind: string, name: string, spec: object, podSpec: object) {
   const labels = { app: name }
   const selector = kind === 'Job' ? {} : { selector: { matchLabels: labels } }
-  return object(kind, name, { spec: { ...selector, ...spec, template: { metadata: { labels }, spec: podSpec } } })
+  return object(kind, name, {
+    spec: { ...selector, ...spec, template: { metadata: { labels }, spec: podSpec } },
+  })
 }
 
 export function service(name: string, spec: object) {

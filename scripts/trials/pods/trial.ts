@@ -9,7 +9,10 @@ import { claims, files, recreate, statefulSet } from './volumes.ts'
 const steps = [
   ['the guestbook runs on three machines, and its parts find each other', guestbook],
   ['so does the shop', shop],
-  ['config maps, secrets, empty directories and host paths are mounted, and files follow changes', files],
+  [
+    'config maps, secrets, empty directories and host paths are mounted, and files follow changes',
+    files,
+  ],
   ['a pod waits for its claim, and the next one has the same volume', claims],
   ['the pods of a StatefulSet have names, addresses and volumes of their own', statefulSet],
   ['hooks run, and Recreate stops all pods first', recreate],

@@ -5,11 +5,15 @@ import { join } from 'node:path'
 import { eventually, type Kubectl, patience } from './bed.ts'
 import { container, mounts, object, pod, script, service, workload } from './objects.ts'
 
-const settings = (data: object) => object('ConfigMap', 'settings', { data: { 'App.conf': 'first', LEVEL: 'info', ...data } })
+const settings = (data: object) =>
+  object('ConfigMap', 'settings', { data: { 'App.conf': 'first', LEVEL: 'info', ...data } })
 
 function podWithFiles(hostPath: string) {
   const podName = { path: 'about/name', fieldRef: { fieldPath: 'metadata.name' } }
-  const sources = [{ downwardAPI: { items: [podName] } }, { configMap: { name: 'nowhere', optional: true } }]
+  const sources = [
+    { downwardAPI: { items: [podName] } },
+    { configMap: { name: 'nowhere', optional: true } },
+  ]
   const main = container('main', {
     securityContext: { readOnlyRootFilesystem: true },
     envFrom: [{ configMapRef: { name: 'settings' }, prefix: 'MY_' }],
@@ -18,14 +22,24 @@ function podWithFiles(hostPath: string) {
       { name: 'URL', value: 'db://$(PASSWORD)@$(MY_LEVEL)' },
     ],
     volumeMounts: [
-      ...mounts({ settings: '/etc/app', keys: '/etc/app/keys', projected: '/etc/pod', memory: '/tmp', host: '/host' }),
+      ...mounts({
+        settings: '/etc/app',
+        keys: '/etc/app/keys',
+        projected: '/etc/pod',
+        memory: '/tmp',
+        host: '/host',
+      }),
       { name: 'settings', mountPath: '/etc/one.conf', subPath: 'App.conf' },
       { name: 'shared', mountPath: '/inner', subPath: 'inner', readOnly: true },
     ],
   })
   return pod('files', {
     securityContext: { runAsUser: 1000, fsGroup: 2000 },
-    initContainers: [script('fill', 'mkdir -p /all/inner; echo filled > /all/inner/note', { volumeMounts: mounts({ shared: '/all' }) })],
+    initContainers: [
+      script('fill', 'mkdir -p /all/inner; echo filled > /all/inner/note', {
+        volumeMounts: mounts({ shared: '/all' }),
+      }),
+    ],
     containers: [main],
     volumes: [
       { name: 'settings', configMap: { name: 'settings' } },
@@ -51,21 +65,33 @@ export async function files(kubectl: Kubectl): Promise<void> {
     'wc -c < /etc/app/large': '40000',
     'base64 /etc/app/keys/key.der; stat -L -c %a:%g /etc/app/keys/password': '/wD+\n440:2000',
     'echo $URL ${HOST:-no host}': 'db://hunter2@info no host',
-    'for at in / /inner/ /etc/app/ /tmp/; do touch ${at}new 2>/dev/null && echo $at; done; true': '/tmp/',
+    'for at in / /inner/ /etc/app/ /tmp/; do touch ${at}new 2>/dev/null && echo $at; done; true':
+      '/tmp/',
     'grep -c "^tmpfs /tmp .*size=8192k" /proc/mounts; test -d /host; test ! -e /volumes': '1',
   }
   for (const [text, wanted] of Object.entries(seen)) assert.equal(await inside(text), wanted, text)
   await inside('touch /tmp/same-pod')
   await kubectl.apply(settings({ 'App.conf': 'second', added: '+' }))
   const changed = 'cat /etc/app/App.conf /etc/app/added /etc/one.conf; ls /tmp/same-pod /etc/app'
-  await eventually('the files follow', () => inside(changed), /^second\+first\/tmp\/same-pod\s+\/etc\/app:\sApp.conf\sLEVEL\sadded\skeys$/)
+  await eventually(
+    'the files follow',
+    () => inside(changed),
+    /^second\+first\/tmp\/same-pod\s+\/etc\/app:\sApp.conf\sLEVEL\sadded\skeys$/,
+  )
   await kubectl.say('delete pod files')
 }
 
 export async function claims(kubectl: Kubectl): Promise<void> {
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'notes' } }]
-  const containers = [script('main', 'hostname >> /data/pods; exec stand-in', { volumeMounts: mounts({ data: '/data' }) })]
-  assert.match(await kubectl.apply(workload('Deployment', 'notes', {}, { containers, volumes })), /the pods wait/)
+  const containers = [
+    script('main', 'hostname >> /data/pods; exec stand-in', {
+      volumeMounts: mounts({ data: '/data' }),
+    }),
+  ]
+  assert.match(
+    await kubectl.apply(workload('Deployment', 'notes', {}, { containers, volumes })),
+    /the pods wait/,
+  )
   await kubectl.apply(object('PersistentVolumeClaim', 'notes', { spec: claim }))
   await kubectl.say(`rollout status deploy/notes ${patience}`)
   await kubectl.say('rollout restart deploy/notes')
@@ -82,26 +108,51 @@ export async function statefulSet(kubectl: Kubectl): Promise<void> {
     ...{ ports: [{ containerPort: 8080 }], volumeMounts: mounts({ data: '/data' }) },
     env: [{ name: 'LISTEN_ON', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }],
   })
-  const spec = { replicas: 3, serviceName: 'db', volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }
-  await kubectl.apply(service('db', { clusterIP: 'None', ports: [{ port: 8080 }] }), workload('StatefulSet', 'db', spec, { containers: [main] }))
+  const spec = {
+    replicas: 3,
+    serviceName: 'db',
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+  }
+  await kubectl.apply(
+    service('db', { clusterIP: 'None', ports: [{ port: 8080 }] }),
+    workload('StatefulSet', 'db', spec, { containers: [main] }),
+  )
   await kubectl.say(`rollout status statefulset/db ${patience}`)
-  const calls = 'hostname -f; for name in db-1.db db-2.db.default.svc.cluster.local $LISTEN_ON; do wget http://$name:8080; done'
-  await eventually('the pods find each other', () => kubectl.inside('db-0', calls), /^db-0.db.default.svc.cluster.local\ndb-1\ndb-2\ndb-0$/)
+  const calls =
+    'hostname -f; for name in db-1.db db-2.db.default.svc.cluster.local $LISTEN_ON; do wget http://$name:8080; done'
+  await eventually(
+    'the pods find each other',
+    () => kubectl.inside('db-0', calls),
+    /^db-0.db.default.svc.cluster.local\ndb-1\ndb-2\ndb-0$/,
+  )
   const addresses = () => kubectl.inside('db-0', 'nslookup -type=a db | grep -c "^Address: 10\\.1"')
   await eventually('the headless service has all of them', addresses, /^3$/)
   await kubectl.say('delete pod db-1 --wait=false')
-  await eventually('a pod keeps its volume', () => kubectl.inside('db-1', 'cat /data/starts'), /^db-1\ndb-1$/)
+  await eventually(
+    'a pod keeps its volume',
+    () => kubectl.inside('db-1', 'cat /data/starts'),
+    /^db-1\ndb-1$/,
+  )
   await kubectl.say('delete statefulset/db service/db')
 }
 
 /** The old pods take different times to stop, and a hook of each writes down when it has. */
 export async function recreate(kubectl: Kubectl): Promise<void> {
   const note = (text: string) => ({ exec: { command: ['sh', '-c', `${text} >> /host/order`] } })
-  const lifecycle = { postStart: note('echo -n +'), preStop: note('sleep $((STARLING_SLOT * 8)); echo -n -') }
+  const lifecycle = {
+    postStart: note('echo -n +'),
+    preStop: note('sleep $((STARLING_SLOT * 8)); echo -n -'),
+  }
   const containers = [container('main', { lifecycle, volumeMounts: mounts({ host: '/host' }) })]
   const volumes = [{ name: 'host', hostPath: { path: join(kubectl.directory, 'hooks') } }]
   const spec = { replicas: 2, strategy: { type: 'Recreate' } }
-  await kubectl.apply(workload('Deployment', 'whole', spec, { containers, volumes, terminationGracePeriodSeconds: 120 }))
+  await kubectl.apply(
+    workload('Deployment', 'whole', spec, {
+      containers,
+      volumes,
+      terminationGracePeriodSeconds: 120,
+    }),
+  )
   await kubectl.say(`rollout status deploy/whole ${patience}`)
   await kubectl.say('rollout restart deploy/whole')
   const order = async () => readFileSync(join(kubectl.directory, 'hooks/order'), 'utf8')

@@ -41,7 +41,7 @@ function fromMap(map: Labels, key: string | undefined): string {
   return keys.map((each) => `${each}=${JSON.stringify(map[each])}`).join('\n')
 }
 
-/** The address within the container leads nowhere on other machines, and the one that does is not in the container. */
+/** The address that Docker gives to a container leads nowhere on other machines, so a pod has that of its slot. */
 function addressOf(reference: Fields, { spec, type, count, needs }: Pod): string {
   if (spec.flag('hostNetwork')) return '{starling.host}'
   if (type !== 'service' || count > slotsWithAddress) {
@@ -51,12 +51,7 @@ function addressOf(reference: Fields, { spec, type, count, needs }: Pod): string
     )
     return '{starling.host}'
   }
-  needs.hasSlotAddresses = true
-  reference.warn(
-    'fieldPath',
-    'gives an address at which others reach the ports of the pod, and on which it cannot listen: ' +
-      'let the program listen on 0.0.0.0',
-  )
+  needs.hasOwnAddress = true
   return '{starling.address}'
 }
 

@@ -30,7 +30,7 @@ export interface Pod {
   readonly count: number
   readonly around: Surroundings
   /** What the parts have found out that the job needs. */
-  readonly needs: { hasSlotAddresses: boolean; readonly awaited: string[] }
+  readonly needs: { hasSlotAddresses: boolean; hasOwnAddress: boolean; readonly awaited: string[] }
 }
 
 /** Returns the objects of a kind in the order of their names, so that the job does not depend on who lists them. */

@@ -1,4 +1,5 @@
 /** A Service is offered by the job of each workload that it selects. */
+import { hashText } from '../../../../protocol/base/hash.ts'
 import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records/job/service.ts'
 import type { JsonObject } from '../schema/json.ts'
 import type { Draft } from './draft.ts'
@@ -10,6 +11,7 @@ interface ServicePort {
   readonly port: number
   readonly target: number | string
   readonly protocol: Protocol
+  readonly nodePort: number | undefined
 }
 
 interface Service {
@@ -29,15 +31,12 @@ export function checkService(service: JsonObject): Remarks {
   return remarks
 }
 
-const fromOutside =
-  'the machines of the cluster reach the service by its name and address. For clients outside, ' +
-  'give the container a hostPort'
+const fromOutside = 'clients outside reach the service at its nodePort, on any node'
 
 function readService(object: Fields): Service {
   const spec = object.child('spec')
   const type = spec.oneOf('type', 'ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName')
   const selector = spec.labels('selector')
-  if (type === 'NodePort') spec.warn('type', `opens no port on the nodes: ${fromOutside}`)
   if (type === 'LoadBalancer') spec.warn('type', `brings no load balancer: ${fromOutside}`)
   if (type === 'ExternalName') spec.required('externalName')
   else if (!spec.has('selector'))
@@ -47,14 +46,15 @@ function readService(object: Fields): Service {
     )
   checkRouting(spec)
   const ports = spec.list('ports').map((each) => {
-    // What `type` is told holds for these, too.
-    each.accept('name', 'nodePort', 'appProtocol')
+    each.accept('name', 'appProtocol')
     const port = each.integer('port') ?? each.refuse('port', 'is required') ?? 0
     const target = each.numberOrText('targetPort') || port
     return {
       port,
       target: /^\d+$/.test(String(target)) ? Number(target) : target,
       protocol: protocolOf(each),
+      nodePort:
+        type === 'NodePort' || type === 'LoadBalancer' ? readNodePort(each, object) : undefined,
     }
   })
   const isSticky = spec.oneOf('sessionAffinity', 'None', 'ClientIP') === 'ClientIP'
@@ -72,11 +72,34 @@ function readService(object: Fields): Service {
   }
 }
 
+/** The range of Kubernetes. Starling hands out lower ports to tasks. */
+export const nodePorts = { first: 30_000, count: 2768 }
+
+/** A server fills in a free one. Without a server it is the hash of the service and the port. */
+function readNodePort(port: Fields, service: Fields): number | undefined {
+  if (protocolOf(port) === 'UDP')
+    return port.warn(
+      'nodePort',
+      'is not opened for UDP: give the container a hostPort for clients outside',
+    )
+  const written = port.integer('nodePort')
+  const { first, count } = nodePorts
+  const place = `${service.child('metadata').text('namespace') ?? 'default'}/${nameOf(service)}:${port.integer('port')}`
+  if (!written) return first + (hashText(place) % count)
+  if (written >= first && written < first + count) return written
+  return port.refuse('nodePort', `must be from ${first} to ${first + count - 1}`)
+}
+
 function checkRouting(spec: Fields): void {
   // The server fills these in. The address is the one that the name has in Starling.
   spec.accept('clusterIPs', 'ipFamilies', 'allocateLoadBalancerNodePorts', 'healthCheckNodePort')
-  // Nothing comes from outside, a client keeps its pod without a time limit, and near pods are preferred anyway.
-  spec.accept('externalTrafficPolicy', 'sessionAffinityConfig', 'trafficDistribution')
+  // A client keeps its pod without a time limit, and near pods are preferred anyway.
+  spec.accept('sessionAffinityConfig', 'trafficDistribution')
+  spec.ignore(
+    'externalTrafficPolicy',
+    'each node passes connections on, so no pod sees the address of its client',
+    'Cluster',
+  )
   spec.ignore(
     'ipFamilyPolicy',
     'services have addresses of IPv4 only',
@@ -175,7 +198,7 @@ function addPorts(
 
 /** Clients of a headless service connect to the pods' own ports, whichever it lists. */
 function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
-  const found = service.ports.flatMap(({ port, target, protocol }) => {
+  const found = service.ports.flatMap(({ port, target, protocol, nodePort }) => {
     const own = ports.find(target, protocol)
     if (own === undefined)
       spec
@@ -185,10 +208,10 @@ function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<S
           `has no port ${target} for ${protocol}, so the Service ${service.name} does not lead there: ` +
             'give a port that name',
         )
-    return own === undefined ? [] : [{ own, listen: port }]
+    return own === undefined ? [] : [{ own, listen: port, nodePort }]
   })
   const whole = (own: PodPort) => ({ port: own.name, listen: own.number })
-  if (!service.isHeadless) return found.map(({ own, listen }) => ({ port: own.name, listen }))
+  if (!service.isHeadless) return found.map(({ own, ...at }) => ({ port: own.name, ...at }))
   if (ports.all.length === 0)
     spec
       .list('containers')[0]

@@ -67,7 +67,11 @@ function podOf(
     ...{ ...names, podName: podNamePattern(kind, name, hash), hash, spec, owner, around },
     labels: { ...plain(metadata.labels('labels')), ...added },
     annotations: { ...plain(metadata.labels('annotations')), ...indexIn(added) },
-    ...{ type: job.type, count: job.count ?? 1, needs: { hasSlotAddresses: false, awaited: [] } },
+    ...{
+      type: job.type,
+      count: job.count ?? 1,
+      needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [] },
+    },
   }
 }
 
@@ -97,6 +101,10 @@ function readPod(pod: Pod): JobDraft {
   const services = servicesOf(pod, ports)
   const tasks = withoutPorts.map((task) => ({
     ...withIndex(task, pod),
+    docker: {
+      ...task.docker,
+      ...(needs.hasOwnAddress && ({ network: 'group', hasAddress: true } as const)),
+    },
     ports: unlessEmpty(ports.of(task.name!)),
   }))
   const volumes = volumesOfJob(podVolumes)
@@ -107,7 +115,11 @@ function readPod(pod: Pod): JobDraft {
   checkPod(pod)
   return {
     ...{ tasks, volumes: unlessEmpty(volumes), services: unlessEmpty(services) },
-    slotAddresses: needs.hasSlotAddresses || (isStateful && count <= slotsWithAddress) || undefined,
+    slotAddresses:
+      needs.hasSlotAddresses ||
+      needs.hasOwnAddress ||
+      (isStateful && count <= slotsWithAddress) ||
+      undefined,
     // No pod of a StatefulSet ever runs twice. A volume sees to that, too.
     singleton: (isStateful && !isKept) || undefined,
     ...readScheduling(pod),

@@ -43,8 +43,18 @@ rules('a roll-out', () => {
       [...allOld, '0@d stopping'],
       'wait 0 stopping',
     ],
-    ['the old one of another slot still stops', twoStopFirst, halfGone, 'place 0, place 2, wait 1 stopping'],
-    ['all old ones stop first', allFirst, halfGone, 'wait 0 stopping, wait 1 stopping, wait 2 stopping'],
+    [
+      'the old one of another slot still stops',
+      twoStopFirst,
+      halfGone,
+      'place 0, place 2, wait 1 stopping',
+    ],
+    [
+      'all old ones stop first',
+      allFirst,
+      halfGone,
+      'wait 0 stopping, wait 1 stopping, wait 2 stopping',
+    ],
     ['all old ones have stopped', allFirst, [], 'place 0, place 1, place 2'],
     ['stop first', stopFirst, allOld, 'stop and replace 0 on a (update)'],
     [

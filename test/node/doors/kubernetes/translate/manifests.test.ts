@@ -19,7 +19,9 @@ function outcomeOf(file: string): string {
   const { jobs, notes } = convertManifest(documents.map((each) => each.toJS()))
   const all = [...jobs.flatMap((each) => each.notes), ...notes]
   const isRefused = all.some(({ isRefusal }) => isRefusal)
-  const said = all.map(({ isRefusal, path, text }) => `${isRefusal ? 'refusal' : 'warning'} ${path}: ${text}`)
+  const said = all.map(
+    ({ isRefusal, path, text }) => `${isRefusal ? 'refusal' : 'warning'} ${path}: ${text}`,
+  )
   const lines = [...(isRefused ? [] : jobs.map(({ job }) => inWords(job))), ...new Set(said)]
   return [`${file} ${isRefused ? 'is refused' : 'is accepted'}`, ...lines].join('\n  ')
 }
@@ -50,7 +52,11 @@ manifests('nonsense is refused, and the value of a Secret is not shown', () => {
   const { notes } = convertManifest([null, 'text', { kind: 'List', items: [secret, policy] }])
   assert.equal(
     notes.map(({ place, isRefusal }) => [place, isRefusal]),
-    [['Secret db', undefined], ['NetworkPolicy closed', true], [undefined, true]],
+    [
+      ['Secret db', undefined],
+      ['NetworkPolicy closed', true],
+      [undefined, true],
+    ],
   )
   assert.not.match(JSON.stringify(notes), 'hunter2')
 })

@@ -2,13 +2,13 @@
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { readBundles, variablesFrom } from '../../../../../node/documents/bundles.ts'
 import type { JsonObject } from '../../../../../node/doors/kubernetes/schema/json.ts'
 import { podNameOf } from '../../../../../node/doors/kubernetes/translate/names.ts'
 import { workloadOf } from '../../../../../node/doors/kubernetes/translate/native.ts'
 import { checkService } from '../../../../../node/doors/kubernetes/translate/services.ts'
 import { settingsOf } from '../../../../../node/doors/kubernetes/translate/settings.ts'
 import { translateWorkload } from '../../../../../node/doors/kubernetes/translate/workload.ts'
-import { readBundles, variablesFrom } from '../../../../../node/documents/bundles.ts'
 import { taskStart, withVariables } from '../../../../../node/runtime/environment.ts'
 import { isSameWork } from '../../../../../protocol/placement/job/spec-hash.ts'
 import { readBundle } from '../../../../../protocol/records/bundle.ts'
@@ -30,7 +30,11 @@ function translate({ kind = 'Deployment', objects = [], previous, ...parts }: Pa
   const containers = [{ name: 'main', image: 'web:1', ...parts.container }]
   const metadata = { labels: { app: 'web' }, annotations: parts.annotations ?? {} }
   const template = { metadata, spec: { containers, ...parts.pod } }
-  const workload = { kind, metadata: { name: 'web', namespace: 'shop' }, spec: { template, ...parts.spec } }
+  const workload = {
+    kind,
+    metadata: { name: 'web', namespace: 'shop' },
+    spec: { template, ...parts.spec },
+  }
   return translateWorkload(workload as JsonObject, { objects: objects as JsonObject[], previous })
 }
 
@@ -56,7 +60,14 @@ workloads('the template replaces pods, and replicas and Services do not', () => 
 })
 
 workloads('a port that only a Service names replaces the pods once, and then stays', () => {
-  const objects = [service({ ports: [{ port: 53, protocol: 'UDP' }, { port: 80, targetPort: 81 }] })]
+  const objects = [
+    service({
+      ports: [
+        { port: 53, protocol: 'UDP' },
+        { port: 80, targetPort: 81 },
+      ],
+    }),
+  ]
   const { job, warnings } = translate({ objects, previous: jobOf({}) })
   assert.equal(job!.tasks[0]!.ports, [
     { name: 'udp-53', container: 53, protocol: 'udp' },
@@ -80,11 +91,16 @@ workloads('a Service leads to the pods that it selects', () => {
     { name: 'second', port: 'http', listen: 80, slot: 1, tags: [] },
   ])
   const { refusals } = checkService(service({ loadBalancerSourceRanges: ['10.0.0.0/8'] }))
-  assert.equal(refusals.map(({ path }) => path), ['spec.loadBalancerSourceRanges'])
+  assert.equal(
+    refusals.map(({ path }) => path),
+    ['spec.loadBalancerSourceRanges'],
+  )
 })
 
 workloads('strategies and budgets', () => {
-  const budget = (spec: object) => [{ kind: 'PodDisruptionBudget', spec: { selector: {}, ...spec } }]
+  const budget = (spec: object) => [
+    { kind: 'PodDisruptionBudget', spec: { selector: {}, ...spec } },
+  ]
   const rolling = (rollingUpdate: object) => ({ replicas: 10, strategy: { rollingUpdate } })
   const hostPort = { ports: [{ containerPort: 80, hostPort: 80 }] }
   const table: [Parts, string][] = [
@@ -107,17 +123,31 @@ workloads('strategies and budgets', () => {
 workloads('a field that nobody reads is told, and refused if it may restrict access', () => {
   const paths = (parts: Parts) => {
     const { warnings, refusals } = translate(parts)
-    return [warnings, refusals].map((each) => each.map(({ path }) => path.replace('spec.template.spec.', '')).join())
+    return [warnings, refusals].map((each) =>
+      each.map(({ path }) => path.replace('spec.template.spec.', '')).join(),
+    )
   }
   const claim = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }
   const other = { kind: 'Pod', metadata: { name: 'other' }, spec: claim }
   const table: [Parts, string, string][] = [
     [{ spec: { news: 1 } }, 'spec.news', ''],
-    [{ container: { livenessProbe: { tcpSocket: { port: 1, news: 1 } } } }, 'containers[0].livenessProbe.tcpSocket.news', ''],
-    [{ container: { securityContext: { capabilities: { news: 1 } } } }, '', 'containers[0].securityContext.capabilities.news'],
+    [
+      { container: { livenessProbe: { tcpSocket: { port: 1, news: 1 } } } },
+      'containers[0].livenessProbe.tcpSocket.news',
+      '',
+    ],
+    [
+      { container: { securityContext: { capabilities: { news: 1 } } } },
+      '',
+      'containers[0].securityContext.capabilities.news',
+    ],
     [{ pod: { securityContext: { runAsGroup: 5 } } }, '', 'securityContext.runAsGroup'],
     [{ pod: { runtimeClassName: 'gvisor', dnsPolicy: 'None' } }, 'dnsPolicy', 'runtimeClassName'],
-    [{ pod: { dnsPolicy: 'ClusterFirst', securityContext: {} }, container: { resources: {} } }, '', ''],
+    [
+      { pod: { dnsPolicy: 'ClusterFirst', securityContext: {} }, container: { resources: {} } },
+      '',
+      '',
+    ],
     [{ pod: claim }, 'volumes[0].persistentVolumeClaim.claimName', ''],
     [{ pod: claim, objects: [other] }, '', 'volumes[0].persistentVolumeClaim.claimName'],
     [{ container: { securityContext: { capabilities: { add: ['FLY'] } } } }, '', 'containers[0]'],
@@ -126,7 +156,11 @@ workloads('a field that nobody reads is told, and refused if it may restrict acc
 })
 
 workloads('a container gets the variables and arguments that it would get in Kubernetes', () => {
-  const secret = { kind: 'Secret', metadata: { name: 'db', namespace: 'shop' }, stringData: { 'Pass.word': 'p$(A)' } }
+  const secret = {
+    kind: 'Secret',
+    metadata: { name: 'db', namespace: 'shop' },
+    stringData: { 'Pass.word': 'p$(A)' },
+  }
   const { secrets } = settingsOf(secret)
   const env = [
     { name: 'A', value: '1' },
@@ -137,41 +171,93 @@ workloads('a container gets the variables and arguments that it would get in Kub
     { name: 'LATE', value: '$(PASSWORD)@$(POD):$(DB_SERVICE_PORT) $$(A) {starling.host}' },
     { name: 'CORES', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } },
   ]
-  const job = jobOf({ container: { env, args: ['$(A)', '$(PASSWORD)', '$(HOST)', '$$'], resources: { limits: { cpu: 1.1 } } } })
+  const job = jobOf({
+    container: {
+      env,
+      args: ['$(A)', '$(PASSWORD)', '$(HOST)', '$$'],
+      resources: { limits: { cpu: 1.1 } },
+    },
+  })
   assert.not.match(JSON.stringify(job), 'p$(A)')
   const [task, instance] = [job.tasks[0]!, { id: 'shop_web.0.1a2b3c4d', slot: 0 }]
-  const place = { allocation: instance.id, job: job.id, slot: 0, ports: {}, node: 'n1', host: '10.0.0.1' }
-  const bundles = variablesFrom(task.docker!.envFrom!, readBundles(task.docker, ({ name }) => secrets[name]))
-  const start = withVariables(taskStart({ ...place, task }), { services: { DB_SERVICE_PORT: '5432' }, access: {}, secrets: {}, bundles })
+  const place = {
+    allocation: instance.id,
+    job: job.id,
+    slot: 0,
+    ports: {},
+    node: 'n1',
+    host: '10.0.0.1',
+  }
+  const bundles = variablesFrom(
+    task.docker!.envFrom!,
+    readBundles(task.docker, ({ name }) => secrets[name]),
+  )
+  const start = withVariables(taskStart({ ...place, task }), {
+    services: { DB_SERVICE_PORT: '5432' },
+    access: {},
+    secrets: {},
+    bundles,
+  })
   const pod = podNameOf(job, instance)!
   assert.match(pod, /^web-[0-9a-f]{10}-1a2b3c4d$/)
   const { A, EARLY, LATE, CORES } = start.env
-  assert.equal([A, EARLY, LATE, CORES], ['12', '$(PASSWORD) $(LATE)', `p$(A)@${pod}:5432 $(A) {starling.host}`, '2'])
+  assert.equal(
+    [A, EARLY, LATE, CORES],
+    ['12', '$(PASSWORD) $(LATE)', `p$(A)@${pod}:5432 $(A) {starling.host}`, '2'],
+  )
   assert.equal(start.spec.docker!.args, ['12', 'p$(A)', '$(HOST)', '$'])
   assert.is(start.spec.docker!.hostname, pod)
 })
 
 workloads('any bytes of a Secret come back, in as many parts as they need', () => {
-  const bytes = fc.oneof(fc.uint8Array(), fc.string({ unit: 'grapheme' }).map((text) => Buffer.from(text.repeat(700))))
+  const bytes = fc.oneof(
+    fc.uint8Array(),
+    fc.string({ unit: 'grapheme' }).map((text) => Buffer.from(text.repeat(700))),
+  )
   const law = fc.property(bytes, (value) => {
     const data = { 'Key.1': Buffer.from(value).toString('base64') }
     const { secrets } = settingsOf({ kind: 'Secret', metadata: { name: 'db' }, data })
     for (const part of Object.values(secrets)) assert.ok(Buffer.byteLength(part) <= 16_384)
     const bundle = readBundle('db.secret', (name) => secrets[name])
     const read = typeof bundle === 'string' ? bundle : bundle['Key.1']!
-    assert.is(typeof read === 'string' ? Buffer.from(read).toString('base64') : read.base64, data['Key.1'])
+    assert.is(
+      typeof read === 'string' ? Buffer.from(read).toString('base64') : read.base64,
+      data['Key.1'],
+    )
   })
   fc.assert(law, { numRuns: 30 })
-  const large = (length: number) => settingsOf({ kind: 'ConfigMap', metadata: { name: 'a' }, data: { a: 'x'.repeat(length) } })
+  const large = (length: number) =>
+    settingsOf({ kind: 'ConfigMap', metadata: { name: 'a' }, data: { a: 'x'.repeat(length) } })
   const { variables } = large(40_000)
-  assert.is(readBundle('a.configmap', (name) => (name.endsWith('-2') ? 'old' : variables[name])), 'incomplete')
+  assert.is(
+    readBundle('a.configmap', (name) => (name.endsWith('-2') ? 'old' : variables[name])),
+    'incomplete',
+  )
   assert.is(large(300_000).refusals[0]!.path, 'data')
 })
 
 workloads('whatever stands in a field, there is a job or a refusal', () => {
-  const ofPod = ['volumes', 'affinity', 'nodeSelector', 'securityContext', 'containers', 'initContainers', 'hostAliases']
-  const ofContainer = ['env', 'envFrom', 'ports', 'resources', 'volumeMounts', 'lifecycle', 'startupProbe', 'args']
-  const fields = (names: string[]) => fc.dictionary(fc.constantFrom(...names), fc.jsonValue({ maxDepth: 3 }), { maxKeys: 2 })
+  const ofPod = [
+    'volumes',
+    'affinity',
+    'nodeSelector',
+    'securityContext',
+    'containers',
+    'initContainers',
+    'hostAliases',
+  ]
+  const ofContainer = [
+    'env',
+    'envFrom',
+    'ports',
+    'resources',
+    'volumeMounts',
+    'lifecycle',
+    'startupProbe',
+    'args',
+  ]
+  const fields = (names: string[]) =>
+    fc.dictionary(fc.constantFrom(...names), fc.jsonValue({ maxDepth: 3 }), { maxKeys: 2 })
   const law = fc.property(fields(ofPod), fields(ofContainer), (pod, container) => {
     const { job, refusals } = translate({ pod, container })
     return (job === undefined) === refusals.length > 0
@@ -188,7 +274,11 @@ workloads('a job that is shown as a workload becomes the same job again', () => 
   const job = jobOf({ spec: { replicas: 2 }, container })
   const shown = { ...workloadOf(job), metadata: { name: 'web', namespace: 'shop' } }
   const again = translateWorkload(shown, { objects: [] }).job!
-  const essence = ({ id, count, tasks }: JobSpec) => [id, count, tasks.map((task) => ({ ...task, revision: '', docker: { ...task.docker, hostname: '' } }))]
+  const essence = ({ id, count, tasks }: JobSpec) => [
+    id,
+    count,
+    tasks.map((task) => ({ ...task, revision: '', docker: { ...task.docker, hostname: '' } })),
+  ]
   assert.equal(essence(again), essence(job))
 })
 
