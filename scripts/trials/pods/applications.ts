@@ -1,4 +1,4 @@
-/** The guestbook and the Online Boutique, from manifests with the published fields and with stand-ins for the images. */
+/** The guestbook and the Online Boutique, from manifests with the published fields and stand-in images. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { eventually, type Kubectl, patience } from './bed.ts'
@@ -31,8 +31,8 @@ export async function guestbook(kubectl: Kubectl): Promise<void> {
   const chain =
     /^frontend-\S+ on n\d\nredis-master-\S+ on n\d\nredis-replica-\S+ on n\d\nredis-master-\S+ on n\d$/
   for (const host of ['frontend', 'frontend.guestbook.svc.cluster.local'])
-    await eventually(`${host} answers`, () => inside(`wget http://${host}/calls`), chain)
-  const byVariables = 'wget http://$REDIS_MASTER_SERVICE_HOST:$REDIS_MASTER_SERVICE_PORT'
+    await eventually(`${host} answers`, () => inside(`fetch http://${host}/calls`), chain)
+  const byVariables = 'fetch http://$REDIS_MASTER_SERVICE_HOST:$REDIS_MASTER_SERVICE_PORT'
   assert.match(await kubectl.inside('-n guestbook deploy/frontend', byVariables), /^redis-master-/)
   const port = await kubectl.say(
     '-n guestbook get service frontend -o jsonpath={.spec.ports[0].nodePort}',
@@ -48,12 +48,15 @@ export async function guestbook(kubectl: Kubectl): Promise<void> {
 
 export async function shop(kubectl: Kubectl): Promise<void> {
   await install(kubectl, 'online-boutique')
-  const services =
-    'frontend adservice cartservice checkoutservice currencyservice emailservice paymentservice productcatalogservice recommendationservice redis-cart shippingservice'.split(
-      ' ',
-    )
+  const services = [
+    'frontend',
+    'redis-cart',
+    ...'ad cart checkout currency email payment productcatalog recommendation shipping'
+      .split(' ')
+      .map((name) => `${name}service`),
+  ]
   const ask = () =>
-    kubectl.inside('-n online-boutique deploy/loadgenerator', 'wget http://$FRONTEND_ADDR/calls')
+    kubectl.inside('-n online-boutique deploy/loadgenerator', 'fetch http://$FRONTEND_ADDR/calls')
   const all = new RegExp(services.map((name) => `(?=[^]*(^|\n)${name}-\\S+ on n)`).join(''))
   await eventually('one request reaches all services of the shop', ask, all)
   await requireAllMachines(kubectl, 'online-boutique')

@@ -67,9 +67,10 @@ export class Bed implements Kubectl {
       execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward'])
       const engine = startEngine({ within: this.#network.namespaceOf(i) })
       this.#engines.push(engine)
-      await docker(engine, 'create', '--name', 'mould', image)
+      // The shell would run its own wget in place of one in its PATH, so scripts call it fetch.
+      const links = 'ln -sf stand-in /bin/wget; ln -s stand-in /bin/fetch'
+      await docker(engine, 'run', '--name', 'mould', image, 'sh', '-c', links)
       await docker(engine, 'cp', program, 'mould:/bin/stand-in')
-      await docker(engine, 'cp', program, 'mould:/bin/wget')
       await this.cluster.add([], { DOCKER_HOST: `unix://${engine.socketPath}` })
     }
     await this.addImage(standIn, ['PORT=8080'])

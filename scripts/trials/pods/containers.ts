@@ -27,7 +27,7 @@ export async function probes(kubectl: Kubectl): Promise<void> {
       'jsonpath={.status.conditions[?(@.type=="Ready")].status} {.status.containerStatuses[*].restartCount}',
     )
   await eventually('the pod is ready', state, /^True 0 0$/)
-  assert.equal(await kubectl.inside('probed -c beside', 'wget http://localhost:8080'), 'probed')
+  assert.equal(await kubectl.inside('probed -c beside', 'fetch http://localhost:8080'), 'probed')
   await kubectl.inside('probed -c web', 'touch /tmp/not-ready')
   await eventually('it is not ready, and goes on', state, /^False 0 0$/)
   await kubectl.inside('probed -c web', 'rm /tmp/not-ready; touch /tmp/dead')
@@ -97,7 +97,7 @@ export async function batch(kubectl: Kubectl): Promise<void> {
   const startupProbe = { ...often, failureThreshold: 100, httpGet: { port: 8080 } }
   const initContainers = [
     script('proxy', 'sleep 3; exec stand-in', { restartPolicy: 'Always', startupProbe }),
-    script('fetch', 'wget http://localhost:8080 > /work/fetched', { volumeMounts }),
+    script('fetch', 'fetch http://localhost:8080 > /work/fetched', { volumeMounts }),
   ]
   const command = ['sh', '-c', 'test -s /work/fetched && echo part $(JOB_COMPLETION_INDEX)']
   const containers = [container('main', { command, volumeMounts })]
@@ -125,7 +125,7 @@ export async function services(kubectl: Kubectl): Promise<void> {
   ]
   const alias = { type: 'ExternalName', externalName: 'echo.default.svc.cluster.local' }
   await kubectl.apply(service('echo', { ports }), object('Service', 'alias', { spec: alias }))
-  const calls = 'wget http://echo; wget udp://echo.default:53; wget http://alias'
+  const calls = 'fetch http://echo; fetch udp://echo.default:53; fetch http://alias'
   await eventually(
     'the service answers',
     () => kubectl.inside('client', calls),

@@ -1,6 +1,6 @@
 // The program of every image in the trial. It answers HTTP and gRPC health checks at $PORT, HTTPS at $TLS_PORT, and
 // UDP at $PORT. At /calls it calls the services that its environment names, which call theirs, and lists who answered.
-// Under the name wget it fetches a URL, or sends a packet to udp://HOST:PORT.
+// Given a URL, it fetches that as wget does, or sends a packet to udp://HOST:PORT.
 package main
 
 import (
@@ -18,7 +18,7 @@ import (
 var client = http.Client{Timeout: time.Minute}
 
 func main() {
-	if path.Base(os.Args[0]) == "wget" {
+	if len(os.Args) > 1 {
 		os.Exit(fetch(os.Args[len(os.Args)-1]))
 	}
 	address := net.JoinHostPort(os.Getenv("LISTEN_ON"), os.Getenv("PORT"))

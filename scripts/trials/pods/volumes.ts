@@ -119,7 +119,7 @@ export async function statefulSet(kubectl: Kubectl): Promise<void> {
   )
   await kubectl.say(`rollout status statefulset/db ${patience}`)
   const calls =
-    'hostname -f; for name in db-1.db db-2.db.default.svc.cluster.local $LISTEN_ON; do wget http://$name:8080; done'
+    'hostname -f; for name in db-1.db db-2.db.default.svc.cluster.local $LISTEN_ON; do fetch http://$name:8080; done'
   await eventually(
     'the pods find each other',
     () => kubectl.inside('db-0', calls),

@@ -4,14 +4,21 @@ import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { usualAddressOf } from '../../../../protocol/discovery/service-addresses.ts'
 import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
 import { withDefaults } from '../objects/defaults.ts'
-import { type Fields, type Named, namedBy, uidOf, without } from '../objects/object.ts'
+import {
+  type Fields,
+  type KubeObject,
+  type Named,
+  namedBy,
+  uidOf,
+  without,
+} from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
 import { selectedTag } from '../store/marks.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { sentenceOf } from '../store/submit.ts'
 import { type Workload, workloadsIn } from '../store/workloads.ts'
 import { folderOf } from '../translate/names.ts'
-import { checkService } from '../translate/services.ts'
+import { checkService, freeNodePort } from '../translate/services.ts'
 import { age, labelsText, listed } from './columns.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 import { withSettings } from './settings.ts'
@@ -37,8 +44,8 @@ export const services: Resource = {
   write(state, object, held) {
     if (held && 'offeredBy' in held) throw isPartOfJob(held)
     const { clusterIP } = object.spec
-    const spec =
-      clusterIP === 'None' ? object.spec : without(object.spec, 'clusterIP', 'clusterIPs')
+    const written = withNodePorts(state, object, held?.object)
+    const spec = clusterIP === 'None' ? written : without(written, 'clusterIP', 'clusterIPs')
     const { refusals, warnings } = checkService({ ...object, spec })
     if (refusals.length > 0) throw invalid(services, object.metadata.name, refusals)
     const address = addressOf(state, namedBy(object))
@@ -56,6 +63,44 @@ export const services: Resource = {
     return stored.remove(state, held)
   },
   gone: servicesGone,
+}
+
+/** Returns the spec with a port of the nodes for each port that needs one. A port keeps the one that it has had. */
+function withNodePorts(state: State, object: KubeObject, before: KubeObject | undefined): Fields {
+  const { spec, metadata } = object
+  if (spec.ports === undefined) return spec
+  const isOpen = spec.type === 'NodePort' || spec.type === 'LoadBalancer'
+  if (!isOpen)
+    return { ...spec, ports: spec.ports.map((port: Fields) => without(port, 'nodePort')) }
+  const others = stored
+    .list(state, undefined)
+    .filter((each) => each.object.metadata.uid !== metadata.uid)
+  const ofOthers = new Set<number>(
+    others.flatMap((each) => portsOf(each.object).map(({ nodePort }) => nodePort)),
+  )
+  const taken = new Set([
+    ...ofOthers,
+    ...[object, before].flatMap(portsOf).map(({ nodePort }) => nodePort),
+  ])
+  const ports = portsOf(object).map((port, i) => {
+    const clash = {
+      path: `spec.ports[${i}].nodePort`,
+      message: 'is that of another Service: choose another one, or leave it out',
+    }
+    if (port.nodePort && ofOthers.has(port.nodePort))
+      throw invalid(services, metadata.name, [clash])
+    if (port.nodePort || port.protocol === 'UDP') return port
+    const had = portsOf(before).find((each) => each.port === port.port && each.nodePort)?.nodePort
+    const nodePort =
+      had ?? freeNodePort(`${metadata.namespace}/${metadata.name}:${port.port}`, taken)
+    taken.add(nodePort)
+    return { ...port, nodePort }
+  })
+  return { ...spec, ports }
+}
+
+function portsOf(service: KubeObject | undefined): Fields[] {
+  return service?.spec.ports ?? []
 }
 
 function isPartOfJob(held: Held) {

@@ -73,9 +73,20 @@ function readService(object: Fields): Service {
 }
 
 /** The range of Kubernetes. Starling hands out lower ports to tasks. */
-export const nodePorts = { first: 30_000, count: 2768 }
+const nodePorts = { first: 30_000, count: 2768 }
 
-/** A server fills in a free one. Without a server it is the hash of the service and the port. */
+/** Returns the hash of `place`, such as `shop/web:80`, or the next port after it that is free. */
+export function freeNodePort(
+  place: string,
+  taken: ReadonlySet<number> = new Set(),
+): number | undefined {
+  const { first, count } = nodePorts
+  const start = hashText(place)
+  const all = Array.from({ length: count }, (_, i) => first + ((start + i) % count))
+  return all.find((port) => !taken.has(port))
+}
+
+/** A server has filled in a free one. A file may lack it. */
 function readNodePort(port: Fields, service: Fields): number | undefined {
   if (protocolOf(port) === 'UDP')
     return port.warn(
@@ -85,7 +96,7 @@ function readNodePort(port: Fields, service: Fields): number | undefined {
   const written = port.integer('nodePort')
   const { first, count } = nodePorts
   const place = `${service.child('metadata').text('namespace') ?? 'default'}/${nameOf(service)}:${port.integer('port')}`
-  if (!written) return first + (hashText(place) % count)
+  if (!written) return freeNodePort(place)
   if (written >= first && written < first + count) return written
   return port.refuse('nodePort', `must be from ${first} to ${first + count - 1}`)
 }

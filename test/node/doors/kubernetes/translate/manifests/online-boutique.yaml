@@ -210,7 +210,7 @@ spec:
         - -exc
         - |
           for try in $(seq 1 60); do
-            code=$(wget --server-response http://${FRONTEND_ADDR} 2>&1 | awk '/^  HTTP/{print $2}')
+            code=$(/bin/wget --server-response http://${FRONTEND_ADDR} 2>&1 | awk '/^  HTTP/{print $2}')
             if [ "$code" = 200 ]; then exit 0; fi
             sleep 3
           done
