@@ -88,7 +88,7 @@ export function containerOptions(
       ...hostConfig(task, spec, settings),
       ...network,
       ...(!group && hostsOf(spec)),
-      Mounts: [...spec.mounts.map(mountOf), ...volumes.map(mountOf)],
+      ...mountsOf([...spec.mounts, ...volumes]),
       ...(gpus?.ids.length && {
         DeviceRequests: [{ Driver: 'nvidia', DeviceIDs: [...gpus.ids], Capabilities: [['gpu']] }],
       }),
@@ -207,12 +207,22 @@ function logConfig(
   return { Type: driver, Config: { ...limits, ...options } }
 }
 
-function mountOf({ source, target, readOnly = false, create }: VolumeMount & { create?: boolean }) {
+/** Every engine makes a missing directory that is named in `Binds`. That form has no room for a colon in a path. */
+function mountsOf(all: readonly (VolumeMount & { readonly create?: boolean })[]): HostConfig {
+  const made = all.filter(
+    ({ create, source, target }) =>
+      create && source.startsWith('/') && !(source + target).includes(':'),
+  )
+  const Binds = made.map(
+    ({ source, target, readOnly }) => `${source}:${target}:${readOnly ? 'ro' : 'rw'}`,
+  )
+  const Mounts = all.filter((each) => !made.includes(each)).map(mountOf)
+  return { Mounts, ...(Binds.length > 0 && { Binds }) }
+}
+
+function mountOf({ source, target, readOnly = false }: VolumeMount) {
   const type = source.startsWith('/') ? ('bind' as const) : ('volume' as const)
-  // The types of the library lack this option, and ask for a propagation, which the engine has to choose.
-  const BindOptions = { CreateMountpoint: true } as never
-  const made = create && type === 'bind' && { BindOptions }
-  return { Type: type, Source: source, Target: target, ReadOnly: readOnly, ...made }
+  return { Type: type, Source: source, Target: target, ReadOnly: readOnly }
 }
 
 /** All but `ExposedPorts` belong into `HostConfig`. */

@@ -36,7 +36,7 @@ export const mountSchema = object({
   target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
   readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
   create: described(
-    'Whether a path that the node lacks is made, as a directory. That needs Docker 23 or later.',
+    'Whether a path that the node lacks is made, as a directory.',
     optional(boolean()),
     true,
   ),
