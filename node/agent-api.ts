@@ -3,6 +3,8 @@ import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { adviceRoutes } from './advice/routes.ts'
 import type { Backend } from './api/backend.ts'
+import { accessRoute, credentialsOf } from './api/cluster/access.ts'
+import { engineRoutes } from './api/engine/routes.ts'
 import { type Api, createApi } from './api/server.ts'
 import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
@@ -13,7 +15,11 @@ import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
+import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
+import { isLoopback } from './http/auth.ts'
+import { apiToken } from './identity/cluster-key.ts'
+import type { Keyring } from './identity/keyring.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
 import type { Names } from './names/names.ts'
@@ -31,7 +37,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly tokens: readonly string[] | undefined
+  readonly keyring: Keyring
   readonly taskAccess: Pick<TaskAccess, 'isOfTask'>
   readonly settings: Settings
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -57,16 +63,20 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...whatIfRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
+    ...engineRoutes(backend),
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
     ...variableRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
+    accessRoute(backend, parts.keyring),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
-  return createApi(backend, { onError, routes })
+  const credentials = () => credentialsOf(backend, parts.keyring)
+  const doors = [kubernetesDoor(backend, onError)]
+  return createApi(backend, { onError, credentials, routes, doors })
 }
 
 function createBackend(parts: BackendParts): Backend {
@@ -74,7 +84,7 @@ function createBackend(parts: BackendParts): Backend {
   return {
     self: parts.self,
     version,
-    tokens: parts.tokens,
+    tokens: isLoopback(parts.settings.api.host) ? undefined : parts.keyring.keys.map(apiToken),
     isOfTask: (token) => parts.taskAccess.isOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,
@@ -83,6 +93,7 @@ function createBackend(parts: BackendParts): Backend {
     request: (command) => driver.request(command),
     logs: (ref, options) => runtimes.logs(ref, options),
     converse: (ref, session) => runtimes.converse(ref, session),
+    engine: runtimes.engine,
     copyFrom: (ref, from) => runtimes.copyFrom(ref, from),
     copyTo: (ref, to) => runtimes.copyTo(ref, to),
     stats: (ref) => runtimes.stats(ref),

@@ -5,7 +5,9 @@
 
 import { compareText, type JobId, type MemberId, type Millis, millisOf } from './base/id.ts'
 import { isPresent } from './base/member-state.ts'
+import type { Outcome } from './commands/command.ts'
 import type { Requests } from './commands/requests.ts'
+import type { Problem } from './contract/request.ts'
 import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from './contract/view.ts'
 import { troubleWith, viewDeployments } from './deployment-view.ts'
 import type { AddressRange } from './discovery/address-range.ts'
@@ -59,6 +61,7 @@ export function createView(sources: Sources): ClusterView {
   const { self, membership, replica, placement, range } = sources
   const { inventory } = placement
   const nodeView = (member: MemberId) => viewNode(member, sources)
+  const jobView = (id: JobId) => viewJob(inventory.job(id)!, sources)
   const isLost = lossOf(sources)
   const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
   const allocationView = (placed: Placed) => viewAllocation(placed, isLost, sources)
@@ -69,6 +72,7 @@ export function createView(sources: Sources): ClusterView {
     apartMs: () => replica.antiEntropy.apartMs(sources.now()),
     travelTimes: () => replica.travelTimes(),
     records: () => replica.records(),
+    record: (key) => replica.get(key),
     nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
     node: (member) =>
       membership.stateOf(member) === undefined && !lostVoters().includes(member)
@@ -77,15 +81,9 @@ export function createView(sources: Sources): ClusterView {
     memberState: (member) => membership.stateOf(member),
     watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
     addressesOf: (member) => inventory.node(member)?.addresses ?? [],
-    jobs: (isWanted = () => true) =>
-      inventory
-        .jobIds()
-        .filter(isWanted)
-        .map((id) => viewJob(inventory.job(id)!, sources)),
-    job: (id) => {
-      const job = inventory.job(id)
-      return job && viewJob(job, sources)
-    },
+    jobs: (isWanted = () => true) => inventory.jobIds().filter(isWanted).map(jobView),
+    jobIds: () => inventory.jobIds(),
+    job: (id) => inventory.job(id) && jobView(id),
     stoppedJobIds: () => stoppedJobIds(replica),
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
@@ -96,6 +94,7 @@ export function createView(sources: Sources): ClusterView {
     },
     history: (id) => viewHistory(id, replica),
     plan: (spec, ifMatch) => viewPlan(spec, ifMatch, sources),
+    foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
     runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
     why: (id, only) => explain(id, scheduleSources(sources), only),
     allocations: (filter = {}) => selectAllocations(inventory, filter).map(allocationView),
@@ -122,6 +121,10 @@ export function createView(sources: Sources): ClusterView {
       storageFailed: replica.storageFailed,
     }),
   }
+}
+
+function problemIn(outcome: Outcome): Problem | undefined {
+  return 'problem' in outcome ? outcome.problem : undefined
 }
 
 function scheduleSources(sources: Sources) {

@@ -1,8 +1,11 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryTogether } from './trials/compose/together.ts'
+import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryPackage } from './trials/packages.ts'
+import { tryPods } from './trials/pods/trial.ts'
 
 const trials = {
   kafka: () => tryPackage('kafka'),
@@ -11,6 +14,9 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  compose: tryCompose,
+  together: tryTogether,
+  pods: tryPods,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -23,6 +29,11 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine dies
   and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
+together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
+  Chromium and a console that is built.
+pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers
+  on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

@@ -46,26 +46,29 @@ export async function forward(
 ): Promise<FastifyReply> {
   requireWay(backend, member, request)
   const signal = signalOf(reply)
-  const answer = await ask(backend, member, request.url, signal, timeoutMs)
+  const sent = { method: request.method === 'HEAD' ? 'GET' : request.method }
+  const answer = await ask(backend, member, request.url, signal, timeoutMs, sent)
   const older = without(request.url, newParameters)
   if (answer.statusCode !== 400 || older === request.url) return sendAnswer(reply, answer, headers)
   answer.resume()
-  return sendAnswer(reply, await ask(backend, member, older, signal, timeoutMs))
+  return sendAnswer(reply, await ask(backend, member, older, signal, timeoutMs, sent))
 }
 
-/** Passes on a request for a WebSocket, and then whatever the two sides say to each other. */
-export async function forwardWebSocket(
+/** Passes on a request for a WebSocket or for SPDY, and then whatever the two sides say to each other. */
+export async function forwardUpgrade(
   backend: Backend,
   member: MemberId,
   request: FastifyRequest,
   reply: FastifyReply,
+  { timeoutMs = answerTimeoutMs }: Pick<Forwarding, 'timeoutMs'> = {},
 ): Promise<FastifyReply> {
   requireWay(backend, member, request)
-  const names = Object.keys(request.headers).filter((name) => /^(upgrade|sec-websocket)/.test(name))
+  const isPassed = (name: string) => /^(upgrade|sec-websocket|x-stream-protocol)/.test(name)
+  const names = Object.keys(request.headers).filter(isPassed)
   const passed = Object.fromEntries(names.map((name) => [name, request.headers[name]]))
   const headers = { ...passed, connection: 'Upgrade' }
-  const { url } = request
-  const answer = await ask(backend, member, url, signalOf(reply), answerTimeoutMs, { headers })
+  const { url, method } = request
+  const answer = await ask(backend, member, url, signalOf(reply), timeoutMs, { method, headers })
   if (answer.statusCode !== 101) return sendAnswer(reply, answer)
   reply.hijack()
   connect(answer, request.raw.socket)

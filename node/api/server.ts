@@ -32,7 +32,8 @@ import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
 import { type Route, route } from '../http/route.ts'
-import { routeUpgrades, wantsWebSocket } from '../http/upgrade.ts'
+import { acceptTls, type Credentials } from '../http/tls.ts'
+import { routeUpgrades, wantsUpgrade } from '../http/upgrade.ts'
 import { parseYamlOf, withPositions } from '../job-file/positions.ts'
 import { jobSchemaRoute } from '../job-file/schema.ts'
 import { parseJsonJob } from '../job-file/text.ts'
@@ -64,8 +65,12 @@ export interface ApiOptions {
   keepAliveMs?: number
   /** How long a request may take to arrive, unless it brings a file. @default 30 s */
   requestTimeoutMs?: number
+  /** With these the API also speaks TLS, on the same port. */
+  credentials?: () => Promise<Credentials>
   /** Further routes. */
   routes?: readonly Route[]
+  /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
+  doors?: readonly ((app: FastifyInstance) => Promise<void>)[]
 }
 
 export interface ApiAddress {
@@ -99,6 +104,8 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const agents = otherAgentsOf(backend)
   const routes = allRoutes(backend, { feed, failures, agents, further: options.routes ?? [] })
   const app = createServer(routes, options)
+  const { credentials } = options
+  const endSilent = credentials && acceptTls(app.server, credentials, headersTimeoutMs)
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
   const isOfTask = (token: string) => backend.isOfTask(token)
@@ -115,6 +122,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     done()
   })
   for (const each of routes) register(app, each)
+  for (const door of options.doors ?? []) app.register(door)
   serveConsole(app, () => agents.list(Date.now()))
   return {
     async listen(host, port) {
@@ -142,6 +150,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       failures.close()
       const force = setTimeout(() => app.server.closeAllConnections(), closeGraceMs)
       for (const response of following) response.destroy()
+      endSilent?.()
       await app.close()
       clearTimeout(force)
     },
@@ -206,7 +215,7 @@ function createServer(routes: readonly Route[], options: ApiOptions): FastifyIns
       headersTimeout: Math.min(headersTimeoutMs, requestTimeoutMs),
       connectionsCheckingInterval: requestTimeoutMs,
       maxHeaderSize: httpLimits.headerBytes,
-      shouldUpgradeCallback: wantsWebSocket,
+      shouldUpgradeCallback: wantsUpgrade,
     },
     routerOptions: { maxParamLength: 2 * limits.keyLength },
     clientErrorHandler: answerClientError,

@@ -15,7 +15,7 @@ import type {
 
 type View = Pick<
   ClusterView,
-  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations'
+  'self' | 'time' | 'services' | 'slots' | 'addresses' | 'nodes' | 'allocations' | 'variables'
 >
 
 /** `api` is the URL at which the agent's API listens. */
@@ -38,7 +38,10 @@ export function readTable(view: View, api: string, range: AddressRange): NameTab
   return {
     self: view.self,
     cidr: range.cidr,
-    services: view.services().flatMap(toNamed),
+    services: view
+      .services()
+      .flatMap((each) => toNamed(each).map((named) => ({ ...named, ...membersOf(each, slots) }))),
+    ...aliasesOf(view),
     slots: slots.flatMap(toNamed),
     api: apiAt(new URL(api), view.self, range.api),
     resolvers: Object.fromEntries(resolvers),
@@ -51,16 +54,44 @@ export function readTable(view: View, api: string, range: AddressRange): NameTab
 function apiAt({ hostname, port }: URL, node: string, address: string): NamedService {
   const host = ['0.0.0.0', '[::]'].includes(hostname) ? '127.0.0.1' : hostname
   const instance = { node, host: host.replace(/^\[|\]$/g, ''), port: Number(port) }
-  return { name: 'api', address, ports: { 80: [instance] } }
+  // A kubeconfig names the agents' own port, so that it also works where the name leads to their machines.
+  return { name: 'api', address, ports: { 80: [instance], [instance.port]: [instance] } }
 }
 
 /** Nothing if it has no address. */
 function toNamed(service: ServiceView): NamedService[] {
-  const { name, address, ports, udpPorts, isSticky, endpoints } = service
+  const { name, address, ports, udpPorts, isSticky, nodePorts, endpoints } = service
   if (address === undefined) return []
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
-  return [{ name, address, ...byProtocol, isSticky }]
+  return [{ name, address, ...byProtocol, isSticky, ...(nodePorts && { nodePorts }) }]
+}
+
+function membersOf(
+  { slotNames, endpoints }: ServiceView,
+  slots: readonly SlotView[],
+): Pick<NamedService, 'members'> {
+  if (slotNames === undefined) return {}
+  const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
+  const members = slots.flatMap(({ job, slot, address, endpoints: [first] }) => {
+    if (address === undefined || !Object.hasOwn(slotNames, job)) return []
+    return [
+      [`${slotNames[job]}-${slot}`, { address, isHealthy: healthy.has(first?.allocation ?? '') }],
+    ]
+  })
+  return { members: Object.fromEntries(members) }
+}
+
+/** The variable `shop/db.cname` makes `db` of the folder `shop` another name for its value. */
+function aliasesOf(view: View): Pick<NameTable, 'aliases'> {
+  const aliases = view
+    .variables()
+    .flatMap(({ name, value }) =>
+      name.endsWith('.cname')
+        ? [[name.slice(0, -'.cname'.length), value.trim().toLowerCase().replace(/\.$/, '')]]
+        : [],
+    )
+  return aliases.length === 0 ? {} : { aliases: Object.fromEntries(aliases) }
 }
 
 function jobsOf(

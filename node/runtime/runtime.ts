@@ -2,6 +2,7 @@
  * What runs tasks: there is one runtime for processes and one for Docker. A runtime starts and stops tasks, and finds
  * those that an earlier agent left running. It decides nothing: restarts, back-off and placement are up to the core.
  */
+import type { Socket } from 'node:net'
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
@@ -9,7 +10,7 @@ import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
 import type { Guard } from './guard/guards.ts'
-import type { Session } from './session.ts'
+import type { Client, Session } from './session.ts'
 
 export interface TaskRef {
   readonly allocation: AllocationId
@@ -25,6 +26,7 @@ export function taskKey({ allocation, task }: TaskRef): string {
 export interface VolumeMount {
   readonly source: string
   readonly target: string
+  readonly readOnly?: boolean
 }
 
 export interface TaskStart extends TaskRef {
@@ -55,6 +57,10 @@ export interface TaskStart extends TaskRef {
   readonly resolver?: Promise<string | undefined>
   /** The value of the secret that `docker.credentials` names. The task itself does not get it. */
   readonly registryPassword?: string
+  /** The values of the secrets that `docker.logins` names: files such as `config.json` of Docker. */
+  readonly logins?: readonly string[]
+  /** The names of the variables that come from bundles. */
+  readonly fromBundles?: readonly string[]
   /** The ports of all tasks in its network, if it shares one. */
   readonly groupPorts?: TaskSpec['ports'] | undefined
   /** Undefined on a node without GPUs. */
@@ -159,7 +165,30 @@ export interface ContainerEngine {
   healthCommand(ref: TaskRef): Promise<string[]>
   /** Ends the network that the tasks of an allocation have shared, and so frees its ports. */
   closeNetwork(allocation: AllocationId): Promise<void>
+  /** Lets a client talk with the main process of a running task. Resolves with its exit code, or 0 if it goes on. */
+  attach(ref: TaskRef, client: Client): Promise<number>
+  /** Connects to any TCP port of a running task, whether it is published or not. */
+  connect(ref: TaskRef, port: number): Promise<Socket>
+  /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
+  restartedAt(ref: TaskRef): Promise<number | undefined>
   tidy(policy: TidyPolicy): Promise<void>
+  /** Rejects with the code `image-missing` if the engine neither has the image nor gets it. */
+  lookAtImage(name: string, mayPull: boolean): Promise<ImageFacts>
+  /** Rejects if a container that runs has the volume, or one of somebody else. */
+  removeVolume(name: string): Promise<void>
+}
+
+/** What an image says of itself. */
+export interface ImageFacts {
+  readonly id: string
+  /** Those of EXPOSE, such as `5432/tcp`. */
+  readonly ports: readonly string[]
+  /** Its ENTRYPOINT and its CMD. */
+  readonly command: readonly string[]
+  readonly env: { readonly [name: string]: string }
+  readonly hasHealthcheck: boolean
+  /** The engine has pulled it from a registry, or pushed it to one. */
+  readonly isFromRegistry: boolean
 }
 
 export interface PullProgress {

@@ -51,6 +51,7 @@ import {
 import { EngineEvents } from './engine/events.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, isHolder, tasksAmong } from './engine/labels.ts'
+import { removeVolume } from './engine/volumes.ts'
 import { executeInside } from './exec.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { GroupNetworks } from './group-networks.ts'
@@ -58,6 +59,7 @@ import { healthCommandOf } from './health-command.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readContainerLogs } from './logs.ts'
+import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
 
@@ -129,7 +131,10 @@ class DockerRuntime implements Runtime {
       pulls: () => this.#images.pulls(),
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),
+      ...reachInto(this.#docker, (ref) => this.#runningId(ref)),
       tidy: (policy) => tidier.tidy(policy),
+      lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),
+      removeVolume: (name) => removeVolume(this.#docker, options.nodeId, name),
     }
     this.#events = new EngineEvents({
       docker: this.#docker,
