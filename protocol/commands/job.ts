@@ -197,6 +197,8 @@ function scale(command: CommandOf<'scale-job'>, facts: Facts): Outcome {
   if (job.spec.slotAddresses && count > slotsWithAddress)
     return { problem: refusal('invalid', tooManyAddresses) }
   if (count === job.count) return { accepted: unchanged(job), confirm: keysOf(job.id) }
+  if (job.spec.fixedCount !== undefined)
+    return { problem: refusal('invalid', `${job.id} cannot be scaled: ${job.spec.fixedCount}`) }
   return {
     writes: [{ key: kinds.count.key(job.id), body: { count } }],
     notifications: [jobChanged(job.id, 'scaled', facts)],

@@ -10,6 +10,8 @@ export interface Location {
   readonly headers?: OutgoingHttpHeaders
   /** A proxy leads out of the cluster, so none is asked for this. */
   readonly isInCluster?: boolean
+  /** What a person can do if the server refuses. */
+  readonly advice?: string
 }
 
 /** It may name proxies. */
@@ -34,11 +36,8 @@ export async function download(location: Location, env: Environment, behind = 0)
   return { size, behind: begun, content: answer, from: shown(location.url) }
 }
 
-async function get(
-  { url, headers = {} }: Location,
-  env: Environment,
-  redirects = 0,
-): Promise<IncomingMessage> {
+async function get(location: Location, env: Environment, redirects = 0): Promise<IncomingMessage> {
+  const { url, headers = {} } = location
   const answer = await ask({ url, headers }, env)
   const { statusCode = 0 } = answer
   if (statusCode === 200 || (statusCode === 206 && isRest(answer, headers.range))) return answer
@@ -47,9 +46,11 @@ async function get(
   if (statusCode === 416 || statusCode === 206)
     return await get({ url, headers: { ...headers, range: undefined } }, env, redirects + 1)
   const target = answer.headers.location
-  if (statusCode < 300 || statusCode > 399 || target === undefined) throw refused(url, statusCode)
+  if (statusCode < 300 || statusCode > 399 || target === undefined)
+    throw refused(location, statusCode)
   const next = new URL(target, url)
-  if (redirects === redirectsMax || !/^https?:$/.test(next.protocol)) throw refused(url, statusCode)
+  if (redirects === redirectsMax || !/^https?:$/.test(next.protocol))
+    throw refused(location, statusCode)
   const { accept, range } = headers
   // Credentials are for the server that they were given for.
   const open = { ...(accept && { accept }), ...(range && { range }) }
@@ -113,12 +114,12 @@ function unreachable(url: string, error: Error): ArtifactFailure {
   return new ArtifactFailure('artifact-unreachable', `${host} cannot be reached: ${reason}`, error)
 }
 
-function refused(url: string, status: number): ArtifactFailure {
+function refused({ url, advice }: Location, status: number): ArtifactFailure {
   if (status === 404 || status === 410)
     return new ArtifactFailure(
       'artifact-missing',
-      `there is no ${shown(url)} (status ${status}): correct the source in the job`,
+      `there is no ${shown(url)} (status ${status}): ${advice ?? 'correct the source in the job'}`,
     )
   const message = `${new URL(url).host} refuses ${shown(url)} with status ${status}`
-  return new ArtifactFailure('artifact-unreachable', message)
+  return new ArtifactFailure('artifact-unreachable', advice ? `${message}: ${advice}` : message)
 }

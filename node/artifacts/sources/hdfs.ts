@@ -33,5 +33,8 @@ export async function locateHdfs(source: string, findService?: FindService): Pro
     )
   const host = active.host.includes(':') ? `[${active.host}]` : active.host
   const escaped = path.split('/').map(encodeURIComponent).join('/')
-  return { url: `http://${host}:${active.port}/webhdfs/v1${escaped}?op=OPEN`, isInCluster: true }
+  const url = `http://${host}:${active.port}/webhdfs/v1${escaped}?op=OPEN`
+  const advice =
+    'name one file that everybody may read; the option mount of hdfs gives whole directories'
+  return { url, isInCluster: true, advice }
 }

@@ -24,6 +24,7 @@ values:
 secrets: ["{package.name}-password", "{package.name}-replication"]
 jobs:
   - id: "{package.name}"
+    fixedCount: the option replicas says how many servers it has
     count: "{package.instances}"
     constraints: [{ if: replicas, attribute: node.id, operator: unique }]
     # Without its agent a primary would keep the lock, and no client would find it. As a strict slot it ends soon.

@@ -10,6 +10,7 @@ values:
 secrets: ["{package.name}-password"]
 jobs:
   - id: "{package.name}"
+    fixedCount: each instance would have other data; install another one with --as NAME
     volumes: [{ name: data, size: "{package.disk}" }]
     services: [{ name: "{package.base}", port: redis, listen: 6379 }]
     tasks:

@@ -178,10 +178,13 @@ function wishesOf({
       ? { Name, Soft: limit, Hard: limit }
       : { Name, Soft: limit.soft, Hard: limit.hard },
   )
-  // A tmpfs takes the mode of the directory that it covers, in which often only the owner may write.
+  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, in which often only the owner may write.
   const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
   // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
-  const inMemory = tmpfs?.map(({ target, size }) => [target, `exec,size=${size}m,uid=${uid}`])
+  const inMemory = tmpfs?.map(({ target, size }) => [
+    target,
+    `exec,mode=1777,size=${size}m,uid=${uid}`,
+  ])
   return {
     ...(capabilities && { CapAdd: capabilities.add, CapDrop: capabilities.drop }),
     ...(Devices && { Devices }),

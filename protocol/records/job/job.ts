@@ -64,6 +64,12 @@ export const jobSchema = refine(
         'has, such as that of the last `starling scale`. It means nothing for a system job.',
       withDefault(slotCount, 1),
     ),
+    fixedCount: described(
+      'Says what to do instead of `starling scale`, which is then refused. It is for programs that another number of ' +
+        'instances would break. The job can still be submitted with another `count`.',
+      optional(text({ min: 1, max: 256 })),
+      'add a replica with the option replicas',
+    ),
     priority: described(
       'While there is not enough room, jobs with a higher priority are placed first. They stop nothing that ' +
         'runs.',

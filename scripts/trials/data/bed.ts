@@ -33,6 +33,15 @@ export class Bed {
     ...this.network.options,
   })
 
+  constructor() {
+    // A task that is killed leaves its mount behind.
+    process.once('exit', () => {
+      for (const { name } of this.cluster.agents)
+        spawnSync('umount', ['--lazy', join(mounts, name)])
+      rmSync(mounts, { recursive: true, force: true })
+    })
+  }
+
   /** The clients run on this machine, so it is never killed. */
   get first(): LocalAgent {
     return this.cluster.agents[0]!
@@ -83,9 +92,6 @@ export class Bed {
   async end(): Promise<void> {
     await this.cluster.stop()
     this.network.down()
-    // The mount of a machine that was killed for good is still there.
-    for (const { name } of this.cluster.agents) spawnSync('umount', ['--lazy', join(mounts, name)])
-    rmSync(mounts, { recursive: true, force: true })
   }
 
   async volumes(): Promise<Volume[]> {

@@ -33,7 +33,8 @@ export const hdfs: System = {
   upgrade: '--set heap=200 --set disk=2100',
   async prepare(bed) {
     bed.write('words.txt', words().content)
-    await bed.run('hdfs', 'dfs -put @words.txt /')
+    bed.write('a name [with] 100% signs', '')
+    await bed.run('hdfs', "dfs -put @words.txt '@a name [with] 100% signs' /")
   },
   async duringOutage(bed, victim) {
     const active = (await activeMachine(bed))!

@@ -32,7 +32,7 @@ export async function tryData(): Promise<boolean> {
   const trial = new DataTrial()
   try {
     await trial.run()
-    return true
+    return trial.failures === 0
   } finally {
     await trial.end()
   }
@@ -40,6 +40,7 @@ export async function tryData(): Promise<boolean> {
 
 class DataTrial {
   readonly bed = new Bed()
+  failures = 0
   readonly #clients = new Map<string, Client>()
 
   async run(): Promise<void> {
@@ -75,11 +76,17 @@ class DataTrial {
     await this.bed.end()
   }
 
+  /** The trial goes on after a failure, because the steps before it take half an hour. */
   async step(what: string, work: Promise<unknown>): Promise<void> {
     const begunAt = performance.now()
-    await work
+    const failure = await work.then(
+      () => undefined,
+      (error: Error) => error,
+    )
+    if (failure !== undefined) this.failures++
     const took = ((performance.now() - begunAt) / 1000).toFixed(0)
-    process.stdout.write(`ok   ${what}  ${took} s\n`)
+    process.stdout.write(`${failure ? 'FAIL' : 'ok  '} ${what}  ${took} s\n`)
+    if (failure !== undefined) process.stdout.write(`${failure.stack}\n`)
   }
 
   async #each(what: string, begin: (system: System, name: string) => Promise<unknown> | undefined) {

@@ -23,6 +23,7 @@ const jobs = new Map(
     { ...jobOf('scaled'), count: 7 },
     jobOf('everywhere', { type: 'system' }),
     jobOf('kafka', { slotAddresses: true }),
+    jobOf('voters', { fixedCount: 'install another one' }),
   ].map((job) => [job.id, job]),
 )
 
@@ -124,6 +125,11 @@ const decisions: [what: string, command: Command, outcome: string | RegExp][] = 
     'a scale to more slots than can have addresses',
     scale('kafka', 257),
     'invalid: with slotAddresses a job has at most 256 instances',
+  ],
+  [
+    'a scale of a fixed count',
+    scale('voters', 5),
+    'invalid: voters cannot be scaled: install another one',
   ],
   ['a scale to nonsense', scale('web', -1), 'invalid: the count is not valid'],
   ['a scale of a system job', scale('everywhere', 2), /^invalid: a system job runs on every node/],

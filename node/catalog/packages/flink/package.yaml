@@ -43,6 +43,7 @@ values:
   submit: { file: submit.sh }
 jobs:
   - id: "{package.name}"
+    fixedCount: "it has one job manager; scale {package.name}-workers"
     needs:
       - { if: hdfs, then: "{package.folder}{package.hdfs}" }
       - { if: zookeeper, then: "{package.folder}{package.zookeeper}" }

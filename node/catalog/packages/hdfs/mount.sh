@@ -31,7 +31,8 @@ takeTurn() {
   exec 9< "$MOUNT"
   flock --nonblock 9 && [ "$MOUNT" -ef /dev/fd/9 ] && ! isUp
 }
-export PATH=$PWD/sbin:$PATH RCLONE_CONFIG= RCLONE_HDFS_USERNAME=root RCLONE_HDFS_NAMENODE
+# Every user of the machine may read the mount, so it shows only what everybody may read in HDFS.
+export PATH=$PWD/sbin:$PATH RCLONE_CONFIG= RCLONE_HDFS_USERNAME=nobody RCLONE_HDFS_NAMENODE
 answers() {
   RCLONE_HDFS_NAMENODE=$(cat name)
   bin/rclone lsd :hdfs:/ --retries 1 > /dev/null 2>&1

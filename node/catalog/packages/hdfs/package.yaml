@@ -29,10 +29,12 @@ values:
   failover: { file: failover.sh }
   zookeeper: { file: zookeeper.sh }
   dataNode: { file: data.sh }
+  dfs: { file: dfs.sh }
   mounting: { file: mount.sh }
 jobs:
   # What three machines agree on: the names of all files, the journal of their changes, and who is active.
   - id: "{package.name}"
+    fixedCount: it always has three name nodes; each machine that joins brings a data node
     count: 3
     constraints: [{ attribute: node.name, operator: unique }]
     volumes: [{ name: data, size: "{package.index}" }]
@@ -113,8 +115,7 @@ jobs:
               log4j.appender.out.layout=org.apache.log4j.PatternLayout
               log4j.appender.out.layout.ConversionPattern=%p %m (%c{1})%n
           - { path: start.sh, text: "{package.nameNode}" }
-          - path: commands/dfs
-            text: . ./names.sh; run org.apache.hadoop.fs.FsShell "$@"
+          - { path: commands/dfs, text: "{package.dfs}" }
           - path: commands/dfsadmin
             text: . ./names.sh; run org.apache.hadoop.hdfs.tools.DFSAdmin "$@"
           - path: commands/haadmin

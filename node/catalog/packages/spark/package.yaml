@@ -31,6 +31,7 @@ values:
   worker: { file: worker.sh }
 jobs:
   - id: "{package.name}"
+    fixedCount: "it has one master; scale {package.name}-workers"
     needs: [{ if: hdfs, then: "{package.folder}{package.hdfs}" }]
     volumes: [{ name: data, size: "{package.disk}" }]
     update: { healthyDeadline: 20m, progressDeadline: 20m }
@@ -127,9 +128,9 @@ jobs:
                 -Dspark.history.ui.port=$PORT_HISTORY"
               run history.HistoryServer
           - path: commands/submit
-            text: . ./driver.sh; exec "$SPARK_HOME/bin/spark-submit" --driver-java-options -Dlog=warn "$@"
+            text: . ./driver.sh; exec "$SPARK_HOME/bin/spark-submit" --driver-java-options "-Dlog=warn -Duser.home=$PWD" "$@"
           - path: commands/sql
-            text: . ./driver.sh; exec "$SPARK_HOME/bin/spark-sql" --driver-java-options -Dlog=warn "$@"
+            text: . ./driver.sh; exec "$SPARK_HOME/bin/spark-sql" --driver-java-options "-Dlog=warn -Duser.home=$PWD" "$@"
           # It ends with 0 if there is a worker.
           - path: commands/status
             text: |

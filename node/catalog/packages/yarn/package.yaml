@@ -24,6 +24,7 @@ values:
   wordCount: { file: WordCount.java }
 jobs:
   - id: "{package.name}"
+    fixedCount: "it has one resource manager; scale {package.name}-nodes"
     needs: ["{package.folder}{package.hdfs}"]
     # Two resource managers would write into the same files of HDFS.
     singleton: true

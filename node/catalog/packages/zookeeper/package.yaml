@@ -19,6 +19,7 @@ values:
   start: { file: start.sh }
 jobs:
   - id: "{package.name}"
+    fixedCount: its servers count on each other; install another one with --as NAME, and copy the data there
     count: "{package.servers}"
     constraints: [{ attribute: node.name, operator: unique }]
     volumes: [{ name: data, size: "{package.disk}" }]
