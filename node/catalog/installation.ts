@@ -61,7 +61,7 @@ export function planInstallation(
     )
   const dropped = own.filter((id) => !wanted.includes(id))
   const jobs = isUpgrade
-    ? keepCounts(rendered.jobs, render(found, name, earlier).jobs)
+    ? keepCounts(rendered.jobs, render(withoutNamedCounts(found, given), name, earlier).jobs)
     : rendered.jobs
   const isKept = ([option, value]: [string, unknown]) =>
     !isUpgrade && !Object.hasOwn(given, option) && value !== found.options[option]!.default
@@ -101,6 +101,13 @@ function earlierOptions(found: Package, [first]: readonly PresentJob[]): Values 
   return Object.fromEntries(
     known.map(([option, text]) => [option, readOption(found, option, text)]),
   )
+}
+
+/** Whoever names the option of a count wants that count, even if the option has had that value all along. */
+function withoutNamedCounts(found: Package, given: Values): Package {
+  const named = Object.keys(given).map((option) => `{package.${option}}`)
+  const isNamed = (job: unknown) => named.includes(String((job as { count?: unknown }).count))
+  return { ...found, jobs: found.jobs.filter((job) => !isNamed(job)) }
 }
 
 /**

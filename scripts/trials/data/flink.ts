@@ -51,5 +51,10 @@ export const flink: System = {
     bed.write('words.sql', wordCount)
     await bed.say('package run flink sql -f @words.sql')
     assertCounts(await bed.run('hdfs', "dfs -cat '/flink-1/part-*'"))
+    bed.write('wrong.sql', 'select nonsense;\n')
+    await assert.rejects(
+      bed.say('package run flink sql -f @wrong.sql'),
+      /ended with 1.*'nonsense' not found/s,
+    )
   },
 }

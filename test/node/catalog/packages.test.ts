@@ -99,6 +99,7 @@ packages(
     assert.not('count' in later)
     assert.is(later.tasks[0].process.command[1], 'hello')
     assert.is(upgrade({ size: 4 }).count, 4)
+    assert.is(upgrade({ size: 7 }).count, 7, 'the option takes back a scale')
   },
 )
 

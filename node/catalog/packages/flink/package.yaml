@@ -41,6 +41,7 @@ values:
   worker: { file: worker.sh }
   clientSettings: { file: client.sh }
   submit: { file: submit.sh }
+  sql: { file: sql.sh }
 jobs:
   - id: "{package.name}"
     fixedCount: "it has one job manager; scale {package.name}-workers"
@@ -133,10 +134,7 @@ jobs:
           - { path: client.sh, text: "{package.clientSettings}" }
           - { path: conf/log4j-cli.properties, text: "rootLogger.level = off" }
           - { path: commands/submit, text: "{package.submit}" }
-          - {
-              path: commands/sql,
-              text: . ./client.sh; exec bash pyflink/bin/sql-client.sh embedded "$@",
-            }
+          - { path: commands/sql, text: "{package.sql}" }
           - { path: commands/list, text: . ./client.sh; flink list "$@" }
           - { path: commands/savepoint, text: . ./client.sh; flink savepoint "$@" }
           - { path: commands/stop, text: . ./client.sh; flink stop "$@" }

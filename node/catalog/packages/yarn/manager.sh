@@ -9,7 +9,7 @@ manager=org.apache.hadoop.yarn.server.resourcemanager
   property yarn.resourcemanager.fs.state-store.uri "hdfs://$HDFS$home/state"
   property yarn.resourcemanager.fs.state-store.num-retries 60
   property yarn.resourcemanager.am.max-attempts 4
-  property yarn.am.liveness-monitor.expiry-interval-ms 120000
+  property yarn.am.liveness-monitor.expiry-interval-ms 300000
   property yarn.scheduler.minimum-allocation-mb 128
   property yarn.scheduler.maximum-allocation-mb "$MEMORY"
   property yarn.scheduler.maximum-allocation-vcores "$CORES"
