@@ -73,7 +73,7 @@ export function addJobs(program: Command): void {
 }
 
 const ownVolumes =
-  'each instance has volumes of its own, and those of new ones are empty: nothing is copied to them by itself\n'
+  'each instance has volumes of its own, and Starling copies no data from one to another\n'
 
 async function specOf(client: Client, job: string, version: string): Promise<unknown> {
   const changes = await client.list<Change>(`${jobPath(job)}/history`)

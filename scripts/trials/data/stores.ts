@@ -13,6 +13,20 @@ async function countRows(bed: Bed): Promise<number> {
   return Number(/^ +(\d+)$/m.exec(await cql(bed, 'select count(*) from shop.items;'))![1])
 }
 
+/** The last node leaves, and comes back to the volume that it had. */
+async function leaveAndJoin(bed: Bed): Promise<void> {
+  await assert.rejects(
+    bed.say('package run cassandra 0 nodetool decommission'),
+    /only the node of the last slot/,
+  )
+  await bed.say('package run cassandra 2 nodetool decommission --force')
+  await bed.say(`scale cassandra 2 --wait ${patience}`)
+  assert.match(await bed.say('package run cassandra backups'), /on 2 of 3 nodes/)
+  await bed.say(`scale cassandra 3 --wait ${patience}`)
+  assert.match(await bed.say('package run cassandra status'), /(^UN.*\n){3}/m)
+  assert.equal(await countRows(bed), rows)
+}
+
 export const cassandra: System = {
   options: {
     heap: 512,
@@ -61,6 +75,7 @@ export const cassandra: System = {
     await bed.run('hdfs', `dfs -cat /backups/${name}.tar > backup.tar`)
     await bed.run('cassandra', 'restore @backup.tar shop')
     assert.equal(await countRows(bed), rows)
+    await leaveAndJoin(bed)
   },
 }
 

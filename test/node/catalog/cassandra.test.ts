@@ -10,17 +10,22 @@ const cassandra = suite('catalog/cassandra')
 
 const [own, first, last] = ['10.0.0.2:7000', '10.0.0.1:7000', '10.0.0.3:7000']
 
-/** Runs the script with programs that only tell how they were called. `join.py` finds a lost node. */
-function start(peers: readonly string[], hasJoined: boolean): { seeds?: string; told: string } {
+/** Runs the script with programs that only tell how they were called. `join.py` finds the node `lost`. */
+function start(
+  peers: readonly string[],
+  hasJoined: boolean,
+  { isLeaving = false, lost = 'lost' } = {},
+): { seeds?: string; told: string } {
   const directory = mkdtempSync(join(tmpdir(), 'starling-cassandra-'))
   try {
     cpSync('node/catalog/packages/cassandra/start.sh', join(directory, 'start.sh'))
     writeFileSync(join(directory, 'peers'), `storage=${peers.join(',')}\ncql=none\n`)
     writeFileSync(join(directory, 'cassandra.yaml'), 'seeds: SEEDS\n')
     if (hasJoined) writeFileSync(join(directory, 'joined'), '')
+    if (isLeaving) writeFileSync(join(directory, 'leaving'), '')
     const programs = {
       'lib/jvm/bin/java': 'echo "$@"',
-      'bin/python3': '[ "$1" = -c ] || echo lost',
+      'bin/python3': `[ "$1" = -c ] || echo ${lost}`,
     }
     for (const [path, script] of Object.entries(programs)) {
       mkdirSync(join(directory, path, '..'), { recursive: true })
@@ -52,6 +57,12 @@ cassandra('one that has its data can begin before the others do', () => {
   const { seeds, told } = start([first, own, last], true)
   assert.is(seeds, `${own},${first},${last}`)
   assert.not.match(told, /replace_address/)
+})
+
+cassandra('one that was to leave joins anew, unless the others still know it', () => {
+  const seedsIf = (lost: string) => start([first, own], true, { isLeaving: true, lost }).seeds
+  assert.is(seedsIf(''), first)
+  assert.is(seedsIf(own), `${own},${first}`)
 })
 
 cassandra.run()

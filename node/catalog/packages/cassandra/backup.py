@@ -26,13 +26,15 @@ def ask(node, name="", method="GET"):
 
 
 def holders():
-    """Returns how many nodes have each backup."""
-    return Counter(name for node in nodes for name in ask(node).read().decode().split())
+    """Returns for each backup how many nodes have it, and how many made it. Nodes may have come or gone since."""
+    found = Counter(label for node in nodes for label in ask(node).read().decode().split())
+    parts = ((*label.split(":"), count) for label, count in found.items())
+    return {name: (count, int(made) or len(nodes)) for name, made, count in parts}
 
 
 def show():
-    for name, count in sorted(holders().items()):
-        print(f"{name}  on {count} of {len(nodes)} nodes")
+    for name, (count, made) in sorted(holders().items()):
+        print(f"{name}  on {count} of {made} nodes")
 
 
 def files_in(stream):
@@ -46,11 +48,11 @@ def files_in(stream):
 
 
 def files_of(name):
-    count = holders()[name]
+    count, made = holders().get(name, (0, 0))
     if count == 0:
         sys.exit(f"there is no backup {name}: the command `backups` lists them")
-    if count < len(nodes):
-        print(f"only {count} of {len(nodes)} nodes have {name}; rows that none of them had are missing", file=sys.stderr)
+    if count < made:
+        print(f"only {count} of {made} nodes have {name}; rows that none of them had are missing", file=sys.stderr)
     for node in nodes:
         yield from files_in(ask(node, name))
 
@@ -71,7 +73,7 @@ def export(name):
 def make():
     name = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
     for node in nodes:
-        ask(node, name, "POST").close()
+        ask(node, f"{name}:{len(nodes)}", "POST").close()
     if name not in holders():
         return print("there are no tables yet")
     print(f"the backup {name} is on {len(nodes)} nodes", flush=True)

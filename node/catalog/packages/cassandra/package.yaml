@@ -1,5 +1,5 @@
 package: cassandra
-version: 5.0.9-2
+version: 5.0.9-3
 description: Apache Cassandra, a database whose nodes are all equal
 licence: Apache-2.0
 options:
@@ -40,6 +40,7 @@ values:
   memory: { sum: [heap, 1024] }
   start: { file: start.sh }
   join: { file: join.py }
+  leave: { file: leave.sh }
   load: { file: Load.java }
   cql: { file: cql.py }
   snapshots: { file: snapshots.py }
@@ -439,6 +440,7 @@ jobs:
             text: |
               storage={starling.peers.storage}
               cql={starling.peers.cql}
+              jmx={starling.peers.jmx}
           - { path: conf/cassandra-rackdc.properties, text: "dc=datacenter1\nrack=rack1\n" }
           - path: cassandra.yaml
             text: |
@@ -500,12 +502,14 @@ jobs:
               -Dcom.sun.management.jmxremote.authenticate=true
               -Dcom.sun.management.jmxremote.password.file=jmx
           - { path: join.py, text: "{package.join}" }
+          - { path: leave.sh, text: "{package.leave}" }
           - { path: start.sh, text: "{package.start}" }
           - path: commands/cqlsh
             text: exec bin/python3 -m cqlshlib "$HOST" "$PORT_CQL" "$@"
           - &nodetool
             path: commands/nodetool
             text: |
+              if [ "${1:-}" = decommission ] && [ -z "${NODE:-}" ]; then exec sh leave.sh "$@"; fi
               # This node, or the one at $NODE.
               node=${NODE:-$HOST:$PORT_JMX}
               exec lib/jvm/bin/java -Xmx128m -XX:TieredStopAtLevel=1 -Dlog=WARN @modules -cp 'conf:jars/*' \
@@ -570,11 +574,12 @@ jobs:
           - *modules
           - *nodetool
           - { path: nodes, text: "{starling.endpoints.{package.base}-jmx}" }
-          # One node after the other compares the rows of which it has the first copy.
+          # One node after the other compares the rows of which it has the first copy, and drops those that it has given away.
           - path: start.sh
             text: |
               for node in $(tr , ' ' < nodes); do
                 NODE=$node sh commands/nodetool repair --full --partitioner-range || failed=1
+                NODE=$node sh commands/nodetool cleanup || failed=1
               done
               exit ${failed:-0}
         process: { command: [sh, start.sh] }

@@ -1,6 +1,7 @@
 """Runs beside each node, and lets backup.py reach its snapshots. Whoever asks has to know the password of JMX.
 
-GET / lists the backups, POST /NAME makes one, and GET /NAME sends it as a tar archive of SLOT/KEYSPACE/TABLE/FILE.
+GET / lists the backups as NAME:NODES, with the number of nodes that made them. POST /NAME:NODES makes one, and GET /NAME
+sends it as a tar archive of SLOT/KEYSPACE/TABLE/FILE.
 """
 
 import hmac
@@ -14,7 +15,7 @@ from pathlib import Path
 data = Path(os.environ["VOLUME_DATA"], "data")
 
 
-def make(name):
+def make(name, nodes):
     import cql
 
     with cql.connect() as session:
@@ -27,11 +28,18 @@ def make(name):
     # A snapshot does not know how its keyspace was made. This file goes with it when it expires.
     for keyspace, schema in schemas.items():
         for directory in data.glob(f"{keyspace}/*/snapshots/{name}"):
+            (directory / "nodes").write_text(nodes)
             (directory / "keyspace.json").write_text(schema)
 
 
 def snapshots(name):
     return sorted(each.parent for each in data.glob(f"*/*/snapshots/{name}/keyspace.json"))
+
+
+def label(snapshot):
+    """A backup of an older version of the package does not say how many nodes made it."""
+    nodes = snapshot / "nodes"
+    return f"{snapshot.name}:{nodes.read_text() if nodes.exists() else 0}"
 
 
 def send(name, output):
@@ -48,19 +56,19 @@ class Handler(BaseHTTPRequestHandler):
     timeout = 3600
 
     def answer(self):
-        name = self.path[1:]
+        name, _, nodes = self.path[1:].partition(":")
         if not hmac.compare_digest(self.headers.get("Authorization", "").encode(), Path("jmx").read_bytes().strip()):
             return self.send_error(403)
         if not re.fullmatch(r"[0-9TZ]*", name):
             return self.send_error(404)
         if self.command == "POST":
-            make(name)
+            make(name, nodes)
         self.send_response(200)
         self.end_headers()
         if self.command == "GET" and name:
             send(name, self.wfile)
         else:
-            self.wfile.write("\n".join({each.name for each in snapshots("*")}).encode())
+            self.wfile.write("\n".join(set(map(label, snapshots("*")))).encode())
 
     do_GET = do_POST = answer
 

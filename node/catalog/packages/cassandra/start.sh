@@ -4,6 +4,13 @@ set -eu
 mine=$HOST:$PORT_STORAGE
 others=$(sed -n 's/^storage=//p' peers | tr , '\n' | grep -vxF "$mine" | paste -sd , -)
 
+# A node that has left cannot come back with its data. It has left if the others know of no node besides themselves.
+if [ -e "$VOLUME_DATA/leaving" ]; then
+  remembered=$(bin/python3 join.py)
+  [ "$remembered" ] || (cd "$VOLUME_DATA" && rm -rf joined data commitlog hints saved_caches)
+  rm "$VOLUME_DATA/leaving"
+fi
+
 lost=
 if [ -e "$VOLUME_DATA/joined" ]; then
   seeds=$mine${others:+,$others}
