@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
@@ -14,6 +15,7 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
   pods: tryPods,
@@ -29,6 +31,8 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark and YARN run together beside a web service. They work while one machine dies
   and another is replaced, and after an upgrade. It needs root, curl and 12 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
+  their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.

@@ -61,9 +61,9 @@ export function acceptWebSocket(
   return reply
 }
 
-/** The protocols that the client would speak over a WebSocket. None if it asks for no WebSocket. */
+/** What the client would speak over a WebSocket: `['']` if it names nothing, and `[]` if it wants no WebSocket. */
 export function offeredProtocols({ headers }: FastifyRequest): string[] {
-  const offered = headers['sec-websocket-protocol']?.split(',').map((each) => each.trim()) ?? []
+  const offered = headers['sec-websocket-protocol']?.split(',').map((each) => each.trim()) ?? ['']
   return headers.upgrade?.toLowerCase() === 'websocket' ? offered : []
 }
 

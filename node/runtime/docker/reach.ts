@@ -64,7 +64,7 @@ function openStreams(docker: Docker, id: string, stdin: boolean): Promise<Duplex
   const dialled = {
     path: `/containers/${id}/attach?stream=1&stdout=1&stderr=1&stdin=${Number(stdin)}&`,
     method: 'POST',
-    ...{ isStream: true, hijack: true, openStdin: true },
+    ...{ isStream: true, hijack: true, file: Buffer.alloc(0) },
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
   }
   const opened = new Promise<Duplex>((resolve, reject) => {

@@ -16,12 +16,12 @@ import { type ClusterOptions, LocalCluster } from '../../cluster/cluster.ts'
 export class StackBed {
   readonly cluster: LocalCluster
   readonly directory: string
-  readonly #network: NetBed
+  readonly network: NetBed
   readonly #engines: readonly TestEngine[]
 
   constructor(cluster: LocalCluster, network: NetBed, engines: readonly TestEngine[]) {
     this.cluster = cluster
-    this.#network = network
+    this.network = network
     this.#engines = engines
     this.directory = join(cluster.directory, 'My_Shop')
     mkdirSync(this.directory)
@@ -73,7 +73,7 @@ export class StackBed {
       DOCKER_HOST,
       ...env,
     }
-    const [first, ...rest] = [...this.#network.options.wrap(on), ...command]
+    const [first, ...rest] = [...this.network.options.wrap(on), ...command]
     return new Promise((resolve) => {
       const child = execFile(first!, rest, { cwd: this.directory, env: given }, (_, out, err) =>
         resolve({ code: child.exitCode, out, err }),
@@ -105,7 +105,7 @@ export class StackBed {
   async stop(): Promise<void> {
     await this.cluster.stop()
     for (const engine of this.#engines) engine.down()
-    this.#network.down()
+    this.network.down()
   }
 }
 

@@ -47,7 +47,7 @@ export function upgrade({ request, reply }: ContainerCall, protocols: Protocols)
   const isSpdy = headers.upgrade?.toUpperCase() === 'SPDY/3.1' && offered.includes(protocols.spdy)
   if (chosen === undefined && !isSpdy)
     throw badRequest(
-      `Upgrade request required: ask for a WebSocket with ${protocols.webSocket.join(' or ')}, ` +
+      `Upgrade request required: ask for a WebSocket with ${protocols.webSocket.filter(Boolean).join(' or ')}, ` +
         `or for SPDY/3.1 with ${protocols.spdy}`,
     )
   admitSession(socket)

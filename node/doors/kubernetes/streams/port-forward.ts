@@ -26,7 +26,8 @@ export function portForward(call: ContainerCall): FastifyReply {
   const ports = offered.length === 0 || offered.includes(tunnel) ? [] : portsIn(call.query)
   const connect = (port: number) => connectToPod(call, port)
   return upgrade(call, {
-    webSocket: [tunnel, 'v4.channel.k8s.io'],
+    // kr8s names no protocol, and means the one with channels.
+    webSocket: [tunnel, 'v4.channel.k8s.io', ''],
     spdy,
     onSpdy: (connection) => forwardStreams(connection, connect),
     onWebSocket(socket) {
