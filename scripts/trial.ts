@@ -5,6 +5,7 @@ import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
+import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 
@@ -19,6 +20,7 @@ const trials = {
   compose: tryCompose,
   together: tryTogether,
   pods: tryPods,
+  kubectl: tryKubectl,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -38,6 +40,8 @@ together: a deployment of Kubernetes, a Compose stack and native jobs fill one c
   Chromium and a console that is built.
 pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers
   on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
+kubectl: a real kubectl works with five agents and a Docker engine, and goes on when its agent is killed. It needs
+  root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

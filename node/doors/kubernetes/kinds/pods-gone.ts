@@ -59,13 +59,8 @@ function podsEverOf(state: State, job: string, since: Stamp): Named[] {
   return [...all.filter((each) => !isOld(each)), ...waiting]
 }
 
-/** `ofSlot` are its allocations, the oldest first. */
+/** `ofSlot` are its allocations, the oldest first. A slot that has had the same one all the time has not waited. */
 function mayHaveWaited(ofSlot: readonly Instance[], from: Stamp): boolean {
-  let held = from
-  for (const each of ofSlot) {
-    if (each.created > held + stampAt(patienceMs)) return true
-    if (!isOver(each)) return false
-    held = Math.max(held, each.changed)
-  }
-  return true
+  const first = ofSlot.find((each) => !isOver(each) || each.changed >= from)
+  return first === undefined || isOver(first) || first.created > from + stampAt(patienceMs)
 }

@@ -157,40 +157,30 @@ export function waitingPlace(job: JobId, slot: number): Place {
   return { id: allocationIdOf(job, slot, hex32(slot)), slot }
 }
 
-function waitingOf(
-  state: State,
-  owner: Workload,
-  shown: readonly Instance[],
-  all: readonly Instance[],
-): Instance[] {
+function waitingOf(state: State, owner: Workload, shown: readonly Instance[], all: readonly Instance[]): Instance[] {
   const { job, object } = owner
-  const isBare = object.kind === 'Pod'
-  if (!isBare && (job.waiting === 0 || job.spec.type === 'system')) return []
-  const stopped = all.filter(({ allocation }) => allocation!.state !== 'running')
-  const lastOfSlot = new Map(stopped.map(({ slot, changed }) => [slot, changed]))
-  const holding = shown.filter(
-    (each) => job.spec.type !== 'batch' || each.allocation!.state !== 'failed',
-  )
-  const taken = new Set((isBare ? shown : holding).map(({ slot }) => slot))
-  const room = Math.min(
-    waitingShown,
-    (job.spec.batch?.parallelism ?? job.count) - job.live,
-    job.waiting,
-  )
-  const slots = [...Array(isBare ? 1 : job.count).keys()].filter((slot) => !taken.has(slot))
-  return slots.slice(0, isBare ? 1 : Math.max(0, room)).flatMap((slot): Instance[] => {
-    const created = Math.max(
-      state.stampOfJob(job.id),
-      job.spec.run ? owner.written : 0,
-      lastOfSlot.get(slot) ?? 0,
-    )
-    const found = withNote(state, owner, job.activeSpec, waitingPlace(job.id, slot))
-    // A pod that waits cannot be stopped. Whoever deletes it gets another one, which waits under the same name.
-    const deleted = found.note?.object.metadata.deletionTimestamp !== undefined
-    const since = Math.max(created, deleted ? found.written : 0)
-    if (!isBare && state.now < millisOf(since) + patienceMs) return []
-    const renewed = deleted && { note: undefined, uid: uidOf(`${found.uid} ${found.written}`) }
-    const changed = Math.max(found.written, since + (isBare ? 0 : stampAt(patienceMs)))
-    return [{ ...found, ...renewed, allocation: undefined, created: since, changed }]
-  })
+  if (object.kind === 'Pod') return shown.length > 0 ? [] : waitingIn(state, owner, 0, [])
+  if (job.waiting === 0 || job.spec.type === 'system') return []
+  const isBatch = job.spec.type === 'batch'
+  const holding = shown.filter(({ allocation }) => allocation!.state !== (isBatch ? 'failed' : 'stopping'))
+  const taken = new Set(holding.map(({ slot }) => slot))
+  const free = [...Array(job.count).keys()].filter((slot) => !taken.has(slot))
+  const room = Math.min(waitingShown, (job.spec.batch?.parallelism ?? job.count) - job.live, job.waiting)
+  const bySlot = Map.groupBy(all, ({ slot }) => slot)
+  return free.slice(0, Math.max(0, room)).flatMap((slot) => waitingIn(state, owner, slot, bySlot.get(slot) ?? []))
+}
+
+/** `earlier` are the allocations that the slot has had. While one of them stops, it is certain that the slot waits. */
+function waitingIn(state: State, owner: Workload, slot: number, earlier: readonly Instance[]): Instance[] {
+  const { job, object } = owner
+  const found = withNote(state, owner, job.activeSpec, waitingPlace(job.id, slot))
+  // A pod that waits cannot be stopped. Whoever deletes it gets another one, which waits under the same name.
+  const isDeleted = found.note?.object.metadata.deletionTimestamp !== undefined
+  const wanted = job.spec.run === undefined ? state.stampOfJob(job.id) : owner.written
+  const created = Math.max(wanted, earlier.at(-1)?.changed ?? 0, isDeleted ? found.written : 0)
+  const isCertain = object.kind === 'Pod' || earlier.at(-1)?.allocation!.state === 'stopping'
+  const shownAt = isCertain ? created : created + stampAt(patienceMs)
+  if (!isCertain && state.stamp < shownAt) return []
+  const renewed = isDeleted && { note: undefined, uid: uidOf(`${found.uid} ${found.written}`) }
+  return [{ ...found, ...renewed, allocation: undefined, created, changed: Math.max(found.written, shownAt) }]
 }
