@@ -32,7 +32,7 @@ not() { if "$@"; then echo "this has not failed: $*"; return 1; fi; }
 soon() {
   local pattern=$1 told; shift
   while told=$("$@" 2>&1) || true; ! grep -qE -- "$pattern" <<<"$told"; do
-    if [ $SECONDS -gt 150 ]; then echo "never $pattern, but: $told"; return 1; fi
+    if [ $SECONDS -gt 90 ]; then echo "never $pattern, but: $told"; return 1; fi
     sleep 0.5
   done
   echo "$told"
@@ -56,7 +56,9 @@ export class KubectlBed {
     return new KubectlBed(await LocalCluster.start({ agents, runtime: 'docker' }), kubectl)
   }
 
-  /** In the script, `k` is kubectl and `starling` is our own program. Both talk to this server. It ends at a failure. */
+  /**
+   * In the script, `k` is kubectl and `starling` is our own program. Both talk to this server. It ends at a failure.
+   */
   run(script: string, server: LocalAgent, namespace: string): Promise<Outcome> {
     const { directory } = this.cluster
     const config = join(directory, `kubeconfig-${new URL(server.api).port}`)

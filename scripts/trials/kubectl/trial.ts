@@ -18,31 +18,49 @@ export async function tryKubectl(): Promise<boolean> {
 }
 
 function minorVersion(): number {
-  const { stdout, error } = spawnSync(kubectl, ['version', '--client', '-o', 'json'], { encoding: 'utf8' })
+  const { stdout, error } = spawnSync(kubectl, ['version', '--client', '-o', 'json'], {
+    encoding: 'utf8',
+  })
   if (error !== undefined) throw new Error(`${kubectl} cannot be run: name the program in $KUBECTL`)
   return Number.parseInt(JSON.parse(stdout).clientVersion.minor, 10)
 }
 
 function judge(what: string, { code, text }: Outcome, prints: RegExp): boolean {
   const isGood = code === 0 && prints.test(text)
-  const why = isGood ? '' : `it ended with ${code}, and had to print ${prints}:\n${text.slice(-1500)}\n`
+  const why = isGood
+    ? ''
+    : `it ended with ${code}, and had to print ${prints}:\n${text.slice(-1500)}\n`
   process.stdout.write(`${isGood ? 'ok  ' : 'FAIL'} ${what}\n${why}`)
   return isGood
 }
 
 async function tellAll(bed: KubectlBed): Promise<boolean[]> {
   const [{ agents }, minor, wanted] = [bed.cluster, minorVersion(), new RegExp(only)]
-  const stories = Object.entries({ ...deploymentStories, ...kindStories }).filter(([name]) => wanted.test(name))
+  const stories = Object.entries({ ...deploymentStories, ...kindStories }).filter(([name]) =>
+    wanted.test(name),
+  )
   const results: boolean[] = []
   for (const [i, [name, steps]] of stories.entries()) {
-    const whole: Step[] = [[`k create ns ${name}`, /created/], ...steps, [`k delete ns ${name}; k get all`, /No resources|Terminating/]]
+    const whole: Step[] = [
+      [`k create ns ${name}`, /created/],
+      ...steps,
+      [`k delete ns ${name}; k get all`, /No resources|Terminating/],
+    ]
     for (const [script, prints] of whole.filter(([, , sinceMinor = 0]) => minor >= sinceMinor)) {
       const outcome = await bed.run(script, agents[i % agents.length]!, name)
-      results.push(judge(`${name}: ${script.split('\n').at(-1)!.trim().slice(0, 100)}`, outcome, prints))
+      results.push(
+        judge(`${name}: ${script.split('\n').at(-1)!.trim().slice(0, 100)}`, outcome, prints),
+      )
     }
   }
   if (wanted.test('failover'))
-    results.push(judge('failover: rollout status and wait go on at the next agent', await failOver(bed), afterFailover))
+    results.push(
+      judge(
+        'failover: rollout status and wait go on at the next agent',
+        await failOver(bed),
+        afterFailover,
+      ),
+    )
   const bugs = agents.flatMap((agent) => agent.log().match(/^.*"a request failed".*$/gm) ?? [])
   return [...results, judge('no request has met a bug', { code: 0, text: bugs.join('\n') }, /^$/)]
 }

@@ -48,8 +48,8 @@ export const jobs: Resource = {
     if (runOf(held) === undefined) return ownJobs.write(state, object, held)
     throw forbidden(jobs, object.metadata.name, 'it is a run of a CronJob, so change that one')
   },
-  remove: (state, held) =>
-    runOf(held) ? removeRun(state, runOf(held)!) : ownJobs.remove(state, held),
+  remove: (state, held, how) =>
+    runOf(held) ? removeRun(state, runOf(held)!) : ownJobs.remove(state, held, how),
   gone: (state, since) =>
     // A schedule forgets its oldest run whenever it notes a new one.
     state.changedSince(kinds.runs, since).length > 0

@@ -51,3 +51,10 @@ export const selector: Column = [
   ({ spec }) => selectorText(spec.selector) || '<none>',
   'wide',
 ]
+
+export const replicaColumns: readonly Column[] = [
+  ['Desired', ({ spec }) => spec.replicas],
+  ['Current', ({ status }) => status.replicas],
+  ['Ready', ({ status }) => status.readyReplicas],
+  ...[age, ...containers],
+]

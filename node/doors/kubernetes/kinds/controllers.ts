@@ -1,12 +1,23 @@
 /** The workloads that keep pods running: Deployments, StatefulSets, DaemonSets and ReplicationControllers. */
+
+import { millisOf } from '../../../../protocol/base/id.ts'
 import { condition, type Fields, timeOf, withMetadata } from '../objects/object.ts'
+import { instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { State } from '../store/state.ts'
 import { revisionAnnotation } from '../store/submit.ts'
 import { revisionsOf, type Workload } from '../store/workloads.ts'
-import { age, containers, labelsText, selector } from './columns.ts'
+import { age, containers, labelsText, replicaColumns, selector } from './columns.ts'
 import type { Column, Resource } from './resource.ts'
-import { countPods, countUpdated, observedBy, workloadKind } from './workload-kind.ts'
+import { leaveReplicaSet } from './revisions.ts'
+import {
+  countPods,
+  countUpdated,
+  type HeldWorkload,
+  observedBy,
+  replicaStatus,
+  workloadKind,
+} from './workload-kind.ts'
 
 const ready: Column = ['Ready', ({ spec, status }) => `${status.readyReplicas}/${spec.replicas}`]
 const plainDeployments = workloadKind('apps/v1', 'Deployment', 'deployments', deploymentStatus)
@@ -20,6 +31,10 @@ export const deployments: Resource = {
     ['Available', ({ status }) => status.availableReplicas],
     ...[age, ...containers, selector],
   ],
+  remove: (state, held, how) =>
+    how.isOrphaning
+      ? leaveReplicaSet(state, (held as HeldWorkload).workload)
+      : plainDeployments.remove(state, held, how),
   list: (state, scope) =>
     plainDeployments.list(state, scope).map((held) => {
       const number = String(revisionsOf(state, held.workload).at(-1)!.number)
@@ -44,7 +59,7 @@ function deploymentStatus(workload: Workload, state: State): Fields {
       }
   const conditions = [
     condition('Available', isAvailable, at, available),
-    condition('Progressing', true, at, progressOf(workload, isDone)),
+    condition('Progressing', true, at, progressOf(workload, isDone, isOverdue(state, workload))),
   ].map((each) => ({ ...each, lastUpdateTime: at }))
   const unavailable = missing > 0 && { unavailableReplicas: missing }
   return { ...observedBy(workload), ...counts, updatedReplicas, ...unavailable, conditions }
@@ -57,15 +72,29 @@ function mayBeMissing({ replicas, strategy }: Fields): number {
     : Math.floor((replicas * Number.parseInt(allowed, 10)) / 100)
 }
 
+/**
+ * The core never gives up a job that has not been healthy yet. A client that waits for it has to be told all the same.
+ */
+function isOverdue(state: State, workload: Workload): boolean {
+  const { job, object, written } = workload
+  if (job.deployment?.state !== 'running') return false
+  const progress = instancesOf(state, workload).filter(
+    ({ allocation }) => allocation?.isCurrent && allocation.body.healthy,
+  )
+  const last = progress.reduce((latest, { changed }) => Math.max(latest, changed), written)
+  return state.now > millisOf(last) + 1000 * object.spec.progressDeadlineSeconds
+}
+
 /** `kubectl rollout status` ends with an error only for the reason `ProgressDeadlineExceeded`. */
-function progressOf({ job, object }: Workload, isDone: boolean): Fields {
-  const { state, reason: message } = job.deployment ?? {}
+function progressOf({ job, object }: Workload, isDone: boolean, isLate: boolean): Fields {
+  const { state, reason } = job.deployment ?? {}
   const set = `ReplicaSet "${object.metadata.name}-${hashOf(job.spec)}"`
   if (object.spec.paused)
     return { status: 'Unknown', reason: 'DeploymentPaused', message: 'Deployment is paused' }
   if (isDone)
     return { reason: 'NewReplicaSetAvailable', message: `${set} has successfully progressed.` }
-  if (state === 'failed' || state === 'reverted')
+  const message = reason ?? job.trouble ?? `${set} has timed out progressing.`
+  if (isLate || state === 'failed' || state === 'reverted')
     return { status: 'False', reason: 'ProgressDeadlineExceeded', message }
   return { reason: 'ReplicaSetUpdated', message: `${set} is progressing.` }
 }
@@ -109,17 +138,6 @@ export const daemonSets: Resource = {
     ['Node Selector', ({ spec }) => labelsText(spec.template.spec.nodeSelector)],
     ...[age, ...containers, selector],
   ],
-}
-
-export const replicaColumns: readonly Column[] = [
-  ['Desired', ({ spec }) => spec.replicas],
-  ['Current', ({ status }) => status.replicas],
-  ['Ready', ({ status }) => status.readyReplicas],
-  ...[age, ...containers],
-]
-
-export function replicaStatus(workload: Workload, state: State): Fields {
-  return { ...observedBy(workload), ...countPods(state, workload) }
 }
 
 export const replicationControllers: Resource = {

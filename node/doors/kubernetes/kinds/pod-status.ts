@@ -22,7 +22,7 @@ export function podStatus(state: State, instance: Instance, spec: Fields): Field
     }
   }
   const { body, member } = allocation
-  const hostIP = state.view.node(member)?.body?.host ?? ''
+  const hostIP = state.node(member)?.host ?? ''
   const podIP = state.view.slotAddress(job.id, slot) ?? hostIP
   const isNew = body.runningSince === null && state.now < millisOf(instance.created) + patienceMs
   const statusesOf = (containers: Fields[] = []) =>
@@ -80,7 +80,7 @@ export function whyItWaits(state: State, { owner, slot }: Instance): string {
     const refusals = [...new Set(candidates.flatMap(({ refusal }) => refusal ?? []))]
     const fitsNowhere =
       refusals.length > 0 ? `it fits on no node (${refusals.slice(0, 3).join('; ')})` : undefined
-    return reason ?? why?.note ?? fitsNowhere ?? 'it is being placed'
+    return reason ?? fitsNowhere ?? why?.note ?? 'it is being placed'
   })
 }
 

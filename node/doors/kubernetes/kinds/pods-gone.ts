@@ -62,5 +62,10 @@ function podsEverOf(state: State, job: string, since: Stamp): Named[] {
 /** `ofSlot` are its allocations, the oldest first. A slot that has had the same one all the time has not waited. */
 function mayHaveWaited(ofSlot: readonly Instance[], from: Stamp): boolean {
   const first = ofSlot.find((each) => !isOver(each) || each.changed >= from)
-  return first === undefined || isOver(first) || first.created > from + stampAt(patienceMs)
+  return (
+    first === undefined ||
+    isOver(first) ||
+    !first.allocation!.isCurrent ||
+    first.created > from + stampAt(patienceMs)
+  )
 }

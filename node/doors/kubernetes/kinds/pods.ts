@@ -36,11 +36,7 @@ export const pods: Resource = {
     ...['spec.hostNetwork', 'status.phase', 'status.podIP', 'status.nominatedNodeName'],
   ],
   columns: [
-    [
-      'Ready',
-      ({ spec, status }) =>
-        `${statusesIn(status).filter(({ ready }) => ready).length}/${spec.containers.length}`,
-    ],
+    ['Ready', readinessOf],
     ['Status', summaryOf],
     ['Restarts', restartsOf],
     age,
@@ -57,15 +53,17 @@ export const pods: Resource = {
 
 export function podsIn(state: State, scope: Scope): HeldPod[] {
   return state.once(`pods ${scope}`, () =>
-    instancesIn(state, scope).map((instance) => {
-      const { written, changed } = instance
-      return { instance, object: podOf(state, instance), written, changed }
-    }),
+    instancesIn(state, scope).map((each) => heldPod(state, each)),
   )
 }
 
+function heldPod(state: State, instance: Instance): HeldPod {
+  const { written, changed } = instance
+  return { instance, object: podOf(state, instance), written, changed }
+}
+
 export function nodeNameOf(state: State, member: string): string {
-  return state.view.node(member)?.body?.name ?? member
+  return state.node(member)?.name ?? member
 }
 
 export function isTerminating({ allocation, owner, note }: Instance): boolean {
@@ -174,9 +172,13 @@ function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, is
 /** The note makes the pod `Terminating` at once, so the next eviction counts it as gone. */
 function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
   const { owner, allocation } = held.instance
-  if (owner === undefined) return {}
+  const hidden = isForced ? noteOn(state, held, held.object.metadata, true) : []
+  if (owner === undefined) return { documents: hidden }
   if (owner.object.kind === 'Pod')
-    return { steps: [{ type: 'delete-job', job: owner.job.id, ifMatch: null, copies: null }] }
+    return {
+      documents: hidden,
+      steps: [{ type: 'delete-job', job: owner.job.id, ifMatch: null, copies: null }],
+    }
   const isHidden =
     allocation !== undefined &&
     (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
@@ -190,6 +192,10 @@ function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
 
 function statusesIn({ containerStatuses = [] }: Fields): Fields[] {
   return containerStatuses
+}
+
+function readinessOf({ spec, status }: KubeObject): string {
+  return `${statusesIn(status).filter(({ ready }) => ready).length}/${spec.containers.length}`
 }
 
 /** What `kubectl get pods` prints as the status. */

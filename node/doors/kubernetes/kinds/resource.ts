@@ -18,6 +18,8 @@ export interface Held {
 export interface Deletion {
   /** The client wants the object to be gone at once. */
   readonly isForced: boolean
+  /** What the object owns is to stay. */
+  readonly isOrphaning?: boolean
 }
 
 /** The heading, and what is printed under it. With `wide` it is printed only for `-o wide`. */

@@ -3,17 +3,23 @@
  */
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { type KubeObject, ownedBy, withMetadata } from '../objects/object.ts'
+import { type KubeObject, ownedBy, withMetadata, without } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import type { Revision } from '../store/documents.ts'
+import { asNative } from '../store/marks.ts'
 import type { Scope, State } from '../store/state.ts'
-import { type Plan, revisionAnnotation } from '../store/submit.ts'
+import { type Plan, revisionAnnotation, stepsTo } from '../store/submit.ts'
 import { revisionsOf, type Workload, workloadsIn } from '../store/workloads.ts'
-import { age, selector } from './columns.ts'
-import { replicaColumns, replicaStatus } from './controllers.ts'
+import { age, replicaColumns, selector } from './columns.ts'
 import { replicaSetOf } from './pods.ts'
 import type { Held, Resource } from './resource.ts'
-import { countPods, type HeldWorkload, heldWorkload, workloadKind } from './workload-kind.ts'
+import {
+  countPods,
+  type HeldWorkload,
+  heldWorkload,
+  replicaStatus,
+  workloadKind,
+} from './workload-kind.ts'
 
 interface HeldRevision extends HeldWorkload {
   readonly revision: Revision
@@ -37,8 +43,8 @@ export const replicaSets: Resource = {
       'it is a revision of a Deployment, so change that one',
     )
   },
-  remove: (state, held) =>
-    'revision' in held ? drop(state, held as HeldRevision) : ownSets.remove(state, held),
+  remove: (state, held, how) =>
+    'revision' in held ? drop(state, held as HeldRevision) : ownSets.remove(state, held, how),
   gone: (state, since) => (mayHaveDropped(state, since) ? undefined : []),
 }
 
@@ -120,6 +126,21 @@ function drop(state: State, { workload, revision, object }: HeldRevision): Plan 
       revisions,
       droppedAt: state.stamp,
     }),
+  }
+}
+
+/**
+ * Deletes a Deployment and leaves its pods. The job stays, and its document is that of the newest ReplicaSet from now
+ * on. A new Deployment with the old name takes it over.
+ */
+export function leaveReplicaSet(state: State, workload: Workload): Plan {
+  const revision = revisionsOf(state, workload).at(-1)!
+  const set = without(asReplicaSet(state, workload, revision), 'status')
+  const object = withMetadata(set, { creationTimestamp: revision.createdAt })
+  const { id, spec, count } = workload.job
+  return {
+    documents: state.put(id, { object, droppedAt: state.stamp }),
+    steps: stepsTo({ ...asNative(spec), count }, workload.job),
   }
 }
 

@@ -127,7 +127,7 @@ export function nativeNameOf({ namespace, name }: Named): string {
 function addressOf(state: State, named: Named): string {
   const name = nativeNameOf(named)
   const given = state.once('addresses', () => state.view.addresses()).get(name)
-  return given ?? usualAddressOf(name, rangeOf(state.view.node(state.view.self)?.body ?? {}))
+  return given ?? usualAddressOf(name, rangeOf(state.node(state.view.self) ?? {}))
 }
 
 export function servicesIn(state: State, scope: Scope): Held[] {

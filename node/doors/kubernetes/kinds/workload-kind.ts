@@ -10,13 +10,14 @@ import {
   withMetadata,
   without,
 } from '../objects/object.ts'
+import { forbidden } from '../objects/refusals.ts'
 import { type Instance, instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { type Plan, planWorkload, revisionAnnotation } from '../store/submit.ts'
 import { identityOf, type Workload, workloadsIn } from '../store/workloads.ts'
 import { isTerminating } from './pods.ts'
-import type { Held } from './resource.ts'
+import type { Deletion, Held } from './resource.ts'
 
 export interface HeldWorkload extends Held {
   readonly workload: Workload
@@ -33,7 +34,9 @@ export function workloadKind(apiVersion: string, kind: string, plural: string, s
         .map((workload) => heldWorkload(state, workload, statusOf(workload, state))),
     write: (state: State, object: KubeObject, held: Held | undefined): Plan =>
       planWorkload(state, withoutRevision(object), (held as HeldWorkload | undefined)?.workload),
-    remove(_: State, held: Held): Plan {
+    remove(_: State, held: Held, { isOrphaning }: Deletion): Plan {
+      const why = 'its pods cannot stay without it, so leave out --cascade=orphan'
+      if (isOrphaning) throw forbidden({ apiVersion, kind, plural }, held.object.metadata.name, why)
       const job = (held as HeldWorkload).workload.job.id
       return { steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] }
     },
@@ -107,4 +110,8 @@ export function countUpdated(state: State, workload: Workload): number {
 
 export function observedBy({ object, isBehind }: Workload): { observedGeneration: number } {
   return { observedGeneration: object.metadata.generation - (isBehind ? 1 : 0) }
+}
+
+export function replicaStatus(workload: Workload, state: State): Fields {
+  return { ...observedBy(workload), ...countPods(state, workload) }
 }

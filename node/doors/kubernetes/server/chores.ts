@@ -56,8 +56,11 @@ export class Chores {
     const jobs = Map.groupBy(state.view.jobIds(), namespaceOf)
     const versionOf = (id: string) =>
       [kinds.spec, kinds.count].map((kind) => state.view.record(kind.key(id))?.counter)
+    const written = [...jobs].filter(
+      ([namespace]) => documents.has(namespace) || before.has(namespace),
+    )
     this.#looked = new Map(
-      [...jobs].map(([namespace, inIt]) => {
+      written.map(([namespace, inIt]) => {
         const print = printOfValue(
           documents.get(namespace)?.map(({ name, stamp }) => [name, stamp]) ?? [],
         )
@@ -98,6 +101,8 @@ function namespaceOfDocument(name: string): string | undefined {
 function litterOf(state: State, store: Store): Correction[] {
   const allocations = new Set(state.view.allocations().map(({ body }) => uidOf(body.id)))
   const runs = new Set(runsIn(state, undefined).map(({ object }) => keyOf(namedBy(object))))
+  // A job may be stopped at one agent while its document is written at another.
+  const isStopped = (job: string) => state.view.record(kinds.spec.key(job))?.body === null
   const litter = [
     ...state
       .stored('pods', undefined)
@@ -105,6 +110,7 @@ function litterOf(state: State, store: Store): Correction[] {
     ...state
       .stored('runs', undefined)
       .filter((note) => !runs.has(keyOf(namedBy(note.content().object)))),
+    ...[...state.documents.values()].filter(({ name }) => !name.includes(':') && isStopped(name)),
     ...store.documents.strayParts,
   ]
   const old = litter.filter(({ stamp }) => stamp < stampAt(state.now - litterAgeMs))

@@ -1,7 +1,7 @@
 /** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
 import { requireBudget } from '../kinds/budgets.ts'
 import { permanentNamespaces } from '../kinds/namespaces.ts'
-import type { Held } from '../kinds/resource.ts'
+import type { Deletion, Held } from '../kinds/resource.ts'
 import { currentResources } from '../kinds/resources.ts'
 import { type Fields, timeAt, withMetadata, without } from '../objects/object.ts'
 import { forbidden, groupOf, notAllowed, refusedByCore } from '../objects/refusals.ts'
@@ -86,22 +86,20 @@ async function remove(call: Call, state: State, held: Held, options: Fields): Pr
   if (resource.remove === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be deleted`)
   requireVersion(call, state, held, options.preconditions ?? {})
-  if ('workload' in held && (options.propagationPolicy === 'Orphan' || options.orphanDependents))
-    throw forbidden(
-      resource,
-      name,
-      'its pods cannot stay without it, so leave out --cascade=orphan',
-    )
   const isDry = isDryRun(call, options.dryRun)
-  const plan = planOf(call, state, held, options.gracePeriodSeconds === 0)
+  const isOrphaning = options.propagationPolicy === 'Orphan' || options.orphanDependents
+  const plan = planOf(call, state, held, {
+    isForced: options.gracePeriodSeconds === 0,
+    isOrphaning,
+  })
   if (resource.kind === 'Namespace') await empty(call, name, isDry)
   warn(call, await commit(call, name, plan, isDry))
 }
 
 /** An object with finalizers is only marked. The write that takes the last one away deletes it. */
-function planOf({ resource }: Call, state: State, held: Held, isForced: boolean): Plan {
+function planOf({ resource }: Call, state: State, held: Held, how: Deletion): Plan {
   const { finalizers, deletionTimestamp } = held.object.metadata
-  if (finalizers === undefined) return resource.remove!(state, held, { isForced })
+  if (finalizers === undefined) return resource.remove!(state, held, how)
   if (deletionTimestamp !== undefined) return {}
   const marked = withMetadata(without(held.object, 'status'), {
     deletionTimestamp: timeAt(state.now),

@@ -6,9 +6,10 @@ import { stampAt } from '../../../../protocol/base/id.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { ServiceSpec } from '../../../../protocol/records/job/service.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { type Fields, type KubeObject, templateIn } from '../objects/object.ts'
+import { type Fields, type KubeObject, namedBy, templateIn, without } from '../objects/object.ts'
 import { selects } from '../objects/selectors.ts'
 import { StatusError } from '../schema/status-error.ts'
+import { documentOf } from './documents.ts'
 import { isTranslation, printOfValue, selectedTag } from './marks.ts'
 import type { State } from './state.ts'
 import { asItRuns, type Plan, stepsTo, translateWhole } from './submit.ts'
@@ -48,9 +49,8 @@ function partsOf({ services, volumes, update, slotAddresses, singleton }: JobSpe
 
 function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: string[] } {
   const { job, object, content } = workload
-  if (!isTranslation(job.spec)) return withServices(state, workload)
-  // Its document is still on the way.
-  if (content === undefined) return { job: job.spec, warnings: [] }
+  if (lacksService(state, workload)) return { job: job.spec, warnings: [] }
+  if (content === undefined || !isTranslation(job.spec)) return withServices(state, workload)
   try {
     return {
       job: translateWhole(state, asItRuns(state, object, workload), job.spec).job,
@@ -63,6 +63,15 @@ function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: s
       warnings: [`the job ${job.id} stays as it is, because now ${error.message}`],
     }
   }
+}
+
+/** Whether the job has a Service of which this agent has not heard yet, not even of its deletion. */
+function lacksService(state: State, { job, object }: Workload): boolean {
+  const keyOf = (name: string) =>
+    kinds.document.key(documentOf('services', { ...namedBy(object), name }))
+  return job.spec.services.some(
+    ({ name, tags }) => tags.includes(selectedTag) && state.stampOf(keyOf(name)) === 0,
+  )
 }
 
 /** A native job keeps its tasks, so a Service can lead only to ports that it has. */
@@ -97,6 +106,15 @@ function offerOf(
       `the Service ${metadata.name} does not lead to the job ${job.id}, which has no port ` +
       `${targetPort}: name one of its ports`
     )
+  const had = job.services.find((each) => each.name === metadata.name && each.port === port.name)
+  if (had !== undefined && spec.clusterIP === 'None') return had
   const affinity = spec.sessionAffinity === 'ClientIP' && { sessionAffinity: 'client-ip' as const }
-  return { name: metadata.name, port: port.name, listen, ...affinity, tags: [selectedTag] }
+  return {
+    ...(had && without(had, 'sessionAffinity')),
+    name: metadata.name,
+    port: port.name,
+    listen,
+    ...affinity,
+    tags: [selectedTag],
+  }
 }

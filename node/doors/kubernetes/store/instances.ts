@@ -3,9 +3,9 @@
  * a label, is a note beside it: a document that is deleted when the allocation is forgotten.
  */
 import { hex32 } from '../../../../protocol/base/hash.ts'
-import { type JobId, millisOf, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
-import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { isEnded, isProven } from '../../../../protocol/records/allocation.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { allocationIdOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -52,6 +52,7 @@ export function instancesOf(state: State, owner: Workload): Instance[] {
     const born = bornOf(state, owner.job.id)
     const placed = allocationsOf(state, owner.job.id).flatMap((each) => {
       const isOfThis = each.body.createdStamp > born
+      if (!isOfThis && owner.object.kind === 'Pod') return []
       return instanceOf(state, isOfThis ? owner : undefined, each) ?? []
     })
     const shown = placed.filter(({ note }) => !note?.isHidden)
@@ -66,11 +67,11 @@ function distinct(instances: readonly Instance[]): Instance[] {
   return [...Map.groupBy(instances, keyOf).values()].map((alike) => alike[0]!)
 }
 
+/** Without those of the job's runs. */
 export function allocationsOf(state: State, job: JobId): readonly AllocationView[] {
-  const all = state.once('allocations', () =>
-    Map.groupBy(state.view.allocations(), ({ body }) => body.job),
+  return state.once(`allocations ${job}`, () =>
+    state.view.allocations({ job }).filter(({ body }) => body.job === job),
   )
-  return all.get(job) ?? []
 }
 
 export function isOver({ allocation }: Pick<Instance, 'allocation'>): boolean {
@@ -96,13 +97,15 @@ function endedOf(
 
 /** The allocations of stopped jobs, while they end. */
 function orphansIn(state: State, scope: Scope): Instance[] {
-  const ending = state.view
-    .allocations()
-    .filter((each) => isIn(scope, each.body.job) && !isOver({ allocation: each }))
-  const orphans = ending.filter(
-    ({ body }) => !state.view.record(kinds.spec.key(jobOfRun(body.job)))?.body,
-  )
-  return orphans.flatMap((each) => instanceOf(state, undefined, each) ?? [])
+  const stopped = state
+    .once('stopped', () => state.view.stoppedJobIds())
+    .filter((id) => isIn(scope, id))
+  const ending = stopped
+    .flatMap((job) => state.view.allocations({ job }))
+    .filter((allocation) => !isOver({ allocation }))
+  return ending
+    .flatMap((each) => instanceOf(state, undefined, each) ?? [])
+    .filter(({ note }) => !note?.isHidden)
 }
 
 /** Undefined if nobody knows any more what it ran. */
@@ -137,11 +140,9 @@ interface Place {
 function withNote(state: State, owner: Workload | undefined, job: JobSpec, place: Place) {
   const named = nameOf(job, place)
   const origin = originOf(job)
-  if (origin?.kind === 'Pod') {
-    const written = owner?.written ?? 0
-    return { ...named, owner, job, slot: place.slot, uid: origin.uid, note: undefined, written }
-  }
-  const uid = uidOf(place.id)
+  const uid = origin?.kind === 'Pod' ? origin.uid : uidOf(place.id)
+  if (owner?.object.kind === 'Pod')
+    return { ...named, owner, job, slot: place.slot, uid, note: undefined, written: owner.written }
   const stored = state.documents.get(documentOf('pods', named))
   const note = stored?.content().object.metadata.uid === uid ? stored.content() : undefined
   return { ...named, owner, job, slot: place.slot, uid, note, written: note ? stored!.stamp : 0 }
@@ -157,30 +158,74 @@ export function waitingPlace(job: JobId, slot: number): Place {
   return { id: allocationIdOf(job, slot, hex32(slot)), slot }
 }
 
-function waitingOf(state: State, owner: Workload, shown: readonly Instance[], all: readonly Instance[]): Instance[] {
+function waitingOf(
+  state: State,
+  owner: Workload,
+  shown: readonly Instance[],
+  all: readonly Instance[],
+): Instance[] {
   const { job, object } = owner
   if (object.kind === 'Pod') return shown.length > 0 ? [] : waitingIn(state, owner, 0, [])
-  if (job.waiting === 0 || job.spec.type === 'system') return []
+  if (job.spec.type === 'system') return []
+  if (job.waiting === 0) return successorOf(state, owner, shown)
   const isBatch = job.spec.type === 'batch'
-  const holding = shown.filter(({ allocation }) => allocation!.state !== (isBatch ? 'failed' : 'stopping'))
+  const holding = shown.filter(
+    ({ allocation }) => allocation!.state !== (isBatch ? 'failed' : 'stopping'),
+  )
   const taken = new Set(holding.map(({ slot }) => slot))
   const free = [...Array(job.count).keys()].filter((slot) => !taken.has(slot))
-  const room = Math.min(waitingShown, (job.spec.batch?.parallelism ?? job.count) - job.live, job.waiting)
+  const room = Math.min(
+    waitingShown,
+    (job.spec.batch?.parallelism ?? job.count) - job.live,
+    job.waiting,
+  )
   const bySlot = Map.groupBy(all, ({ slot }) => slot)
-  return free.slice(0, Math.max(0, room)).flatMap((slot) => waitingIn(state, owner, slot, bySlot.get(slot) ?? []))
+  return free
+    .slice(0, Math.max(0, room))
+    .flatMap((slot) => waitingIn(state, owner, slot, bySlot.get(slot) ?? []))
 }
 
-/** `earlier` are the allocations that the slot has had. While one of them stops, it is certain that the slot waits. */
-function waitingIn(state: State, owner: Workload, slot: number, earlier: readonly Instance[]): Instance[] {
+/** A roll-out that starts the new pod first may find no room for it, while all slots have their old pods. */
+function successorOf(state: State, owner: Workload, shown: readonly Instance[]): Instance[] {
+  const { deployment, activeSpec } = owner.job
+  const isStuck = deployment?.state === 'running' || deployment?.state === 'failed'
+  const [updated, old] = [true, false].map((isCurrent) =>
+    shown.filter(({ allocation }) => allocation!.isCurrent === isCurrent),
+  )
+  const isUnderWay =
+    shown.some(({ allocation }) => allocation!.state === 'stopping') ||
+    updated!.some(({ allocation }) => !isProven(allocation!.body))
+  const next = old!.find(({ slot }) => !updated!.some((each) => each.slot === slot))
+  if (!isStuck || isUnderWay || next === undefined || activeSpec.update.order !== 'start-first')
+    return []
+  const latest = updated!.toSorted((a, b) => a.changed - b.changed)
+  return waitingIn(state, owner, next.slot, latest)
+}
+
+/** The slot waits since the last of `earlier` has changed. While that one stops, it is certain that it does. */
+function waitingIn(
+  state: State,
+  owner: Workload,
+  slot: number,
+  earlier: readonly Instance[],
+): Instance[] {
   const { job, object } = owner
   const found = withNote(state, owner, job.activeSpec, waitingPlace(job.id, slot))
   // A pod that waits cannot be stopped. Whoever deletes it gets another one, which waits under the same name.
   const isDeleted = found.note?.object.metadata.deletionTimestamp !== undefined
   const wanted = job.spec.run === undefined ? state.stampOfJob(job.id) : owner.written
   const created = Math.max(wanted, earlier.at(-1)?.changed ?? 0, isDeleted ? found.written : 0)
-  const isCertain = object.kind === 'Pod' || earlier.at(-1)?.allocation!.state === 'stopping'
+  const isCertain = object.kind === 'Pod' || earlier.at(-1)?.allocation?.state === 'stopping'
   const shownAt = isCertain ? created : created + stampAt(patienceMs)
   if (!isCertain && state.stamp < shownAt) return []
   const renewed = isDeleted && { note: undefined, uid: uidOf(`${found.uid} ${found.written}`) }
-  return [{ ...found, ...renewed, allocation: undefined, created, changed: Math.max(found.written, shownAt) }]
+  return [
+    {
+      ...found,
+      ...renewed,
+      allocation: undefined,
+      created,
+      changed: Math.max(found.written, shownAt),
+    },
+  ]
 }

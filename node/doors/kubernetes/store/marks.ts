@@ -5,23 +5,47 @@
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { type Fields, type KubeObject, without } from '../objects/object.ts'
+import {
+  type Fields,
+  type KubeObject,
+  type Labels,
+  templateIn,
+  without,
+} from '../objects/object.ts'
 import { isObject } from '../schema/json.ts'
 import { jobIdOf } from '../translate/names.ts'
 import { namespaceOf } from './state.ts'
 
 const [ofObject, ofTemplate, ofJob] = ['kubernetes.object', 'kubernetes.template', 'kubernetes.job']
 
+/** A job has up to 64 labels. */
+const labelsMax = 48
+
 export const markNames = [ofObject, ofTemplate, ofJob]
 
 /** The tag of those services of a job that it has because a Service selects it. */
-export const selectedTag = 'kubernetes'
+export const selectedTag = 'kubernetes-selector'
 
-export function withMarks(job: JobSpec, { kind, metadata }: KubeObject, hash: string): JobSpec {
+export function withMarks(job: JobSpec, object: KubeObject, hash: string): JobSpec {
+  const { kind, metadata } = object
   const marks = { [ofObject]: `${kind} ${metadata.name} ${metadata.uid}`, [ofTemplate]: hash }
   const services = job.services.map((each) => ({ ...each, tags: [selectedTag] }))
-  const marked = { ...job, services, labels: { ...job.labels, ...marks } }
+  const marked = { ...job, services, labels: { ...job.labels, ...labelsOfPods(object), ...marks } }
   return { ...marked, labels: { ...marked.labels, [ofJob]: printOf(marked) } }
+}
+
+/**
+ * Pods keep their labels while they end, when the document is gone with the job. Labels that begin with `package` would
+ * make the job a part of a package.
+ */
+function labelsOfPods(object: KubeObject): Labels {
+  const all = Object.entries<string>(templateIn(object).metadata.labels ?? {})
+  return Object.fromEntries(all.filter(([key]) => !key.startsWith('package')).slice(0, labelsMax))
+}
+
+/** Returns a job that counts as changed from another side, so that it is never translated as a whole again. */
+export function asNative(job: JobSpec): JobSpec {
+  return { ...job, labels: without(job.labels, ofJob) }
 }
 
 /** Undefined for a native job, also for a copy of a translated one under another id. */

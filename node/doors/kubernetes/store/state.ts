@@ -2,12 +2,19 @@
  * The cluster at one moment, for one request. All objects are computed from it, so no agent knows anything of them that
  * the others do not. It must not be used after an `await`, because the view goes on.
  */
-import { type JobId, type Millis, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import {
+  type JobId,
+  type MemberId,
+  type Millis,
+  type Stamp,
+  stampAt,
+} from '../../../../protocol/base/id.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import type { RecordKind } from '../../../../protocol/records/kind.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { type Content, type Documents, parseDocumentName, type Stored } from './documents.ts'
 
@@ -46,6 +53,10 @@ export class State {
   /** Returns the changes that store this content. With null they delete the document. */
   put(document: string, content: Content | null): DocumentChange[] {
     return this.#codec.changes(document, content, this.documents.get(document))
+  }
+
+  node(member: MemberId): NodeBody | undefined {
+    return this.once(`node ${member}`, () => this.view.node(member)?.body)
   }
 
   /** When the key was last written or deleted, or 0. */

@@ -18,7 +18,14 @@ import { templateHash } from '../translate/names.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
 import type { State } from './state.ts'
-import { revisionsOf, scalableKinds, translate, type Workload, withRevision } from './workloads.ts'
+import {
+  revisionsOf,
+  scalableKinds,
+  translate,
+  type Workload,
+  withRevision,
+  workloadsIn,
+} from './workloads.ts'
 
 /** What a request changes. `documents` and `steps` are written in one batch. */
 export interface Plan {
@@ -39,20 +46,26 @@ export function sentenceOf({ path, message }: Remark): string {
 export function planWorkload(state: State, object: KubeObject, held: Workload | undefined): Plan {
   const running = asItRuns(state, object, held)
   const { job, warnings } =
-    held === undefined || isTranslation(held.job.spec)
+    held === undefined || (held.content !== undefined && isTranslation(held.job.spec))
       ? translateWhole(state, running, held?.job.spec)
       : translateChange(state, running, held)
-  if (held === undefined && state.view.job(job.id) !== undefined) {
-    const message = `cannot be used, as the job ${job.id} is another kind of workload: choose another name`
-    throw invalid(object, object.metadata.name, [{ path: 'metadata.name', message }])
-  }
+  const replaced = held ?? adopted(state, object, job.id)
   const content = contentOf(state, object, running, hashOf(job), held)
   return {
     documents: state.put(job.id, content),
-    steps: stepsTo(job, held?.job),
+    steps: stepsTo(job, replaced?.job),
     after: pauses(job.id, object, held?.object),
     warnings: warnings.map(sentenceOf),
   }
+}
+
+/** Returns what a deleted Deployment has left under this id, if anything. Throws 422 if something else has the id. */
+function adopted(state: State, object: KubeObject, id: string): Workload | undefined {
+  const other = workloadsIn(state, object.metadata.namespace).find(({ job }) => job.id === id)
+  if (other === undefined || (object.kind === 'Deployment' && other.object.kind === 'ReplicaSet'))
+    return other
+  const message = `cannot be used, as the job ${id} is a ${other.object.kind}: choose another name`
+  throw invalid(object, object.metadata.name, [{ path: 'metadata.name', message }])
 }
 
 /** A Deployment that is paused keeps a new template in its document until it is resumed. */
