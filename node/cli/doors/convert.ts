@@ -7,10 +7,10 @@ import { allNotes, type Conversion } from '../../doors/conversion.ts'
 import { nativeFile } from '../../doors/native-file.ts'
 import { convertNomad } from '../../doors/nomad/convert.ts'
 import { formatOfText } from '../../job-file/other-formats.ts'
-import { lookAtLocalImage } from '../../runtime/docker/images/facts.ts'
 import { collect, print } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 import { readInput } from '../job-file.ts'
+import { localImages } from './images.ts'
 import {
   linesOf,
   type ProjectFlags,
@@ -53,17 +53,11 @@ async function convert(file: string, text: string, options: ConvertOptions): Pro
   return readable(() => convertNomad({ file, text, directory: dirname(resolve(file)), variables }))
 }
 
-/** The engine of this machine may know which ports the images expose. Nothing is pulled or built for that. */
+/** The engine of this machine may know which ports the images expose. */
 async function convertCompose(flags: ProjectFlags): Promise<Conversion> {
   const project = await projectOf(flags)
-  const looks = translateStack(project).jobs.map(async ({ service, image }) => {
-    const facts = await lookAtLocalImage(image.name, process.env.DOCKER_HOST)
-    return facts === undefined ? [] : [[service, facts] as const]
-  })
-  return translateStack(project, {
-    images: new Map((await Promise.all(looks)).flat()),
-    isByHand: true,
-  })
+  const images = await localImages(translateStack(project).jobs)
+  return translateStack(project, { images, isByHand: true })
 }
 
 async function convertKubernetes(file: string, text: string): Promise<Conversion> {

@@ -1,5 +1,6 @@
 /** `down` stops all jobs of a stack, and deletes its data only if it is told to. */
 import { type Command, Option } from 'commander'
+import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
@@ -58,33 +59,46 @@ async function targetOf(options: DownOptions): Promise<Target> {
 }
 
 async function down(client: Client, stack: Target, options: DownOptions): Promise<void> {
-  const ids = (await jobsOfStack(client, stack)).map(({ id }) => id)
+  const jobs = await jobsOfStack(client, stack)
   const shared = await recall(client, stack)
   const lines = describe(await volumesOf(client, stack), shared)
-  // As in Compose, a script that says `--volumes` means it.
-  const asks =
-    options.volumes &&
-    !options.yes &&
-    lines.length > 0 &&
-    process.stdin.isTTY &&
-    process.stderr.isTTY
-  if (
-    asks &&
-    !(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all that is in them?'))
-  )
-    throw new CommandFailure('nothing was changed')
-  if (ids.length === 0) print(`the stack ${stack.name} has no jobs\n`)
-  for (const id of ids) {
-    await client.ask({ method: 'DELETE', path: jobPath(id) })
-    print(`${id} is stopped\n`)
-  }
-  if (ids.length > 0 && (options.wait !== false || options.volumes))
-    await waitUntilStopped(client, stack.name, ids, options.timeout)
+  if (options.volumes && !options.yes) await agreeToDelete(lines)
+  if (jobs.length === 0) print(`the stack ${stack.name} has no jobs\n`)
+  await stopInOrder(client, stack, jobs, options)
   await deleteSecrets(client, stack)
   if (options.volumes) await deleteVolumes(client, await volumesOf(client, stack), shared)
   else if (lines.length > 0) print('its volumes stay; `starling down --volumes` deletes them\n')
   if (options.volumes || shared.volumes.length === 0)
     await remember(client, stack, shared, { node: undefined, volumes: [] })
+}
+
+/** A person is always asked. As in Compose, a script that says `--volumes` means it. */
+async function agreeToDelete(lines: readonly string[]): Promise<void> {
+  if (lines.length === 0 || !process.stdin.isTTY || !process.stderr.isTTY) return
+  if (!(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all that is in them?')))
+    throw new CommandFailure('nothing was changed')
+}
+
+/** A service may need its database to end well, so that stops after it. */
+async function stopInOrder(
+  client: Client,
+  stack: Target,
+  jobs: readonly Job[],
+  options: DownOptions,
+) {
+  for (let left = jobs; left.length > 0; ) {
+    const awaited = left.flatMap(({ spec }) => awaitedBy(spec))
+    const free = left.filter(({ id }) => !awaited.includes(id))
+    // Jobs from the two sides of a partition can wait for each other.
+    const ids = (free.length > 0 ? free : left).map(({ id }) => id)
+    for (const id of ids) {
+      await client.ask({ method: 'DELETE', path: jobPath(id) })
+      print(`${id} is stopped\n`)
+    }
+    if (options.wait !== false || options.volumes)
+      await waitUntilStopped(client, stack.name, ids, options.timeout)
+    left = left.filter(({ id }) => !ids.includes(id))
+  }
 }
 
 /** The labels of a job tell whose it is, also for an hour after it has stopped. Later only the file does. */

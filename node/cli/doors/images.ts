@@ -47,6 +47,15 @@ export async function prepareImages(jobs: readonly StackJob[], work: ImageWork) 
   )
 }
 
+/** Resolves with what the engine of this machine knows of the images, by service. Nothing is pulled or built. */
+export async function localImages(jobs: readonly StackJob[]): Promise<Map<string, KnownImage>> {
+  const looks = jobs.map(async ({ service, image }) => {
+    const facts = await lookAtLocalImage(image.name, process.env.DOCKER_HOST)
+    return facts === undefined ? [] : [[service, facts] as const]
+  })
+  return new Map((await Promise.all(looks)).flat())
+}
+
 async function fromThisMachine(
   image: WantedImage,
   work: ImageWork,

@@ -17,7 +17,7 @@ import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
-import { prepareImages } from './images.ts'
+import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
 
 export interface StackFlags {
@@ -32,6 +32,8 @@ export interface PreparedStack {
   readonly jobs: readonly (StackJob & WrittenJob)[]
   /** The jobs of services that the file no longer has. */
   readonly orphans: readonly string[]
+  /** Its batches that have failed. As in Compose, `up` tries them again. */
+  readonly failed: readonly string[]
   readonly home: Home
   readonly remembered: Remembered
   readonly nodes: readonly Node[]
@@ -65,19 +67,19 @@ export async function prepareStack(
   const { jobs: first } = accepted(translateStack(project, around))
   requireHome(home, first)
   const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
-  const images = await prepareImages(first, {
-    ...work,
-    node: enginesAmong(nodes, cluster)[0]?.name,
-  })
+  const node = enginesAmong(nodes, cluster)[0]?.name
+  const images = new Map([
+    ...(await imagesOfOthers(project)),
+    ...(await prepareImages(first, { ...work, node })),
+  ])
   const stack = accepted(translateStack(project, { ...around, images }))
   const warnings = [
     ...linesOf(allNotes(stack)),
     ...warningsOfCluster(stack, cluster, around.isLoopback),
+    ...warningsOfHome(stack, home, remembered),
+    ...(await warningsOfVolumes(client, project, stack, remembered)),
   ]
-  for (const line of [...warnings, ...warningsOfHome(stack, home, remembered)])
-    tell(`warning: ${line}`)
-  for (const line of await warningsOfVolumes(client, project, stack, remembered))
-    tell(`warning: ${line}`)
+  for (const line of warnings) tell(`warning: ${line}`)
   const services = project.document.get('services')!.entries()
   const isOrphan = ({ id, spec }: Job) =>
     !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
@@ -89,10 +91,19 @@ export async function prepareStack(
     project,
     jobs,
     orphans: present.filter(isOrphan).map(({ id }) => id),
+    failed: present.flatMap(({ id, type, state }) =>
+      type === 'batch' && state === 'failed' ? id : [],
+    ),
     home,
     remembered,
     nodes,
   }
+}
+
+/** The image of a service that was not asked for may name a port of one that was. */
+async function imagesOfOthers(project: Project) {
+  const wanted = project.enabled.filter((name) => !project.wanted.includes(name))
+  return wanted.length === 0 ? [] : await localImages(translateStack({ ...project, wanted }).jobs)
 }
 
 function accepted(stack: TranslatedStack): TranslatedStack {

@@ -63,6 +63,18 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   const needsConsent = changed.length + stack.orphans.length > 0 && !options.yes && !options.replace
   if (needsConsent && !(await isConfirmed(planOf(changed, stack), 'Change the stack?')))
     throw new CommandFailure('nothing was changed')
+  await apply(client, stack, plans, options)
+  if (!options.wait) return
+  for (const plan of plans) await waitForService(client, plan, stack, options)
+  if (!options.json) print(await showPublished(client, stack))
+}
+
+async function apply(
+  client: Client,
+  stack: PreparedStack,
+  plans: readonly Plan[],
+  options: UpOptions,
+) {
   const say = (line: string) => options.json || print(`${line}\n`)
   await settleIn(client, stack)
   const outdated = await setSecrets(client, stack)
@@ -72,18 +84,23 @@ export async function up(client: Client, options: UpOptions, services: readonly 
     say(`${id} is stopped`)
   }
   for (const [i, plan] of plans.entries()) {
-    const { job } = stack.jobs[i]!
+    const given = stack.jobs[i]!
     // A new job waits by itself. A new version does not, and would run before the migration that it comes after.
     if (plan.effect === 'change' && options.wait)
-      for (const id of awaitedBy(job as Partial<JobSpec>)) await waitForJob(client, id, options)
-    await submit(client, stack.jobs[i]!, plan, options)
-    if (!outdated.includes(plan.job) || plan.replaces || plan.type === 'batch') continue
+      for (const id of awaitedBy(given.job as Partial<JobSpec>))
+        await waitForJob(client, id, options)
+    const isRepeated = stack.failed.includes(plan.job) && plan.effect === 'none'
+    await submit(client, given, isRepeated ? await planAnew(client, given) : plan, options)
+    if (!outdated.includes(plan.job) || plan.replaces) continue
     await client.ask({ method: 'POST', path: `${jobPath(plan.job)}/restart` })
     say(`${plan.job} is restarted, since one of its secrets has changed`)
   }
-  if (!options.wait) return
-  for (const plan of plans) await waitForService(client, plan, stack, options)
-  if (!options.json) print(await showPublished(client, stack))
+}
+
+/** The same batch is new work only after a stop. */
+async function planAnew(client: Client, given: PreparedStack['jobs'][number]): Promise<Plan> {
+  await client.ask({ method: 'DELETE', path: jobPath(String(given.job.id)) })
+  return inStack((await askPlans(client, [given]))[0]!, given)
 }
 
 function planOf(plans: readonly Plan[], { orphans }: PreparedStack): string {

@@ -15,14 +15,31 @@ export interface GivenFile {
   readonly target: string
   /** With placeholders. */
   readonly text: string
+  readonly mode?: number | undefined
   /** What has to be set before the job starts. */
   readonly secret?: { readonly name: string; readonly value: string }
 }
 
 export function filesOf({ field, stack }: Service): GivenFile[] {
   return (['secrets', 'configs'] as const).flatMap((kind) =>
-    (field.get(kind)?.items() ?? []).flatMap((item) => fileOf(stack, kind, item) ?? []),
+    (field.get(kind)?.items() ?? []).flatMap((item) => {
+      const file = fileOf(stack, kind, item)
+      return file === undefined ? [] : [{ ...file, mode: item.isMap ? modeOf(item) : undefined }]
+    }),
   )
+}
+
+/** The file belongs to root, so a mode that is meant for another owner would lock the service out. */
+function modeOf(item: Field): number | undefined {
+  const field = item.get('mode')
+  const mode = field?.as('a mode such as 0440', (text) =>
+    /^0o?[0-7]+$/.test(text)
+      ? Number.parseInt(text.replace('o', ''), 8)
+      : Number(text) || undefined,
+  )
+  if (mode === undefined) return undefined
+  if ((mode & 0o004) === 0) field!.warn('All users of the container may read this file.')
+  return mode & 0o111 ? 0o555 : 0o444
 }
 
 function fileOf(stack: Stack, kind: 'secrets' | 'configs', field: Field): GivenFile | undefined {

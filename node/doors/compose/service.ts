@@ -58,7 +58,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
   const published = ports.filter((_, i) => isPublished[i]).map((port) => port.name)
   return {
     job,
-    isAtHome: home.constraints.length > 0,
+    isAtHome: home.isAtHome ?? false,
     whereabouts: home.whereabouts,
     published,
     hasInnerPorts: published.length < ports.length,
@@ -75,9 +75,9 @@ function dockerOf(service: ReadService) {
     ...containerOf(service),
     volumes: storage.seen,
     ...{ mounts: storage.mounts, tmpfs: storage.tmpfs },
-    directories: files.map(({ target, text }) => {
+    directories: files.map(({ target, text, mode }) => {
       const name = basename(target)
-      return { target, subPath: name, files: [{ as: name, text }] }
+      return { target, subPath: name, files: [pruned({ as: name, text, mode })] }
     }),
   }
 }
@@ -89,7 +89,7 @@ type Local = ReadService['storage']['local']
  * the file names is taken to have the data.
  */
 function homeOf(
-  { name, stack: { home } }: ReadService,
+  { name, storage, stack: { home } }: ReadService,
   type: string | undefined,
   local: Local,
   given: readonly { attribute: string; operator: string; value: string }[],
@@ -105,8 +105,18 @@ function homeOf(
     local[0]!.field.remark(`Add a constraint on node.name for the node that has ${what}.`)
     return { constraints: [] }
   }
+  const [volume] = storage.engineVolumes
+  if (volume !== undefined && home !== undefined && node !== home)
+    local[0]!.field.refuse(
+      `The volume ${volume} is on ${home}, and a constraint keeps ${name} on ${node}. Leave that out, ` +
+        `or say --node ${node}.`,
+    )
   const constraints = named ? [] : [{ attribute: 'node.name', operator: '=', value: node }]
-  return { constraints, whereabouts: `${name} stays on the node ${node}, which has ${what}.` }
+  return {
+    constraints,
+    isAtHome: node === home,
+    whereabouts: `${name} stays on the node ${node}, which has ${what}.`,
+  }
 }
 
 function restartOf(

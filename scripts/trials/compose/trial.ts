@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Job } from '../../../node/api/jobs.ts'
+import { image } from '../../../test/node/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
 import { StackBed, step } from './bed.ts'
@@ -30,6 +31,9 @@ export async function tryCompose(): Promise<boolean> {
     await step('a change is shown first, and replaces only what it is about', () => changes(bed))
     await step('a profile adds a service, and one that has left the file is stopped', () =>
       prunes(bed),
+    )
+    await step('a batch that has failed is named, and tried again by the next up', () =>
+      repeats(bed),
     )
     await step('the data is still there after down and up', () => keepsData(bed))
     await step('down --volumes leaves nothing', () => leavesNothing(bed))
@@ -134,8 +138,22 @@ async function prunes(bed: StackBed): Promise<void> {
   assert.equal(await hasDebug(), false)
 }
 
+async function repeats(bed: StackBed): Promise<void> {
+  const seed = `{ image: '${image}', command: test -e /log/seed, volumes: [./log:/log], restart: 'no' }`
+  const awaiting = '{ depends_on: { seed: { condition: service_completed_successfully } } }'
+  bed.write({ 'compose.override.yaml': `services: { seed: ${seed}, web: ${awaiting} }\n` })
+  const failed = await bed.run([program, 'up', '--yes'])
+  assert.match(failed.err, /my-shop\/seed has failed/)
+  assert.notEqual(failed.code, 0)
+  bed.write({ 'log/seed': '' })
+  await bed.starling('up --yes')
+}
+
 async function keepsData(bed: StackBed): Promise<void> {
-  assert.match(await bed.starling('down'), /its volumes stay/)
+  assert.match(
+    await bed.starling('down'),
+    /web is stopped[\s\S]*my-db is stopped[\s\S]*its volumes stay/,
+  )
   assert.deepEqual(await running(bed), [])
   await bed.starling('up')
   assert.equal(await bed.inside(db, 'cat /var/db/table'), 'row')

@@ -230,6 +230,11 @@ stacks('a volume belongs to its job, unless several containers have it or have h
   ]
   for (const { job } of shared)
     assert.equal([job.job.volumes, job.engineVolumes, job.isAtHome], [undefined, ['shop_v'], true])
+  const elsewhere = `${own}, scale: 2, deploy: { placement: { constraints: [node.hostname == n2] } }`
+  assert.match(
+    stackWith(elsewhere, '', top).notes.find(({ isRefusal }) => isRefusal)!.text,
+    '--node n2',
+  )
   const external = stackWith(own, '', 'volumes: { v: { external: true } }').job
   assert.equal([at(external.job, `${docker}.mounts.0.source`), external.engineVolumes], ['v', []])
 })

@@ -61,6 +61,17 @@ testDocker(
   }),
 )
 
+testDocker(
+  'an image that somebody asks about is pulled only if that is allowed',
+  withAgent(async ({ runtime }) => {
+    const host = await startRegistry(['asked'])
+    configure(JSON.stringify({ auths: { [`https://${host}`]: { auth: login } } }))
+    const lookAt = (mayPull: boolean) => runtime.engine!.lookAtImage(`${host}/asked`, mayPull)
+    assert.is((await failureOf(lookAt(false))).code, 'image-missing')
+    assert.is((await lookAt(true)).isFromRegistry, true)
+  }),
+)
+
 testDocker('a stored login goes only to its own registry, and no message quotes it', async () => {
   const { IndexServerAddress } = await docker().info()
   const config = {
