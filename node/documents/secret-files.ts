@@ -60,11 +60,14 @@ export class SecretFiles {
     return links
   }
 
-  /** Returns where the `directories` of a container go. */
-  placeOfDirectories(ref: TaskRef): string {
+  /** Makes room for the `directories` of a container that is about to start. */
+  makeRoomForDirectories(ref: TaskRef): void {
     this.#requireMemory()
     this.#makeRoot()
     mkdirSync(this.#directoryOf(ref), { recursive: true, mode: 0o700 })
+  }
+
+  placeOfDirectories(ref: TaskRef): string {
     return join(this.#directoryOf(ref), 'directories')
   }
 

@@ -20,10 +20,10 @@ export function prepareDirectories(root: string, placed: PlacedTask): VolumeMoun
   })
 }
 
-/** Brings those up to date that follow changes. */
+/** Brings those up to date that follow changes. A task that has just ended has none any more. */
 export function updateDirectories(root: string, placed: PlacedTask): void {
   placed.task.docker?.directories?.forEach((directory, i) => {
-    if (directory.subPath === undefined)
+    if (directory.subPath === undefined && existsSync(root))
       writeDirectory(join(root, String(i)), contentOf(directory, placed))
   })
 }

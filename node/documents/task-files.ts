@@ -54,6 +54,8 @@ interface Watched {
   /** No signal is sent before, by the monotonic clock. */
   readonly signalsFrom: number
   readonly placed: PlacedTask
+  /** The secrets as they were then. Its variables keep those when they change. */
+  readonly firstSecrets: OwnValues
   /** The same with the addresses that there are now. */
   readonly placedNow: () => PlacedTask
 }
@@ -101,6 +103,7 @@ export class TaskFiles {
   /** Writes the `directories` of a container that is about to start, and returns what it mounts. */
   mountsOf(placed: PlacedTask): VolumeMount[] {
     if (placed.task.docker?.directories === undefined) return []
+    this.#secretFiles.makeRoomForDirectories(refOf(placed))
     return prepareDirectories(this.#secretFiles.placeOfDirectories(refOf(placed)), placed)
   }
 
@@ -147,7 +150,8 @@ export class TaskFiles {
     const ref = refOf(placed)
     const waitMs = this.#init.settleMs ?? settleMs
     const signalsFrom = performance.now() + waitMs
-    this.#watched.set(taskKey(ref), { ref, signalsFrom, placed, placedNow })
+    const firstSecrets = task.docker?.envFrom ? this.#secretsNow(placed) : {}
+    this.#watched.set(taskKey(ref), { ref, signalsFrom, placed, placedNow, firstSecrets })
     if (isFollowing({ placed })) this.look()
     if (task.files?.some(sendsSignal)) setTimeout(() => this.look(), waitMs + 1).unref()
   }
@@ -160,8 +164,16 @@ export class TaskFiles {
   secretsOf(ref: TaskRef): OwnValues {
     const watched = this.#watched.get(taskKey(ref))
     if (watched === undefined) return {}
+    const { firstSecrets, placed } = watched
+    const all = { ...this.#secretsNow(placed) }
+    for (const [name, first] of Object.entries(firstSecrets))
+      all[name] = `${first}\n${all[name] ?? ''}`
+    return all
+  }
+
+  #secretsNow(placed: PlacedTask): OwnValues {
     try {
-      return secretsIn(this.complete(watched.placed))
+      return secretsIn(this.complete(placed))
     } catch {
       return {}
     }
@@ -202,8 +214,7 @@ export class TaskFiles {
     const isSettled = performance.now() >= signalsFrom
     const secretFiles = this.#secretFiles
     const placed = this.complete(placedNow())
-    if (hasLiveDirectories(placed.task.docker))
-      updateDirectories(secretFiles.placeOfDirectories(ref), placed)
+    updateDirectories(secretFiles.placeOfDirectories(ref), placed)
     const texts = textsOf(placed)
     const [before, now] = [await secretFiles.noted(ref), digestsOf(texts)]
     const changed = texts.filter(

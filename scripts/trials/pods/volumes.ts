@@ -67,7 +67,7 @@ export async function files(kubectl: Kubectl): Promise<void> {
     'echo $URL ${HOST:-no host}': 'db://hunter2@info no host',
     'for at in / /inner/ /etc/app/ /tmp/; do touch ${at}new 2>/dev/null && echo $at; done; true':
       '/tmp/',
-    'grep -c "^tmpfs /tmp .*size=8192k" /proc/mounts; test -d /host; test ! -e /volumes': '1',
+    'grep -c " /tmp tmpfs .*size=8192k" /proc/mounts && test -d /host -a ! -e /volumes': '1',
   }
   for (const [text, wanted] of Object.entries(seen)) assert.equal(await inside(text), wanted, text)
   await inside('touch /tmp/same-pod')
@@ -99,6 +99,10 @@ export async function claims(kubectl: Kubectl): Promise<void> {
   await eventually('the next pod has the volume of the first', lines, /^2$/)
   await assert.rejects(kubectl.say('scale deploy/notes --replicas=2'), /cannot share a volume/)
   await kubectl.say('delete deploy/notes')
+  await assert.rejects(
+    kubectl.apply(pod('reader', { containers, volumes })),
+    /belongs to the job notes/,
+  )
 }
 
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Mi' } } }

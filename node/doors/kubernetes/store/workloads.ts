@@ -69,7 +69,22 @@ export function translate(state: State, object: KubeObject, previous: JobSpec | 
   const objects = surroundingsOf(state, metadata.namespace!).filter(
     (other) => other.kind !== kind || other.metadata.name !== metadata.name,
   )
-  return translateWorkload(object, { objects, ...(previous && { previous }) })
+  const holders = holdersOfClaims(state, metadata.namespace!)
+  return translateWorkload(object, { objects, holders, ...(previous && { previous }) })
+}
+
+/** A volume outlives its job, so the next workload that names its claim would otherwise get an empty one. */
+function holdersOfClaims(state: State, namespace: string): Map<string, string[]> {
+  return state.once(`holders ${namespace}`, () => {
+    const claims = state.stored('persistentvolumeclaims', namespace).map((each) => each.content())
+    const volumes =
+      claims.length === 0 ? [] : state.view.volumes().filter((each) => each.state !== 'deleted')
+    const holdersOf = ({ object, jobs = [] }: Content) =>
+      jobs.filter((id) =>
+        volumes.some(({ job, name }) => job === id && name === object.metadata.name),
+      )
+    return new Map(claims.map((claim) => [claim.object.metadata.name, holdersOf(claim)]))
+  })
 }
 
 export function bornOf(state: State, id: JobId): Stamp {

@@ -49,6 +49,12 @@ function whyNotAlone(claim: string, pod: Pod): string | undefined {
   if (type === 'system') return 'each node would have a volume of its own; mount a hostPath'
   if (count > 1)
     return `${count} pods cannot share a volume; run one pod, or a StatefulSet with volumeClaimTemplates`
+  const holders = pod.around.holders?.get(claim) ?? []
+  if (holders.length > 0 && !holders.includes(jobIdOf(kind, pod.namespace, pod.name)))
+    return (
+      `what is in the claim belongs to the job ${holders[0]}, and no other can have it; ` +
+      'give the workload the kind and the name of that one, or use a new claim'
+    )
   const isUser = pod.around.previous?.volumes?.some(({ name }) => name === claim)
   const other = isUser ? undefined : otherUserOf(claim, pod)
   return (

@@ -45,7 +45,7 @@ function stateful(shape: Shape, name: string): Shape {
   for (const when of ['whenDeleted', 'whenScaled'])
     owner
       .child('persistentVolumeClaimRetentionPolicy')
-      .ignore(when, 'a volume stays until `starling volume delete` removes it', 'Retain')
+      .ignore(when, 'a volume stays until its claim is deleted', 'Retain')
   const labels = {
     'statefulset.kubernetes.io/pod-name': `${name}-{starling.slot}`,
     'apps.kubernetes.io/pod-index': '{starling.slot}',

@@ -8,6 +8,8 @@ import { Fields, type Labels } from './fields.ts'
 export interface Surroundings {
   /** The Services, claims, disruption budgets and workloads of its namespace. All else is passed over. */
   readonly objects: readonly JsonObject[]
+  /** By the name of a claim: the jobs that have used it, and whose volume is still there. */
+  readonly holders?: ReadonlyMap<string, readonly string[]>
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
 }

@@ -58,6 +58,13 @@ testDocker(
     held.resolve()
     await started
     assert.is(shown(), '')
+    const refused = (pull: string) => ({
+      ...startOf(host, 'shop', { credentials, pull }),
+      allocation: pull,
+      registryPassword: 'wrong',
+    })
+    await failureOf(runtime.start(refused('always')))
+    await runtime.start(refused('possible'))
   }),
 )
 
@@ -87,6 +94,17 @@ testDocker('a stored login goes only to its own registry, and no message quotes 
   writeFileSync(join(directory, 'docker-credential-test'), helper, { mode: 0o755 })
   process.env.PATH += `:${directory}`
   assert.is(await passwordFor('a.example/shop'), 'for a.example')
+  const given = [
+    JSON.stringify(config),
+    JSON.stringify({ auths: { 'b.example': { auth: login } } }),
+  ]
+  assert.is((await storedLogin(docker(), 'b.example/shop', given)).auth?.password, password)
+  configure('{}')
+  assert.is(
+    (await storedLogin(docker(), 'a.example/shop', given)).auth,
+    undefined,
+    'a job names no helper',
+  )
   configure('{"auths": horse')
   assert.not.match((await storedLogin(docker(), 'shop')).advice, 'horse')
 })

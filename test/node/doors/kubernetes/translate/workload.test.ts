@@ -90,6 +90,8 @@ workloads('a Service leads to the pods that it selects', () => {
     { name: 'all', port: 'http', listen: 8080, slotNames: 'web', tags: [] },
     { name: 'second', port: 'http', listen: 80, slot: 1, tags: [] },
   ])
+  const open = [service({ type: 'NodePort', ports: [{ port: 8080, nodePort: 30_080 }] })]
+  assert.is(jobOf({ objects: open }).services[0]!.nodePort, 30_080)
   const { refusals } = checkService(service({ loadBalancerSourceRanges: ['10.0.0.0/8'] }))
   assert.equal(
     refusals.map(({ path }) => path),
