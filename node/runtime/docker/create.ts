@@ -103,11 +103,12 @@ export class ContainerCreator {
 
   /** An image that begins with an init process of its own gets none of the engine, since that has to be the first. */
   async #createWith(options: Docker.ContainerCreateOptions): Promise<Docker.Container> {
-    const created = await this.#docker.createContainer(options)
-    const { Path } = await created.inspect()
-    if (!ownInit.test(Path)) return created
-    await created.remove({ v: true })
-    const HostConfig = { ...options.HostConfig, Init: false }
+    const { Config } = (await inspectImage(this.#docker, options.Image!)) ?? {}
+    const [program = ''] = [
+      options.Entrypoint ?? Config?.Entrypoint ?? [],
+      options.Cmd ?? Config?.Cmd ?? [],
+    ].flat()
+    const HostConfig = { ...options.HostConfig, Init: !ownInit.test(program) }
     return await this.#docker.createContainer({ ...options, HostConfig })
   }
 

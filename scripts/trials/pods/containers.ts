@@ -91,6 +91,19 @@ export async function security(kubectl: Kubectl): Promise<void> {
   await kubectl.say('delete pod confined root')
 }
 
+/** Images such as those with s6-overlay refuse to run unless their `/init` is the first process. */
+export async function ownInit(kubectl: Kubectl): Promise<void> {
+  const volumeMounts = [{ name: 'init', mountPath: '/init', subPath: 'init' }]
+  const volumes = [{ name: 'init', configMap: { name: 'init', defaultMode: 0o755 } }]
+  await kubectl.apply(
+    object('ConfigMap', 'init', { data: { init: '#!/bin/sh\necho pid $$\nexec stand-in\n' } }),
+    pod('init', { containers: [container('main', { command: ['/init'], volumeMounts })], volumes }),
+  )
+  await eventually('it has begun', () => kubectl.say('logs init'), /^pid/)
+  assert.equal(await kubectl.say('logs init'), 'pid 1')
+  await kubectl.say('delete pod init')
+}
+
 /** The init container needs the sidecar before it, and the job ends although the sidecar does not. */
 export async function batch(kubectl: Kubectl): Promise<void> {
   const volumeMounts = mounts({ work: '/work' })

@@ -3,7 +3,7 @@ import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
 import { whyNoEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { guestbook, shop } from './applications.ts'
 import { Bed } from './bed.ts'
-import { batch, probes, security, services } from './containers.ts'
+import { batch, ownInit, probes, security, services } from './containers.ts'
 import { claims, files, recreate, statefulSet } from './volumes.ts'
 
 const steps = [
@@ -18,6 +18,7 @@ const steps = [
   ['hooks run, and Recreate stops all pods first', recreate],
   ['probes decide about readiness and restarts', probes],
   ['security contexts and limits hold', security],
+  ['an init process of the image is the first process', ownInit],
   ['an indexed job runs with a sidecar before its init container', batch],
   ['Services lead to ports that nobody has declared, by TCP, UDP and an alias', services],
 ] as const
