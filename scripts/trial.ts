@@ -1,9 +1,11 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
+import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 
@@ -14,9 +16,11 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
   pods: tryPods,
+  kubectl: tryKubectl,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -29,11 +33,15 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine dies
   and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
+  their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.
 pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers
   on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
+kubectl: a real kubectl works with five agents and a Docker engine, and goes on when its agent is killed. It needs
+  root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals
