@@ -49,7 +49,7 @@ export function addJobs(program: Command): void {
     const before = await client.get<Job>(jobPath(job))
     await client.ask({ method: 'POST', path: `${jobPath(job)}/scale`, body })
     print(`${job} scaled to ${count}\n`)
-    if (body.count > before.count && hasVolumesOf('slot', before.spec)) print(ownVolumes)
+    if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
     if (options.wait) await waitForJob(client, job, { ...options, anyVersion: true })
   })
   reading(program, 'history <job>', 'Show the versions of a job, with those that lost').action(
@@ -72,8 +72,13 @@ export function addJobs(program: Command): void {
   )
 }
 
-const ownVolumes =
-  'each instance has volumes of its own, and Starling copies no data from one to another\n'
+/** Whoever scales a database may expect its data to follow. */
+function aboutVolumes({ id, count: before }: Job, count: number): string {
+  if (count === before) return ''
+  const own = 'each instance has volumes of its own, and Starling copies no data from one to another\n'
+  if (count > before) return own
+  return `${own}those of the stopped ones stay; if their data is missed, \`starling scale ${id} ${before}\` brings it back\n`
+}
 
 async function specOf(client: Client, job: string, version: string): Promise<unknown> {
   const changes = await client.list<Change>(`${jobPath(job)}/history`)
