@@ -4,10 +4,10 @@ import * as assert from 'uvu/assert'
 import { keyName } from '../../../node/identity/cluster-key.ts'
 import { type Keyring, newKeyring } from '../../../node/identity/keyring.ts'
 import { RuntimeFailure } from '../../../node/runtime/runtime.ts'
-import { Sealer } from '../../../node/secrets/sealer.ts'
+import { Sealer, sealedAs } from '../../../node/secrets/sealer.ts'
 import { Secrets } from '../../../node/secrets/secrets.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
-import type { NodeView, SecretView } from '../../../protocol/contract/view.ts'
+import type { DocumentView, NodeView, SecretView } from '../../../protocol/contract/view.ts'
 
 const secrets = suite('secrets')
 
@@ -17,7 +17,12 @@ type Ring = Pick<Keyring, 'keys' | 'former'>
 const ring = (keys: Keys, former: readonly Uint8Array[] = []): Ring => ({ keys, former })
 
 /** Agent `self` of a cluster with one secret. Member `a` is down, and `aa` was forgotten when the key was replaced. */
-function agent(self: string, keyring: Ring, sealedWith: Uint8Array) {
+function agent(
+  self: string,
+  keyring: Ring,
+  sealedWith: Uint8Array,
+  documents: DocumentView[] = [],
+) {
   const name = 'shop/db'
   const sealed = new Sealer(ring([sealedWith])).seal(name, 'hunter2')
   const secret: SecretView = { name, version: 'v', sealed, valueId: 'a', setBy: 'a', setAt: 1 }
@@ -34,7 +39,7 @@ function agent(self: string, keyring: Ring, sealedWith: Uint8Array) {
       self,
       nodes: () => nodes,
       secrets: () => [secret],
-      documents: () => [],
+      documents: () => documents,
       secret: (wanted) => (wanted === name ? secret : undefined),
     }),
     request: async (command) => {
@@ -110,5 +115,28 @@ for (const [rule, self, keyring, sealedWith, renews] of rules)
     assert.equal([command.ifMatch, command.sealed.key], ['v', sealer.key])
     assert.is(sealer.open(command.name, command.sealed), 'hunter2')
   })
+
+secrets(
+  'the sealed documents of doors get the new key, too, and the others stay as they are',
+  async () => {
+    const body = new Sealer(ring([old])).seal(sealedAs('door:a'), 'hunter2')
+    const written = { stamp: 7, author: 'a' }
+    const documents = [
+      { name: 'door:a', body, ...written },
+      { name: 'door:b', body: { text: 'plain' }, ...written },
+    ]
+    const { made, asked } = agent('b', ring([fresh], [old]), fresh, documents)
+    await made.renewSeals()
+    const changes = asked.flatMap((command) =>
+      command.type === 'write-together' ? command.documents : [],
+    )
+    const opened = changes.map(({ name, ifStamp, body }) => [
+      name,
+      ifStamp,
+      new Sealer(ring([fresh])).open(sealedAs(name), { key: body!.key!, text: body!.text }),
+    ])
+    assert.equal(opened, [['door:a', 7, 'hunter2']])
+  },
+)
 
 secrets.run()
