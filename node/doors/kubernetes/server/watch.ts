@@ -177,8 +177,10 @@ function differences(before: Objects, after: Objects, { stamp }: State): WatchEv
       },
     ]
   })
+  // A pod is told to end before its successor is told to begin, as in Kubernetes.
+  const isAdded = ({ type }: WatchEvent) => Number(type === 'ADDED')
   return [
     ...deleted.map(([, held]): WatchEvent => ({ type: 'DELETED', object: shown(held, stamp) })),
-    ...changed,
+    ...changed.sort((a, b) => isAdded(a) - isAdded(b)),
   ]
 }
