@@ -104,8 +104,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const agents = otherAgentsOf(backend)
   const routes = allRoutes(backend, { feed, failures, agents, further: options.routes ?? [] })
   const app = createServer(routes, options)
-  const { credentials } = options
-  const endSilent = credentials && acceptTls(app.server, credentials, headersTimeoutMs)
+  const endSilent = addTls(app.server, options)
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
   const isOfTask = (token: string) => backend.isOfTask(token)
@@ -155,6 +154,13 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       clearTimeout(force)
     },
   }
+}
+
+function addTls(server: Server, { credentials, onError }: ApiOptions) {
+  const fail = (error: unknown) => onError?.(error, 'making a certificate for TLS')
+  return (
+    credentials && acceptTls(server, credentials, { firstByteMs: headersTimeoutMs, onError: fail })
+  )
 }
 
 interface RouteSources extends ClusterSources {

@@ -19,21 +19,25 @@ const handshakeRecord = 0x16
 /**
  * Returns a function that ends the connections which have not sent their first byte, since the server does not know of
  * them. `credentials` is called at the first handshake, so an agent that nobody asks with TLS does not load it.
+ * If it fails, `onError` is told once, and only plain HTTP works.
  */
 export function acceptTls(
   server: Server,
   credentials: () => Promise<Credentials>,
-  firstByteMs: number,
+  { firstByteMs, onError }: { firstByteMs: number; onError(error: unknown): void },
 ): () => void {
   const [listener] = server.listeners('connection') as ((socket: Duplex) => void)[]
   const serve = (socket: Duplex) => listener!.call(server, socket)
   const silent = new Set<Socket>()
-  let context: Promise<SecureContext> | undefined
+  let context: Promise<SecureContext | undefined> | undefined
   const secure = async (socket: Socket) => {
     const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls')
-    context ??= credentials().then(createSecureContext)
-    const options = { isServer: true, secureContext: await context, ALPNProtocols: ['http/1.1'] }
-    if (!socket.destroyed) serve(new TLSSocket(socket, options))
+    context ??= credentials()
+      .then(createSecureContext)
+      .catch((error) => void onError(error))
+    const secureContext = await context
+    if (!secureContext || socket.destroyed) return void socket.destroy()
+    serve(new TLSSocket(socket, { isServer: true, secureContext, ALPNProtocols: ['http/1.1'] }))
   }
   server.off('connection', listener!)
   server.on('connection', async (socket: Duplex) => {

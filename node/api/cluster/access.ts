@@ -2,6 +2,7 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { type Infer, integer, list, object, text } from '../../../protocol/base/schema.ts'
+import { hostName } from '../../http/auth.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { Credentials } from '../../http/tls.ts'
 import type { Keyring } from '../../identity/keyring.ts'
@@ -58,7 +59,7 @@ function agentsOf(backend: Source): ApiAccess['agents'] {
 export async function credentialsOf(backend: Source, { keys }: Keyring): Promise<Credentials> {
   const { serverCredentials } = await import('../../identity/authority.ts')
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
-  const advertised = new URL(backend.api()).hostname.replace(/^\[|\]$/g, '')
+  const advertised = hostName(new URL(backend.api()).host)
   const names = [apiName, 'localhost', advertised, hostname()]
   // Clients refuse a whole certificate for one name that is not ASCII.
   const hosts = [...names, ...addresses.map(({ address }) => address)].filter((host) =>

@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises'
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import type { ApiAccess } from '../../api/cluster/access.ts'
-import { isLoopback } from '../../http/auth.ts'
+import { hostName, isLoopback } from '../../http/auth.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 
@@ -32,8 +32,10 @@ function kubeconfig({ cluster: id, authority, name }: ApiAccess, server: string,
   const cluster = {
     server: `https://${server}`,
     'certificate-authority-data': Buffer.from(authority).toString('base64'),
-    // The agent may be reached through a tunnel, at an address that it does not know.
-    ...(!server.startsWith(`${name}:`) && { 'tls-server-name': name }),
+    // Behind NAT an agent does not know the address at which it is reached.
+    ...(![name, 'localhost', '127.0.0.1'].includes(hostName(server)) && {
+      'tls-server-name': name,
+    }),
   }
   return {
     apiVersion: 'v1',
@@ -51,7 +53,7 @@ function portOf({ api }: ApiAccess): number {
 }
 
 function isLocal({ api }: ApiAccess): boolean {
-  return isLoopback(new URL(api).hostname.replace(/^\[|\]$/g, ''))
+  return isLoopback(hostName(new URL(api).host))
 }
 
 /** A name has addresses and no ports, so only agents with the same port can stand in for each other. */

@@ -16,7 +16,10 @@ const tls = suite('TLS of the API')
 async function withServer(keys: Keyring['keys'], use: (port: number) => Promise<void>) {
   const server = createServer((_, response) => response.end('ok'))
   const hosts = ['api.starling', 'fd00::1:2', '127.0.0.1']
-  const endSilent = acceptTls(server, async () => serverCredentials(keys, hosts), 600_000)
+  const endSilent = acceptTls(server, async () => serverCredentials(keys, hosts), {
+    firstByteMs: 600_000,
+    onError: (error) => assert.unreachable(String(error)),
+  })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   try {
     await use((server.address() as AddressInfo).port)

@@ -4,7 +4,7 @@
  * `k8s.io/apimachinery/pkg/util/managedfields`.
  */
 import { checkApplied, checkFields } from '../schema/check.ts'
-import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'
 import { claimsOf, compare, type FieldSet, type Path, showPath } from './fields.ts'
@@ -58,11 +58,9 @@ export function applyObject(
     isKubectl ? withLastApplied(merged, body) : merged,
     'Ignore',
   ).object
-  // An apply that changes nothing must not change the time, or each one would make a new version.
-  const isSame = previous && isEqual(after, checkFields(kind, before, 'Ignore').object)
   return withOwners(after, [
     ...others.map((owner) => ({ ...owner, fields: less(owner.fields, written, removed) })),
-    isSame ? { ...self, time: previous.time } : self,
+    self,
   ])
 }
 

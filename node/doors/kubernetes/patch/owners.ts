@@ -1,5 +1,5 @@
 /** Who owns which fields of an object: `metadata.managedFields`, read and written. */
-import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 import { type FieldSet, type Path, pathTo, stepsOf } from './fields.ts'
 
 /** Who makes a request. */
@@ -103,4 +103,14 @@ export function withOwners(object: JsonObject, owners: readonly Owner[]): JsonOb
     ...object,
     metadata: { ...metadata, ...(managedFields.length > 0 && { managedFields }) },
   }
+}
+
+/** An apply notes its time even if it changes nothing, and that alone must not make a new version. */
+export function isSameButForTimes(a: JsonObject, b: JsonObject): boolean {
+  const timeless = (object: JsonObject) =>
+    withOwners(
+      object,
+      readOwners(object).map((owner) => ({ ...owner, time: undefined })),
+    )
+  return isEqual(withOwners(a, []), withOwners(b, [])) && isEqual(timeless(a), timeless(b))
 }

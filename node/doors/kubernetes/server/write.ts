@@ -8,6 +8,7 @@ import { type Fields, type KubeObject, timeAt, withMetadata, without } from '../
 import { alreadyExists, conflict, invalid, notAllowed, notFound } from '../objects/refusals.ts'
 import { validate } from '../objects/validation.ts'
 import { applyObject } from '../patch/apply.ts'
+import { isSameButForTimes } from '../patch/owners.ts'
 import { patchObject } from '../patch/patch.ts'
 import { managerOf, recordUpdate } from '../patch/update.ts'
 import { mediaTypeOf } from '../schema/body.ts'
@@ -90,7 +91,7 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
     if (held === undefined && namespace !== undefined && !hasNamespace(state, namespace))
       throw notFound(namespaces, namespace)
     const { object, warnings } = admit(call, state, wanted(held && shown(held), state), held)
-    const isSame = held !== undefined && isEqual(object, without(held.object, 'status'))
+    const isSame = held !== undefined && isSameButForTimes(object, without(held.object, 'status'))
     const plan = isSame
       ? {}
       : isFinalized(object, held)

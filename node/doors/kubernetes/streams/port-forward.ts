@@ -76,7 +76,8 @@ async function forward(data: Duplex, port: number, connect: Connect): Promise<st
   }
   const cut = () => socket.destroy()
   if (data.destroyed) cut()
-  data.once('close', cut).pipe(socket)
+  // After an orderly end, the socket may still have to write the last bytes.
+  data.once('close', () => (data.readableEnded && socket.readableEnded) || cut()).pipe(socket)
   socket.on('error', cut).pipe(data, { end: false })
   await finished(socket, { writable: false }).catch(() => undefined)
   // What the client still sends to a pod that has gone must not hold up its other connections.

@@ -45,7 +45,7 @@ export class SpdyServer {
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of this.#connection) {
       rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
-      while (rest.length >= headBytes) {
+      while (rest.length >= headBytes && !this.#connection.destroyed) {
         const end = headBytes + rest.readUIntBE(5, 3)
         if (end > frameBytes) throw new Error('a frame is too large')
         if (rest.length < end) break

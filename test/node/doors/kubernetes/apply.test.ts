@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { applyObject } from '../../../../node/doors/kubernetes/patch/apply.ts'
+import { isSameButForTimes } from '../../../../node/doors/kubernetes/patch/owners.ts'
 import { recordUpdate } from '../../../../node/doors/kubernetes/patch/update.ts'
 import { checkFields } from '../../../../node/doors/kubernetes/schema/check.ts'
 import type { JsonObject } from '../../../../node/doors/kubernetes/schema/json.ts'
@@ -17,7 +18,12 @@ const service = (spec: JsonObject, metadata = {}) => ({
 })
 
 function apply(live: JsonObject | undefined, manager: string, spec: JsonObject, force = false) {
-  return applyObject(kind, live, service(spec), { manager, time, force })
+  try {
+    return applyObject(kind, live, service(spec), { manager, time, force })
+  } catch (error) {
+    // uvu takes the `details` of an error for a text, and with others it ends the run without a failure.
+    throw new Error((error as Error).message, { cause: error })
+  }
 }
 
 function update(live: JsonObject | undefined, manager: string, spec: JsonObject, metadata = {}) {
@@ -62,7 +68,8 @@ applying('the same apply, later, changes nothing', () => {
   const spec = { publishNotReadyAddresses: false, ports: [{ port: 80 }] }
   const live = apply(undefined, 'a', spec)
   const later = { manager: 'a', time: '2027-01-01T00:00:00Z', force: false }
-  assert.equal(applyObject(kind, live, service(spec), later), live)
+  assert.ok(isSameButForTimes(applyObject(kind, live, service(spec), later), live))
+  assert.not(isSameButForTimes(apply(live, 'b', { ports: spec.ports }), live))
 })
 
 applying(
