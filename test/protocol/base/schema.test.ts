@@ -66,7 +66,7 @@ schema('a field of another system is refused with what to write here', () => {
   const task = {
     name: 't',
     envFrom: [],
-    docker: { image: 'x', volumes: [] },
+    docker: { image: 'x', volumeMounts: [] },
     resources: { mem: 1 },
   }
   const job = {
@@ -76,11 +76,11 @@ schema('a field of another system is refused with what to write here', () => {
   const checked = check(jobSchema, { ...job, tasks: [task] })
   const said = checked.ok ? [] : checked.issues.map(({ path, message }) => `${path} ${message}`)
   assert.equal(said, [
-    'tasks[0].docker.volumes is not a known field: write volumes: [{ name: data, size: 1024 }] in the job; ' +
+    'tasks[0].docker.volumeMounts is not a known field: write volumes: [{ name: data, size: 1024 }] in the job; ' +
       'docker.mounts in a task is for what a node has already',
     'tasks[0].resources.mem is not a known field: write resources: { cpu: 500, memory: 256 } in a task, ' +
       'in millicores and MiB',
-    'tasks[0].envFrom is not a known field: write each variable into the env of a task',
+    'tasks[0].envFrom is not a known field: write envFrom: [{ variable: NAME }] in docker, or env in a task',
     'after must be an object: write { jobs: [a, b] }',
     'namespace is not a known field: a folder in the id takes its place, as in id: shop/cart',
     'replicas is not a known field: write count',
