@@ -30,8 +30,8 @@ kafka: a client writes all the time, while each instance is killed with its mach
 postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
   primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
-data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine dies
-  and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
+data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
+  dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.

@@ -75,9 +75,10 @@ export function addJobs(program: Command): void {
 /** Whoever scales a database may expect its data to follow. */
 function aboutVolumes({ id, count: before }: Job, count: number): string {
   if (count === before) return ''
-  const own = 'each instance has volumes of its own, and Starling copies no data from one to another\n'
+  const own =
+    'each instance has volumes of its own, and Starling copies no data from one to another\n'
   if (count > before) return own
-  return `${own}those of the stopped ones stay; if their data is missed, \`starling scale ${id} ${before}\` brings it back\n`
+  return `${own}those of the stopped ones stay, and \`starling scale ${id} ${before}\` uses them again\n`
 }
 
 async function specOf(client: Client, job: string, version: string): Promise<unknown> {

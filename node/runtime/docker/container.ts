@@ -178,7 +178,7 @@ function wishesOf({
       ? { Name, Soft: limit, Hard: limit }
       : { Name, Soft: limit.soft, Hard: limit.hard },
   )
-  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, in which often only the owner may write.
+  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, so the owner matters.
   const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
   // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
   const inMemory = tmpfs?.map(({ target, size }) => [

@@ -258,7 +258,8 @@ export const dockerSchema = part({
   ),
   tmpfs: described(
     'Directories in memory, which are empty at each start. What is in them counts towards `resources.memory`. ' +
-      'They belong to `user` if that is a number, and otherwise to root. Everybody may write there, but with runc before 1.1.8 only the owner.',
+      'They belong to `user` if that is a number, and otherwise to root. Everybody may write there, but with ' +
+      'runc before 1.1.8 only the owner.',
     optional(list(writtenAs('{ target: /tmp, size: 64 }', tmpfsSchema), 32)),
     [{ target: '/tmp' }],
   ),

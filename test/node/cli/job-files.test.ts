@@ -62,10 +62,7 @@ const refused: [file: string, complaint: RegExp][] = [
     ].join('---\n'),
     /^error: -.*\n {2}-:4:17 after.jobs\[0\]: names two, which runs again and again: write schedule: /m,
   ],
-  [
-    'job "web" {\n  type = "service"\n  meta { a = "b: c" }\n}\n',
-    /^error: -: This is a Nomad job/,
-  ],
+  ['job "web" {\n  type = "service"\n  meta { a = "b: c" }\n}\n', /^error: -: This is a Nomad job/],
   [
     'apiVersion: apps/v1\nkind: Deployment\nspec: { replicas: 2 }\n',
     /^error: -: This is a Kubernetes manifest/,
