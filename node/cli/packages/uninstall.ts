@@ -7,7 +7,7 @@ import { installationOf, secretsIn } from '../../catalog/labels.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
-import { CommandFailure } from '../failure.ts'
+import { CommandFailure, Refusal } from '../failure.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
 import { findStopped, installedAmong, notInstalled } from './installed.ts'
@@ -39,6 +39,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
     await client.ask({ method: 'DELETE', path: jobPath(id) })
     print(`${id} is stopped\n`)
   }
+  for (const { id, spec } of all) if (ids.includes(spec.run?.job ?? '')) await deleteRun(client, id)
   if (options.wait || options.volumes) await waitUntilStopped(client, name, ids, options.timeout)
   const secrets = await unusedAmong(client, secretsIn(first?.spec.labels ?? {}))
   const volumes = [...(await volumesOf(client, ids)), ...earlier]
@@ -48,6 +49,13 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
     await client.ask({ method: 'DELETE', path: secretPath(secret) })
     print(`the secret ${secret} is deleted\n`)
   }
+}
+
+/** A run that somebody has dispatched would outlast its job by a day. One of a schedule has gone with its job. */
+async function deleteRun(client: Client, id: string): Promise<void> {
+  await client.ask({ method: 'DELETE', path: jobPath(id) }).catch((error: unknown) => {
+    if (!(error instanceof Refusal)) throw error
+  })
 }
 
 /** A secret stays as long as any other job names it. */

@@ -84,7 +84,8 @@ export async function uninstall(bed: Bed, names: readonly string[]): Promise<voi
   const before = await volumes()
   for (const name of names.toReversed()) await bed.say(`uninstall ${name} --wait ${patience}`)
   await bed.say('stop web --wait')
-  assert.deepEqual([await list(bed, 'jobs'), await list(bed, 'services')], [[], []])
+  const jobs = (await list<{ id: string }>(bed, 'jobs')).map(({ id }) => id)
+  assert.deepEqual([jobs, await list(bed, 'services')], [[], []])
   const isIdle = ({ data }: LocalAgent) => processesWithin(data).length === 0
   await until(() => bed.cluster.agents.every(isIdle), 'no process is left', 60_000)
   assert.deepEqual(await volumes(), before)
