@@ -65,7 +65,7 @@ export interface ApiOptions {
   keepAliveMs?: number
   /** How long a request may take to arrive, unless it brings a file. @default 30 s */
   requestTimeoutMs?: number
-  /** With these the API also speaks TLS, on the same port. */
+  /** The API also speaks TLS on the same port if it has these. */
   credentials?: () => Promise<Credentials>
   /** Further routes. */
   routes?: readonly Route[]

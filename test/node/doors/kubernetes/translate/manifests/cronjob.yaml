@@ -1,12 +1,20 @@
 # Written anew, with the fields of application/job/cronjob.yaml in the examples of kubernetes/website.
 apiVersion: batch/v1
 kind: CronJob
-metadata: {name: hello}
+metadata: { name: hello }
 spec:
-  schedule: '* * * * *'
+  schedule: "* * * * *"
   jobTemplate:
     spec:
       template:
         spec:
           restartPolicy: OnFailure
-          containers: [{name: hello, image: busybox, imagePullPolicy: IfNotPresent, command: [/bin/sh, -c, date]}]
+          containers:
+            [
+              {
+                name: hello,
+                image: busybox,
+                imagePullPolicy: IfNotPresent,
+                command: [/bin/sh, -c, date],
+              },
+            ]
