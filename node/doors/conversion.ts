@@ -12,15 +12,15 @@ export interface Note {
 }
 
 export interface ConvertedJob {
-  /** As somebody would write it. Fields that are undefined count as left out. */
+  /** The job as somebody would write it. Fields that are undefined count as left out. */
   readonly job: { readonly [field: string]: unknown }
   readonly notes: readonly Note[]
 }
 
 export interface Conversion {
-  /** In the order in which they are to be submitted. */
+  /** They are in the order in which they are to be submitted. */
   readonly jobs: readonly ConvertedJob[]
-  /** Those that belong to no job. */
+  /** The notes that belong to no job. */
   readonly notes: readonly Note[]
 }
 

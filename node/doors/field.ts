@@ -6,10 +6,10 @@
 import type { Note } from './conversion.ts'
 
 export interface Origin {
-  /** As it is shown to people. */
+  /** The name of the file, as it is shown to people. */
   readonly file: string
   readonly line: number
-  /** Within that file, such as `services.db.ports[0]`. */
+  /** The place within that file, such as `services.db.ports[0]`. */
   readonly path: string
   /** Where relative paths in the value begin. */
   readonly directory: string

@@ -3,7 +3,7 @@ import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument 
 import { UnreadableFile } from './conversion.ts'
 import { Field, type Origin } from './field.ts'
 
-/** With aliases resolved: 200 services of 250 fields each. */
+/** A file has at most this many fields once its aliases are resolved: 200 services of 250 fields each. */
 const fieldsMax = 50_000
 const depthMax = 64
 

@@ -16,7 +16,7 @@ type Named = Pick<Project, 'name'>
 
 export interface Remembered {
   readonly node: string | undefined
-  /** Those in the engine of that node. */
+  /** The volumes in the engine of that node. */
   readonly volumes: readonly string[]
 }
 

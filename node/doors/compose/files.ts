@@ -13,7 +13,7 @@ import { ownFolder, type Service, type Stack } from './stack.ts'
 export interface GivenFile {
   readonly field: Field
   readonly target: string
-  /** With placeholders. */
+  /** The text may have placeholders. */
   readonly text: string
   readonly mode?: number | undefined
   /** What has to be set before the job starts. */

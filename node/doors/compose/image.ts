@@ -13,7 +13,7 @@ export interface WantedImage {
 export interface Build {
   /** An absolute path, or the address of a repository. */
   readonly context: string
-  /** Those of `docker build`, without the name of the image. */
+  /** The arguments of `docker build`, without the name of the image. */
   readonly arguments: readonly string[]
   /** The Dockerfile, if it is read from standard input. */
   readonly input: string | undefined

@@ -21,7 +21,7 @@ export function awaitedAs({ name, stack }: Service, condition: Condition): Field
 }
 
 export interface RestartPolicy {
-  /** Undefined if the file does not say. */
+  /** It is undefined if the file does not say. */
   readonly field: Field | undefined
   /** It is not to be started again when it has ended well. */
   readonly mayEnd: boolean

@@ -6,7 +6,7 @@ import type { Project } from './project/project.ts'
 
 /** What somebody has found out about the cluster. `convert` has none, and leaves all of it out. */
 export interface Surroundings {
-  /** By service. */
+  /** The key is the name of a service. */
   readonly images?: ReadonlyMap<string, KnownImage>
   /** The node that has the host paths of the stack, and the volumes that its services share. */
   readonly home?: string | undefined
@@ -29,12 +29,12 @@ export interface Stack extends Surroundings {
   readonly project: Project
   /** The copy of the project's document that this translation reads. */
   readonly document: Field
-  /** Those that the profiles allow. */
+  /** The services that the profiles allow. */
   readonly services: Entries
 }
 
 export interface Service {
-  /** As the file has it. */
+  /** The name as it is written in the file. */
   readonly name: string
   readonly field: Field
   readonly stack: Stack

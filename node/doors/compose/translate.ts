@@ -12,7 +12,7 @@ import type { Stack, Surroundings } from './stack.ts'
 export interface StackJob extends ConvertedJob {
   readonly service: string
   readonly image: WantedImage
-  /** By name: the values of the secrets that it needs. */
+  /** The values of the secrets that the service needs, by their names. */
   readonly secrets: ReadonlyMap<string, string>
   /** The absolute paths of its node that it mounts. */
   readonly hostPaths: readonly { readonly source: string; readonly create?: boolean }[]
@@ -28,7 +28,7 @@ export interface StackJob extends ConvertedJob {
 }
 
 export interface TranslatedStack extends Conversion {
-  /** Those of the wanted services. Each comes after those that it depends on. */
+  /** The jobs of the wanted services. Each comes after those that it depends on. */
   readonly jobs: readonly StackJob[]
 }
 

@@ -18,7 +18,7 @@ const everywhere = ['/etc/localtime', '/etc/timezone']
 interface Mount {
   readonly field: Field
   readonly type: 'bind' | 'volume' | 'tmpfs'
-  /** Empty for a volume without a name. */
+  /** It is empty for a volume without a name. */
   readonly source: string
   readonly target: string
   readonly readOnly?: boolean | undefined
@@ -31,7 +31,7 @@ interface Mount {
 }
 
 export interface Storage {
-  /** Those of the job. */
+  /** The volumes that belong to the job. */
   readonly volumes: { name: string; size: number }[]
   /** These three are fields of `docker`. */
   readonly seen: object[]

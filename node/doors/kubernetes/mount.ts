@@ -10,7 +10,7 @@ import { StatusError } from './schema/status-error.ts'
 import type { Door } from './server/door.ts'
 
 const paths = ['/version', '/version/', '/api', '/api/*', '/apis', '/apis/*', '/openapi/*']
-/** As in Kubernetes: an object of 1 MiB, with base64 and with its last applied configuration. */
+/** Kubernetes has the same limit: an object of 1 MiB, with base64 and its last applied configuration. */
 const bodyLimit = 3 * 1024 * 1024
 /** By then an agent that has started has compared its records with those of the others. */
 const settledMs = 15_000
@@ -54,7 +54,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
   }
 }
 
-/** Undefined for a bug of ours. */
+/** Returns undefined for a bug of ours. */
 function refusalOf(error: FastifyError): StatusError | undefined {
   if (error instanceof StatusError) return error
   const code = error instanceof RequestProblem ? error.status : error.statusCode

@@ -7,7 +7,7 @@ export interface TaskPlace {
   readonly isContainer: boolean
   /** The labels of the ports that the task itself has. */
   readonly ports: readonly string[]
-  /** Those of `meta`, by name. */
+  /** The values of `meta`, by name. */
   readonly meta: ReadonlyMap<string, string>
   /** The parameters that every run has. */
   readonly parameters: readonly string[]

@@ -87,7 +87,7 @@ type Template = {
   signal: string | undefined
 }
 
-/** Those with `env = true` add to `env`. */
+/** Templates with `env = true` add to `env`. */
 function templatesOf(task: Field, place: TaskPlace, env: Map<string, string>): Template[] {
   return blocks(task, 'template').flatMap((template) => {
     const data = template.get('data')

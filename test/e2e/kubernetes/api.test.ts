@@ -76,6 +76,7 @@ const refused: [string, object, number, RegExp][] = [
     /namespaces "absent"/,
   ],
   [`${core}/services`, service('web'), 409, /already exists/],
+  ['/apis/apiextensions.k8s.io/v1/customresourcedefinitions', named('a.b'), 403, /--skip-crds/],
   [policy, named('closed'), 403, /cannot restrict/],
   [
     `${core}/secrets`,
@@ -96,6 +97,7 @@ api('a refusal says why, and what means nothing here is told', async () => {
     (await ask(a(), 'POST', `${core}/serviceaccounts`, named('robot'))).warnings,
     /^299 - .*neither grants/,
   )
+  assert.equal(namesIn(await done(a(), 'GET', `${core}/serviceaccounts`)), ['default', 'robot'])
 })
 
 /** All text on the disks of the agents, and what its base64 has in it if that is compressed. */

@@ -63,7 +63,7 @@ function isReset({ origin }: Field): boolean {
   return mergeTags.get(origin) === '!reset'
 }
 
-/** Of the items of a list that have the same key, the last one counts. */
+/** If several items of a list have the same key, the last one counts. */
 function keyOf(item: Field, list: string): unknown {
   const { value } = item
   if (!mounted.includes(list)) return typeof value === 'string' ? value : item

@@ -17,18 +17,18 @@ export interface ProjectOptions {
   readonly name?: string | undefined
   readonly profiles?: readonly string[] | undefined
   readonly envFiles?: readonly string[] | undefined
-  /** Only these, and what they depend on. */
+  /** If any are named, only these services and those that they depend on are started. */
   readonly services?: readonly string[] | undefined
 }
 
 export interface Project {
-  /** As Docker Compose would call it. */
+  /** The name that Docker Compose would give the project. */
   readonly name: string
   readonly document: Field
   readonly variables: Variables
   /** The services that the profiles allow. */
   readonly enabled: readonly string[]
-  /** Those of them that were asked for. */
+  /** The services that were asked for. */
   readonly wanted: readonly string[]
 }
 

@@ -127,7 +127,7 @@ function labelsOf({ owner, job, name, slot }: Instance): Fields {
   }
 }
 
-/** Only the names of the ReplicaSet that stands for one revision of a Deployment. */
+/** Returns the ReplicaSet that stands for one revision of a Deployment, with nothing in it but its names. */
 export function replicaSetOf(
   { metadata: { name, namespace, uid } }: KubeObject,
   hash: string,

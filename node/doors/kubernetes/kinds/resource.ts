@@ -7,7 +7,7 @@ import type { Scope, State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 
 export interface Held {
-  /** With its status, and without a `resourceVersion`. */
+  /** It has its status, and no `resourceVersion` yet. */
   readonly object: KubeObject
   /** When a person last changed it. A write that names an earlier version is a conflict. */
   readonly written: Stamp
@@ -28,16 +28,18 @@ export type Column = readonly [string, (object: KubeObject, now: Millis) => unkn
 export interface Resource extends Naming {
   /** Its objects belong to the whole cluster, and to no namespace. */
   readonly isGlobal?: boolean
+  /** Only clients that ask for discovery in its plain form are told of it, so that no chart chooses it. */
+  readonly isOutdated?: boolean
   readonly shortNames?: readonly string[]
   /** `kubectl get all` lists it. */
   readonly isInAll?: boolean
   /** What a field selector may name, besides name and namespace. */
   readonly fields?: readonly string[]
-  /** Those that follow the name. */
+  /** The columns that follow the name. */
   readonly columns: readonly Column[]
-  /** In any order. Of two objects with one name the first counts. */
+  /** Returns the objects in any order. If two have one name, the first counts. */
   list(state: State, scope: Scope): readonly Held[]
-  /** Left out if clients cannot write it. The object is valid and has its defaults. Throws a StatusError. */
+  /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
   remove?(state: State, held: Held, how: Deletion): Plan
   /**

@@ -11,11 +11,19 @@ import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
 import type { Held, Resource } from './resource.ts'
 import { controllerRevisions, replicaSets } from './revisions.ts'
+import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
-import { autoscalers, fromFirstAutoscaler, storedOnly, toFirstAutoscaler } from './stored-only.ts'
+import {
+  autoscalers,
+  fromFirstAutoscaler,
+  ingresses,
+  storedOnly,
+  toFirstAutoscaler,
+  toFirstIngress,
+} from './stored-only.ts'
 
-/** In the order in which `kubectl get all` prints them. Each object is in exactly one of these. */
+/** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */
 export const currentResources: readonly Resource[] = [
   ...[
     pods,
@@ -28,6 +36,7 @@ export const currentResources: readonly Resource[] = [
     events,
     namespaces,
     nodes,
+    serviceAccounts,
   ],
   ...[daemonSets, deployments, replicaSets, statefulSets, controllerRevisions],
   ...[autoscalers, cronJobs, jobs, budgets, endpointSlices, ...storedOnly],
@@ -39,6 +48,8 @@ export const resources: readonly Resource[] = [
   // kubectl 1.20 knows no other version of these.
   olderVersion(cronJobs, 'batch/v1beta1'),
   olderVersion(budgets, 'policy/v1beta1'),
+  // `kubectl apply --prune` of 1.20 lists and deletes these. Writes are refused, since their types are not known.
+  { ...olderVersion(ingresses, 'extensions/v1beta1', toFirstIngress), isOutdated: true },
 ]
 
 type Convert = (object: KubeObject, live?: KubeObject) => KubeObject

@@ -3,9 +3,8 @@ import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { age, listed } from './columns.ts'
 import { type Column, type Resource, storedKind, withStatus } from './resource.ts'
+import { noRights } from './service-accounts.ts'
 
-const noRights =
-  'it neither grants nor restricts anything yet: whoever has the token may do everything'
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const noRoutes = 'it does nothing yet: no request is routed by it'
 const [rbac, networking] = ['rbac.authorization.k8s.io/v1', 'networking.k8s.io/v1']
@@ -21,7 +20,7 @@ function kept(
   return { ...storedKind(apiVersion, kind, `${plural}s`, warning), columns: [age], ...more }
 }
 
-const ingresses = kept(networking, 'Ingress', noRoutes, {
+export const ingresses = kept(networking, 'Ingress', noRoutes, {
   shortNames: ['ing'],
   columns: [
     ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],
@@ -43,7 +42,6 @@ const networkPolicies: Resource = kept(networking, 'NetworkPolicy', undefined, {
 })
 
 export const storedOnly: readonly Resource[] = [
-  kept('v1', 'ServiceAccount', noRights, { shortNames: ['sa'] }),
   kept(rbac, 'Role', noRights),
   kept(rbac, 'RoleBinding', noRights, { columns: [role, age] }),
   kept(rbac, 'ClusterRole', noRights, { isGlobal: true }),
@@ -88,6 +86,19 @@ export const autoscalers: Resource = {
     scalers
       .list(state, scope)
       .map((held) => withStatus(held, { currentReplicas: 0, desiredReplicas: 0 })),
+}
+
+/** `extensions/v1beta1` has other names for a backend and its parts. */
+export function toFirstIngress({ spec = {}, ...rest }: KubeObject): KubeObject {
+  const backendOf = ({ service, ...other }: Fields) =>
+    service
+      ? { serviceName: service.name, servicePort: service.port?.name ?? service.port?.number }
+      : other
+  const { defaultBackend, ...others } = spec
+  const renamed = JSON.stringify({ ...others, backend: defaultBackend }, (key, value) =>
+    key === 'backend' && value ? backendOf(value) : value,
+  )
+  return { ...rest, spec: JSON.parse(renamed) }
 }
 
 const isOfCpu = ({ resource }: Fields) =>

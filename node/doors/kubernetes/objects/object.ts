@@ -8,7 +8,7 @@ export type Labels = { [key: string]: string }
 
 export type Metadata = Fields & {
   name: string
-  /** Left out for the kinds that belong to the whole cluster. */
+  /** It is left out for the kinds that belong to the whole cluster. */
   namespace?: string
 }
 

@@ -15,7 +15,7 @@ import {
   withOwners,
 } from './owners.ts'
 
-/** As in Kubernetes. Older ones become one owner, so that scripts with ever new names do not fill the object. */
+/** Kubernetes has the same limit. Older managers become one, so ever new names cannot fill the object. */
 const updatersLimit = 10
 const managerLength = 128
 

@@ -122,7 +122,7 @@ function zeroOf(type: string): Json {
 
 interface Scalar {
   readonly wanted: string
-  /** Undefined if the value is of another type. */
+  /** Returns undefined if the value is of another type. */
   read(value: Json): Json | undefined
 }
 

@@ -67,7 +67,7 @@ function table(): Table {
   return loaded
 }
 
-/** Undefined for a scalar. */
+/** Returns undefined for a scalar. */
 export function structOf(type: string): Struct | undefined {
   return table().structs.get(type)
 }

@@ -29,7 +29,7 @@ export interface Call extends Asked {
   readonly resource: Resource
 }
 
-/** Undefined for a path that names no version of a group. */
+/** Returns undefined for a path that names no version of a group. */
 export function placeOf(path: string): Place | undefined {
   const [, root, ...parts] = path.replace(/\/$/, '').split('/').map(decodeURIComponent)
   const length = root === 'api' ? 1 : 2
@@ -45,7 +45,7 @@ export function isSet({ query }: Asked, parameter: string): boolean {
   return /^(true|1)$/i.test(query.get(parameter) ?? '')
 }
 
-/** Undefined if it is left out. Throws 400 if it is no number. */
+/** Returns undefined if it is left out. Throws 400 if it is no number. */
 export function numberOf({ query }: Asked, parameter: string): number | undefined {
   const text = query.get(parameter)
   if (!text) return undefined

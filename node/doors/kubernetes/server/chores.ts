@@ -91,7 +91,7 @@ export class Chores {
   }
 }
 
-/** Undefined for a document on which no job depends. */
+/** Returns undefined for a document on which no job depends. */
 function namespaceOfDocument(name: string): string | undefined {
   if (!name.includes(':')) return namespaceOf(name)
   const { plural = '', namespace } = parseDocumentName(name) ?? {}

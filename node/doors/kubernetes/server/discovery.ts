@@ -9,7 +9,10 @@ import { extensions } from './extensions.ts'
 import { subresourcesOf } from './subresources.ts'
 
 interface Entry
-  extends Pick<Resource, 'apiVersion' | 'kind' | 'plural' | 'isGlobal' | 'shortNames' | 'isInAll'> {
+  extends Pick<
+    Resource,
+    'apiVersion' | 'kind' | 'plural' | 'isGlobal' | 'isOutdated' | 'shortNames' | 'isInAll'
+  > {
   readonly verbs: readonly string[]
   readonly below: readonly { name: string; apiVersion: string; kind: string; verbs: string[] }[]
 }
@@ -39,6 +42,9 @@ const entries = [
 const byVersion = Map.groupBy(entries, ({ apiVersion }) => apiVersion)
 const byGroup = Map.groupBy(byVersion.keys(), groupOf)
 const namedGroups = [...byGroup.keys()].filter(Boolean)
+const currentGroups = namedGroups.filter((name) =>
+  entries.some(({ apiVersion, isOutdated }) => groupOf(apiVersion) === name && !isOutdated),
+)
 
 function partsOf(apiVersion: string) {
   return { group: groupOf(apiVersion), version: apiVersion.slice(apiVersion.indexOf('/') + 1) }
@@ -127,7 +133,7 @@ export function groupList(path: string, accept = ''): { type: string; body: Fiel
       accept,
     ) ?? []
   if (asked !== undefined) {
-    const items = (root === 'api' ? [''] : namedGroups).map(aggregatedGroup)
+    const items = (root === 'api' ? [''] : currentGroups).map(aggregatedGroup)
     return {
       type: asked,
       body: {

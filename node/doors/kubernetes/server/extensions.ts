@@ -1,8 +1,12 @@
-/** What is served beside the objects: questions that are answered and not stored. Discovery lists this table. */
+/**
+ * What is served beside the objects: questions that are answered and not stored, and kinds that are refused.
+ * Discovery lists this table.
+ */
 
 import type { Fields } from '../objects/object.ts'
+import { forbidden, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
-import { type Asked, bodyOf } from './call.ts'
+import { type Asked, bodyOf, objectIn } from './call.ts'
 import { metrics } from './metrics.ts'
 
 export interface Extension {
@@ -10,8 +14,9 @@ export interface Extension {
   readonly kind: string
   readonly plural: string
   readonly isGlobal?: boolean
+  readonly shortNames?: readonly string[]
   readonly verbs: readonly string[]
-  /** By HTTP method. Each returns the body of the answer. */
+  /** The key is the HTTP method. Each handler returns the body of the answer. */
   readonly handlers: { readonly [method: string]: (asked: Asked) => unknown }
 }
 
@@ -32,6 +37,30 @@ function review(apiVersion: string, kind: string, status: Fields): Extension {
   }
 }
 
+/** A client that does not find a kind says only that. So these are listed, and a write is told what to do instead. */
+function refused(apiVersion: string, kind: string, why: string): Extension {
+  const naming = { apiVersion, kind, plural: `${kind.toLowerCase()}s` }
+  const GET = ({ name }: Asked) => {
+    if (name !== undefined) throw notFound(naming, name)
+    return { apiVersion, kind: `${kind}List`, metadata: {}, items: [] }
+  }
+  const POST = (asked: Asked) => {
+    throw forbidden(naming, asked.name ?? objectIn(asked).metadata?.name ?? '', why)
+  }
+  const handlers = { GET, POST, PATCH: POST, DELETE: GET }
+  return {
+    ...naming,
+    isGlobal: true,
+    verbs: ['create', 'delete', 'get', 'list', 'patch'],
+    handlers,
+  }
+}
+
+const noCustomKinds =
+  'Starling has no custom resources, so operators do not run. Leave out the definition and its objects; helm has --skip-crds'
+const noWebhooks =
+  'Starling calls no webhooks before a write. Leave it out if the workloads may run without it'
+
 const all = ['*']
 
 export const extensions: readonly Extension[] = [
@@ -45,4 +74,10 @@ export const extensions: readonly Extension[] = [
   review('authentication.k8s.io/v1', 'SelfSubjectReview', {
     userInfo: { username: 'starling', groups: ['system:authenticated'] },
   }),
+  {
+    ...refused('apiextensions.k8s.io/v1', 'CustomResourceDefinition', noCustomKinds),
+    shortNames: ['crd', 'crds'],
+  },
+  refused('admissionregistration.k8s.io/v1', 'MutatingWebhookConfiguration', noWebhooks),
+  refused('admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration', noWebhooks),
 ]

@@ -44,7 +44,7 @@ function metricsOf(
   return { ...naming, isGlobal: !!resource.isGlobal, verbs: ['get', 'list'], handlers: { GET } }
 }
 
-/** From millicores and MiB. */
+/** The arguments are millicores and MiB. */
 function quantities({ cpu, memory }: { readonly cpu: number; readonly memory: number }) {
   return {
     cpu: canonicalQuantity(`${Math.round(1000 * cpu)}u`),

@@ -7,7 +7,7 @@ import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
 import type { Scope, State } from '../store/state.ts'
 import type { Call } from './call.ts'
 
-/** By key, and in the order of the keys. */
+/** The map is sorted by its keys, which `keyOf` makes. */
 export type Objects = ReadonlyMap<string, Held>
 
 export function objectsOf(state: State, resource: Resource, scope: Scope): Objects {

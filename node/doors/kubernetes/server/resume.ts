@@ -15,7 +15,7 @@ export interface WatchEvent {
   readonly object: KubeObject
 }
 
-/** What a stopped job was is kept for an hour. */
+/** The spec of a stopped job is kept for an hour, so half an hour is safe. */
 const reachMs = 30 * 60_000
 
 /** `present` are the objects that the watch selects now. Throws 410 if the records do not tell what has gone. */

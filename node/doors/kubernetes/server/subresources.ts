@@ -25,7 +25,7 @@ export interface Subresource {
   readonly of: readonly string[]
   /** What is sent and answered, if that is not the object itself. */
   readonly kind?: { readonly apiVersion: string; readonly kind: string }
-  /** By HTTP method. */
+  /** The key is the HTTP method. */
   readonly handlers: { readonly [method: string]: Handler }
 }
 

@@ -37,7 +37,7 @@ export function create(call: Call): Promise<KubeObject> {
   })
 }
 
-/** Without vowels no word comes about. */
+/** The suffix has no vowels, so that it never spells a word. */
 function randomSuffix(): string {
   const signs = 'bcdfghjklmnpqrstvwxz2456789'
   return Array.from({ length: 5 }, () => signs[randomInt(signs.length)]).join('')

@@ -23,7 +23,7 @@ export interface Correction extends Plan {
 /** A rewording is as old as the version before it, and the deadline of a roll-out counts from there. */
 const youngMs = 30_000
 
-/** One for each job that has to change, or that cannot. */
+/** Returns a correction for each job that has to change, and a warning for each that cannot. */
 export function alignments(state: State, namespace: string): Correction[] {
   return workloadsIn(state, namespace).flatMap((workload) => {
     const { id, spec } = workload.job

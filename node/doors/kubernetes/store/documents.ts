@@ -24,7 +24,7 @@ export interface Revision {
 
 export interface Content {
   readonly object: KubeObject
-  /** Of a workload, the oldest first. The job runs the last one. */
+  /** A workload has these, the oldest first. The job runs the last one. */
   readonly revisions?: readonly Revision[]
   /** When a revision was last dropped. */
   readonly droppedAt?: Stamp
@@ -84,7 +84,7 @@ export class Documents {
     this.#sealer = sealer
   }
 
-  /** By name. An object whose new parts are still on their way is as it was before. */
+  /** Returns all documents by name. An object whose new parts are still on their way is as it was before. */
   read(view: ClusterView): ReadonlyMap<string, Stored> {
     if (view.digest() === this.#digest) return this.#all
     const records = new Map(view.documents().map((each) => [each.name, each]))

@@ -19,12 +19,12 @@ import { bornOf, type Workload, workloadsIn } from './workloads.ts'
 
 export interface Instance extends Named {
   readonly uid: string
-  /** Undefined if the job has been stopped. */
+  /** It is undefined if the job has been stopped. */
   readonly owner: Workload | undefined
   /** The version of the job that it runs. */
   readonly job: JobSpec
   readonly slot: number
-  /** Undefined while the slot waits. */
+  /** It is undefined while the slot waits. */
   readonly allocation: AllocationView | undefined
   readonly note: Content | undefined
   readonly created: Stamp
@@ -35,7 +35,7 @@ export interface Instance extends Named {
 
 /** A slot is placed within milliseconds as a rule. It gets a pod of its own only if it has waited this long. */
 export const patienceMs = 2000
-/** Of the waiting slots of one job: 1,000 × 2 KiB of JSON. */
+/** A job shows at most this many waiting slots: 1,000 × 2 KiB of JSON. */
 const waitingShown = 1000
 
 export function instancesIn(state: State, scope: Scope): Instance[] {
@@ -67,7 +67,7 @@ function distinct(instances: readonly Instance[]): Instance[] {
   return [...Map.groupBy(instances, keyOf).values()].map((alike) => alike[0]!)
 }
 
-/** Without those of the job's runs. */
+/** Returns the allocations of the job itself, without those of its runs. */
 export function allocationsOf(state: State, job: JobId): readonly AllocationView[] {
   return state.once(`allocations ${job}`, () =>
     state.view.allocations({ job }).filter(({ body }) => body.job === job),
@@ -108,7 +108,7 @@ function orphansIn(state: State, scope: Scope): Instance[] {
     .filter(({ note }) => !note?.isHidden)
 }
 
-/** Undefined if nobody knows any more what it ran. */
+/** Returns undefined if nobody knows any more what it ran. */
 export function instanceOf(
   state: State,
   owner: Workload | undefined,

@@ -48,7 +48,7 @@ export function asNative(job: JobSpec): JobSpec {
   return { ...job, labels: without(job.labels, ofJob) }
 }
 
-/** Undefined for a native job, also for a copy of a translated one under another id. */
+/** Returns undefined for a native job, also for a copy of a translated one under another id. */
 export function originOf({
   id,
   labels,

@@ -20,7 +20,7 @@ export function runsIn(state: State, scope: Scope): Run[] {
   return schedules.flatMap((schedule) => runsOf(state, schedule))
 }
 
-/** The newest first. */
+/** Returns the runs of a schedule, the newest first. */
 export function runsOf(state: State, schedule: Workload): Run[] {
   return state.once(`runs ${schedule.job.id}`, () => {
     const { spec, metadata } = schedule.object

@@ -27,7 +27,7 @@ import { isIn, type Scope, type State } from './state.ts'
 
 export interface Workload {
   readonly job: JobView
-  /** Without a status. */
+  /** It has no status yet. */
   readonly object: KubeObject
   /** What its document says. Undefined if no client of Kubernetes has written it. */
   readonly content: Content | undefined
@@ -57,7 +57,9 @@ export function surroundingsOf(state: State, namespace: string): KubeObject[] {
       ({ name }) => !name.includes(':') && isIn(namespace, name),
     )
     const all = [
-      ...surroundingPlurals.flatMap((plural) => state.stored(plural, namespace)),
+      ...[...surroundingPlurals, 'serviceaccounts'].flatMap((plural) =>
+        state.stored(plural, namespace),
+      ),
       ...ofJobs,
     ]
     return all.map((stored) => stored.content().object)
@@ -145,7 +147,7 @@ function withControls(object: KubeObject, job: JobView): KubeObject {
   return { ...object, spec }
 }
 
-/** The oldest first. The last one is that of the job's newest version. */
+/** Returns the revisions, the oldest first. The last one is that of the job's newest version. */
 export function revisionsOf(state: State, workload: Workload): readonly Revision[] {
   return state.once(`revisions ${workload.job.id}`, () => {
     const { job, content, object, isBehind } = workload

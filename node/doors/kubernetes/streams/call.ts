@@ -16,11 +16,11 @@ export interface ContainerCall {
   readonly reply: FastifyReply
   readonly query: URLSearchParams
   readonly ref: TaskRef
-  /** For messages: `container "web" in pod "web-0"`. */
+  /** Messages name the container with this, as in `container "web" in pod "web-0"`. */
   readonly title: string
 }
 
-/** Undefined once the pod is gone. */
+/** Returns undefined once the pod is gone. */
 export function taskOf({ backend, ref }: ContainerCall): TaskStatus | undefined {
   const { tasks = [] } = backend.view().allocation(ref.allocation)?.body ?? {}
   return tasks.find(({ name }) => name === ref.task)
@@ -32,7 +32,7 @@ export function isSet(query: URLSearchParams, name: string): boolean {
 }
 
 export interface Protocols {
-  /** Those of a WebSocket, the best first. */
+  /** The subprotocols of a WebSocket, the best first. */
   readonly webSocket: readonly string[]
   readonly spdy: string
   onWebSocket(socket: WebSocket): void

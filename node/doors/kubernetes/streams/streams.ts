@@ -22,7 +22,7 @@ export interface StreamRequest {
   readonly request: FastifyRequest
   readonly reply: FastifyReply
   readonly pod: string
-  /** For `portforward`, any container of the pod. */
+  /** For `portforward` this is any container of the pod. */
   readonly ref: TaskRef
 }
 

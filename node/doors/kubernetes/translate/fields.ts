@@ -6,7 +6,7 @@ import { join } from '../../../../protocol/base/schema.ts'
 import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 
 export interface Remark {
-  /** Such as `spec.template.spec.containers[0].image`. */
+  /** It looks like `spec.template.spec.containers[0].image`. */
   readonly path: string
   /** It goes on after the path, as in `is ignored: …`, and says what to change. */
   readonly message: string
@@ -52,7 +52,7 @@ export class Fields {
     return own(this.value, name) ?? undefined
   }
 
-  /** For fields that ask for nothing, or for what Starling does anyway. */
+  /** Accepts fields that ask for nothing, or for what Starling does anyway. */
   accept(...names: string[]): void {
     for (const name of names) this.take(name)
   }

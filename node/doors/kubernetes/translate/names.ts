@@ -14,7 +14,7 @@ export function folderOf(namespace: string): string {
   return namespace === 'default' ? '' : namespace.replaceAll('--', '/')
 }
 
-/** Also the name of the variable or the secret that an object of another kind becomes. */
+/** Returns the id of a workload's job, or the name of the variable or secret that another object becomes. */
 export function jobIdOf(kind: string, namespace: string, name: string): string {
   const folder = folderOf(namespace)
   const last = kind === 'Deployment' ? name : `${name}.${kind.toLowerCase()}`

@@ -6,9 +6,9 @@ import { Fields, type Labels } from './fields.ts'
 
 /** What a workload is translated with. */
 export interface Surroundings {
-  /** The Services, claims, disruption budgets and workloads of its namespace. All else is passed over. */
+  /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace. All else is passed over. */
   readonly objects: readonly JsonObject[]
-  /** By the name of a claim: the jobs that have used it, and whose volume is still there. */
+  /** For the name of each claim, this has the jobs that have used it and whose volume is still there. */
   readonly holders?: ReadonlyMap<string, readonly string[]>
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
@@ -22,7 +22,7 @@ export interface Pod {
   /** The name of each pod, with placeholders. */
   readonly podName: string
   readonly hash: string
-  /** With those that Kubernetes adds. Their values may have placeholders. */
+  /** They include the labels that Kubernetes adds. Their values may have placeholders. */
   readonly labels: Labels
   readonly annotations: Labels
   readonly spec: Fields

@@ -1,4 +1,4 @@
-/** On which nodes the pods of a workload may run, and on which they had better. */
+/** Reads on which nodes the pods of a workload may run, and which they prefer. */
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import { type JobDraft, unlessEmpty } from './draft.ts'
 import type { Fields } from './fields.ts'

@@ -19,7 +19,7 @@ interface PodVolume {
   readonly readOnly?: boolean | undefined
 }
 
-/** By the names that the containers know. */
+/** The keys are the names by which the containers mount the volumes. */
 export type PodVolumes = ReadonlyMap<string, PodVolume>
 
 /** Kubernetes lets a volume in memory grow until its pod is killed. Here it needs a limit. */

@@ -21,7 +21,7 @@ import { readVolumes, volumesOfJob } from './volumes.ts'
 export { workloadKinds }
 
 export interface Translation extends Remarks {
-  /** Undefined if there are refusals. */
+  /** It is undefined if there are refusals. */
   readonly job: JobSpec | undefined
   /** The same without its defaults, and also if there are refusals. */
   readonly draft: JobDraft

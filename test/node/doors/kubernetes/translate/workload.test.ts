@@ -50,6 +50,22 @@ function service(spec: object, name = 'web') {
 
 const http = { ports: [{ name: 'http', containerPort: 8080 }] }
 
+workloads('a pod has the logins of its ServiceAccount, whose change replaces no pod', () => {
+  const account = (name: string) => ({
+    ...{ kind: 'ServiceAccount', metadata: { name: 'default' } },
+    imagePullSecrets: [{ name }],
+  })
+  const loginsOf = (parts: Parts) => jobOf(parts).tasks[0]!.docker!.logins
+  const previous = jobOf({ objects: [account('old')] })
+  const changed = { objects: [account('new')], previous }
+  assert.equal(loginsOf(changed), ['shop/old.secret'])
+  assert.equal(loginsOf({ ...changed, annotations: { restartedAt: 'now' } }), ['shop/new.secret'])
+  assert.equal(loginsOf({ ...changed, pod: { imagePullSecrets: [{ name: 'own' }] } }), [
+    'shop/own.secret',
+  ])
+  assert.is(loginsOf({ ...changed, pod: { serviceAccountName: 'other' } }), undefined)
+})
+
 workloads('the template replaces pods, and replicas and Services do not', () => {
   const first = jobOf({ container: http })
   const isKept = (parts: Parts) => isSameWork(first, jobOf({ container: http, ...parts }))
