@@ -7,7 +7,7 @@ import type { Job } from './placement/job/job.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { isServing } from './records/allocation.ts'
-import { isUdp, listenPortOf, serviceIn } from './records/job/service.ts'
+import { isUdp, leadsTo, listenPortOf, serviceIn } from './records/job/service.ts'
 
 const nothingOffered: OfferedService = { ports: [], udpPorts: [], isSticky: false }
 
@@ -72,7 +72,7 @@ function endpointsOf(
   return spec.services.flatMap((service) => {
     const port = body.ports[service.port]
     if (host === undefined || port === undefined) return []
-    if ((service.slot ?? body.slot) !== body.slot) return []
+    if (!leadsTo(service, body)) return []
     const healthy = service.evenUnhealthy || isServing(body)
     const place = { allocation: body.id, job, member, host, port, healthy }
     const standby = body.healthy && body.isStandby && { isStandby: true }

@@ -20,7 +20,14 @@ export function findJob(view: ClusterView, id: string): JobView {
 export function noJob(view: ClusterView, id: string): RequestProblem {
   const folder = id.replace(/\/$/, '')
   const jobs = view.jobs().filter((job) => isWithin(folder, job.id))
-  if (jobs.length === 0) return new RequestProblem('not-found', idProblem(id) ?? `no job ${id}`)
+  if (jobs.length === 0) {
+    // The job of a StatefulSet `db` is `db.statefulset`, and that of a service of Compose is `shop/db`.
+    const alike = view
+      .jobIds()
+      .find((other) => other.startsWith(`${id}.`) || other.endsWith(`/${id}`))
+    const hint = alike === undefined ? '' : `: did you mean ${alike}?`
+    return new RequestProblem('not-found', idProblem(id) ?? `no job ${id}${hint}`)
+  }
   const counted = jobs.length === 1 ? '1 job' : `${jobs.length} jobs`
   if (id.endsWith('/'))
     return new RequestProblem(

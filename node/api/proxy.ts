@@ -5,7 +5,7 @@
  */
 
 import type { IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http'
-import type { Duplex, Readable } from 'node:stream'
+import { type Duplex, Readable } from 'node:stream'
 import { text as readText } from 'node:stream/consumers'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { MemberId } from '../../protocol/base/id.ts'
@@ -160,6 +160,23 @@ export async function ask(
     const name = nodeName(backend.view(), member)
     throw new RequestProblem('timed-out', `node ${name} did not answer within ${timeoutMs} ms`)
   }
+}
+
+/**
+ * Sends a request with a small body. Resolves with undefined if no stream opens in time, so the other agent has heard
+ * nothing. If this rejects, it may have carried out the request.
+ */
+export async function askIfThere(
+  backend: Backend,
+  member: MemberId,
+  { body, ...sent }: Sent & { readonly path: string; readonly body: Buffer | undefined },
+  { connectMs, answerMs }: { readonly connectMs: number; readonly answerMs: number },
+): Promise<IncomingMessage | undefined> {
+  const stream = await open(backend, member, AbortSignal.timeout(connectMs)).catch(() => undefined)
+  if (stream === undefined) return undefined
+  const headers = { ...sent.headers, ...ownHeaders(backend), 'content-length': body?.length ?? 0 }
+  const until = AbortSignal.timeout(answerMs)
+  return await request(stream, { ...sent, headers }, until, until, body && Readable.from([body]))
 }
 
 function ownHeaders({ self }: Backend): IncomingHttpHeaders {

@@ -17,6 +17,7 @@ import { listOf, page } from '../http/page.ts'
 import { copies, flag, name, paging } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
+import { giveVolume } from '../volumes/gift.ts'
 import type { Backend } from './backend.ts'
 import { findNode, nodeNames } from './find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
@@ -84,7 +85,13 @@ function toVolume(
 const problem = { shape: problemShape }
 
 export function volumeRoutes(backend: Backend): Route[] {
-  return [listRoute(backend), moveRoute(backend), recoverRoute(backend), deleteRoute(backend)]
+  return [
+    listRoute(backend),
+    moveRoute(backend),
+    giveRoute(backend),
+    recoverRoute(backend),
+    deleteRoute(backend),
+  ]
 }
 
 function listRoute(backend: Backend): Route {
@@ -132,6 +139,29 @@ function moveRoute(backend: Backend): Route {
       const to = findNode(view, checkBody('move', moveSchema, body).to).id
       const command = { type: 'move-volume', volume, member, to, copies: query.w ?? null } as const
       return toWritten(await backend.request(command))
+    },
+  })
+}
+
+const giftSchema = object({ job: anyText })
+
+function giveRoute(backend: Backend): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/volumes/:id/give',
+    summary:
+      'Give a volume that no instance uses to the same slot of another job, which need not be there yet',
+    body: { name: 'VolumeGift', schema: giftSchema },
+    answers: {
+      200: { shape: writtenShape },
+      404: problem,
+      409: problem,
+      503: problem,
+      504: problem,
+    },
+    async handle({ params, body }) {
+      const { job } = checkBody('gift', giftSchema, body)
+      return toWritten(await giveVolume(backend, findVolume(params.id!, backend.view()), job))
     },
   })
 }

@@ -1,6 +1,7 @@
 /** `logs`: what one allocation has written, or all instances of a job, in the order of time. */
 import { once } from 'node:events'
 import { type Command, InvalidArgumentError } from 'commander'
+import type { Job } from '../api/jobs.ts'
 import { linesIn } from '../api/lines/answer.ts'
 import { jsonReader, jsonWriter } from '../api/lines/json.ts'
 import { keepReading } from '../api/lines/keep-reading.ts'
@@ -17,7 +18,7 @@ import {
   readNumber,
 } from './command.ts'
 import { CommandFailure } from './failure.ts'
-import { jobPath, pathOf } from './names.ts'
+import { jobPath, pathOf, readFolder } from './names.ts'
 import { paint } from './text/colour.ts'
 
 interface LogsOptions extends CommonOptions {
@@ -32,7 +33,11 @@ interface LogsOptions extends CommonOptions {
 }
 
 export function addLogs(program: Command): void {
-  reading(program, 'logs <target> [slot]', 'Print what a job, a slot or an allocation has written')
+  reading(
+    program,
+    'logs <target> [slot]',
+    'Print what a job, a slot, an allocation or a folder/ has written',
+  )
     .option('-f, --follow', 'go on with what is written from now on, also by new instances')
     .option('-n, --tail <lines>', 'so many of the last lines of each instance', readNumber)
     .option('--since <time>', 'only what was written since then: 10m, or a time', readSince)
@@ -44,7 +49,8 @@ export function addLogs(program: Command): void {
     .action(async (target: string, slotText: string | undefined, ...rest) => {
       const [options, command] = rest as [LogsOptions, Command]
       const slot = slotText === undefined ? undefined : readArgument('the slot', slotText)
-      await show(clientOf(options, command), target, slot, options)
+      const print = target.endsWith('/') ? showFolder : show
+      await print(clientOf(options, command), target, slot, options)
     })
 }
 
@@ -56,11 +62,37 @@ function readSince(text: string): string {
   return at.toISOString()
 }
 
+/** Each followed job takes a connection, and an agent has 1,024 for all its clients. */
+const followedJobsMax = 64
+
+/** Prints one job after the other. If it follows them, their lines come as they are written. */
+async function showFolder(
+  client: Client,
+  folder: string,
+  slot: number | undefined,
+  options: LogsOptions,
+) {
+  const ids = (await client.list<Job>('/v1/jobs', { folder: readFolder(folder) })).map(
+    ({ id }) => id,
+  )
+  if (ids.length === 0) throw new CommandFailure(`there is no job in ${folder}`)
+  if (options.follow && ids.length > followedJobsMax)
+    throw new CommandFailure(
+      `${folder} has ${ids.length} jobs, and at most ${followedJobsMax} are followed at once`,
+    )
+  const width = Math.max(...ids.map(({ length }) => length))
+  const showOne = (id: string) =>
+    show(client, id, slot, options, paint(`${id.padEnd(width)} | `, 'grey'))
+  if (options.follow) await Promise.all(ids.map(showOne))
+  else for (const id of ids) await showOne(id)
+}
+
 async function show(
   client: Client,
   target: string,
   slot: number | undefined,
   options: LogsOptions,
+  prefix = '',
 ): Promise<void> {
   const { follow = false, tail, since, timestamps = false, json = false } = options
   const task = options.task?.join()
@@ -78,7 +110,9 @@ async function show(
     const shown = lines.filter(
       ({ stream }) => stream !== 'notice' || follow || process.stdout.isTTY,
     )
-    await printAll(shown.map((line) => (json ? toJson(line) : toText(line, form))).join(''))
+    await printAll(
+      shown.map((line) => (json ? toJson(line) : prefix + toText(line, form))).join(''),
+    )
     for (const { stream, node, slot, text } of lines)
       if (stream === 'notice') missing.push(`slot ${slot} on ${node}: ${text}`)
   }

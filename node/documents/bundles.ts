@@ -46,7 +46,7 @@ export function readLogins(docker: DockerSpec | undefined, read: ReadDocument): 
   })
 }
 
-/** A key that cannot be the name of a variable is passed over, as in Kubernetes. */
+/** A key that cannot be the name of a variable is passed over, as in Kubernetes. So is a value with a zero byte. */
 export function variablesFrom(sources: readonly EnvSource[], bundles: Bundles) {
   const all = sources.flatMap((source) =>
     entriesOf(source, bundles).map(([name, value]) => [
@@ -54,7 +54,9 @@ export function variablesFrom(sources: readonly EnvSource[], bundles: Bundles) {
       toText(value),
     ]),
   )
-  return Object.fromEntries(all.filter(([name]) => /^[^=\0]+$/.test(name!))) as {
+  return Object.fromEntries(
+    all.filter(([name, value]) => /^[^=\0]+$/.test(name!) && !value!.includes('\0')),
+  ) as {
     [name: string]: string
   }
 }

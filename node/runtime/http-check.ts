@@ -37,7 +37,11 @@ export function checkHttp(
       resolve(result)
     }
     const timer = setTimeout(() => finish(answer?.failure() ?? late), timeoutMs)
-    request.on('error', (error) => finish({ passing: false, output: error.message }))
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      // The proxy of Docker takes a connection also where nothing listens in the container.
+      const hint = error.code === 'ECONNRESET' ? ': does the program listen on that port?' : ''
+      finish({ passing: false, output: error.message + hint })
+    })
     request.once('response', (response) => {
       answer = new Answer(response, spec, finish)
     })

@@ -165,8 +165,8 @@ export interface ContainerEngine {
   healthCommand(ref: TaskRef): Promise<string[]>
   /** Ends the network that the tasks of an allocation have shared, and so frees its ports. */
   closeNetwork(allocation: AllocationId): Promise<void>
-  /** Lets a client talk with the main process of a running task. Resolves with its exit code, or 0 if it goes on. */
-  attach(ref: TaskRef, client: Client): Promise<number>
+  /** Lets a client talk with the main process of a running task. Resolves when one of the two has ended. */
+  attach(ref: TaskRef, client: Client): Promise<void>
   /** Connects to any TCP port of a running task, whether it is published or not. */
   connect(ref: TaskRef, port: number): Promise<Socket>
   /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
@@ -232,6 +232,8 @@ export interface LogOptions {
   readonly tail: number | undefined
   /** Unix time in milliseconds: only what was written since then. */
   readonly since: number | undefined
+  /** Chooses one of the two containers that a task with `fresh` has. */
+  readonly container?: 'present' | 'previous'
   readonly signal: AbortSignal
 }
 

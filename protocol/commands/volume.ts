@@ -1,10 +1,15 @@
 /** Commands about a volume. */
 import type { MemberId } from '../base/id.ts'
+import { idProblem } from '../records/job/job-id.ts'
 import { kinds } from '../records/kinds.ts'
 import { isHandedOver, type VolumeBody } from '../records/volume.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 
-export const volumeRules: Rules<'delete-volume' | 'move-volume'> = {
+export const volumeRules: Rules<'delete-volume' | 'give-volume' | 'move-volume'> = {
+  'give-volume': {
+    decide: give,
+    keysOf: ({ member, volume }) => [kinds.volumeGift.key(member, volume)],
+  },
   'move-volume': {
     decide: move,
     keysOf: ({ member, volume }) => [kinds.volumeMove.key(member, volume)],
@@ -20,7 +25,7 @@ export const volumeRules: Rules<'delete-volume' | 'move-volume'> = {
  * wait for that.
  */
 function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
-  const { member, volume, isForced, goesOn = false } = command
+  const { member, volume, isForced, isDeferred = false, goesOn = false } = command
   const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
   const deletion = kinds.volumeDeletion.key(member, volume)
   const accepted = { created: false, id: volume, version: null }
@@ -36,7 +41,7 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
     return {
       problem: refusal('exists', `volume ${volume} is being moved: try again when it is there`),
     }
-  if (allocation !== null && facts.isPresent(member))
+  if (allocation !== null && facts.isPresent(member) && !isDeferred)
     return {
       problem: refusal(
         'exists',
@@ -45,7 +50,7 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
           : `${allocation} uses volume ${volume}: stop the job ${job} first`,
       ),
     }
-  if (allocation !== null && !isForced)
+  if (allocation !== null && !facts.isPresent(member) && !isForced)
     return {
       problem: refusal(
         'exists',
@@ -60,6 +65,29 @@ function whyNoCopyIsUsed({ copy }: VolumeBody, member: MemberId, facts: Facts): 
   if (facts.isPresent(member)) return 'is on a node that is there, so nothing is lost'
   if (copy === undefined) return 'has no copy on other nodes: `copies` in its job makes some'
   return undefined
+}
+
+/** Its member does it, unless an instance has taken the volume meanwhile (placement/volumes/own-volumes.ts). */
+function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): Outcome {
+  const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
+  if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
+  const wrongId = idProblem(job)
+  if (wrongId !== undefined) return { problem: refusal('invalid', wrongId) }
+  const why = whyNotGiven(held, facts.isPresent(member))
+  if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
+  const accepted = { created: false, id: volume, version: null }
+  const gift = kinds.volumeGift.key(member, volume)
+  return { writes: [{ key: gift, body: { job } }], accepted: () => accepted }
+}
+
+function whyNotGiven(held: VolumeBody, isNodeHere: boolean): string | undefined {
+  if (!isNodeHere) return 'cannot be given away while its node is gone'
+  if (held.allocation !== null)
+    return `is used by ${held.allocation}: stop the job ${held.job} first`
+  if (held.move === undefined) return undefined
+  return isOnItsWay(held)
+    ? 'is being moved: try again when it is there'
+    : 'is an old copy: its slot has gone on elsewhere'
 }
 
 /** Its member does it, once the slot can begin on the other node (placement/volumes/moves.ts). */

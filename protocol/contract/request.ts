@@ -115,6 +115,15 @@ export type Step =
       readonly isForced: boolean
       /** The slot begins elsewhere with the newest copy. */
       readonly goesOn?: boolean
+      /** An instance that uses the volume keeps it until it ends. The next one gets an empty volume. */
+      readonly isDeferred?: boolean
+    })
+  /** The volume, which nothing may use now, belongs to the same slot of this job from then on. */
+  | (Write & {
+      readonly type: 'give-volume'
+      readonly member: MemberId
+      readonly volume: string
+      readonly job: JobId
     })
   /** Takes the volume, and the others of its slot, to another node. */
   | (Write & {

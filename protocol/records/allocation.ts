@@ -66,6 +66,8 @@ export interface AllocationBody {
   readonly version: string
   /** The hash of what it runs (spec-hash.ts). Any version of the job with the same hash can leave it as it is. */
   readonly specHash: string
+  /** The `revision` of its first task, if that has one. Services can choose instances by it. */
+  readonly revision?: string
   readonly state: AllocationState
   /** It runs and all its checks pass. From then on it gets requests. */
   readonly healthy: boolean
@@ -233,6 +235,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     slot: integer(0, limits.slotsPerJob - 1),
     version: text({ max: 32 }),
     specHash: text({ max: 32 }),
+    revision: optional(text({ max: 256 })),
     state: literal('pending', 'starting', 'running', 'stopping', 'complete', 'failed'),
     healthy: boolean(),
     proven: optional(boolean()),

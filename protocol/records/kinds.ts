@@ -134,6 +134,11 @@ export const kinds = {
     writer: 'people',
     body: object({ to: text({ min: 1, max: limits.memberIdLength }) }, open),
   }),
+  /** Somebody wants the volume to belong to the same slot of another job. Its member removes this at once. */
+  volumeGift: recordKind('volume-gift/<member>/<volume>', {
+    writer: 'people',
+    body: object({ job: text({ min: 1, max: limits.jobIdLength }) }, open),
+  }),
   /** The members of which more than half have to agree before a strict slot may run. There is one such list. */
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
   /** Somebody has said that the member is gone for good. It counts until the list of voters is written again. */

@@ -1,9 +1,7 @@
 /** All that `up` and `plan` do before they change anything: they look at the cluster and the images, and translate. */
-import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import type { Cluster } from '../../api/cluster.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
-import type { Volume } from '../../api/volumes.ts'
 import type { Project } from '../../doors/compose/project/project.ts'
 import { folderOfProject, serviceLabel, stackLabel } from '../../doors/compose/stack.ts'
 import {
@@ -12,13 +10,13 @@ import {
   translateStack,
 } from '../../doors/compose/translate.ts'
 import { allNotes } from '../../doors/conversion.ts'
-import { toName } from '../../doors/values.ts'
 import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
+import { type Gift, planGifts } from './volumes.ts'
 
 export interface StackFlags {
   readonly build?: boolean
@@ -34,6 +32,8 @@ export interface PreparedStack {
   readonly orphans: readonly string[]
   /** Its batches that have failed. As in Compose, `up` tries them again. */
   readonly failed: readonly string[]
+  /** The volumes of services that have another name now. */
+  readonly gifts: readonly Gift[]
   readonly home: Home
   readonly remembered: Remembered
   readonly nodes: readonly Node[]
@@ -77,7 +77,6 @@ export async function prepareStack(
     ...linesOf(allNotes(stack)),
     ...warningsOfCluster(stack, cluster, around.isLoopback),
     ...warningsOfHome(stack, home, remembered),
-    ...(await warningsOfVolumes(client, project, stack, remembered)),
   ]
   for (const line of warnings) tell(`warning: ${line}`)
   const services = project.document.get('services')!.entries()
@@ -87,9 +86,11 @@ export async function prepareStack(
     const { file, line, path } = services.get(each.service)!.origin
     return { ...each, source: { document: path, placeOf: () => `${file}:${line}` } }
   })
+  const staying = present.filter((job) => !isOrphan(job))
   return {
     project,
     jobs,
+    gifts: await planGifts(client, { project, jobs, staying, home: home.node }),
     orphans: present.filter(isOrphan).map(({ id }) => id),
     failed: present.flatMap(({ id, type, state }) =>
       type === 'batch' && state === 'failed' ? id : [],
@@ -155,26 +156,4 @@ function warningsOfHome(
       ? `What is in ${volumes.join(', ')} stays on ${node}, and does not move to ${home.node}.`
       : [],
   ].flat()
-}
-
-/** A volume that a second container begins to use moves into the engine, and its data does not follow. */
-async function warningsOfVolumes(
-  client: Client,
-  project: Project,
-  { jobs }: TranslatedStack,
-  known: Remembered,
-) {
-  const shared = new Set(jobs.flatMap(({ engineVolumes }) => engineVolumes))
-  const added = [...shared].filter((name) => !known.volumes.includes(name))
-  const names = added.map((name) => toName(name.slice(project.name.length + 1)))
-  const held = names.length === 0 ? [] : await client.list<Volume>('/v1/volumes')
-  return held
-    .filter(
-      ({ job, name }) => folderOf(job) === folderOfProject(project.name) && names.includes(name),
-    )
-    .map(
-      ({ id, name }) =>
-        `The volume ${name} is shared from now on, and begins empty. ` +
-        `\`starling volume archive ${id} FILE\` gets what it had.`,
-    )
 }

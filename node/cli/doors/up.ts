@@ -21,8 +21,11 @@ import { waitForJob } from '../wait-job.ts'
 import { makeHostPaths, remember } from './home.ts'
 import { type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
 import { type ProjectFlags, projectOf, withProjectFlags } from './project.ts'
+import { giveVolumes } from './volumes.ts'
 
-export type UpOptions = ProjectFlags & StackFlags & SubmitOptions
+export type UpOptions = ProjectFlags &
+  StackFlags &
+  SubmitOptions & { readonly forceRecreate?: boolean; readonly removeOrphans?: boolean }
 
 export function addUp(program: Command): void {
   const verb = reading(
@@ -46,9 +49,16 @@ export function addUp(program: Command): void {
     )
     .option('--dry-run', 'show the plan, and change nothing')
     .option('-y, --yes', 'change and stop jobs of the stack without asking first')
-    // People type these by habit, and `up` does both anyway.
+    .option(
+      '--remove-orphans',
+      'stop the jobs of services that have left the file without asking first',
+    )
+    .option(
+      '--force-recreate',
+      'restart also the services that have not changed, and run the batches again',
+    )
+    // People type this by habit, and `up` never stays attached.
     .addOption(new Option('-d, --detach').hideHelp())
-    .addOption(new Option('--remove-orphans').hideHelp())
     .action((services: string[], options: UpOptions, command: Command) =>
       up(clientOf(options, command), { ...options, wait: options.wait ?? true }, services),
     )
@@ -60,7 +70,11 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   if (options.dryRun && options.json) return plans.forEach(printJson)
   if (options.dryRun) return print(planOf(plans, stack))
   const changed = plans.filter(({ effect }) => effect === 'change')
-  const needsConsent = changed.length + stack.orphans.length > 0 && !options.yes && !options.replace
+  // As with Compose, a script that says `up` means the changes, and has to ask for the end of orphans.
+  const isScript = !process.stdin.isTTY || !process.stderr.isTTY
+  const isOpen =
+    (changed.length > 0 && !isScript) || (stack.orphans.length > 0 && !options.removeOrphans)
+  const needsConsent = isOpen && !options.yes && !options.replace
   if (needsConsent && !(await isConfirmed(planOf(changed, stack), 'Change the stack?')))
     throw new CommandFailure('nothing was changed')
   await apply(client, stack, plans, options)
@@ -83,17 +97,23 @@ async function apply(
     await client.ask({ method: 'DELETE', path: jobPath(id) })
     say(`${id} is stopped`)
   }
+  await giveVolumes(client, stack.gifts, options.timeout)
   for (const [i, plan] of plans.entries()) {
     const given = stack.jobs[i]!
     // A new job waits by itself. A new version does not, and would run before the migration that it comes after.
     if (plan.effect === 'change' && options.wait)
       for (const id of awaitedBy(given.job as Partial<JobSpec>))
         await waitForJob(client, id, options)
-    const isRepeated = stack.failed.includes(plan.job) && plan.effect === 'none'
+    // A batch that is changed back would count as done otherwise.
+    const isDue =
+      plan.effect === 'change' ||
+      (plan.effect === 'none' && (options.forceRecreate || stack.failed.includes(plan.job)))
+    const isRepeated = plan.type === 'batch' && isDue
     await submit(client, given, isRepeated ? await planAnew(client, given) : plan, options)
-    if (!outdated.includes(plan.job) || plan.replaces) continue
+    const isForced = options.forceRecreate && plan.effect !== 'create' && !isRepeated
+    if (!(isForced || outdated.includes(plan.job)) || plan.replaces || isRepeated) continue
     await client.ask({ method: 'POST', path: `${jobPath(plan.job)}/restart` })
-    say(`${plan.job} is restarted, since one of its secrets has changed`)
+    say(`${plan.job} is restarted${isForced ? '' : ', since one of its secrets has changed'}`)
   }
 }
 
@@ -103,11 +123,14 @@ async function planAnew(client: Client, given: PreparedStack['jobs'][number]): P
   return inStack((await askPlans(client, [given]))[0]!, given)
 }
 
-function planOf(plans: readonly Plan[], { orphans }: PreparedStack): string {
+function planOf(plans: readonly Plan[], { orphans, gifts }: PreparedStack): string {
   const stopped = orphans.map(
     (id) => `${id} is stopped, since the file no longer has its service\n`,
   )
-  return [...plans.map(showPlan), ...stopped].join('\n')
+  const given = gifts.map(
+    ({ volume, job }) => `${job} gets the volume ${volume.name} of ${volume.job}\n`,
+  )
+  return [...plans.map(showPlan), ...stopped, ...given].join('\n')
 }
 
 /** Adds what only the stack knows. A plan is made before `up` sets the secrets, so it would name them as missing. */

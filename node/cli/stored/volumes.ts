@@ -24,6 +24,7 @@ interface VolumeOptions extends CommonOptions, WaitOptions {
 
 const help = `
   move ID NODE      the instance of its slot stops, and goes on there with its data
+  give ID JOB       it belongs to the same slot of that job from now on; no instance may use it
   archive ID FILE   writes all that is in it into a tar archive, with gzip for .gz and .tgz; - is the standard output
   restore ID FILE   puts what is in a tar archive in the place of all that is in it; no instance may use it
   recover ID        its node will not come back: its slot goes on elsewhere with the newest copy of it
@@ -42,10 +43,10 @@ export function addVolumes(program: Command): void {
     const items = await clientOf(options, command).list<Volume>('/v1/volumes', query)
     return options.json ? printJson({ items }) : print(showVolumes(items))
   })
-  const volume = talking(program, 'volume', 'Move, archive, restore or delete a volume')
+  const volume = talking(program, 'volume', 'Move, give away, archive, restore or delete a volume')
     .addArgument(new Argument('<action>').choices(Object.keys(actions)))
     .argument('<id>', 'as `starling volumes` shows it, or JOB[/SLOT][:NAME]')
-    .argument('[to]', 'the node or the file')
+    .argument('[to]', 'the node, the job or the file')
     .option(
       '--force',
       'delete it also if its node is gone, and an instance may still use it there; archive an old copy',
@@ -74,12 +75,13 @@ async function volumeFor(action: Action, word: string, client: Client): Promise<
 
 type Act = (client: Client, volume: Volume, to: string, options: VolumeOptions) => Promise<void>
 
-const actions = { move, archive, restore, recover, delete: remove } satisfies {
+const actions = { move, give, archive, restore, recover, delete: remove } satisfies {
   [name: string]: Act
 }
 type Action = keyof typeof actions
 const usage: { readonly [action in Action]: string } = {
   move: 'move ID NODE',
+  give: 'give ID JOB',
   archive: 'archive ID FILE',
   restore: 'restore ID FILE',
   recover: 'recover ID',
@@ -121,6 +123,11 @@ async function move(
 
 /** A volume may be large. */
 const movingMs = 24 * 3600_000
+
+async function give(client: Client, { id }: Volume, job: string): Promise<void> {
+  await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/give`, body: { job } })
+  print(`${id} belongs to ${job} now\n`)
+}
 
 async function archive(
   client: Client,

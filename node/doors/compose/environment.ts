@@ -12,7 +12,10 @@ export function environmentOf({ field, stack }: Service): Variables {
   let found: Variables = new Map()
   for (const item of field.get('env_file')?.items() ?? [])
     found = new Map([...found, ...fromFile(item, new Map([...found, ...variables]))])
-  return new Map([...found, ...valuesIn(field.get('environment'), variables)])
+  const own = field.get('environment')
+  // A name without a value takes away what a file has given it.
+  const kept = [...found].filter(([name]) => !own?.entries().has(name))
+  return new Map([...kept, ...valuesIn(own, variables)])
 }
 
 /** A name without a value has that of the project's variable, or is left out if there is none. */

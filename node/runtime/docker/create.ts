@@ -9,7 +9,7 @@ import { archiveOf, payloadPath } from './archive.ts'
 import { type Attachments, type ContainerSettings, containerOptions } from './container.ts'
 import { ask, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
-import { containerName, readLabels } from './engine/labels.ts'
+import { containerName, previousName, readLabels } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
@@ -146,24 +146,38 @@ export class ContainerCreator {
     )
   }
 
-  /** Resolves with undefined if the container that was there is removed. */
+  /** Resolves with undefined if the container that was there has made way. */
   async #reuse(task: TaskStart, attached: Attachments): Promise<{ id: string } | undefined> {
     const name = containerName(task)
     const found = await inspect(this.#docker, name)
     if (!found || readLabels(found.Config.Labels)?.node !== this.#settings.node)
       throw new RuntimeFailure('name-taken', `container ${name} is not this node's`, true)
     if (found.State.Running || isUpToDate(found, task, attached)) return { id: found.Id }
-    await removeContainer(this.#docker, found.Id)
+    if (isSpent(found, task)) await this.#setAside(found.Id, task)
+    else await removeContainer(this.#docker, found.Id)
     return undefined
   }
+
+  async #setAside(id: string, task: TaskStart): Promise<void> {
+    const name = previousName(task)
+    await removeContainer(this.#docker, name)
+    await ask('create-failed', this.#docker.getContainer(id).rename({ name }))
+  }
+}
+
+/** Whether the container has run, and its task wants a new one for each start. */
+function isSpent({ State }: Docker.ContainerInspectInfo, { spec }: TaskStart): boolean {
+  return spec.docker!.fresh === true && State.Status !== 'created'
 }
 
 /** Whether a container was made with the secrets, the GPUs and the network that the task has now. */
 function isUpToDate(
-  { Config, HostConfig }: Docker.ContainerInspectInfo,
-  { env, spec, fromBundles = [] }: TaskStart,
+  found: Docker.ContainerInspectInfo,
+  task: TaskStart,
   { gpus, group }: Attachments,
 ): boolean {
+  if (isSpent(found, task)) return false
+  const [{ Config, HostConfig }, { env, spec, fromBundles = [] }] = [found, task]
   const names = [...secretVariablesOf(spec), ...fromBundles]
   const secrets = Object.fromEntries(names.map((name) => [name, env[name]]))
   return (

@@ -5,7 +5,7 @@
  * The engine may come and go. What runs is asked again once it is back, and until then nothing is told about it.
  *
  * When a task is started again, its old container is started again: it keeps its logs and its files, as with
- * Docker's own restarts.
+ * Docker's own restarts. With `fresh` it gets a new one, as in Kubernetes.
  */
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
@@ -50,7 +50,7 @@ import {
 } from './engine/engine.ts'
 import { EngineEvents } from './engine/events.ts'
 import { statusOf } from './engine/failure.ts'
-import { containerName, isHolder, tasksAmong } from './engine/labels.ts'
+import { isHolder, tasksAmong } from './engine/labels.ts'
 import { removeVolume } from './engine/volumes.ts'
 import { executeInside } from './exec.ts'
 import { copyFrom, copyTo } from './files.ts'
@@ -58,7 +58,7 @@ import { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
-import { readContainerLogs } from './logs.ts'
+import { readTaskLogs } from './logs.ts'
 import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
@@ -292,7 +292,7 @@ class DockerRuntime implements Runtime {
   }
 
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]> {
-    return readContainerLogs(this.#docker, containerName(ref), options)
+    return readTaskLogs(this.#docker, ref, options)
   }
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {

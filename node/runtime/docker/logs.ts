@@ -1,9 +1,10 @@
 /** Reads the logs of a container from the engine, which keeps the times and the order of the lines. */
 import { setTimeout as wait } from 'node:timers/promises'
 import type Docker from 'dockerode'
-import type { LogLine, LogOptions } from '../runtime.ts'
+import type { LogLine, LogOptions, TaskRef } from '../runtime.ts'
 import { ask } from './engine/engine.ts'
-import { engineFailure } from './engine/failure.ts'
+import { engineFailure, statusOf } from './engine/failure.ts'
+import { containerName, previousName } from './engine/labels.ts'
 import { LineAssembler } from './lines.ts'
 import { FrameReader, isFramed, TerminalReader } from './output.ts'
 
@@ -21,7 +22,29 @@ interface Request {
   readonly signal: AbortSignal
 }
 
-export async function* readContainerLogs(
+/** The last lines are taken from the present container only, and the whole log begins with the previous one. */
+export async function* readTaskLogs(
+  docker: Docker,
+  ref: TaskRef,
+  options: LogOptions,
+): AsyncGenerator<readonly LogLine[], void, void> {
+  const { container, tail } = options
+  if (container === 'previous' || (container === undefined && tail === undefined))
+    yield* unlessMissing(
+      readContainerLogs(docker, previousName(ref), { ...options, follow: false }),
+    )
+  if (container !== 'previous') yield* readContainerLogs(docker, containerName(ref), options)
+}
+
+async function* unlessMissing(lines: AsyncIterable<readonly LogLine[]>) {
+  try {
+    yield* lines
+  } catch (failure) {
+    if (statusOf((failure as Error).cause) !== 404) throw failure
+  }
+}
+
+async function* readContainerLogs(
   docker: Docker,
   name: string,
   options: LogOptions,
@@ -34,9 +57,11 @@ export async function* readContainerLogs(
     since = await timeOfTail(docker, name, options, since)
     tail = undefined
   }
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const isLast = !follow || isOver()
-    for await (const lines of read(docker, name, { stream, follow, since, tail, signal })) {
+    const all = read(docker, name, { stream, follow, since, tail, signal })
+    // For a moment no container has the name, while a new one takes the place of the last.
+    for await (const lines of isFirst ? all : unlessMissing(all)) {
       const last = lines.at(-1)
       if (last !== undefined) [since, tail] = [inSeconds(last.position, 1), undefined]
       yield lines

@@ -15,8 +15,6 @@ type Container = Docker.ContainerInspectInfo
 
 const connector = fileURLToPath(new URL('./connector.ts', import.meta.url))
 const connectorMs = 10_000
-/** The engine notes the end of a container a moment after its output has ended. */
-const endingMs = 2000
 
 /** `runningId` rejects if the task does not run. */
 export function reachInto(
@@ -42,7 +40,7 @@ async function existing(docker: Docker, id: string): Promise<Container> {
   throw new RuntimeFailure('not-running', 'its container was removed', true)
 }
 
-async function attach(docker: Docker, { Id, Config }: Container, client: Client): Promise<number> {
+async function attach(docker: Docker, { Id, Config }: Container, client: Client): Promise<void> {
   // The engine takes the end of the input for the end of the client, unless it is to close the container's input.
   const passesEnd = client.stdin.readable && Config.StdinOnce && !Config.Tty
   const stream = await openStreams(docker, Id, Config.OpenStdin && client.stdin.readable)
@@ -54,9 +52,6 @@ async function attach(docker: Docker, { Id, Config }: Container, client: Client)
   const stdin = client.stdin.pipe(new PassThrough(), { end: passesEnd })
   await passOn(stream, { ...client, stdin, terminal: Config.Tty ? new Terminal() : undefined })
   client.stdin.unpipe().resume()
-  const abortSignal = AbortSignal.timeout(endingMs)
-  const ended = await container.wait({ abortSignal }).catch(() => undefined)
-  return ended?.StatusCode ?? 0
 }
 
 /** Sends the request itself, because the client's own method writes its options into the container's input. */

@@ -30,9 +30,11 @@ export async function converseInside(
   session.signal.addEventListener('abort', end, { once: true })
   if (session.signal.aborted) await end()
   followSize(exec, session)
-  await passOn(stream, session)
+  const hasEnded = await passOn(stream, session)
   session.signal.removeEventListener('abort', end)
-  await end()
+  // As with `docker exec`, what a command has left in the background goes on, and ends with the container.
+  if (hasEnded && !session.signal.aborted) stream.destroy()
+  else await end()
   return await exitCodeOf(exec)
 }
 
@@ -47,7 +49,8 @@ export function followSize(exec: Docker.Exec | Docker.Container, { terminal }: C
   apply()
 }
 
-export async function passOn(stream: Duplex, session: Client): Promise<void> {
+/** Resolves with false if the client or the engine has gone before the output had ended. */
+export async function passOn(stream: Duplex, session: Client): Promise<boolean> {
   // What the command does not want to read must not hold up the client.
   stream.once('close', () => session.stdin.resume())
   session.stdin.pipe(stream)
@@ -56,8 +59,9 @@ export async function passOn(stream: Duplex, session: Client): Promise<void> {
     for await (const bytes of stream as AsyncIterable<Uint8Array>)
       if (session.terminal) await session.write('stdout', bytes)
       else for (const frame of frames.push(bytes)) await session.write(frame.stream, frame.payload)
+    return true
   } catch {
-    // The client or the engine has gone. Who is left learns it from the exit code.
+    return false
   }
 }
 

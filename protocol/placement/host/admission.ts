@@ -198,6 +198,7 @@ export function newAllocation(
   { ports = {}, volumes }: HeldBefore = {},
 ): AllocationBody {
   const { job, slot, version, specHash, allocation: id, failures, tries = 0 } = wanted
+  const revision = spec.tasks[0]?.revision
   const progress = spec.type === 'batch' ? { tries } : { proven: false }
   return {
     id,
@@ -205,6 +206,7 @@ export function newAllocation(
     slot,
     version,
     specHash,
+    ...(revision !== undefined && { revision }),
     state: 'pending',
     healthy: false,
     ...(isStrict(spec) && { isStrict: true }),

@@ -1,6 +1,6 @@
 /** The services that this node has healthy instances of. */
 import { isServing } from '../../records/allocation.ts'
-import { serviceIn } from '../../records/job/service.ts'
+import { leadsTo, type ServiceSpec, serviceIn } from '../../records/job/service.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
@@ -12,7 +12,8 @@ export function servicesOf(
   const names = [...runners].flatMap(({ body, spec }) => {
     if (!isServing(body)) return []
     const { services } = inventory.job(body.job)?.spec ?? spec ?? { services: [] }
-    const isThere = ({ port }: { port: string }) => body.ports[port] !== undefined
+    const isThere = (service: ServiceSpec) =>
+      body.ports[service.port] !== undefined && leadsTo(service, body)
     return services.filter(isThere).map(({ name }) => serviceIn(body.job, name))
   })
   return [...new Set(names)].sort()

@@ -34,7 +34,9 @@ export class Volumes {
 
   /** Whether records of this kind tell of volumes. */
   static has(kind: RecordKind): boolean {
-    return [kinds.volume, kinds.volumeDeletion, kinds.volumeMove].some((each) => each === kind)
+    return [kinds.volume, kinds.volumeDeletion, kinds.volumeGift, kinds.volumeMove].some(
+      (each) => each === kind,
+    )
   }
 
   constructor(context: Pick<PlacementContext, 'read' | 'stateOf'>) {
@@ -53,6 +55,8 @@ export class Volumes {
     const kind = kindOf(key)
     if (kind === kinds.volumeDeletion) return this.#refreshDeletion(key)
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
+    if (kind === kinds.volumeGift)
+      return this.#all.get(kinds.volume.key(...kinds.volumeGift.idsOf(key)))?.body.job
     const [member, id] = kinds.volume.idsOf(key)
     const written = this.#context.read(key)
     const body = kinds.volume.read(written?.body ?? null)
@@ -60,6 +64,7 @@ export class Volumes {
     if (written === undefined || body === undefined) this.#all.delete(key)
     else this.#all.set(key, { id, member, stamp: written.stamp, body })
     const job = (body ?? held?.body)?.job
+    if (held !== undefined && held.body.job !== job) this.#index(held.body.job, key, false)
     if (job !== undefined) this.#index(job, key, body !== undefined)
     return job
   }

@@ -238,13 +238,24 @@ export class OwnVolumes {
         out.push({ type: 'remove-volume', volume: `${id}.${name}` })
   }
 
-  /** Removes the volumes of the job that nobody wants, unless they are in use. */
+  /** Removes the volumes of the job that nobody wants, and passes on those that are given away, unless they are in use. */
   review(job: JobId, out: EffectSink): void {
     // Others have told of records that this member had lost with its last writes.
     for (const { id, member, body } of this.#known.ofJob(job))
       if (member === this.#context.self && !this.#volumes.has(id))
         this.write(id, { ...body, allocation: null })
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
+    for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)
+  }
+
+  /** The gift is dropped in any case, so that it cannot take effect much later, when nobody expects it. */
+  #giveAway(id: string, { ports: _, ...body }: VolumeBody): void {
+    const key = kinds.volumeGift.key(this.#context.self, id)
+    const asked = this.#context.read(key)
+    const job = kinds.volumeGift.read(asked?.body ?? null)?.job
+    if (job === undefined) return
+    this.#context.expire([key], asked!.stamp)
+    if (body.allocation === null && body.move === undefined) this.write(id, { ...body, job })
   }
 
   #removeUnwanted(id: string, out: EffectSink, isEmpty = false): void {

@@ -334,6 +334,11 @@ export const dockerSchema = part({
     'Whether the start fails unless the user, here or in the image, is a number other than 0.',
     optional(boolean()),
   ),
+  fresh: described(
+    'Whether each restart of the task gets a new container, without the files that the last one has written. Only ' +
+      'the logs of the last two containers are kept.',
+    optional(boolean()),
+  ),
   noNewPrivileges: described(
     'Whether programs with the setuid bit, such as `sudo`, get no more rights than their caller.',
     optional(boolean()),

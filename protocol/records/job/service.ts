@@ -66,6 +66,12 @@ export const serviceSchema = object({
     optional(integer(0, limits.slotsPerJob)),
     0,
   ),
+  revisions: described(
+    'The service leads only to instances whose first task has one of these as its `revision`. So during a roll-out ' +
+      'one service can have the old instances and another the new ones.',
+    optional(list(text({ max: 256 }), 16)),
+    ['2026-12-18'],
+  ),
   evenUnhealthy: described(
     'Whether the service also leads to instances that run and are not healthy.',
     optional(boolean()),
@@ -84,6 +90,17 @@ export const serviceSchema = object({
 })
 
 export type ServiceSpec = Infer<typeof serviceSchema>
+
+/** Whether the service is meant for the instance. That need not be healthy, nor have the port. */
+export function leadsTo(
+  { slot, revisions }: ServiceSpec,
+  instance: { readonly slot: number; readonly revision?: string | undefined },
+): boolean {
+  return (
+    (slot ?? instance.slot) === instance.slot &&
+    (revisions?.includes(instance.revision ?? '') ?? true)
+  )
+}
 
 /** So many slots of a job can have addresses of their own. */
 export const slotsWithAddress = 256

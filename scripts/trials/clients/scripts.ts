@@ -9,13 +9,21 @@ const pod = (name: string, container: object) =>
     spec: {
       terminationGracePeriodSeconds: 1,
       nodeSelector: { 'kubernetes.io/hostname': 'n2' },
-      containers: [{ name: 'main', image: 'nginx:1.16.0', ...container }],
+      volumes: [{ name: 'runs' }],
+      containers: [
+        {
+          name: 'main',
+          image: 'nginx:1.16.0',
+          volumeMounts: [{ name: 'runs', mountPath: '/runs' }],
+          ...container,
+        },
+      ],
     },
   })}' | kubectl apply -f -; kubectl wait --for=condition=Ready pod/${name} --timeout=300s`
 
 const shell = (script: string) => ({ command: ['sh', '-c', script] })
 const servers = 'httpd -p 80 -h /www; httpd -p 127.0.0.1:81 -h /www; seq 10; echo oh >&2; exec cat'
-const crashing = 'if [ -e /ran ]; then echo second; sleep 9999; fi; touch /ran; echo first; exit 1'
+const crashing = `ls /old 2>/dev/null; touch /old; n=$(ls /runs | wc -l); touch /runs/$n; echo run$n; [ $n = 2 ] && sleep 9999`
 
 /** The clients talk to the first agent, and the pods are on the second machine. */
 export const podsForStreams = [
@@ -26,7 +34,7 @@ export const podsForStreams = [
 ].join('\n')
 
 const forwarding = (ports: string, script: string) =>
-  `kubectl port-forward far ${ports} >forward.log 2>&1 & trap "kill $! 2>/dev/null || :" EXIT
+  `: >forward.log; kubectl port-forward far ${ports} >forward.log 2>&1 & trap "kill $! 2>/dev/null || :" EXIT
    until grep -q Forwarding forward.log; do sleep 0.2; done; ${script}`
 
 const deployment = (field: string) =>
@@ -34,12 +42,12 @@ const deployment = (field: string) =>
 
 // biome-ignore format: a table
 export const kubectlCases: readonly Case[] = [
-  ['logs', 'kubectl logs far | sort -n | xargs', /^oh 1 2 3 4 5 6 7 8 9 10$/m],
+  ['logs', 'kubectl logs far | grep -v hey | sort -n | xargs', /^oh 1 2 3 4 5 6 7 8 9 10$/m],
   ['logs --tail --timestamps', 'kubectl logs again --tail=1 --timestamps --since=1h', /^\S+T\S+\.\d{9}Z \w+\n$/],
   ['logs --limit-bytes', 'kubectl logs terminal --limit-bytes=3 -f', /^beg$/],
-  ['logs --previous',
-    'until kubectl logs again | grep -q second; do sleep 1; done; kubectl logs again; kubectl logs -p again',
-    /^second\nfirst\n$/],
+  ['logs --previous, of a container that has none of the files of the last',
+    'until kubectl logs again | grep -q run2; do sleep 1; done; kubectl logs again; kubectl logs -p again',
+    /^run2\nrun1\n$/],
   ['exec', 'kubectl exec far -- sh -c "echo out; echo err >&2; cat; exit 7" 2>err || echo $?; cat err', /^out\n7\nerr/],
   ['exec -i', 'head -c 3000000 /dev/zero | kubectl exec -i far -- wc -c', /^3000000$/m],
   ['exec -it', `sleep 5 | script -qec "stty rows 31 cols 97; kubectl exec -it far -- sh -c 'sleep 1; stty size'"`,

@@ -36,6 +36,9 @@ export async function tryCompose(): Promise<boolean> {
       repeats(bed),
     )
     await step('the data is still there after down and up', () => keepsData(bed))
+    await step('a volume follows a service that gets another name, and none begins empty', () =>
+      renames(bed),
+    )
     await step('down --volumes leaves nothing', () => leavesNothing(bed))
     return true
   } finally {
@@ -115,10 +118,9 @@ async function changesNothing(bed: StackBed): Promise<void> {
 
 async function changes(bed: StackBed): Promise<void> {
   bed.write({ 'web/page.txt': 'second page' })
-  const unasked = await bed.run([program, 'up', '--build'])
-  assert.match(unasked.err, /add --yes[\s\S]*my-shop\/web changes[\s\S]*archive/)
+  assert.match(await bed.starling('up --build --dry-run'), /my-shop\/web changes[\s\S]*archive/)
   assert.equal(await fromOutside(bed, 'page.txt'), 'first page')
-  assert.deepEqual(await replacedBy(bed, () => bed.starling('up --yes')), [web])
+  assert.deepEqual(await replacedBy(bed, () => bed.starling('up --build')), [web])
   assert.equal(await fromOutside(bed, 'page.txt'), 'second page')
   bed.write({ 'password.txt': 'second' })
   assert.deepEqual(await replacedBy(bed, () => bed.starling('up')), [db])
@@ -134,7 +136,8 @@ async function prunes(bed: StackBed): Promise<void> {
   await bed.starling('up')
   assert.equal(await hasDebug(), true)
   bed.write({ 'compose.override.yaml': 'services: { debug: !reset null }\n' })
-  await bed.starling('up --yes')
+  assert.match((await bed.run([program, 'up'])).err, /add --yes[\s\S]*my-shop\/debug is stopped/)
+  await bed.starling('up --remove-orphans')
   assert.equal(await hasDebug(), false)
 }
 
@@ -158,6 +161,21 @@ async function keepsData(bed: StackBed): Promise<void> {
   await bed.starling('up')
   assert.equal(await bed.inside(db, 'cat /var/db/table'), 'row')
   assert.equal(await bed.inside(web, 'cat /uploads/migrated'), 'ready\nready')
+}
+
+async function renames(bed: StackBed): Promise<void> {
+  const service = `{ image: '${image}', command: sleep 600, volumes: [notes:/notes] }`
+  const up = (...names: string[]) => {
+    const services = names.map((name) => `${name}: ${service}`).join(', ')
+    bed.write({ 'notes.yaml': `{ services: { ${services} }, volumes: { notes: {} } }` })
+    return bed.run([program, 'up', '--yes', '-f', 'notes.yaml', '-p', 'notes'])
+  }
+  await up('old')
+  await bed.inside('notes/old', 'echo kept >/notes/file')
+  await up('new')
+  assert.equal(await bed.inside('notes/new', 'cat /notes/file'), 'kept')
+  assert.match((await up('new', 'backup')).err, /would begin empty[\s\S]*volume archive/)
+  await bed.starling('down --volumes -p notes')
 }
 
 async function leavesNothing(bed: StackBed): Promise<void> {

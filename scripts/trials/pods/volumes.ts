@@ -98,11 +98,29 @@ export async function claims(kubectl: Kubectl): Promise<void> {
   const lines = () => kubectl.inside('deploy/notes', 'sort -u /data/pods | wc -l')
   await eventually('the next pod has the volume of the first', lines, /^2$/)
   await assert.rejects(kubectl.say('scale deploy/notes --replicas=2'), /cannot share a volume/)
+  await lends(kubectl, pod('reader', { containers, volumes }))
+  await eventually('the claim is back, with what the other pod has written', lines, /^4$/)
+  await kubectl.say('scale deploy/notes --replicas=0')
+  await kubectl.say(`delete pvc notes ${patience}`)
   await kubectl.say('delete deploy/notes')
-  await assert.rejects(
-    kubectl.apply(pod('reader', { containers, volumes })),
-    /belongs to the job notes/,
+}
+
+/** People look into a volume with another pod while its own is away. */
+async function lends(kubectl: Kubectl, reader: object): Promise<void> {
+  await assert.rejects(kubectl.apply(reader), /the Deployment notes uses the claim/)
+  await kubectl.say('scale deploy/notes --replicas=0')
+  await eventually('the claim is free', () => kubectl.apply(reader), /^$/)
+  await eventually(
+    'another pod has its files',
+    () => kubectl.inside('reader', 'wc -l </data/pods'),
+    /^3$/,
   )
+  await assert.rejects(
+    kubectl.say('scale deploy/notes --replicas=1'),
+    /the Pod reader uses the claim/,
+  )
+  await kubectl.say('delete pod reader')
+  await kubectl.say('scale deploy/notes --replicas=1')
 }
 
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Mi' } } }
@@ -137,7 +155,22 @@ export async function statefulSet(kubectl: Kubectl): Promise<void> {
     () => kubectl.inside('db-1', 'cat /data/starts'),
     /^db-1\ndb-1$/,
   )
+  await kubectl.say('delete pvc data-db-1 --wait=false')
+  assert.equal(await kubectl.inside('db-1', 'cat /data/starts'), 'db-1\ndb-1')
+  await kubectl.say('delete pod db-1 --wait=false')
+  await eventually(
+    'a pod whose claim is deleted begins anew',
+    () => kubectl.inside('db-1', 'cat /data/starts'),
+    /^db-1$/,
+  )
+  const claims = () => kubectl.say('get pvc --no-headers -l app=db')
+  await eventually('it has a new claim', claims, /^(data-db-\d +Bound.*\n?){3}$/)
+  await kubectl.say(
+    'patch pvc data-db-1 -p',
+    '{"spec":{"resources":{"requests":{"storage":"20Mi"}}}}',
+  )
   await kubectl.say('delete statefulset/db service/db')
+  assert.equal((await kubectl.say(`delete pvc -l app=db ${patience}`)).match(/deleted/g)?.length, 3)
 }
 
 /** The old pods take different times to stop, and a hook of each writes down when it has. */

@@ -8,7 +8,7 @@ import { constants, inflateRawSync } from 'node:zlib'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/doors/kubernetes/objects/object.ts'
-import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { service, workload } from '../../../scripts/trials/kubectl/story.ts'
 import { allocationsOf, logsOf, submit } from '../allocations.ts'
 import { ask, boundMs, done, Informer, soon } from './client.ts'
@@ -138,6 +138,31 @@ api('a Secret comes back from every agent, however long, and is on no disk', asy
   }
 })
 
+api('clients of two agents lose no update, and only one of them creates a name', async () => {
+  const path = `${core}/configmaps/counter`
+  const counter = named('counter', { data: { n: '0' } })
+  const created = await Promise.all(
+    cluster.agents.map((each) => ask(each, 'POST', `${core}/configmaps`, counter)),
+  )
+  assert.equal(created.map(({ status }) => status).sort(), [201, 409])
+  await soon(a(), path, ({ data }) => data)
+  await soon(b(), path, ({ data }) => data)
+  const count = async (agent: LocalAgent) => {
+    for (let added = 0; added < 5; ) {
+      const seen = await done(agent, 'GET', path)
+      const { status } = await ask(agent, 'PUT', path, {
+        ...seen,
+        data: { n: String(+seen.data.n + 1) },
+      })
+      if (status === 200) added++
+      else assert.is(status, 409)
+    }
+  }
+  await Promise.all(cluster.agents.map(count))
+  await soon(a(), path, ({ data }) => data.n === '10')
+  await done(a(), 'DELETE', path, {})
+})
+
 const nativePods = `${core}/pods?labelSelector=starling/job=native`
 const runningIn = (pods: Iterable<Fields>) =>
   [...pods].filter(
@@ -194,6 +219,9 @@ api('a watch tells only what is new, and misses no deletion at another agent', a
   const maps = `${core}/configmaps?labelSelector=!out`
   for (const name of ['deleted', 'left', 'stays'])
     await done(a(), 'POST', `${core}/configmaps`, named(name))
+  await done(a(), 'POST', `${core}/configmaps`, {
+    metadata: { name: 'never', labels: { out: '' } },
+  })
   const page = await done(a(), 'GET', `${maps}&limit=2`)
   const last = await done(a(), 'GET', `${maps}&limit=2&continue=${page.metadata.continue}`)
   const listed = { ...last, items: [...page.items, ...last.items] }
@@ -206,6 +234,7 @@ api('a watch tells only what is new, and misses no deletion at another agent', a
   assert.equal(told, ['DELETED deleted', 'DELETED left', 'ADDED new'])
   await there.follow(b(), maps, () => there.objects.has('new'))
   assert.equal([...there.objects.keys()], ['stays', 'new'])
+  assert.not(there.events.some(({ object }) => object.metadata.name === 'never'))
   const ancient = new Informer({ items: [], metadata: { resourceVersion: '1' } })
   await ancient.follow(b(), maps, () => ancient.events.length > 0)
   assert.is(ancient.events[0]!.object.code, 410)
@@ -278,6 +307,7 @@ api('a namespace is a folder, and goes with all that is in it', async () => {
   assert.equal(await inFolder(), ['shop/eu/cart', 'shop/eu/key.secret'])
   await done(b(), 'DELETE', '/api/v1/namespaces/shop--eu', {})
   assert.equal(await inFolder(), [])
+  await done(b(), 'DELETE', '/api/v1/namespaces/shop--eu/secrets/key', {})
   assert.equal(namesIn(await done(b(), 'GET', '/api/v1/namespaces')), ['default', 'kube-system'])
 })
 

@@ -30,6 +30,67 @@ volumes('a volume moves, and its slot with it', () => {
   )
 })
 
+function change(
+  agents: Agents,
+  command:
+    | { type: 'give-volume'; job: string }
+    | { type: 'delete-volume'; isForced: false; isDeferred: true },
+) {
+  const { member, id: volume } = agents.core('a').view().volumes()[0]!
+  return agents.ask('a', { ...command, member, volume, copies: null })
+}
+
+const volumesIn = (agents: Agents) =>
+  agents
+    .core('a')
+    .view()
+    .volumes()
+    .map(({ id, job, state }) => `${id} ${job} ${state}`)
+
+volumes(
+  'a volume is given to another job only while nothing uses it, and has its data there',
+  () => {
+    const agents = start()
+    const { id: job } = database(1, 1)
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    const [volume] = agents.starts[0]!.volumes
+    change(agents, { type: 'give-volume', job: 'renamed' })
+    agents.ask('a', { type: 'delete-job', job, ifMatch: null, copies: null })
+    agents.advance(20 * second)
+    assert.equal(volumesIn(agents), [`${volume} ${job} free`])
+    change(agents, { type: 'give-volume', job: 'renamed' })
+    agents.advance(second)
+    agents.submit('a', { ...database(1, 1), id: 'renamed' })
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    assert.equal(
+      volumesIn(agents).filter((each) => each.startsWith(volume!)),
+      [`${volume} renamed in-use`],
+    )
+    assert.is(volumesIn(agents).length, 2, 'the first job has a new one')
+  },
+)
+
+volumes(
+  'a deferred deletion leaves the volume to its instance, and the next one gets an empty one',
+  () => {
+    const agents = start()
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    const [volume] = agents.starts[0]!.volumes
+    const { member, job } = agents.core('a').view().volumes()[0]!
+    change(agents, { type: 'delete-volume', isForced: false, isDeferred: true })
+    agents.advance(60 * second)
+    assert.equal([agents.starts.length, agents.volumes.of(member, volume!).length], [1, 1])
+    agents.submit('a', database(2, 1))
+    agents.advance(30 * second)
+    const [next] = agents.starts[1]!.volumes
+    assert.is.not(next, volume)
+    assert.equal(volumesIn(agents), [`${next} ${job} in-use`])
+  },
+)
+
 volumes('an instance goes on until the node of the next one has its files', () => {
   const agents = start()
   const artifacts = [{ sha256: 'a'.repeat(64), destination: 'tool' }]

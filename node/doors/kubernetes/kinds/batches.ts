@@ -92,10 +92,17 @@ function jobStatus(workload: Workload, state: State): Fields {
   const at = run?.endedAt
     ? timeAt(run.endedAt)
     : timeOf(stamps.length === 0 ? written : Math.max(...stamps))
+  // With `Never` Kubernetes has a failed pod for each try, where one pod tries again here.
+  const tasks =
+    object.spec.template.spec.restartPolicy === 'Never' ? all.flatMap(({ body }) => body.tasks) : []
+  const repeated = tasks.reduce(
+    (sum, { role = 'main', restarts }) => sum + (role === 'main' ? restarts : 0),
+    0,
+  )
   const counts = {
     active: instancesOf(state, workload).filter((each) => !isOver(each)).length,
     succeeded: job.complete,
-    failed: Math.max(job.failed, all.filter((each) => each.state === 'failed').length),
+    failed: Math.max(job.failed, all.filter((each) => each.state === 'failed').length) + repeated,
   }
   const status = {
     ...Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)),

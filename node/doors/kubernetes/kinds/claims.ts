@@ -1,27 +1,34 @@
 /** PersistentVolumeClaims. A claim is bound when a job that names it has its volume, and its deletion deletes that. */
-import type { Step } from '../../../../protocol/contract/request.ts'
+import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { withDefaults } from '../objects/defaults.ts'
 import {
   type Fields,
   type KubeObject,
   namedBy,
-  templateIn,
   timeAt,
   timeOf,
   uidOf,
   withMetadata,
   without,
 } from '../objects/object.ts'
-import { forbidden, invalid } from '../objects/refusals.ts'
+import { invalid } from '../objects/refusals.ts'
 import type { Correction } from '../store/align.ts'
+import {
+  claimsNamedBy,
+  nameInSet,
+  noteUsers,
+  claimPlural as plural,
+  volumesIn,
+  volumesOf,
+} from '../store/claims.ts'
 import { documentOf, type Stored } from '../store/documents.ts'
-import { isIn, lastPartOf, namespaceOf, type Scope, type State } from '../store/state.ts'
+import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { type Plan, sentenceOf } from '../store/submit.ts'
 import { workloadsIn } from '../store/workloads.ts'
 import { readClaim } from '../translate/claims.ts'
 import { noRemarks, Fields as ReadFields } from '../translate/fields.ts'
-import { jobIdOf } from '../translate/names.ts'
 import { age } from './columns.ts'
 import { type Held, heldIn, type Resource, storedKind } from './resource.ts'
 
@@ -30,7 +37,6 @@ interface HeldClaim extends Held {
   readonly volumes: readonly VolumeView[]
 }
 
-const plural = 'persistentvolumeclaims'
 const plain = storedKind('v1', 'PersistentVolumeClaim', plural)
 const modes: Fields = {
   ReadWriteOnce: 'RWO',
@@ -56,82 +62,79 @@ export const claims: Resource = {
     age,
   ],
   list: claimsIn,
-  write(state, object, held) {
-    const { stored, volumes = [] } = (held ?? {}) as Partial<HeldClaim>
-    if (held !== undefined && stored === undefined)
-      throw forbidden(
-        claims,
-        object.metadata.name,
-        'it is the volume of a StatefulSet, and can only be deleted',
-      )
-    const spec =
-      object.spec.volumeName === volumes[0]?.id ? without(object.spec, 'volumeName') : object.spec
-    const remarks = noRemarks()
-    readClaim(new ReadFields(spec, remarks, 'spec'))
-    if (remarks.refusals.length > 0) throw invalid(claims, object.metadata.name, remarks.refusals)
-    const content = { ...stored?.content(), object: { ...object, spec } }
-    return {
-      documents: state.put(documentOf(plural, namedBy(object)), content),
-      warnings: remarks.warnings.map(sentenceOf),
-    }
-  },
-  remove: (state, held) => remove(state, held as HeldClaim),
+  write: (state, object, held) => write(state, object, held as HeldClaim | undefined),
+  remove: (state, held, { isForced }) => remove(state, held as HeldClaim, isForced),
 }
 
-function volumesIn(state: State, scope: Scope): VolumeView[] {
-  const all = state.once('volumes', () => state.view.volumes())
-  return all.filter(
-    ({ job, state: use }) => isIn(scope, job) && use !== 'deleted' && use !== 'left-behind',
-  )
+function write(state: State, object: KubeObject, held: HeldClaim | undefined): Plan {
+  const { stored, volumes: [volume] = [] } = held ?? {}
+  const spec =
+    object.spec.volumeName === volume?.id ? without(object.spec, 'volumeName') : object.spec
+  const remarks = noRemarks()
+  const size = readClaim(new ReadFields(spec, remarks, 'spec'))
+  if (remarks.refusals.length > 0) throw invalid(claims, object.metadata.name, remarks.refusals)
+  if (volume !== undefined && volume.name !== object.metadata.name && size > volume.size)
+    remarks.warnings.push({
+      path: 'spec.resources',
+      message: `keeps no more than ${volume.size} MiB free, but a volume may always grow while its disk has room`,
+    })
+  const jobs = stored?.content().jobs ?? usersOf(state, object)
+  const content = { ...stored?.content(), jobs, object: { ...object, spec } }
+  return {
+    documents: state.put(documentOf(plural, namedBy(object)), content),
+    warnings: remarks.warnings.map(sentenceOf),
+  }
 }
 
 /** The jobs that name the claim now. */
 function usersOf(state: State, { metadata: { name, namespace } }: KubeObject): string[] {
-  const namesIt = (volume: Fields) => volume.persistentVolumeClaim?.claimName === name
   const users = workloadsIn(state, namespace).filter(({ object }) =>
-    templateIn(object).spec.volumes?.some(namesIt),
+    claimsNamedBy(object).includes(name),
   )
   return users.map(({ job }) => job.id)
 }
 
 function claimsIn(state: State, scope: Scope): HeldClaim[] {
-  const written = state.stored(plural, scope).map((stored): HeldClaim => {
-    const { object, jobs = [], volumes: doomed = [] } = stored.content()
-    const users = [...jobs, ...usersOf(state, object)]
-    const volumes = volumesIn(state, scope).filter(
-      ({ id, job, name }) =>
-        doomed.includes(id) || (users.includes(job) && name === object.metadata.name),
-    )
-    return { ...heldIn(stored), stored, volumes }
-  })
-  const claimed = new Set(written.flatMap(({ volumes }) => volumes))
-  const ofSets = volumesIn(state, scope).flatMap((volume) =>
-    claimed.has(volume) ? [] : ofStatefulSet(state, volume),
-  )
-  return [...written, ...ofSets].map((held) => withVolume(state, held))
+  return unboundIn(state, scope).map((held) => withVolume(state, held))
 }
 
+/** Returns the claims without what their volumes add to them. */
+function unboundIn(state: State, scope: Scope): HeldClaim[] {
+  const written = state
+    .stored(plural, scope)
+    .map((stored): HeldClaim => ({ ...heldIn(stored), stored, volumes: volumesOf(state, stored) }))
+  const claimed = new Set(written.flatMap(({ volumes }) => volumes.map(({ id }) => id)))
+  const others = volumesIn(state, scope).filter(
+    ({ id, state: use }) => !claimed.has(id) && use !== 'deleted',
+  )
+  return [...written, ...others.flatMap((volume) => ofStatefulSet(state, volume))]
+}
+
+/** The claim is computed until the chores have stored it. Its StatefulSet may be gone by then. */
 function ofStatefulSet(state: State, volume: VolumeView): HeldClaim[] {
-  const [namespace, set] = [namespaceOf(volume.job), lastPartOf(volume.job).replace(/\.[^.]*$/, '')]
-  if (jobIdOf('StatefulSet', namespace, set) !== volume.job) return []
-  const owner = workloadsIn(state, namespace).find(({ job }) => job.id === volume.job)?.object
+  const [name, namespace] = [nameInSet(volume), namespaceOf(volume.job)]
+  const set = state.documents.get(volume.job)?.content().object.spec
+  const template = set?.volumeClaimTemplates?.find(
+    ({ metadata }: Fields) => metadata.name === volume.name,
+  )
+  if (name === undefined || (set !== undefined && template === undefined)) return []
   const written = stampOfVolume(state, volume)
-  const name = `${volume.name}-${set}-${volume.slot}`
-  const labels = owner?.spec.selector?.matchLabels ?? {}
   const metadata = {
-    name,
-    namespace,
-    labels,
-    uid: uidOf(volume.id),
-    creationTimestamp: timeOf(written),
+    ...{
+      ...template?.metadata,
+      name,
+      namespace,
+      uid: uidOf(volume.id),
+      creationTimestamp: timeOf(written),
+    },
+    labels: { ...template?.metadata.labels, ...set?.selector.matchLabels },
   }
-  const spec = {
+  const spec = template?.spec ?? {
     accessModes: ['ReadWriteOnce'],
     resources: { requests: { storage: `${volume.size}Mi` } },
   }
-  return [
-    { written, volumes: [volume], object: { apiVersion: 'v1', kind: plain.kind, metadata, spec } },
-  ]
+  const object = withDefaults({ apiVersion: 'v1', kind: plain.kind, metadata, spec })
+  return [{ written, volumes: [volume], object }]
 }
 
 function stampOfVolume(state: State, { member, id }: VolumeView): number {
@@ -154,40 +157,54 @@ function withVolume(state: State, held: HeldClaim): HeldClaim {
   return { ...held, changed: stampOfVolume(state, volume), object: { ...object, spec, status } }
 }
 
-/** As in Kubernetes, a claim that is in use stays `Terminating` until its pods are gone. */
-function remove(state: State, { stored, volumes, object }: HeldClaim): Plan {
-  const steps = volumes.map(
-    ({ member, id: volume }): Step => ({
-      type: 'delete-volume',
-      member,
-      volume,
-      isForced: false,
-      copies: null,
-    }),
-  )
+/**
+ * As in Kubernetes, a claim that is in use stays `Terminating` until its pod is gone, and no other pod gets its data.
+ * A pod on a node that is gone may still run, so only force deletes its volume.
+ */
+function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: boolean): Plan {
+  const isInDoubt = ({ allocation, isNodeHere }: VolumeView) =>
+    allocation !== null && !isNodeHere && !isForced
+  const steps = volumes
+    .filter((each) => each.state !== 'deleted' && !isInDoubt(each))
+    .map(
+      ({ member, id: volume }): Step => ({
+        type: 'delete-volume',
+        member,
+        volume,
+        isForced,
+        isDeferred: true,
+        copies: null,
+      }),
+    )
   const document = documentOf(plural, namedBy(object))
-  const isInUse =
-    usersOf(state, object).length > 0 || volumes.some(({ allocation }) => allocation !== null)
+  const isInUse = volumes.some(
+    (each) => isInDoubt(each) || (each.allocation !== null && each.isNodeHere),
+  )
   if (!isInUse) return { documents: state.put(document, null), steps }
-  if (object.metadata.deletionTimestamp !== undefined) return {}
+  if (stored?.content().volumes !== undefined) return { steps }
   const marked = withMetadata(without(object, 'status'), { deletionTimestamp: timeAt(state.now) })
   const content = { ...stored?.content(), object: marked, volumes: volumes.map(({ id }) => id) }
-  return { documents: state.put(document, content) }
+  return { documents: state.put(document, content), steps }
 }
 
-/** Finishes deletions, and notes which jobs use each claim, because their volumes outlive them. */
+/** Finishes deletions, and writes down what has to outlive the jobs: who has used a claim, and those of StatefulSets. */
 export function claimChores(state: State): Correction[] {
-  if (state.stored(plural, undefined).length === 0) return []
-  return claimsIn(state, undefined).flatMap((held): Correction[] => {
-    const { stored, object } = held
-    if (stored === undefined) return []
-    const { deletionTimestamp, finalizers } = object.metadata
-    if (deletionTimestamp && !finalizers) return [{ ...remove(state, held), isRewording: false }]
-    const { jobs = [] } = stored.content()
-    const unnoted = usersOf(state, object).filter((job) => !jobs.includes(job))
-    const content = { ...stored.content(), jobs: [...jobs, ...unnoted] }
-    return unnoted.length === 0
-      ? []
-      : [{ documents: state.put(stored.name, content), isRewording: true }]
+  const isOfSet = (name: string) => name.endsWith('.statefulset')
+  if (state.stored(plural, undefined).length === 0 && ![...state.documents.keys()].some(isOfSet))
+    return []
+  return unboundIn(state, undefined).flatMap((held): Correction[] => {
+    const { deletionTimestamp, finalizers } = held.object.metadata
+    if (deletionTimestamp && !finalizers)
+      return [{ ...remove(state, held, false), isRewording: false }]
+    const documents = notesOn(state, held)
+    return documents.length === 0 ? [] : [{ documents, isRewording: true }]
   })
+}
+
+function notesOn(state: State, { stored, object, volumes }: HeldClaim): DocumentChange[] {
+  if (stored !== undefined) return noteUsers(state, stored, usersOf(state, object))
+  const document = documentOf(plural, namedBy(object))
+  // The claim before it has the same name, and is not gone yet.
+  if (state.documents.has(document) || !state.documents.has(volumes[0]!.job)) return []
+  return state.put(document, { object })
 }

@@ -7,6 +7,7 @@ import {
   type TaskStatus,
 } from '../../../../protocol/records/allocation.ts'
 import { condition, type Fields, timeAt, timeOf } from '../objects/object.ts'
+import { storedClaim } from '../store/claims.ts'
 import { type Instance, patienceMs } from '../store/instances.ts'
 import type { State } from '../store/state.ts'
 
@@ -73,21 +74,29 @@ function qosOf({ containers }: Fields): string {
 }
 
 /** That takes a search, and mostly all slots of a job wait for the same. So only the first is asked about. */
-export function whyItWaits(state: State, { owner, slot }: Instance): string {
+export function whyItWaits(state: State, { owner, slot, namespace }: Instance): string {
   return state.once(`why ${owner!.job.id}`, () => {
     const why = state.view.why(owner!.job.id, slot)
     const { reason, candidates = [] } = why?.slots.find((each) => each.slot === slot) ?? {}
     const refusals = [...new Set(candidates.flatMap(({ refusal }) => refusal ?? []))]
     const fitsNowhere =
       refusals.length > 0 ? `it fits on no node (${refusals.slice(0, 3).join('; ')})` : undefined
-    return reason ?? fitsNowhere ?? why?.note ?? 'it is being placed'
+    const said = reason ?? fitsNowhere ?? why?.note ?? 'it is being placed'
+    // A job waits for a claim by naming a variable that nobody sets.
+    const [, claim] = /([^\s/]+)\.persistentvolumeclaim is not set/.exec(said) ?? []
+    if (claim === undefined) return said
+    return storedClaim(state, namespace, claim) === undefined
+      ? `persistentvolumeclaim "${claim}" not found`
+      : `persistentvolumeclaim "${claim}" is with another workload: when that has ended, use \`kubectl rollout restart\``
   })
 }
 
 function containerStatus(instance: Instance, { name, image = '' }: Fields, isNew: boolean): Fields {
   const { state, body } = instance.allocation!
   const task = body.tasks.find((each) => each.name === name)
-  const about = { name, image, imageID: '', restartCount: task?.restarts ?? 0 }
+  // A start that has failed, as for lack of the image, is no restart in Kubernetes.
+  const restartCount = task?.startedAt == null ? 0 : task.restarts
+  const about = { name, image, imageID: '', restartCount }
   if (task === undefined) return { ...about, ready: false, started: false, state: { waiting: {} } }
   const started = task.state === 'running' && state !== 'lost'
   const isAnotherWrong = body.tasks.some(

@@ -214,7 +214,9 @@ function summaryOf({ metadata, status }: KubeObject): string {
 }
 
 function restartsOf({ status }: KubeObject, now: Millis): string {
-  const restarted = statusesIn(status).filter(({ restartCount }) => restartCount > 0)
+  const counted: Fields[] =
+    (status.phase === 'Pending' && status.initContainerStatuses) || statusesIn(status)
+  const restarted = counted.filter(({ restartCount }) => restartCount > 0)
   const count = restarted.reduce((sum, { restartCount }) => sum + restartCount, 0)
   const last = restarted
     .flatMap(({ state }) => state.running?.startedAt ?? [])

@@ -13,6 +13,8 @@ export interface Held {
   readonly written: Stamp
   /** When anything about it last changed, if that is later. */
   readonly changed?: Stamp
+  /** When its labels last changed, or 0 if they never have. It is left out where nobody has noted that. */
+  readonly relabelled?: Stamp | undefined
 }
 
 export interface Deletion {
@@ -50,7 +52,8 @@ export interface Resource extends Naming {
 }
 
 export function heldIn(stored: Stored): Held {
-  return { object: stored.content().object, written: stored.stamp }
+  const { object, relabelled } = stored.content()
+  return { object, relabelled, written: stored.stamp }
 }
 
 /** A kind whose objects are documents and nothing else. `warning` tells each writer what they do not do. */

@@ -34,7 +34,7 @@ export const services: Resource = {
     ['Cluster-IP', ({ spec }) => spec.clusterIP ?? '<none>'],
     [
       'External-IP',
-      ({ spec }) => spec.externalName ?? (spec.type === 'LoadBalancer' ? '<pending>' : '<none>'),
+      ({ spec, status }) => spec.externalName ?? status.loadBalancer.ingress?.[0].ip ?? '<none>',
     ],
     ['Port(s)', ({ spec }) => listed(spec.ports?.map(portText))],
     age,
@@ -136,9 +136,11 @@ export function servicesIn(state: State, scope: Scope): Held[] {
     const { spec } = held.object
     const clusterIP = spec.clusterIP ?? addressOf(state, namedBy(held.object))
     const address = spec.type !== 'ExternalName' && { clusterIP, clusterIPs: [clusterIP] }
+    // helm waits until a load balancer has an address. This one is reached from the nodes only.
+    const loadBalancer = spec.type === 'LoadBalancer' ? { ingress: [{ ip: clusterIP }] } : {}
     return {
       ...held,
-      object: { ...held.object, spec: { ...spec, ...address }, status: { loadBalancer: {} } },
+      object: { ...held.object, spec: { ...spec, ...address }, status: { loadBalancer } },
     }
   })
 }

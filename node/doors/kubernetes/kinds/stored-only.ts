@@ -36,7 +36,7 @@ const networkPolicies: Resource = kept(networking, 'NetworkPolicy', undefined, {
   write(_, { metadata }) {
     const why =
       'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or ' +
-      'use the firewalls of the nodes'
+      'use the firewalls of the nodes. Most charts leave it out with --set networkPolicy.enabled=false'
     throw forbidden(networkPolicies, metadata.name, why)
   },
 })
@@ -61,7 +61,7 @@ export const storedOnly: readonly Resource[] = [
   kept(
     'coordination.k8s.io/v1',
     'Lease',
-    'it is no lock: two agents may give it to two holders at once',
+    'it is no safe lock: agents that cannot reach each other may each give it to a holder',
   ),
 ]
 

@@ -35,7 +35,8 @@ export function workloadKind(apiVersion: string, kind: string, plural: string, s
     write: (state: State, object: KubeObject, held: Held | undefined): Plan =>
       planWorkload(state, withoutRevision(object), (held as HeldWorkload | undefined)?.workload),
     remove(_: State, held: Held, { isOrphaning }: Deletion): Plan {
-      const why = 'its pods cannot stay without it, so leave out --cascade=orphan'
+      const why =
+        'its pods cannot stay without it, so leave out --cascade=orphan; its claims and their data stay all the same'
       if (isOrphaning) throw forbidden({ apiVersion, kind, plural }, held.object.metadata.name, why)
       const job = (held as HeldWorkload).workload.job.id
       return { steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] }
@@ -68,7 +69,8 @@ export function heldWorkload(state: State, workload: Workload, status: Fields): 
     (last, each) => Math.max(last, each.changed),
     Math.max(...findings),
   )
-  return { workload, written, changed, object: { ...object, status } }
+  const relabelled = workload.content?.relabelled
+  return { workload, written, changed, relabelled, object: { ...object, status } }
 }
 
 function withoutRevision(object: KubeObject): KubeObject {

@@ -1,6 +1,9 @@
 /** Writes what a request has planned, and then brings the jobs of its namespace in line. */
+import { isPresent } from '../../../../protocol/base/member-state.ts'
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import { refusedByCore } from '../objects/refusals.ts'
 import { alignments } from '../store/align.ts'
+import { parseDocumentName } from '../store/documents.ts'
 import type { Plan } from '../store/submit.ts'
 import { surroundingPlurals } from '../store/workloads.ts'
 import type { Call } from './call.ts'
@@ -15,16 +18,33 @@ export async function commit(
   const { store, resource, namespace } = call
   const problem = await store.commit(plan, isDryRun)
   if (problem !== undefined) throw refusedByCore(resource, name, problem)
-  if (isDryRun || !plan.documents?.length || !surroundingPlurals.includes(resource.plural))
-    return []
+  const isAround = (each: DocumentChange) =>
+    surroundingPlurals.includes(parseDocumentName(each.name)?.plural ?? '')
+  const doubts = isDryRun ? [] : doubtsOf(call)
+  if (isDryRun || !(plan.gifts?.length || plan.documents?.some(isAround))) return doubts
   const corrections = alignments(store.state(), namespace!)
   const problems = await Promise.all(corrections.map((each) => store.commit(each)))
   // What has lost against another write is tried again by the chores.
   const refused = problems.filter((each) => each?.code === 'invalid')
   return [
+    ...doubts,
     ...corrections.flatMap(({ warnings = [] }) => warnings),
     ...refused.map(
       (each) => `a job stays as it is, because ${refusedByCore(resource, name, each!).message}`,
     ),
+  ]
+}
+
+/** An object is written as a whole. So even a label can undo what was changed where this agent does not hear of it. */
+function doubtsOf({ backend }: Call): string[] {
+  const members = backend
+    .view()
+    .nodes()
+    .filter(({ state }) => state !== 'left')
+  const reached = members.filter(({ state }) => isPresent(state)).length
+  if (2 * reached > members.length) return []
+  return [
+    `this agent reaches only ${reached} of ${members.length} nodes: when they meet again, the object as it is here ` +
+      'replaces whatever was written to it earlier at the others',
   ]
 }

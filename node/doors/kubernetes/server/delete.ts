@@ -1,4 +1,6 @@
 /** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
+import { stampAt } from '../../../../protocol/base/id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { requireBudget } from '../kinds/budgets.ts'
 import { permanentNamespaces } from '../kinds/namespaces.ts'
 import type { Deletion, Held } from '../kinds/resource.ts'
@@ -7,6 +9,7 @@ import { type Fields, timeAt, withMetadata, without } from '../objects/object.ts
 import { forbidden, groupOf, notAllowed, refusedByCore } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import type { Json } from '../schema/json.ts'
+import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { workloadsIn } from '../store/workloads.ts'
@@ -19,6 +22,8 @@ export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
   return call.store.inTurn(call.namespace, async () => {
     const state = call.store.state()
+    if (hasJustGone(state, call.namespace) && find(state, call) === undefined)
+      return success({ name: call.name })
     const held = findOrRefuse(state, call)
     await remove(call, state, held, options)
     const left = isDryRun(call, options.dryRun) ? undefined : find(call.store.state(), call)
@@ -33,6 +38,16 @@ export function deleteOne(call: Call): Promise<Fields> {
       kind: call.resource.plural,
     })
   })
+}
+
+const emptyingMs = 30_000
+
+/** Kubernetes takes a while to empty a namespace. So `kubectl delete -f` passes there with the Namespace first. */
+function hasJustGone(state: State, namespace: string | undefined): boolean {
+  if (namespace === undefined) return false
+  const document = documentOf('namespaces', { namespace: '', name: namespace })
+  const record = state.view.record(kinds.document.key(document))
+  return record?.body === null && record.stamp > stampAt(state.now - emptyingMs)
 }
 
 export function deleteSelected(call: Call): Promise<Fields> {

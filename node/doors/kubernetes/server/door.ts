@@ -1,6 +1,7 @@
 /** The Kubernetes API of one agent: finds who answers a request. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Backend } from '../../../api/backend.ts'
+import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
 import type { OnError } from '../mount.ts'
@@ -14,6 +15,7 @@ import { groupList, resourceList } from './discovery.ts'
 import { extensions } from './extensions.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
+import { throughSteward } from './steward.ts'
 import { get, type Handler, subresourcesOf } from './subresources.ts'
 import { Watches } from './watch.ts'
 import { create, patch, replace } from './write.ts'
@@ -86,7 +88,9 @@ export class Door {
     const resource = resources.find(isThere)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
-    return byMethod(request, this.#handlersOf(call))(call)
+    const handle = () => byMethod(request, this.#handlersOf(call))(call)
+    const isWrite = request.method !== 'GET' && !wantsUpgrade(request)
+    return isWrite ? throughSteward(call, handle) : handle()
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {

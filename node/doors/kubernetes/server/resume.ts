@@ -4,6 +4,7 @@
  * all that may have gone since. So it may hear of something twice, or of the end of something that it never knew.
  */
 import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { Held } from '../kinds/resource.ts'
 import { type KubeObject, keyOf, namedBy, timeOf } from '../objects/object.ts'
 import { expired } from '../objects/refusals.ts'
 import type { State } from '../store/state.ts'
@@ -30,8 +31,12 @@ export function eventsSince(
   const since = version - stampAt(state.backend.config.maxClockDriftMs)
   const gone = since < stampAt(state.now - reachMs) ? undefined : resource.gone?.(state, since)
   if (gone === undefined) throw expired(`too old resource version: ${version}; list again`)
+  // An object that is still there has left the selection only if something has changed by which it was selected.
+  const changedAt = call.query.get('fieldSelector')
+    ? versionOf
+    : ({ relabelled, written }: Held) => relabelled ?? written
   const changed = [...objectsOf(state, resource, scope).values()].filter(
-    (held) => versionOf(held) >= since,
+    (held) => changedAt(held) >= since,
   )
   const candidates = [...gone, ...changed.map(({ object }) => namedBy(object))].filter(
     selection.mayHave,

@@ -26,6 +26,8 @@ export interface Content {
   readonly object: KubeObject
   /** A workload has these, the oldest first. The job runs the last one. */
   readonly revisions?: readonly Revision[]
+  /** When the labels of the object last changed, or 0. */
+  readonly relabelled?: Stamp | undefined
   /** When a revision was last dropped. */
   readonly droppedAt?: Stamp
   /** The jobs that have used a claim. */
@@ -62,7 +64,7 @@ export function parseDocumentName(document: string): (Named & { plural: string }
 }
 
 export function fitsOneRecord(content: Content): boolean {
-  return pack(content).length <= partLength
+  return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }).length <= partLength - 64
 }
 
 function pack(content: Content): string {

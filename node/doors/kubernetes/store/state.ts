@@ -16,6 +16,7 @@ import type { RecordKind } from '../../../../protocol/records/kind.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { isEqual } from '../schema/json.ts'
 import { type Content, type Documents, parseDocumentName, type Stored } from './documents.ts'
 
 /** A namespace, or undefined for all of them. */
@@ -52,7 +53,15 @@ export class State {
 
   /** Returns the changes that store this content. With null they delete the document. */
   put(document: string, content: Content | null): DocumentChange[] {
-    return this.#codec.changes(document, content, this.documents.get(document))
+    const held = this.documents.get(document)
+    if (content === null) return this.#codec.changes(document, null, held)
+    const { object = content.object, relabelled: before = 0 } = held?.content() ?? {}
+    const isSame = isEqual(object.metadata.labels, content.object.metadata.labels)
+    return this.#codec.changes(
+      document,
+      { ...content, relabelled: isSame ? before : this.stamp },
+      held,
+    )
   }
 
   node(member: MemberId): NodeBody | undefined {

@@ -1,6 +1,7 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { giveVolume } from '../../../volumes/gift.ts'
 import type { Correction } from './align.ts'
 import { Documents } from './documents.ts'
 import { State } from './state.ts'
@@ -37,10 +38,15 @@ export class Store {
 
   /** Resolves with the first refusal of the core, or with undefined if there is none. */
   async commit(plan: Plan | Correction, isDryRun = false): Promise<Problem | undefined> {
-    const { documents = [], steps = [], after = [] } = plan
+    const { documents = [], steps = [], after = [], gifts = [] } = plan
     const isRewording = 'isRewording' in plan && plan.isRewording
     const batch: Command = { type: 'write-together', documents, steps, isRewording, copies: null }
-    if (isDryRun) return this.#backend.view().foresee(batch)
+    const foreseen = isDryRun || gifts.length > 0 ? this.#backend.view().foresee(batch) : undefined
+    if (isDryRun || foreseen !== undefined) return foreseen
+    for (const { volume, job } of gifts) {
+      const reply = await giveVolume(this.#backend, volume, job)
+      if (!reply.ok) return reply.problem
+    }
     for (const command of documents.length + steps.length > 0 ? [batch, ...after] : after) {
       const reply = await this.#backend.request(command)
       if (!reply.ok) return reply.problem

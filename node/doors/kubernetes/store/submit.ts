@@ -1,6 +1,7 @@
 /** Turns the write of a workload into the writes of its job and its document. */
 import type { Command, DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import type { JobView } from '../../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { carryOver } from '../objects/carry-over.ts'
 import {
@@ -15,6 +16,7 @@ import { invalid, withCode } from '../objects/refusals.ts'
 import { isEqual, type Json } from '../schema/json.ts'
 import type { Remark } from '../translate/fields.ts'
 import { templateHash } from '../translate/names.ts'
+import { claimsNamedBy, noteUsers, storedClaim, volumesOf } from './claims.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
 import type { State } from './state.ts'
@@ -34,6 +36,8 @@ export interface Plan {
   /** What can be asked for only when the batch is written. */
   readonly after?: readonly Command[]
   readonly warnings?: readonly string[]
+  /** The volumes that a job has to get from others before the batch is written. */
+  readonly gifts?: readonly { readonly volume: VolumeView; readonly job: string }[]
 }
 
 export const revisionAnnotation = 'deployment.kubernetes.io/revision'
@@ -47,13 +51,27 @@ export function planWorkload(state: State, object: KubeObject, held: Workload | 
   const running = asItRuns(state, object, held)
   const { job, warnings } =
     held === undefined || (held.content !== undefined && isTranslation(held.job.spec))
-      ? translateWhole(state, running, held?.job.spec)
+      ? translateWhole(state, running, held?.job.spec, true)
       : translateChange(state, running, held)
   const replaced = held ?? adopted(state, object, job.id)
   const content = contentOf(state, object, running, hashOf(job), held)
+  const claims = claimsNamedBy(running).flatMap(
+    (name) => storedClaim(state, object.metadata.namespace!, name) ?? [],
+  )
+  const steps = stepsTo(job, replaced?.job)
+  const isNeeded = (volume: VolumeView) =>
+    steps.length > 0 &&
+    volume.job !== job.id &&
+    job.volumes?.some(({ name }) => name === volume.name)
   return {
-    documents: state.put(job.id, content),
-    steps: stepsTo(job, replaced?.job),
+    gifts: claims
+      .flatMap((claim) => volumesOf(state, claim).filter(isNeeded))
+      .map((volume) => ({ volume, job: job.id })),
+    documents: [
+      ...state.put(job.id, content),
+      ...claims.flatMap((claim) => noteUsers(state, claim, [job.id])),
+    ],
+    steps,
     after: pauses(job.id, object, held?.object),
     warnings: warnings.map(sentenceOf),
   }
@@ -83,8 +101,9 @@ export function translateWhole(
   state: State,
   object: KubeObject,
   previous: JobSpec | undefined,
+  mayTake = false,
 ): Translated {
-  const { job, warnings, refusals } = translate(state, object, previous)
+  const { job, warnings, refusals } = translate(state, object, previous, mayTake)
   if (job === undefined) throw invalid(object, object.metadata.name, refusals)
   return { job: withMarks(job, object, templateHash(templateIn(object))), warnings }
 }

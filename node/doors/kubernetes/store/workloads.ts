@@ -19,7 +19,9 @@ import {
   withMetadata,
   withTemplate,
 } from '../objects/object.ts'
+import type { Holder } from '../translate/pod.ts'
 import { translateWorkload } from '../translate/workload.ts'
+import { claimPlural, volumesOf } from './claims.ts'
 import type { Content, Revision } from './documents.ts'
 import { hashOf, isTranslation, originOf } from './marks.ts'
 import { objectOfJob, templateOfJob } from './native.ts'
@@ -66,27 +68,53 @@ export function surroundingsOf(state: State, namespace: string): KubeObject[] {
   })
 }
 
-export function translate(state: State, object: KubeObject, previous: JobSpec | undefined) {
+/** With `mayTake` the job may count on getting the volumes of its claims from jobs that no longer use them. */
+export function translate(
+  state: State,
+  object: KubeObject,
+  previous: JobSpec | undefined,
+  mayTake = false,
+) {
   const { kind, metadata } = object
   const objects = surroundingsOf(state, metadata.namespace!).filter(
     (other) => other.kind !== kind || other.metadata.name !== metadata.name,
   )
   const holders = holdersOfClaims(state, metadata.namespace!)
-  return translateWorkload(object, { objects, holders, ...(previous && { previous }) })
+  const isIdleNow = (id: string) => {
+    const job = state.view.job(id)
+    return job === undefined || isIdle(job)
+  }
+  const revisions = (previous && state.documents.get(previous.id)?.content().revisions)?.map(
+    ({ hash, template }) => ({ hash, labels: template.metadata.labels ?? {} }),
+  )
+  return translateWorkload(object, {
+    objects,
+    holders,
+    previous,
+    revisions,
+    mayTake,
+    isIdle: isIdleNow,
+  })
 }
 
 /** A volume outlives its job, so the next workload that names its claim would otherwise get an empty one. */
-function holdersOfClaims(state: State, namespace: string): Map<string, string[]> {
+function holdersOfClaims(state: State, namespace: string): Map<string, Holder> {
   return state.once(`holders ${namespace}`, () => {
-    const claims = state.stored('persistentvolumeclaims', namespace).map((each) => each.content())
-    const volumes =
-      claims.length === 0 ? [] : state.view.volumes().filter((each) => each.state !== 'deleted')
-    const holdersOf = ({ object, jobs = [] }: Content) =>
-      jobs.filter((id) =>
-        volumes.some(({ job, name }) => job === id && name === object.metadata.name),
-      )
-    return new Map(claims.map((claim) => [claim.object.metadata.name, holdersOf(claim)]))
+    const held = state.stored(claimPlural, namespace).flatMap((claim) => {
+      const { name } = claim.content().object.metadata
+      return volumesOf(state, claim).map(({ job, name: inJob, allocation }) => {
+        return [name, { job, isInUse: allocation !== null, isOfSet: inJob !== name }] as const
+      })
+    })
+    return new Map(held)
   })
+}
+
+/** Whether the job has no pods, and gets none unless somebody changes it. */
+export function isIdle({ count, state, spec }: JobView): boolean {
+  return spec.type === 'batch'
+    ? ['complete', 'failed', 'cancelled'].includes(state)
+    : spec.type === 'service' && count === 0
 }
 
 export function bornOf(state: State, id: JobId): Stamp {

@@ -23,7 +23,8 @@ export function attach(call: ContainerCall): FastifyReply {
   const { engine } = call.backend
   if (engine === undefined || taskOf(call)?.containerId === null)
     throw badRequest(`${call.title} is no running container: use \`kubectl logs -f\` or \`exec\``)
-  return talk(call, (client) => engine.attach(call.ref, client))
+  // kubectl takes any other outcome for a failure to attach, and would print the output a second time.
+  return talk(call, (client) => engine.attach(call.ref, client).then(() => 0))
 }
 
 function talk(call: ContainerCall, run: (client: Client) => Promise<number>): FastifyReply {

@@ -18,8 +18,9 @@ export async function log(call: ContainerCall): Promise<FastifyReply> {
   const { query, reply } = call
   const options = optionsOf(call)
   const limit = numberIn(query, 'limitBytes', 1) ?? Infinity
-  if (taskOf(call)?.startedAt == null)
-    throw badRequest(`${call.title} is waiting to start: ContainerCreating`)
+  const task = taskOf(call)
+  if (task?.startedAt == null)
+    throw badRequest(`${call.title} is waiting to start: ${task?.reason ?? 'ContainerCreating'}`)
   admitReader(call.backend, reply)
   const lines = await (isSet(query, 'previous') ? previousRuns : presentRun)(call, options)
   const write = isSet(query, 'timestamps') ? stamped(clockAheadMs(call)) : plain
@@ -62,7 +63,7 @@ function sinceIn(query: URLSearchParams, now: number): number | undefined {
   return Date.parse(time)
 }
 
-/** A task has one log for all its runs. Only a running container tells where the present one begins. */
+/** A task of a native job has one log for all its runs. Only a running container tells where the last begins. */
 async function restartedAt(call: ContainerCall): Promise<number | undefined> {
   const task = taskOf(call)
   if (task?.state !== 'running' || task.restarts === 0) return undefined
@@ -72,15 +73,19 @@ async function restartedAt(call: ContainerCall): Promise<number | undefined> {
 async function presentRun(call: ContainerCall, options: LogOptions): Promise<Lines> {
   const began = await restartedAt(call)
   const since = began === undefined ? options.since : Math.max(began, options.since ?? 0)
-  return call.backend.logs(call.ref, { ...options, since })
+  return call.backend.logs(call.ref, { ...options, since, container: 'present' })
 }
 
 async function previousRuns(call: ContainerCall, options: LogOptions): Promise<Lines> {
   const task = taskOf(call)
   if (task?.restarts === 0 && task.state !== 'backing-off')
     throw badRequest(`previous terminated ${call.title} not found`)
-  const end = (await restartedAt(call)) ?? Infinity
-  const all = call.backend.logs(call.ref, { ...options, follow: false, tail: undefined })
+  const end = await restartedAt(call)
+  // As in Kubernetes, the run that has just ended is the previous one while the next has not begun.
+  const container = end === undefined && task?.state !== 'backing-off' ? 'previous' : 'present'
+  const ended = { ...options, follow: false, container } as const
+  if (end === undefined) return call.backend.logs(call.ref, ended)
+  const all = call.backend.logs(call.ref, { ...ended, tail: undefined })
   return options.tail === undefined ? before(all, end) : last(before(all, end), options.tail)
 }
 

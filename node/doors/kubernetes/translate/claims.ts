@@ -1,6 +1,6 @@
 /**
  * Claims become volumes of the job: directories on the node of a slot, which stay with that slot. Nothing is shared
- * between pods, so a claim that several would use is refused.
+ * between pods, so workloads can use a claim only one after the other.
  */
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import type { Draft } from './draft.ts'
@@ -28,45 +28,60 @@ export function readClaim(spec: Fields): number {
 /** Returns the volume for the claim that a pod names, or undefined if there is none. */
 export function claimedVolume(source: Fields, pod: Pod): Draft<VolumeSpec> | undefined {
   const name = source.required('claimName')
-  const hindrance = whyNotAlone(name, pod)
+  const { previous, holders, isIdle, mayTake } = pod.around
+  const id = jobIdOf(pod.kind, pod.namespace, pod.name)
+  const had = previous?.volumes?.find((each) => each.name === name && !each.keep)
+  // Any other answer would begin the work of a batch again that has ended.
+  if (had !== undefined && pod.type === 'batch' && isIdle?.(id)) return had
+  const holder = holders?.get(name)
+  const isOwn = holder === undefined ? had !== undefined && pod.count > 0 : holder.job === id
+  const rival = isOwn ? undefined : rivalFor(name, pod)
+  const hindrance = whyNever(name, pod) ?? (pod.count > 0 ? rival : undefined)
   if (hindrance !== undefined) return source.refuse('claimName', `is not possible: ${hindrance}`)
   const claim = objectsOf(pod, 'PersistentVolumeClaim').find((each) => nameOf(each) === name)
-  if (claim !== undefined) return { name, size: readClaim(claim.child('spec')) }
+  const isTaken = holder !== undefined && !isOwn && !(mayTake && pod.count > 0)
   // A claim that is deleted stays for the pods that use it.
-  const had = pod.around.previous?.volumes?.find((each) => each.name === name && !each.keep)
-  if (had !== undefined) return had
+  const volume = claim === undefined ? had : { name, size: readClaim(claim.child('spec')) }
+  if (volume !== undefined && rival === undefined && !isTaken) return volume
   pod.needs.awaited.push(jobIdOf('PersistentVolumeClaim', pod.namespace, name))
-  return source.warn(
-    'claimName',
-    `names the claim ${name}, which does not exist: the pods wait until it is created`,
-  )
+  if (claim === undefined)
+    source.warn(
+      'claimName',
+      `names the claim ${name}, which does not exist: the pods wait until it is created`,
+    )
+  return undefined
 }
 
-function whyNotAlone(claim: string, pod: Pod): string | undefined {
-  const { kind, count, type } = pod
+function whyNever(claim: string, { kind, count, type, around }: Pod): string | undefined {
+  const holder = around.holders?.get(claim)
+  if (holder?.isOfSet)
+    return `only ${holder.job} can mount the claims of its templates; \`starling volume archive\` gets their files`
   if (kind === 'CronJob')
     return 'each run is a job of its own, and cannot have the volume of another; send the results to a service'
   if (type === 'system') return 'each node would have a volume of its own; mount a hostPath'
-  if (count > 1)
-    return `${count} pods cannot share a volume; run one pod, or a StatefulSet with volumeClaimTemplates`
-  const holders = pod.around.holders?.get(claim) ?? []
-  if (holders.length > 0 && !holders.includes(jobIdOf(kind, pod.namespace, pod.name)))
+  if (count <= 1) return undefined
+  return `${count} pods cannot share a volume; run one pod, or a StatefulSet with volumeClaimTemplates`
+}
+
+/** Returns why the claim is not free now. */
+function rivalFor(claim: string, pod: Pod): string | undefined {
+  const other = otherUserOf(claim, pod)
+  if (other !== undefined)
     return (
-      `what is in the claim belongs to the job ${holders[0]}, and no other can have it; ` +
-      'give the workload the kind and the name of that one, or use a new claim'
+      `${other} uses the claim ${claim}, and two pods cannot share a volume; scale that to 0, let it end or ` +
+      'delete it first, or put the containers into one pod'
     )
-  const isUser = pod.around.previous?.volumes?.some(({ name }) => name === claim)
-  const other = isUser ? undefined : otherUserOf(claim, pod)
-  return (
-    other &&
-    `${other} uses the claim ${claim}, and two pods cannot share a volume; put the containers into one pod`
-  )
+  const holder = pod.around.holders?.get(claim)
+  return holder?.isInUse
+    ? `a pod of ${holder.job} still uses the claim ${claim}; try again when it is gone`
+    : undefined
 }
 
 function otherUserOf(claim: string, pod: Pod): string | undefined {
   for (const kind of workloadKinds)
     for (const other of objectsOf(pod, kind)) {
       if (kind === pod.kind && nameOf(other) === pod.name) continue
+      if (pod.around.isIdle?.(jobIdOf(kind, pod.namespace, nameOf(other)))) continue
       const spec = (kind === 'Pod' ? other : other.child('spec').child('template')).child('spec')
       const names = spec
         .list('volumes')

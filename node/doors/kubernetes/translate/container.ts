@@ -30,6 +30,7 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     ...{ entrypoint: unlessEmpty(entrypoint), args: unlessEmpty(args) },
     expand: needsExpansion([...entrypoint, ...args, ...Object.values(env)]) || undefined,
     ...{ directory: container.text('workingDir'), envFrom: unlessEmpty(envFrom), limits },
+    fresh: true,
     ...readNetwork(pod),
     ...readInput(container),
     ...readSecurity(spec, container),

@@ -20,6 +20,9 @@ const attemptsMax = 1000
 /** Kubernetes restarts a container in its pod without an end, and waits up to five minutes between two starts. */
 const again = { attempts: attemptsMax, window: '30m', delay: '2s', delayMax: '5m' }
 
+/** So long Kubernetes waits for a silent node. A batch goes on there, and would run twice if it were replaced sooner. */
+const lostAfter = '5m'
+
 /** `object` is the whole workload. */
 export function shapeOf(kind: string, object: Fields, name: string): Shape {
   const spec = object.child('spec')
@@ -64,7 +67,7 @@ function barePod(object: Fields): Shape {
     return { template: object, owner, job: { type: 'service', count: 1, restart: again } }
   const restart = { ...again, attempts: policy === 'Never' ? 0 : attemptsMax }
   const batch = { deadline: seconds(owner.integer('activeDeadlineSeconds')), keep: forEver }
-  return { template: object, owner, job: { type: 'batch', count: 1, restart, batch } }
+  return { template: object, owner, job: { type: 'batch', count: 1, restart, batch, lostAfter } }
 }
 
 /** Whoever waits for the end of a job has to see it. */
@@ -80,11 +83,17 @@ function batch(spec: Fields, name: string): Shape {
   const completions = spec.integer('completions') ?? parallelism
   const limits = [spec.integer('backoffLimitPerIndex'), spec.integer('backoffLimit'), 6]
   const ttl = spec.integer('ttlSecondsAfterFinished')
+  if (ttl !== undefined && ttl < keepMinSeconds)
+    spec.warn(
+      'ttlSecondsAfterFinished',
+      `counts as ${keepMinSeconds}, so that whoever waits for the job sees its end`,
+    )
   const isIndexed = spec.oneOf('completionMode', 'NonIndexed', 'Indexed') === 'Indexed'
   const index = isIndexed && { 'batch.kubernetes.io/job-completion-index': '{starling.slot}' }
   const job = {
     type: 'batch',
     count: spec.flag('suspend') || parallelism === 0 ? 0 : completions,
+    lostAfter,
     restart: {
       ...again,
       attempts: Math.min(limits.find((each) => each !== undefined)!, attemptsMax),

@@ -8,10 +8,28 @@ import { Fields, type Labels } from './fields.ts'
 export interface Surroundings {
   /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace. All else is passed over. */
   readonly objects: readonly JsonObject[]
-  /** For the name of each claim, this has the jobs that have used it and whose volume is still there. */
-  readonly holders?: ReadonlyMap<string, readonly string[]>
+  /** Who has the volume of each claim now. The key is the name of the claim. */
+  readonly holders?: ReadonlyMap<string, Holder>
+  /** Whether a job has no pods and wants none. */
+  readonly isIdle?: (job: string) => boolean
+  /** The caller sees to it that the job gets the volumes of its claims from the jobs that had them. */
+  readonly mayTake?: boolean
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
+  /** The templates that it has had. Their pods may still run, and Services may select them by other labels. */
+  readonly revisions?: readonly LabelledRevision[] | undefined
+}
+
+export interface Holder {
+  readonly job: string
+  readonly isInUse: boolean
+  /** The claim comes from the `volumeClaimTemplates` of that job. */
+  readonly isOfSet: boolean
+}
+
+export interface LabelledRevision {
+  readonly hash: string
+  readonly labels: Labels
 }
 
 export interface Pod {
@@ -25,6 +43,8 @@ export interface Pod {
   /** They include the labels that Kubernetes adds. Their values may have placeholders. */
   readonly labels: Labels
   readonly annotations: Labels
+  /** The same labels for each earlier template. */
+  readonly earlier: readonly LabelledRevision[]
   readonly spec: Fields
   /** The spec of the workload. For a bare pod it is the same as `spec`. */
   readonly owner: Fields

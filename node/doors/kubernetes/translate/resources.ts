@@ -48,6 +48,9 @@ export function readResources(
     disk: inUnits(requestOf(resources, 'ephemeral-storage'), mib),
     gpu: inUnits(limitOf(resources, gpu) ?? requestOf(resources, gpu), 1),
   }
+  for (const name of ['cpu', 'memory'])
+    if ((requestOf(resources, name) ?? 0) > (limitOf(resources, name) || Infinity))
+      requests.refuse(name, 'must be less than or equal to its limit')
   requests.accept(gpu)
   limits.ignore('ephemeral-storage', 'what a container writes to its disk has no limit')
   resources.forbid('claims', `no devices are handed out but GPUs; ask for ${gpu}`)

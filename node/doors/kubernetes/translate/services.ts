@@ -37,7 +37,11 @@ function readService(object: Fields): Service {
   const spec = object.child('spec')
   const type = spec.oneOf('type', 'ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName')
   const selector = spec.labels('selector')
-  if (type === 'LoadBalancer') spec.warn('type', `brings no load balancer: ${fromOutside}`)
+  if (type === 'LoadBalancer')
+    spec.warn(
+      'type',
+      `brings no load balancer, and only the nodes reach its external IP: ${fromOutside}`,
+    )
   if (type === 'ExternalName') spec.required('externalName')
   else if (!spec.has('selector'))
     spec.warn(
@@ -131,8 +135,8 @@ export function servicesOf(pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
   const selecting = objectsOf(pod, 'Service')
     .map(readService)
     .flatMap((service) => {
-      const slot = selectedSlot(service.selector, pod.labels)
-      return slot === 'none' ? [] : [{ ...service, slot: slot === 'all' ? undefined : slot }]
+      const chosen = selectedPods(service.selector, pod)
+      return chosen === undefined ? [] : [{ ...service, ...chosen }]
     })
   addPorts(
     selecting.flatMap((service) => service.ports),
@@ -147,15 +151,31 @@ export function servicesOf(pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
       pod.count <= slotsWithAddress
     if (hasSlots) pod.needs.hasSlotAddresses = true
     const slotNames = hasSlots ? pod.name.replaceAll('.', '-').slice(0, 59) : undefined
-    const { name, slot, manner } = service
+    const { name, slot, revisions, manner } = service
     return offeredPorts(service, pod, ports).map((port) => ({
       name,
       ...port,
       slot,
+      revisions,
       slotNames,
       ...manner,
     }))
   })
+}
+
+/** Returns undefined if the selector picks no pod of the present template or of an earlier one. */
+function selectedPods(selector: Labels, pod: Pod) {
+  const all = [...pod.earlier, pod].map(({ hash, labels }) => ({
+    hash,
+    slot: selectedSlot(selector, labels),
+  }))
+  const selected = all.filter(({ slot }) => slot !== 'none')
+  const slot = selected.at(-1)?.slot
+  if (slot === undefined) return undefined
+  return {
+    slot: typeof slot === 'number' ? slot : undefined,
+    revisions: selected.length < all.length ? selected.map(({ hash }) => hash) : undefined,
+  }
 }
 
 /** The labels that Kubernetes gives to one pod of a StatefulSet end with the placeholder of its slot. */

@@ -51,6 +51,9 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   return { ...told, job: undefined, refusals: checked.issues.map((each) => asRemark(each, pod)) }
 }
 
+/** A service names at most 16 revisions, the present one among them. */
+const earlierMax = 15
+
 function podOf(
   { template, owner, job, labels }: Shape,
   names: Pick<Pod, 'kind' | 'name' | 'namespace'>,
@@ -62,9 +65,17 @@ function podOf(
   checkProfileAnnotations(metadata)
   // A bare pod goes on when it gets another label.
   const hash = templateHash(kind === 'Pod' ? spec.value : template.value)
-  const added = { ...labels, ...(kind === 'Deployment' && { 'pod-template-hash': hash }) }
+  const addedTo = (of: string) => ({
+    ...labels,
+    ...(kind === 'Deployment' && { 'pod-template-hash': of }),
+  })
+  const added = addedTo(hash)
+  const earlier = (around.revisions ?? [])
+    .filter((each) => each.hash !== hash && kind !== 'Pod')
+    .slice(-earlierMax)
+    .map((each) => ({ hash: each.hash, labels: { ...plain(each.labels), ...addedTo(each.hash) } }))
   return {
-    ...{ ...names, podName: podNamePattern(kind, name, hash), hash, spec, owner, around },
+    ...{ ...names, podName: podNamePattern(kind, name, hash), hash, spec, owner, around, earlier },
     labels: { ...plain(metadata.labels('labels')), ...added },
     annotations: { ...plain(metadata.labels('annotations')), ...indexIn(added) },
     ...{

@@ -59,6 +59,11 @@ export function containerName(ref: TaskRef): string {
   return `starling-${ref.allocation}-${ref.task}`
 }
 
+/** The container that a task with `fresh` had before the present one. It is kept for its log. */
+export function previousName(ref: TaskRef): string {
+  return `${containerName(ref)}_previous`
+}
+
 /** The container that holds the network of an allocation. No task has a `_` in its name. */
 export function holderName(allocation: string): string {
   return `starling-${allocation}_network`

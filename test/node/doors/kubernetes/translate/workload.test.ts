@@ -6,6 +6,7 @@ import { readBundles, variablesFrom } from '../../../../../node/documents/bundle
 import type { JsonObject } from '../../../../../node/doors/kubernetes/schema/json.ts'
 import { podNameOf } from '../../../../../node/doors/kubernetes/translate/names.ts'
 import { workloadOf } from '../../../../../node/doors/kubernetes/translate/native.ts'
+import type { Surroundings } from '../../../../../node/doors/kubernetes/translate/pod.ts'
 import { checkService } from '../../../../../node/doors/kubernetes/translate/services.ts'
 import { settingsOf } from '../../../../../node/doors/kubernetes/translate/settings.ts'
 import { translateWorkload } from '../../../../../node/doors/kubernetes/translate/workload.ts'
@@ -24,9 +25,10 @@ interface Parts {
   readonly container?: object
   readonly objects?: readonly object[]
   readonly previous?: JobSpec
+  readonly around?: Partial<Surroundings>
 }
 
-function translate({ kind = 'Deployment', objects = [], previous, ...parts }: Parts) {
+function translate({ kind = 'Deployment', objects = [], previous, around, ...parts }: Parts) {
   const containers = [{ name: 'main', image: 'web:1', ...parts.container }]
   const metadata = { labels: { app: 'web' }, annotations: parts.annotations ?? {} }
   const template = { metadata, spec: { containers, ...parts.pod } }
@@ -35,7 +37,11 @@ function translate({ kind = 'Deployment', objects = [], previous, ...parts }: Pa
     metadata: { name: 'web', namespace: 'shop' },
     spec: { template, ...parts.spec },
   }
-  return translateWorkload(workload as JsonObject, { objects: objects as JsonObject[], previous })
+  return translateWorkload(workload as JsonObject, {
+    objects: objects as JsonObject[],
+    previous,
+    ...around,
+  })
 }
 
 function jobOf(parts: Parts): JobSpec {
@@ -65,6 +71,61 @@ workloads('a pod has the logins of its ServiceAccount, whose change replaces no 
   ])
   assert.is(loginsOf({ ...changed, pod: { serviceAccountName: 'other' } }), undefined)
 })
+
+workloads(
+  'a Service leads only to the pods that have its labels, whichever template they are of',
+  () => {
+    const selecting = (name: string, selector: object) =>
+      service({ selector, ports: [{ port: 8080 }] }, name)
+    const objects = [
+      selecting('all', { app: 'web' }),
+      selecting('old', { ver: '1' }),
+      selecting('none', { ver: '0' }),
+    ]
+    const revisions = [{ hash: 'earlier', labels: { app: 'web', ver: '1' } }]
+    const { services } = jobOf({ container: http, objects, around: { revisions } })
+    assert.equal(
+      services.map(({ name, revisions }) => [name, revisions]),
+      [
+        ['all', undefined],
+        ['old', ['earlier']],
+      ],
+    )
+  },
+)
+
+const claiming = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] }
+const claim = {
+  kind: 'PersistentVolumeClaim',
+  metadata: { name: 'data' },
+  spec: { resources: { requests: { storage: '1Gi' } } },
+}
+const helper = { kind: 'Pod', metadata: { name: 'helper' }, spec: claiming }
+const heldBy = (job: string, more = {}) =>
+  new Map([['data', { job, isInUse: false, isOfSet: false, ...more }]])
+const idle = { isIdle: () => true, mayTake: true }
+// biome-ignore format: a table
+const claimCases: [name: string, replicas: number, around: Partial<Surroundings>, outcome: RegExp][] = [
+  ['is taken from a pod that has ended', 1, { ...idle, holders: heldBy('shop/helper.pod') }, /^has it/],
+  ['is kept by its holder', 1, { holders: heldBy('shop/web') }, /^has it/],
+  ['is left alone without replicas', 0, { ...idle, holders: heldBy('shop/helper.pod') }, /^waits/],
+  ['is awaited where nobody hands it over', 1, { ...idle, mayTake: false, holders: heldBy('shop/helper.pod') }, /^waits/],
+  ['is refused while another pod wants it', 1, { mayTake: true }, /the Pod helper uses the claim/],
+  ['is refused while a pod ends', 1, { ...idle, holders: heldBy('shop/a', { isInUse: true }) }, /still uses/],
+  ['is refused if a StatefulSet has made it', 1, { ...idle, holders: heldBy('shop/a', { isOfSet: true }) }, /templates/],
+]
+
+for (const [name, replicas, around, outcome] of claimCases)
+  workloads(`a claim ${name}`, () => {
+    const { job, refusals } = translate({
+      spec: { replicas },
+      pod: claiming,
+      objects: [claim, helper],
+      around,
+    })
+    const state = job?.tasks[0]?.env.STARLING_WAITS_FOR ? 'waits' : job?.volumes && 'has it'
+    assert.match(state ?? refusals[0]!.message, outcome)
+  })
 
 workloads('the template replaces pods, and replicas and Services do not', () => {
   const first = jobOf({ container: http })
