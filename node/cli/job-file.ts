@@ -1,6 +1,7 @@
 /** Reads the jobs in a file, and says where in it an agent has found something wrong. */
 import { readFile } from 'node:fs/promises'
 import { text } from 'node:stream/consumers'
+import { decodeText } from '../base/decode-text.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { positionsIn, splitDocuments, type YamlDocument } from '../job-file/documents.ts'
 import { parseJsonJob, parseYamlJob } from '../job-file/text.ts'
@@ -70,7 +71,7 @@ export async function askAbout<T>({ source }: WrittenJob, ask: () => Promise<T>)
 
 async function load(file: string): Promise<string> {
   try {
-    return await readFile(file, 'utf8')
+    return decodeText(await readFile(file))
   } catch (error) {
     throw new CommandFailure(`cannot read ${file}: ${(error as Error).message}`)
   }

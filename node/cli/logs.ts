@@ -33,11 +33,7 @@ interface LogsOptions extends CommonOptions {
 }
 
 export function addLogs(program: Command): void {
-  reading(
-    program,
-    'logs <target> [slot]',
-    'Print what a job, a slot, an allocation or a folder/ has written',
-  )
+  reading(program, 'logs <target> [slot]', 'Print the output of a job, slot, allocation or folder/')
     .option('-f, --follow', 'go on with what is written from now on, also by new instances')
     .option('-n, --tail <lines>', 'so many of the last lines of each instance', readNumber)
     .option('--since <time>', 'only what was written since then: 10m, or a time', readSince)

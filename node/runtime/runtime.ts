@@ -183,6 +183,8 @@ export interface ImageFacts {
   readonly id: string
   /** Those of EXPOSE, such as `5432/tcp`. */
   readonly ports: readonly string[]
+  /** The paths of VOLUME. */
+  readonly volumes: readonly string[]
   /** Its ENTRYPOINT and its CMD. */
   readonly command: readonly string[]
   readonly env: { readonly [name: string]: string }

@@ -54,12 +54,28 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const cycle = cycleOf(spec, (id) => specOf(facts.job(id)))
   if (cycle !== undefined)
     return { problem: refusal('invalid', `the job would wait for itself: ${cycle}`) }
-  if (job === undefined) return writeSpec(spec, undefined, facts)
+  if (job === undefined) return withDocument(writeSpec(spec, undefined, facts), spec, facts)
   const allocations = facts.allocationsOf(job.id)
   if (interrupts(spec, job, allocations)) return { problem: refusal('exists', underWay(job.id)) }
   if (isSameJob(job, spec) && !isToBeTriedAgain(job, allocations, facts))
     return { accepted: unchanged(job), confirm: keysOf(job.id) }
   return writeSpec(spec, job, facts)
+}
+
+/** A stopped job that is started again gets its document back, so that it is the same to the clients of its door. */
+function withDocument(outcome: Outcome, spec: JobSpec, facts: Facts): Outcome {
+  const key = kinds.document.key(spec.id)
+  const [last, before] = facts.versions(key)
+  if (!('writes' in outcome) || last?.body !== null || !before?.body) return outcome
+  const earlier = facts
+    .versions(kinds.spec.key(spec.id))
+    .flatMap(({ body }) => (body as JobBody | null)?.spec ?? [])
+  const isOne = (each: JobSpec) =>
+    isSameContent({ ...each, count: spec.count } as Value, spec as Value)
+  if (!earlier.some(isOne)) return outcome
+  // A document that is newer than its job would count as a change that is still on its way.
+  const writes = [{ key, body: before.body }, ...outcome.writes]
+  return { ...outcome, writes, accepted: (dots) => outcome.accepted(dots.slice(1)) }
 }
 
 /** What is wrong with the job now, and need not be at another time. */

@@ -55,7 +55,7 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
       problem: refusal(
         'exists',
         `the node of volume ${volume} is gone, and ${allocation} may still run there. With force its slot begins ` +
-          'anew elsewhere, with an empty volume',
+          `anew elsewhere, with an empty volume: \`starling volume delete ${volume} --force\``,
       ),
     }
   return { writes: [{ key: deletion, body: {} }], accepted: () => accepted }

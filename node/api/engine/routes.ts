@@ -21,6 +21,8 @@ const imageShape: Shape = {
     id: anyText,
     /** Those of EXPOSE, such as `5432/tcp`. */
     ports: list(anyText, 65_536),
+    /** The paths of VOLUME. */
+    volumes: list(anyText, 1024),
     /** Its ENTRYPOINT and its CMD. */
     command: list(anyText, 65_536),
     env: textByName,

@@ -102,7 +102,7 @@ async function archiveOf(name: string, { id }: ImageFacts, work: ImageWork): Pro
   return (await pushImage(work.client, name, {})).sha256
 }
 
-async function fromNode({ name, pull }: WantedImage, { client, node }: ImageWork) {
+async function fromNode({ name, pull }: WantedImage, { client, node, present }: ImageWork) {
   if (node === undefined) return undefined
   const slow = setTimeout(() => tell(`${node} pulls ${name}`), slowMs)
   try {
@@ -111,7 +111,13 @@ async function fromNode({ name, pull }: WantedImage, { client, node }: ImageWork
     return (await client.ask({ method: 'POST', path, query })).body as ImageFacts
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
-    tell(`warning: the ports that ${name} exposes are not known: ${error.message}`)
+    // The jobs that run would lose the ports and the volumes that they have from the image.
+    if (present.some(({ spec, running }) => running > 0 && spec.tasks[0]?.docker?.image === name))
+      throw new CommandFailure(
+        `${node} cannot look at the image ${name}, so nothing was changed: ${error.message}`,
+        ['try again when it can pull the image, or on a machine that has it'],
+      )
+    tell(`warning: the ports and volumes of ${name} are not known: ${error.message}`)
     return undefined
   } finally {
     clearTimeout(slow)

@@ -16,7 +16,7 @@ import type { WrittenJob } from '../job-file.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'
 import { linesOf, tell } from './project.ts'
-import { type Gift, planGifts } from './volumes.ts'
+import { type Gift, heldVolumes, leftByCompose, planGifts } from './volumes.ts'
 
 export interface StackFlags {
   readonly build?: boolean
@@ -57,15 +57,18 @@ export async function prepareStack(
     recall(client, project),
   ])
   const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
+  const held = await heldVolumes(client, project)
+  const adopted = home.isHere ? await leftByCompose(project, held) : []
   const around = {
     home: home.node,
-    engineVolumes: remembered.volumes,
+    engineVolumes: [...remembered.volumes, ...adopted],
     isLoopback: nodes.every(({ address }) => isLoopback(address)),
     isUnrestricted: flags.unrestricted,
   }
   // Nobody should wait for a build only to hear that the file is refused.
   const { jobs: first } = accepted(translateStack(project, around))
   requireHome(home, first)
+  await requireOwnIds(client, project, first)
   const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
   const node = enginesAmong(nodes, cluster)[0]?.name
   const images = new Map([
@@ -84,13 +87,18 @@ export async function prepareStack(
     !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
   const jobs = stack.jobs.map((each) => {
     const { file, line, path } = services.get(each.service)!.origin
-    return { ...each, source: { document: path, placeOf: () => `${file}:${line}` } }
+    // `up` starts what somebody has scaled to 0, as it starts what was stopped in Compose.
+    const isOff = present.some(
+      ({ id, count, type }) => id === each.job.id && count === 0 && type === 'service',
+    )
+    const job = isOff ? { count: 1, ...each.job } : each.job
+    return { ...each, job, source: { document: path, placeOf: () => `${file}:${line}` } }
   })
   const staying = present.filter((job) => !isOrphan(job))
   return {
     project,
     jobs,
-    gifts: await planGifts(client, { project, jobs, staying, home: home.node }),
+    gifts: planGifts(held, { project, jobs, staying, home: home.node }),
     orphans: present.filter(isOrphan).map(({ id }) => id),
     failed: present.flatMap(({ id, type, state }) =>
       type === 'batch' && state === 'failed' ? id : [],
@@ -114,6 +122,24 @@ function accepted(stack: TranslatedStack): TranslatedStack {
     'the stack cannot run as it is written, and nothing was changed',
     linesOf(refusals),
   )
+}
+
+/** The folder of a stack may also be a namespace of Kubernetes, or have native jobs. */
+async function requireOwnIds(
+  client: Client,
+  project: Project,
+  jobs: readonly StackJob[],
+): Promise<void> {
+  const all = await client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
+  const other = all.find(
+    ({ id, spec }) =>
+      spec.labels[stackLabel] !== project.name && jobs.some(({ job }) => job.id === id),
+  )
+  if (other !== undefined)
+    throw new CommandFailure(
+      `there is a job ${other.id} that is no part of this stack, so nothing was changed`,
+      ['give the stack another name with -p, or stop that job'],
+    )
 }
 
 function requireHome(home: Home, jobs: readonly StackJob[]): void {

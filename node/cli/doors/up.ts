@@ -1,5 +1,5 @@
 /** `up` runs the services of a Compose file as jobs, and brings a stack that runs in line with its file. */
-import { type Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -25,7 +25,11 @@ import { giveVolumes } from './volumes.ts'
 
 export type UpOptions = ProjectFlags &
   StackFlags &
-  SubmitOptions & { readonly forceRecreate?: boolean; readonly removeOrphans?: boolean }
+  SubmitOptions & {
+    readonly forceRecreate?: boolean
+    readonly removeOrphans?: boolean
+    readonly detach?: boolean
+  }
 
 export function addUp(program: Command): void {
   const verb = reading(
@@ -57,8 +61,7 @@ export function addUp(program: Command): void {
       '--force-recreate',
       'restart also the services that have not changed, and run the batches again',
     )
-    // People type this by habit, and `up` never stays attached.
-    .addOption(new Option('-d, --detach').hideHelp())
+    .option('-d, --detach', 'wait only until each service has started')
     .action((services: string[], options: UpOptions, command: Command) =>
       up(clientOf(options, command), { ...options, wait: options.wait ?? true }, services),
     )
@@ -172,22 +175,47 @@ async function waitForService(
 ) {
   const { job: id, type } = plan
   const isAwaited = stack.jobs.some(({ job }) => awaitedBy(job as Partial<JobSpec>).includes(id))
-  const look = async () => {
-    const { running, complete, failed, state } = await client.get<Job>(jobPath(id))
-    const isDone = running + complete + failed > 0 || state === 'skipped'
-    return { text: `${id}: ${state}`, isDone, isRunning: running > 0 }
-  }
-  const late = (passed: string) =>
-    new CommandFailure(`${id} has not begun after ${passed}`, [`\`starling why ${id}\` says more`])
   try {
     const isFree = type === 'batch' && !isAwaited
-    if (isFree && (await waitFor(look, options.timeout ?? defaultTimeoutMs, late)).isRunning) return
-    await waitForJob(client, id, options)
+    const mayGoOn = isFree || (options.detach && type !== 'batch')
+    const isRunning = mayGoOn && (await waitUntilBegun(client, id, options.timeout))
+    if (!(isFree ? isRunning : mayGoOn)) await waitForJob(client, id, options)
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     const advice = `the rest of the stack goes on: \`starling up\` changes it, and \`starling down\` stops it`
-    throw new CommandFailure(error.message, [...error.details, advice], error.exitCode)
+    throw new CommandFailure(
+      error.message,
+      [...new Set([...error.details, `\`starling logs ${id}\` shows its output`, advice])],
+      error.exitCode,
+    )
   }
+}
+
+/** Resolves with whether it runs now. Rejects as soon as a start has failed, as for an image that is mistyped. */
+async function waitUntilBegun(
+  client: Client,
+  id: string,
+  timeoutMs = defaultTimeoutMs,
+): Promise<boolean> {
+  const look = async () => {
+    const { count, state } = await client.get<Job>(jobPath(id))
+    const all = (await client.list<Allocation>(`${jobPath(id)}/allocations`)).filter(
+      ({ current }) => current,
+    )
+    const tasks = all.flatMap((each) => each.tasks)
+    const refusal = tasks.find(({ startedAt, reason }) => startedAt === undefined && reason)?.reason
+    const isRunning = all.some((each) => each.state === 'running')
+    const hasRun = isRunning || tasks.some(({ exitCode }) => exitCode !== undefined)
+    if (refusal !== undefined && !hasRun) throw new CommandFailure(`${id} cannot start: ${refusal}`)
+    return {
+      text: `${id}: ${state}`,
+      isDone: hasRun || count === 0 || state === 'skipped',
+      isRunning,
+    }
+  }
+  const late = (passed: string) =>
+    new CommandFailure(`${id} has not begun after ${passed}`, [`\`starling why ${id}\` says more`])
+  return (await waitFor(look, timeoutMs, late)).isRunning
 }
 
 /** A published port is on the node of its instance, which need not be this machine. */

@@ -9,6 +9,7 @@ import type { Project } from '../../doors/compose/project/project.ts'
 import { folderOfProject } from '../../doors/compose/stack.ts'
 import type { StackJob } from '../../doors/compose/translate.ts'
 import { toName } from '../../doors/values.ts'
+import { connectDocker } from '../../runtime/docker/engine/engine.ts'
 import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'
 import { pathOf } from '../names.ts'
@@ -27,19 +28,52 @@ interface Change {
   readonly home: string
 }
 
-/** Returns the volumes that go to other jobs. Throws a CommandFailure where the data cannot follow. */
-export async function planGifts(client: Client, change: Change): Promise<Gift[]> {
-  const { project, jobs, staying } = change
-  const folder = folderOfProject(project.name)
-  const named = [...(project.document.get('volumes')?.entries().keys() ?? [])].map(toName)
+function declaredIn({ document }: Project): string[] {
+  return [...(document.get('volumes')?.entries().keys() ?? [])]
+}
+
+/** Returns the volumes of jobs that stand for named volumes of the stack. */
+export async function heldVolumes(client: Client, project: Project): Promise<Volume[]> {
+  const [folder, named] = [folderOfProject(project.name), declaredIn(project).map(toName)]
   const all = named.length === 0 ? [] : await client.list<Volume>('/v1/volumes', { folder })
-  const held = all.filter(
+  return all.filter(
     ({ job, name, state }) =>
       folderOf(job) === folder &&
       named.includes(name) &&
       state !== 'left-behind' &&
       state !== 'deleted',
   )
+}
+
+/**
+ * Returns the volumes that Docker Compose has made for this project in the engine of this machine. The stack goes on
+ * with them, unless it has data of its own already. Throws a CommandFailure while a container of Compose uses one.
+ */
+export async function leftByCompose(project: Project, held: readonly Volume[]): Promise<string[]> {
+  const docker = connectDocker({ host: process.env.DOCKER_HOST })
+  const label = [`com.docker.compose.project=${project.name}`]
+  const wanted = declaredIn(project)
+    .filter((name) => !held.some((each) => each.name === toName(name)))
+    .map((name) => `${project.name}_${name}`)
+  // It is no failure if this machine has no engine.
+  const listed =
+    wanted.length === 0
+      ? undefined
+      : await docker.listVolumes({ filters: { label } }).catch(() => undefined)
+  const volume = (listed?.Volumes ?? [])
+    .map(({ Name }) => Name)
+    .filter((name) => wanted.includes(name))
+  if (volume.length === 0) return []
+  if ((await docker.listContainers({ filters: { label, volume } })).length === 0) return volume
+  throw new CommandFailure(
+    `containers of Docker Compose use the volumes of ${project.name}, so nothing was changed`,
+    ['run `docker compose down` first, and the stack goes on with their data'],
+  )
+}
+
+/** Returns the volumes that go to other jobs. Throws a CommandFailure where the data cannot follow. */
+export function planGifts(held: readonly Volume[], change: Change): Gift[] {
+  const { jobs, staying } = change
   for (const volume of held) requireUnshared(volume, change)
   return jobs.flatMap(({ job }) =>
     ((job.volumes ?? []) as { name: string }[]).flatMap(({ name }) => {

@@ -49,7 +49,7 @@ export function readService(service: Service) {
   }
 }
 
-/** A service that the file lets end is a batch, unless it looks like a server. */
+/** A service that the file lets end is a batch, unless it looks like a server. Without `restart` it may end, too. */
 export function kindOf(service: ReadService, others: readonly ReadService[]) {
   const { field, mode, count, declared, policy, names, image, facts } = service
   if (mode === 'global') return 'system'
@@ -62,7 +62,11 @@ export function kindOf(service: ReadService, others: readonly ReadService[]) {
     field.get('healthcheck') !== undefined ||
     awaitedAs(service, 'service_healthy').length > 0 ||
     others.some(({ settings }) => isNamedIn(settings, names))
-  return policy.mayEnd && !isServer ? 'batch' : 'service'
+  if (isServer) return 'service'
+  if (policy.field !== undefined) return policy.mayEnd ? 'batch' : 'service'
+  const looksLikeOne = field.get('command') === undefined || exposedBy(image.name, facts).length > 0
+  const isNeeded = looksLikeOne && awaitedAs(service, 'service_started').length > 0
+  return isNeeded || field.get('deploy') !== undefined || count !== undefined ? 'service' : 'batch'
 }
 
 /** A job has so many entries in `services`: one for each name and port. */

@@ -4,7 +4,7 @@ import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.t
 import { pruned, toName } from '../values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
 import { placementOf, resourcesOf, updateOf } from './deploy.ts'
-import { dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
+import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
 
@@ -39,6 +39,10 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     [imageLabel]: facts?.archive && facts.id,
   }
   const home = homeOf(service, type, local, constraints)
+  // People look for a published port on the machine where they have said `up`.
+  const isOneServer = type === undefined && (count ?? 1) === 1 && local.length === 0
+  const preferred =
+    isOneServer && ports.some(({ host }) => host !== undefined) ? stack.home : undefined
   const job = pruned({
     ...{
       id: jobOfService(stack.project, name),
@@ -51,14 +55,15 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     services: services.map((each) => ({ ...each, ...(isOnlyOne && { evenUnhealthy: true }) })),
     constraints: [...constraints, ...home.constraints],
     spread,
-    restart: restartOf(service, type, ports.length > 0 || checks.length > 0),
+    affinities: preferred && [{ attribute: 'node.name', value: preferred, weight: 100 }],
+    restart: restartOf(service, type),
     ...dependenciesFor(service, kinds),
     update: type === 'batch' ? undefined : { ...updateOf(service, count ?? 1), ...deadlines },
   })
   const published = ports.filter((_, i) => isPublished[i]).map((port) => port.name)
   return {
     job,
-    isAtHome: home.isAtHome ?? false,
+    isAtHome: home.isAtHome ?? preferred !== undefined,
     whereabouts: home.whereabouts,
     published,
     hasInnerPorts: published.length < ports.length,
@@ -119,18 +124,16 @@ function homeOf(
   }
 }
 
-function restartOf(
-  { name, field, policy }: ReadService,
-  type: string | undefined,
-  isServer: boolean,
-) {
+function restartOf(service: ReadService, type: string | undefined) {
+  const { name, field, policy } = service
+  const isAwaited = awaitedAs(service, 'service_completed_successfully').length > 0
+  if (type === 'batch' && policy.field === undefined && !isAwaited)
+    field.remark(
+      `${name} runs once, as a batch. Write \`restart: always\` if it is to be kept running.`,
+    )
   if (type === 'batch') return { ...policy.restart, attempts: policy.restart.attempts ?? 0 }
   if (policy.mayEnd)
     policy.field!.remark(`${name} is a server, so it is started again whenever it ends.`)
-  else if (policy.field === undefined && !isServer && type === undefined)
-    field.remark(
-      `${name} is started again whenever it ends. Write \`restart: "no"\` if it is to run once.`,
-    )
   return { ...policy.restart, attempts: policy.mayEnd ? undefined : policy.restart.attempts }
 }
 

@@ -1,4 +1,5 @@
 /** Turns a Compose project into jobs: one for each service, in the folder of the stack. It changes nothing anywhere. */
+import { misspelt } from '../../../protocol/base/nearest.ts'
 import type { Conversion, ConvertedJob, Note } from '../conversion.ts'
 import { childrenOf, type Field, notesIn } from '../field.ts'
 import { requireValid, toName } from '../values.ts'
@@ -16,7 +17,7 @@ export interface StackJob extends ConvertedJob {
   readonly secrets: ReadonlyMap<string, string>
   /** The absolute paths of its node that it mounts. */
   readonly hostPaths: readonly { readonly source: string; readonly create?: boolean }[]
-  /** It has to run on the home node of the stack. */
+  /** It has to run on the home node of the stack, or prefers that. */
   readonly isAtHome: boolean
   /** Where its host paths and shared volumes are, for a person. Undefined if it has none. */
   readonly whereabouts: string | undefined
@@ -54,6 +55,7 @@ function toStackJob(
   made: ReturnType<typeof jobOf>,
 ): StackJob {
   acceptExtensions(field)
+  refuseMisspelt(field)
   if (!notesIn(field).some(({ isRefusal }) => isRefusal)) requireValid(made.job, field)
   return {
     ...{
@@ -65,6 +67,19 @@ function toStackJob(
     },
     secrets: new Map(files.flatMap(({ secret }) => (secret ? [[secret.name, secret.value]] : []))),
     hostPaths: storage.mounts.filter(({ source }) => source.startsWith('/')),
+  }
+}
+
+/** A service would start without one of these, and may then lose data. */
+const usualFields =
+  `build command configs container_name depends_on deploy entrypoint env_file environment expose
+  healthcheck image networks ports profiles restart secrets volumes working_dir`.split(/\s+/)
+
+function refuseMisspelt(service: Field): void {
+  for (const [name, field] of service.entries()) {
+    const meant = field.state === 'unread' ? misspelt(name, usualFields) : undefined
+    if (meant !== undefined && meant !== name)
+      field.refuse(`Compose has no such field. Did you mean ${meant}?`)
   }
 }
 

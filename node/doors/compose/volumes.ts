@@ -3,6 +3,7 @@
  * and copy. One that several use is a volume of the Docker engine on one node, and keeps them there, as a host path
  * does.
  */
+import { posix } from 'node:path'
 import { childrenOf, type Field } from '../field.ts'
 import { mibOf, pruned, toMib, toName } from '../values.ts'
 import { pathIn } from './project/documents.ts'
@@ -55,7 +56,8 @@ export function storageOf(service: Service, isReplicated: boolean): Storage {
       .get('tmpfs')
       ?.items()
       .map((each) => readTmpfs(service.stack, each)) ?? []
-  for (const mount of [...mountsOf(service.field), ...inMemory]) {
+  const written = [...mountsOf(service.field), ...inMemory]
+  for (const mount of [...written, ...ofImage(service, written)]) {
     const { type, source, target, size = tmpfsMib } = mount
     if (type === 'tmpfs') storage.tmpfs.push({ target, size })
     else if (type === 'bind') addHostPath(storage, mount)
@@ -63,6 +65,15 @@ export function storageOf(service: Service, isReplicated: boolean): Storage {
     else addNamedVolume(storage, mount, service, isReplicated)
   }
   return storage
+}
+
+/** Compose keeps what is in a VOLUME of the image when it replaces the container, as databases count on. */
+function ofImage({ name, field, stack }: Service, written: readonly Mount[]): Mount[] {
+  const plain = (path: string) => posix.resolve('/', path)
+  const targets = stack.images?.get(name)?.volumes.map(plain) ?? []
+  return targets
+    .filter((target) => !written.some((each) => plain(each.target) === target))
+    .map((target) => ({ field, type: 'volume', source: '', target }))
 }
 
 function mountsOf(service: Field): Mount[] {

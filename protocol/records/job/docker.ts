@@ -96,10 +96,8 @@ const deviceSchema = object({
   readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
 })
 
-const ulimitNames =
-  'core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending stack'.split(
-    ' ',
-  )
+const ulimitNames = `core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime
+  sigpending stack`.split(/\s+/)
 
 const limit = integer(-1, Number.MAX_SAFE_INTEGER)
 
@@ -115,11 +113,8 @@ const ulimit: Schema<number | Infer<typeof softAndHard>> = {
   json: { title: 'limit', anyOf: [limit.json, softAndHard.json] },
   read(value, path, issues) {
     const form = 'a number, with -1 for no limit, or as { soft: 1024, hard: 4096 }'
-    return (typeof value === 'number' ? limit : writtenAs(form, softAndHard)).read(
-      value,
-      path,
-      issues,
-    )
+    const schema = typeof value === 'number' ? limit : writtenAs(form, softAndHard)
+    return schema.read(value, path, issues)
   },
 }
 

@@ -23,7 +23,8 @@ const pod = (name: string, container: object) =>
 
 const shell = (script: string) => ({ command: ['sh', '-c', script] })
 const servers = 'httpd -p 80 -h /www; httpd -p 127.0.0.1:81 -h /www; seq 10; echo oh >&2; exec cat'
-const crashing = `ls /old 2>/dev/null; touch /old; n=$(ls /runs | wc -l); touch /runs/$n; echo run$n; [ $n = 2 ] && sleep 9999`
+const crashing = `ls /old 2>/dev/null; touch /old
+  n=$(ls /runs | wc -l); touch /runs/$n; echo run$n; [ $n = 2 ] && sleep 9999`
 
 /** The clients talk to the first agent, and the pods are on the second machine. */
 export const podsForStreams = [

@@ -176,6 +176,12 @@ async function renames(bed: StackBed): Promise<void> {
   assert.equal(await bed.inside('notes/new', 'cat /notes/file'), 'kept')
   assert.match((await up('new', 'backup')).err, /would begin empty[\s\S]*volume archive/)
   await bed.starling('down --volumes -p notes')
+  const byCompose = `docker volume create --label com.docker.compose.project=notes notes_notes
+    docker run --rm -v notes_notes:/notes ${image} sh -c 'echo earlier >/notes/file'`
+  await bed.output(['sh', '-ec', byCompose])
+  await up('new')
+  assert.equal(await bed.inside('notes/new', 'cat /notes/file'), 'earlier')
+  await bed.starling('down --volumes -p notes')
 }
 
 async function leavesNothing(bed: StackBed): Promise<void> {

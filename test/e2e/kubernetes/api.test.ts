@@ -55,6 +55,9 @@ api('a Deployment is a job, and each side sees what the other does to it', async
   await done(a(), 'DELETE', `${deployments}/web`, { dryRun: ['All'] })
   await done(a(), 'GET', `${deployments}/web`)
   await b().request('DELETE', '/v1/jobs/web')
+  await submit(b(), (await done(b(), 'GET', '/v1/stopped-jobs/web')).spec)
+  assert.is((await done(b(), 'GET', `${deployments}/web`)).metadata.uid, created.metadata.uid)
+  await b().request('DELETE', '/v1/jobs/web')
   await soon(a(), `${deployments}/web`, ({ reason }) => reason === 'NotFound')
 })
 

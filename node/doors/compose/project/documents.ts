@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
+import { decodeText } from '../../../base/decode-text.ts'
 import { UnreadableFile } from '../../conversion.ts'
 import { type Entries, type Field, notesIn } from '../../field.ts'
 import { readFields } from '../../yaml-fields.ts'
@@ -37,7 +38,7 @@ export function readDocuments(sources: Sources, chain = 0): Field {
 
 export function readText(file: string): string {
   try {
-    if (statSync(file).size <= fileBytesMax) return readFileSync(file, 'utf8')
+    if (statSync(file).size <= fileBytesMax) return decodeText(readFileSync(file))
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     throw new UnreadableFile(`${shown(file)} ${code === 'ENOENT' ? 'is not there' : message}`)

@@ -13,7 +13,7 @@ import {
   withMetadata,
   without,
 } from '../objects/object.ts'
-import { invalid } from '../objects/refusals.ts'
+import { forbidden, invalid } from '../objects/refusals.ts'
 import type { Correction } from '../store/align.ts'
 import {
   claimsNamedBy,
@@ -70,8 +70,13 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
   const { stored, volumes: [volume] = [] } = held ?? {}
   const spec =
     object.spec.volumeName === volume?.id ? without(object.spec, 'volumeName') : object.spec
+  const bound =
+    spec.volumeName ??
+    (held ? held.stored?.content().object.spec.volumeName : freeVolumeFor(state, spec))
   const remarks = noRemarks()
-  const size = readClaim(new ReadFields(spec, remarks, 'spec'))
+  const size = readClaim(
+    new ReadFields(bound ? without(spec, 'volumeName', 'storageClassName') : spec, remarks, 'spec'),
+  )
   if (remarks.refusals.length > 0) throw invalid(claims, object.metadata.name, remarks.refusals)
   if (volume !== undefined && volume.name !== object.metadata.name && size > volume.size)
     remarks.warnings.push({
@@ -79,11 +84,28 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
       message: `keeps no more than ${volume.size} MiB free, but a volume may always grow while its disk has room`,
     })
   const jobs = stored?.content().jobs ?? usersOf(state, object)
-  const content = { ...stored?.content(), jobs, object: { ...object, spec } }
+  const content = {
+    ...stored?.content(),
+    jobs,
+    object: { ...object, spec: { ...spec, ...(bound && { volumeName: bound }) } },
+  }
   return {
     documents: state.put(documentOf(plural, namedBy(object)), content),
     warnings: remarks.warnings.map(sentenceOf),
   }
+}
+
+/** Returns the name of a PersistentVolume of the claim's class that no other claim has. */
+function freeVolumeFor(state: State, { storageClassName }: Fields): string | undefined {
+  const objectsOf = (of: string) => state.stored(of, undefined).map((each) => each.content().object)
+  const taken = objectsOf(plural).map(({ spec }) => spec.volumeName)
+  const fitting = objectsOf('persistentvolumes').filter(
+    ({ metadata, spec }) =>
+      storageClassName &&
+      spec.storageClassName === storageClassName &&
+      !taken.includes(metadata.name),
+  )
+  return fitting.map(({ metadata }) => metadata.name).sort()[0]
 }
 
 /** The jobs that name the claim now. */
@@ -146,40 +168,40 @@ function withVolume(state: State, held: HeldClaim): HeldClaim {
     object,
     volumes: [volume],
   } = held
-  if (volume === undefined) return { ...held, object: { ...object, status: { phase: 'Pending' } } }
+  if (volume === undefined && object.spec.volumeName === undefined)
+    return { ...held, object: { ...object, status: { phase: 'Pending' } } }
   const { accessModes, resources } = object.spec
   const status = {
     phase: 'Bound',
     accessModes,
     capacity: { storage: resources?.requests?.storage },
   }
+  if (volume === undefined) return { ...held, object: { ...object, status } }
   const spec = { volumeName: volume.id, ...object.spec }
   return { ...held, changed: stampOfVolume(state, volume), object: { ...object, spec, status } }
 }
 
-/**
- * As in Kubernetes, a claim that is in use stays `Terminating` until its pod is gone, and no other pod gets its data.
- * A pod on a node that is gone may still run, so only force deletes its volume.
- */
+/** As in Kubernetes, a claim that is in use is `Terminating` until its pod is gone. No other pod gets its data. */
 function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: boolean): Plan {
-  const isInDoubt = ({ allocation, isNodeHere }: VolumeView) =>
-    allocation !== null && !isNodeHere && !isForced
-  const steps = volumes
-    .filter((each) => each.state !== 'deleted' && !isInDoubt(each))
-    .map(
-      ({ member, id: volume }): Step => ({
-        type: 'delete-volume',
-        member,
-        volume,
-        isForced,
-        isDeferred: true,
-        copies: null,
-      }),
-    )
-  const document = documentOf(plural, namedBy(object))
-  const isInUse = volumes.some(
-    (each) => isInDoubt(each) || (each.allocation !== null && each.isNodeHere),
+  const wanted = volumes.filter((each) => each.state !== 'deleted')
+  const inDoubt = wanted.find(
+    ({ allocation, isNodeHere, job }) => allocation !== null && !isNodeHere && state.view.job(job),
   )
+  if (inDoubt !== undefined && !isForced)
+    throw forbidden(
+      claims,
+      object.metadata.name,
+      'its node is gone, and its pod may still run there. With --force another one begins with an empty volume',
+    )
+  const deletion = {
+    type: 'delete-volume',
+    isForced: true,
+    isDeferred: true,
+    copies: null,
+  } as const
+  const steps = wanted.map(({ member, id: volume }): Step => ({ ...deletion, member, volume }))
+  const document = documentOf(plural, namedBy(object))
+  const isInUse = volumes.some(({ allocation, isNodeHere }) => allocation !== null && isNodeHere)
   if (!isInUse) return { documents: state.put(document, null), steps }
   if (stored?.content().volumes !== undefined) return { steps }
   const marked = withMetadata(without(object, 'status'), { deletionTimestamp: timeAt(state.now) })
@@ -187,7 +209,7 @@ function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: 
   return { documents: state.put(document, content), steps }
 }
 
-/** Finishes deletions, and writes down what has to outlive the jobs: who has used a claim, and those of StatefulSets. */
+/** Finishes deletions, and stores what has to outlive the jobs: who has used a claim, and the claims of sets. */
 export function claimChores(state: State): Correction[] {
   const isOfSet = (name: string) => name.endsWith('.statefulset')
   if (state.stored(plural, undefined).length === 0 && ![...state.documents.keys()].some(isOfSet))
@@ -195,7 +217,7 @@ export function claimChores(state: State): Correction[] {
   return unboundIn(state, undefined).flatMap((held): Correction[] => {
     const { deletionTimestamp, finalizers } = held.object.metadata
     if (deletionTimestamp && !finalizers)
-      return [{ ...remove(state, held, false), isRewording: false }]
+      return [{ ...remove(state, held, true), isRewording: false }]
     const documents = notesOn(state, held)
     return documents.length === 0 ? [] : [{ documents, isRewording: true }]
   })

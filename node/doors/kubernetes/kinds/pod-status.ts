@@ -87,7 +87,7 @@ export function whyItWaits(state: State, { owner, slot, namespace }: Instance): 
     if (claim === undefined) return said
     return storedClaim(state, namespace, claim) === undefined
       ? `persistentvolumeclaim "${claim}" not found`
-      : `persistentvolumeclaim "${claim}" is with another workload: when that has ended, use \`kubectl rollout restart\``
+      : `persistentvolumeclaim "${claim}" is with another workload: after its end, use \`kubectl rollout restart\``
   })
 }
 

@@ -6,6 +6,9 @@ import { type Column, type Resource, storedKind, withStatus } from './resource.t
 import { noRights } from './service-accounts.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
+const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
+const noLock =
+  'it is no safe lock: agents that cannot reach each other may each give it to a holder'
 const noRoutes = 'it does nothing yet: no request is routed by it'
 const [rbac, networking] = ['rbac.authorization.k8s.io/v1', 'networking.k8s.io/v1']
 const role: Column = ['Role', ({ roleRef }) => `${roleRef?.kind}/${roleRef?.name}`]
@@ -49,7 +52,7 @@ export const storedOnly: readonly Resource[] = [
   ingresses,
   kept(networking, 'IngressClass', noRoutes, { isGlobal: true }),
   networkPolicies,
-  kept('v1', 'PersistentVolume', noVolumes, { isGlobal: true, shortNames: ['pv'] }),
+  kept('v1', 'PersistentVolume', onlyPaths, { isGlobal: true, shortNames: ['pv'] }),
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
   kept('scheduling.k8s.io/v1', 'PriorityClass', 'it changes the priority of no job', {
     isGlobal: true,
@@ -58,11 +61,7 @@ export const storedOnly: readonly Resource[] = [
   kept('v1', 'ResourceQuota', 'it limits nothing', { shortNames: ['quota'] }),
   kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),
   kept('v1', 'PodTemplate', undefined),
-  kept(
-    'coordination.k8s.io/v1',
-    'Lease',
-    'it is no safe lock: agents that cannot reach each other may each give it to a holder',
-  ),
+  kept('coordination.k8s.io/v1', 'Lease', noLock),
 ]
 
 const scalers = storedKind(

@@ -108,7 +108,12 @@ async function remove(call: Call, state: State, held: Held, options: Fields): Pr
     isOrphaning,
   })
   if (resource.kind === 'Namespace') await empty(call, name, isDry)
-  warn(call, await commit(call, name, plan, isDry))
+  const own = resource.kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
+  const isOther = own !== undefined && (options.gracePeriodSeconds ?? own) !== own
+  const grace = isOther
+    ? [`gracePeriodSeconds is ignored: the containers get ${own} s to end, as their pod says`]
+    : []
+  warn(call, [...grace, ...(await commit(call, name, plan, isDry))])
 }
 
 /** An object with finalizers is only marked. The write that takes the last one away deletes it. */

@@ -57,7 +57,7 @@ function refused(apiVersion: string, kind: string, why: string): Extension {
 }
 
 const noCustomKinds =
-  'Starling has no custom resources, so operators do not run. Leave out the definition and its objects; helm has --skip-crds'
+  'Starling has no custom resources, so operators do not run. Leave it out, with its objects; helm has --skip-crds'
 const noWebhooks =
   'Starling calls no webhooks before a write. Leave it out if the workloads may run without it'
 

@@ -1,7 +1,7 @@
 /** Where requests get the state of the cluster, and have their changes written. */
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
-import { giveVolume } from '../../../volumes/gift.ts'
+import { giveVolume } from '../../../api/volumes.ts'
 import type { Correction } from './align.ts'
 import { Documents } from './documents.ts'
 import { State } from './state.ts'

@@ -62,6 +62,7 @@ export function surroundingsOf(state: State, namespace: string): KubeObject[] {
       ...[...surroundingPlurals, 'serviceaccounts'].flatMap((plural) =>
         state.stored(plural, namespace),
       ),
+      ...state.stored('persistentvolumes', undefined),
       ...ofJobs,
     ]
     return all.map((stored) => stored.content().object)

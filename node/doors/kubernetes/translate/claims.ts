@@ -14,8 +14,11 @@ export function readClaim(spec: Fields): number {
   // Each volume is a directory on the disk of a node, which one pod uses.
   spec.accept('accessModes')
   spec.ignore('storageClassName', 'each volume is a directory on the disk of its node')
-  for (const name of ['volumeName', 'selector'])
-    spec.ignore(name, 'a claim begins as an empty directory; mount a hostPath for what a node has')
+  spec.accept('volumeName')
+  spec.ignore(
+    'selector',
+    'a claim gets a PersistentVolume by its storageClassName or its volumeName',
+  )
   spec.forbid('volumeMode', 'a volume is a directory; write Filesystem', 'Filesystem')
   for (const name of ['dataSource', 'dataSourceRef'])
     spec.forbid(name, 'a claim begins as an empty directory; fill it with an init container')
@@ -23,6 +26,27 @@ export function readClaim(spec: Fields): number {
   return (
     inUnits(amountOf(requests, 'storage'), mib) ?? requests.refuse('storage', 'is required') ?? 0
   )
+}
+
+/**
+ * Returns the `hostPath` of the PersistentVolume that the claim has. That is null if it has another kind of volume, and
+ * undefined if it has none.
+ */
+export function boundPath(source: Fields, pod: Pod): Fields | null | undefined {
+  const specOf = (kind: string, name: string | undefined) =>
+    objectsOf(pod, kind)
+      .find((each) => nameOf(each) === name)
+      ?.child('spec')
+  const name = specOf('PersistentVolumeClaim', source.text('claimName'))?.text('volumeName')
+  if (name === undefined) return undefined
+  const volume = specOf('PersistentVolume', name)
+  if (volume?.has('hostPath')) return volume.child('hostPath')
+  source.refuse(
+    'claimName',
+    `is not possible: the PersistentVolume ${name} ${volume ? 'is no hostPath' : 'does not exist'}; mount its ` +
+      'files on each node and give it a hostPath, or write a claim without it to get an empty volume',
+  )
+  return null
 }
 
 /** Returns the volume for the claim that a pod names, or undefined if there is none. */

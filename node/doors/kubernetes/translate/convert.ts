@@ -36,7 +36,9 @@ function namespaceOf(object: JsonObject): string {
 }
 
 function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): ConvertedJob {
-  const objects = all.filter((each) => namespaceOf(each) === namespaceOf(workload))
+  const objects = all.filter(
+    (each) => each.kind === 'PersistentVolume' || namespaceOf(each) === namespaceOf(workload),
+  )
   const { draft, isPaused, ...remarks } = translateWorkload(workload, { objects })
   if (isPaused)
     remarks.warnings.push({

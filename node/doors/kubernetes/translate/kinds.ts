@@ -20,7 +20,7 @@ const attemptsMax = 1000
 /** Kubernetes restarts a container in its pod without an end, and waits up to five minutes between two starts. */
 const again = { attempts: attemptsMax, window: '30m', delay: '2s', delayMax: '5m' }
 
-/** So long Kubernetes waits for a silent node. A batch goes on there, and would run twice if it were replaced sooner. */
+/** Kubernetes waits as long for a silent node. A batch goes on there, and would run twice if replaced sooner. */
 const lostAfter = '5m'
 
 /** `object` is the whole workload. */

@@ -193,11 +193,12 @@ function selectedSlot(selector: Labels, labels: Labels): number | 'all' | 'none'
 
 /**
  * A port is published when its pod starts, so a new one replaces the pods. Those that a Service has asked for earlier
- * stay until the template changes, so that no other change of a Service does that.
+ * stay until the template changes, so that no other change of a Service does that. A batch gets no new port, since it
+ * would do its work a second time.
  */
 function addPorts(
   wanted: readonly ServicePort[],
-  { spec, around, hash }: Pod,
+  { spec, around, hash, type }: Pod,
   ports: PodPorts,
 ): void {
   const tasks = around.previous?.tasks.filter(({ revision }) => revision === hash) ?? []
@@ -208,7 +209,10 @@ function addPorts(
       protocol: protocol === 'udp' ? ('UDP' as const) : ('TCP' as const),
     }))
   const owner = spec.list('containers')[0]
-  const numbered = [...had, ...wanted].filter(({ target }) => typeof target === 'number')
+  const isFixed = type === 'batch' && tasks.length > 0
+  const numbered = [...had, ...(isFixed ? [] : wanted)].filter(
+    ({ target }) => typeof target === 'number',
+  )
   numbered.sort(
     (a, b) =>
       Number(a.target) - Number(b.target) || a.protocol.charCodeAt(0) - b.protocol.charCodeAt(0),

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { FileSource } from '../../../../protocol/records/job/mount.ts'
 import { expand } from '../../../../protocol/records/job/placeholder.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
-import { claimedVolume, readClaim } from './claims.ts'
+import { boundPath, claimedVolume, readClaim } from './claims.ts'
 import { type DockerDraft, type Draft, unlessEmpty } from './draft.ts'
 import type { Fields, Labels } from './fields.ts'
 import { nameOf, type Pod } from './pod.ts'
@@ -56,7 +56,7 @@ function readVolume(volume: Fields, pod: Pod): PodVolume {
   if (kind === 'emptyDir') return { own: emptyDirectory(name, source) }
   if (kind === 'hostPath') return { host: hostPath(source) }
   if (kind === 'persistentVolumeClaim')
-    return { readOnly: source.flag('readOnly'), own: claimedVolume(source, pod) }
+    return { readOnly: source.flag('readOnly'), ...claimed(source, pod) }
   if (kind === 'ephemeral') {
     const template = source.child('volumeClaimTemplate')
     template.accept('metadata')
@@ -67,6 +67,12 @@ function readVolume(volume: Fields, pod: Pod): PodVolume {
     'is not possible: use a claim, or mount it on each node and name that directory in a hostPath',
   )
   return {}
+}
+
+function claimed(source: Fields, pod: Pod): PodVolume {
+  const path = boundPath(source, pod)
+  if (path === undefined) return { own: claimedVolume(source, pod) }
+  return path === null ? {} : { host: hostPath(path) }
 }
 
 function emptyDirectory(name: string, source: Fields): Draft<VolumeSpec> {

@@ -11,12 +11,12 @@ const imageName = /^(?!.*\.\.)\w[\w.:/@-]*$/
 export async function factsOf(docker: Docker, name: string): Promise<ImageFacts | undefined> {
   const found = imageName.test(name) ? await inspectImage(docker, withTag(name)) : undefined
   if (found === undefined) return undefined
-  const { ExposedPorts, Entrypoint, Cmd, Env, Healthcheck } = (found.Config ?? {}) as Partial<
-    Docker.ContainerInspectInfo['Config']
-  >
+  const { ExposedPorts, Volumes, Entrypoint, Cmd, Env, Healthcheck } = (found.Config ??
+    {}) as Partial<Docker.ContainerInspectInfo['Config']>
   return {
     id: found.Id,
     ports: Object.keys(ExposedPorts ?? {}).sort(),
+    volumes: Object.keys(Volumes ?? {}).sort(),
     command: [Entrypoint ?? [], Cmd ?? []].flat(),
     env: Object.fromEntries((Env ?? []).map((each) => each.split(/=(.*)/s, 2))),
     hasHealthcheck: (Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE',

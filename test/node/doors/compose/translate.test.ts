@@ -167,6 +167,7 @@ stacks('no field is dropped silently, wherever it is', () => {
 const image: KnownImage = {
   id: 'sha256:1',
   ports: [],
+  volumes: [],
   command: [],
   env: {},
   hasHealthcheck: false,
@@ -197,6 +198,20 @@ stacks('a name leads to the ports that nobody has declared', () => {
       ofA + ofB,
     )
   }
+})
+
+stacks('a VOLUME of the image is kept, unless the file mounts something there', () => {
+  const images = new Map([['a', { ...image, volumes: ['/var/db/', '/run'] }]])
+  assert.equal(at(stackWith('tmpfs: /run', '', '', { images }).job.job, 'volumes'), [
+    { name: 'at-var-db', size: 1024 },
+  ])
+})
+
+stacks('without `restart` a command runs once, and a misspelt field is refused', () => {
+  assert.is(stackWith('command: seed').job.job.type, 'batch')
+  assert.is(stackWith('command: work, restart: always').job.job.type, undefined)
+  const [note] = stackWith('restart: always, enviroment: [A=1]').notes
+  assert.ok(note?.isRefusal && /Did you mean environment/.test(note.text))
 })
 
 stacks('the three conditions become what a job waits for', () => {

@@ -3,10 +3,8 @@ import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readBundles, variablesFrom } from '../../../../../node/documents/bundles.ts'
-import type { JsonObject } from '../../../../../node/doors/kubernetes/schema/json.ts'
 import { podNameOf } from '../../../../../node/doors/kubernetes/translate/names.ts'
 import { workloadOf } from '../../../../../node/doors/kubernetes/translate/native.ts'
-import type { Surroundings } from '../../../../../node/doors/kubernetes/translate/pod.ts'
 import { checkService } from '../../../../../node/doors/kubernetes/translate/services.ts'
 import { settingsOf } from '../../../../../node/doors/kubernetes/translate/settings.ts'
 import { translateWorkload } from '../../../../../node/doors/kubernetes/translate/workload.ts'
@@ -14,41 +12,9 @@ import { taskStart, withVariables } from '../../../../../node/runtime/environmen
 import { isSameWork } from '../../../../../protocol/placement/job/spec-hash.ts'
 import { readBundle } from '../../../../../protocol/records/bundle.ts'
 import type { JobSpec } from '../../../../../protocol/records/job/job.ts'
+import { jobOf, type Parts, translate } from './workload.ts'
 
 const workloads = suite('doors/kubernetes/translate: workloads')
-
-interface Parts {
-  readonly kind?: string
-  readonly spec?: object
-  readonly annotations?: object
-  readonly pod?: object
-  readonly container?: object
-  readonly objects?: readonly object[]
-  readonly previous?: JobSpec
-  readonly around?: Partial<Surroundings>
-}
-
-function translate({ kind = 'Deployment', objects = [], previous, around, ...parts }: Parts) {
-  const containers = [{ name: 'main', image: 'web:1', ...parts.container }]
-  const metadata = { labels: { app: 'web' }, annotations: parts.annotations ?? {} }
-  const template = { metadata, spec: { containers, ...parts.pod } }
-  const workload = {
-    kind,
-    metadata: { name: 'web', namespace: 'shop' },
-    spec: { template, ...parts.spec },
-  }
-  return translateWorkload(workload as JsonObject, {
-    objects: objects as JsonObject[],
-    previous,
-    ...around,
-  })
-}
-
-function jobOf(parts: Parts): JobSpec {
-  const { job, refusals } = translate(parts)
-  assert.equal(refusals, [])
-  return job!
-}
 
 function service(spec: object, name = 'web') {
   return { kind: 'Service', metadata: { name }, spec: { selector: { app: 'web' }, ...spec } }
@@ -94,38 +60,16 @@ workloads(
   },
 )
 
-const claiming = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] }
-const claim = {
-  kind: 'PersistentVolumeClaim',
-  metadata: { name: 'data' },
-  spec: { resources: { requests: { storage: '1Gi' } } },
-}
-const helper = { kind: 'Pod', metadata: { name: 'helper' }, spec: claiming }
-const heldBy = (job: string, more = {}) =>
-  new Map([['data', { job, isInUse: false, isOfSet: false, ...more }]])
-const idle = { isIdle: () => true, mayTake: true }
-// biome-ignore format: a table
-const claimCases: [name: string, replicas: number, around: Partial<Surroundings>, outcome: RegExp][] = [
-  ['is taken from a pod that has ended', 1, { ...idle, holders: heldBy('shop/helper.pod') }, /^has it/],
-  ['is kept by its holder', 1, { holders: heldBy('shop/web') }, /^has it/],
-  ['is left alone without replicas', 0, { ...idle, holders: heldBy('shop/helper.pod') }, /^waits/],
-  ['is awaited where nobody hands it over', 1, { ...idle, mayTake: false, holders: heldBy('shop/helper.pod') }, /^waits/],
-  ['is refused while another pod wants it', 1, { mayTake: true }, /the Pod helper uses the claim/],
-  ['is refused while a pod ends', 1, { ...idle, holders: heldBy('shop/a', { isInUse: true }) }, /still uses/],
-  ['is refused if a StatefulSet has made it', 1, { ...idle, holders: heldBy('shop/a', { isOfSet: true }) }, /templates/],
-]
-
-for (const [name, replicas, around, outcome] of claimCases)
-  workloads(`a claim ${name}`, () => {
-    const { job, refusals } = translate({
-      spec: { replicas },
-      pod: claiming,
-      objects: [claim, helper],
-      around,
-    })
-    const state = job?.tasks[0]?.env.STARLING_WAITS_FOR ? 'waits' : job?.volumes && 'has it'
-    assert.match(state ?? refusals[0]!.message, outcome)
-  })
+workloads('a Service that comes later does not let a Job run again', () => {
+  const job = { kind: 'Job', pod: { restartPolicy: 'Never' } }
+  const previous = jobOf(job)
+  assert.ok(
+    isSameWork(
+      previous,
+      jobOf({ ...job, previous, objects: [service({ ports: [{ port: 80 }] })] }),
+    ),
+  )
+})
 
 workloads('the template replaces pods, and replicas and Services do not', () => {
   const first = jobOf({ container: http })
