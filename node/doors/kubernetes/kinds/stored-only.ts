@@ -34,15 +34,16 @@ export const ingresses = kept(networking, 'Ingress', noRoutes, {
   ],
 })
 
-const networkPolicies: Resource = kept(networking, 'NetworkPolicy', undefined, {
-  shortNames: ['netpol'],
+const noPolicies =
+  'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or use the firewalls of ' +
+  'the nodes. Most charts leave it out with --set networkPolicy.enabled=false'
+
+const networkPolicies: Resource = {
+  ...kept(networking, 'NetworkPolicy', undefined, { shortNames: ['netpol'] }),
   write(_, { metadata }) {
-    const why =
-      'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or ' +
-      'use the firewalls of the nodes. Most charts leave it out with --set networkPolicy.enabled=false'
-    throw forbidden(networkPolicies, metadata.name, why)
+    throw forbidden(networkPolicies, metadata.name, noPolicies)
   },
-})
+}
 
 export const storedOnly: readonly Resource[] = [
   kept(rbac, 'Role', noRights),
