@@ -28,7 +28,7 @@ export async function tryCompose(): Promise<boolean> {
       haveTheirFiles(bed),
     )
     await step('a second up changes nothing, also at another agent', () => changesNothing(bed))
-    await step('a change is shown first, and replaces only what it is about', () => changes(bed))
+    await step('a change replaces only what it is about', () => changes(bed))
     await step('a profile adds a service, and one that has left the file is stopped', () =>
       prunes(bed),
     )
@@ -118,8 +118,6 @@ async function changesNothing(bed: StackBed): Promise<void> {
 
 async function changes(bed: StackBed): Promise<void> {
   bed.write({ 'web/page.txt': 'second page' })
-  assert.match(await bed.starling('up --build --dry-run'), /my-shop\/web changes[\s\S]*archive/)
-  assert.equal(await fromOutside(bed, 'page.txt'), 'first page')
   assert.deepEqual(await replacedBy(bed, () => bed.starling('up --build')), [web])
   assert.equal(await fromOutside(bed, 'page.txt'), 'second page')
   bed.write({ 'password.txt': 'second' })
