@@ -4,6 +4,7 @@
  */
 import { adviceRoutes } from '../node/advice/routes.ts'
 import { createApi } from '../node/api/server.ts'
+import { kubernetesDoor, type OnError } from '../node/doors/kubernetes/mount.ts'
 import { whatIfRoutes } from '../node/what-if/routes.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 import { DemoBackend } from './demo/backend.ts'
@@ -38,9 +39,12 @@ const seed = wholeNumber(usage, 'seed', values.seed, 0, 2 ** 31)
 
 const cluster = makeCluster({ nodes, allocations, seed })
 const backend = new DemoBackend(cluster)
+const onError: OnError = (error, request) =>
+  process.stderr.write(`${request}: ${(error as Error).stack}\n`)
 const api = createApi(backend, {
   routes: [...adviceRoutes(backend), ...whatIfRoutes(backend)],
-  onError: (error, request) => process.stderr.write(`${request}: ${(error as Error).stack}\n`),
+  doors: [kubernetesDoor(backend, onError)],
+  onError,
 })
 backend.server = api
 const stop = keepPace(cluster)

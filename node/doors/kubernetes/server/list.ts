@@ -1,4 +1,4 @@
-/** Lists, in pages. Each page is read when it is asked for, so any agent can give the next one. */
+/** Lists, in pages. Later pages come from what was computed for the first, and any other agent computes them anew. */
 import type { Fields } from '../objects/object.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { type Call, numberOf } from './call.ts'
@@ -10,12 +10,11 @@ export function list(call: Call, listings: Listings): Fields {
   const state = call.store.state()
   // All pages have the version of the first, so that a watch from there misses nothing.
   const { version, after } = readToken(call) ?? { version: listings.newVersion(state), after: '' }
-  const rest = [...selectionOf(call).of(state)].filter(([key]) => key > after)
+  const objects = listings.recall(call, version) ?? selectionOf(call).of(state)
+  if (after === '') listings.remember(call, version, objects)
+  const rest = [...objects].filter(([key]) => key > after)
   const page = rest.slice(0, numberOf(call, 'limit') || undefined)
   const endsAt = page.length < rest.length ? page.at(-1)![0] : undefined
-  const before = after === '' ? { objects: [], endsAt: '' } : listings.recall(call, version)
-  if (before?.endsAt === after)
-    listings.remember(call, version, { objects: new Map([...before.objects, ...page]), endsAt })
   const more = endsAt !== undefined && {
     continue: Buffer.from(`${version} ${endsAt}`).toString('base64url'),
     remainingItemCount: rest.length - page.length,

@@ -8,12 +8,6 @@ import type { State } from '../store/state.ts'
 import type { Call } from './call.ts'
 import type { Objects } from './read.ts'
 
-export interface Listing {
-  readonly objects: Objects
-  /** The key of its last object, if more pages are to come. */
-  readonly endsAt?: string | undefined
-}
-
 /** 10,000 objects of 3 KiB are 30 MiB. The newest listing stays, however long it is. */
 const objectsKept = 10_000
 const keptMs = 60_000
@@ -21,7 +15,7 @@ const keptMs = 60_000
 const overhead = 10
 
 export class Listings {
-  readonly #kept = new Map<string, Listing & { readonly at: number }>()
+  readonly #kept = new Map<string, { readonly objects: Objects; readonly at: number }>()
   #size = 0
   #last: Stamp = 0
 
@@ -31,16 +25,16 @@ export class Listings {
     return this.#last
   }
 
-  remember(call: Call, version: Stamp, listing: Listing): void {
+  remember(call: Call, version: Stamp, objects: Objects): void {
     const key = keyOf(call, version)
     this.#forget(key)
-    this.#size += listing.objects.size + overhead
+    this.#size += objects.size + overhead
     for (const older of this.#kept.keys()) if (this.#size > objectsKept) this.#forget(older)
-    this.#kept.set(key, { ...listing, at: performance.now() })
+    this.#kept.set(key, { objects, at: performance.now() })
   }
 
-  recall(call: Call, version: Stamp): Listing | undefined {
-    return this.#kept.get(keyOf(call, version))
+  recall(call: Call, version: Stamp): Objects | undefined {
+    return this.#kept.get(keyOf(call, version))?.objects
   }
 
   forgetOld(): void {

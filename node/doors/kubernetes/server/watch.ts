@@ -81,21 +81,15 @@ export class Watches {
   #begin(watcher: Watcher, state: State, version: Stamp | undefined): void {
     const { call, selection, known } = watcher
     const wantsAll = isSet(call, 'sendInitialEvents')
-    const listed =
-      version && !wantsAll
-        ? this.#listings.recall(call, version)
-        : { objects: new Map(), endsAt: undefined }
-    const isKnown = listed !== undefined && listed.endsAt === undefined
-    send(
-      watcher,
-      state,
-      isKnown
-        ? differences(listed.objects, known, state)
-        : eventsSince(call, selection, state, version!, known),
-    )
+    const listed: Objects | undefined =
+      version && !wantsAll ? this.#listings.recall(call, version) : new Map()
+    const events = listed
+      ? differences(listed, known, state)
+      : eventsSince(call, selection, state, version!, known)
+    send(watcher, state, events)
     if (wantsAll)
       this.#bookmark(watcher, state, { annotations: { 'k8s.io/initial-events-end': 'true' } })
-    else if (!isKnown) this.#bookmark(watcher, state)
+    else if (listed === undefined) this.#bookmark(watcher, state)
   }
 
   #look(): void {
@@ -128,7 +122,7 @@ export class Watches {
     const { call, known: objects, response } = watcher
     if (!isSet(call, 'allowWatchBookmarks')) return
     const version = this.#listings.newVersion(state)
-    this.#listings.remember(call, version, { objects })
+    this.#listings.remember(call, version, objects)
     watcher.bookmarkedAt = state.now
     const { apiVersion, kind } = call.resource
     write(response, 'BOOKMARK', {

@@ -13,6 +13,8 @@ const attributes = new Map([
   ['metadata.name', 'node.name'],
   ['topology.kubernetes.io/zone', 'label.zone'],
   ['failure-domain.beta.kubernetes.io/zone', 'label.zone'],
+  ['topology.kubernetes.io/region', 'label.region'],
+  ['node.kubernetes.io/instance-type', 'label.machine-type'],
 ])
 
 function attributeOf(key: string): string {
