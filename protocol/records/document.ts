@@ -2,8 +2,8 @@
  * The documents of doors: what a client of a foreign API has to get back word for word, such as the manifest of a
  * Deployment. The core never reads them.
  *
- * A document whose name is the id of a job belongs to that job, and is deleted with it. Every other name has a `:`,
- * which no id of a job has.
+ * A document whose name is the id of a job belongs to that job, and goes and comes back with it. Every other name
+ * has a `:`, which no id of a job has.
  */
 import { limits } from '../base/limits.ts'
 import { type Infer, object, optional, text } from '../base/schema.ts'

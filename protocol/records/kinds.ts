@@ -190,10 +190,12 @@ export function ownerOf(key: string): MemberId | undefined {
 
 /**
  * An owned key has one author, so its writes are never concurrent. A shared key also keeps the versions that lost,
- * unless it is confidential.
+ * unless it is confidential. The document of a job has no secret in it, and comes back if the job is started again.
  */
 export function versionsKept(key: string): number {
   const kind = kindOf(key)
+  if (kind === kinds.document && !kinds.document.idsOf(key)[0].includes(':'))
+    return limits.versionsPerKey
   return kind?.writer === 'owner' || kind?.isConfidential ? 1 : limits.versionsPerKey
 }
 

@@ -352,6 +352,7 @@ routes('GET, POST and DELETE /v1/volumes', async () => {
   assert.equal((await call('GET', '/v1/volumes?folder=shop')).json.items, [])
   await call('POST', `/v1/volumes/${volume.id}/move`, { body: { to: 'n2' } })
   await call('POST', `/v1/volumes/${volume.id}/move`, { body: { to: 'none' }, expect: 404 })
+  await call('POST', `/v1/volumes/${volume.id}/give`, { body: { job: 'db' } })
   await call('POST', `/v1/volumes/${volume.id}/recover`)
   await call('DELETE', `/v1/volumes/${volume.id}`)
   await call('DELETE', '/v1/volumes/none', { expect: 404 })
