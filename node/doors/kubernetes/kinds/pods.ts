@@ -15,11 +15,18 @@ import {
 import { invalid } from '../objects/refusals.ts'
 import { isEqual } from '../schema/json.ts'
 import { documentOf } from '../store/documents.ts'
-import { type Instance, instancesIn, isOver, waitingPlace } from '../store/instances.ts'
+import {
+  allocationsOf,
+  type Instance,
+  instanceOf,
+  instancesIn,
+  isOver,
+  waitingPlace,
+} from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { Scope, State } from '../store/state.ts'
 import { type Plan, planWorkload } from '../store/submit.ts'
-import { templateOfVersion } from '../store/workloads.ts'
+import { templateOfVersion, workloadsIn } from '../store/workloads.ts'
 import { age, since } from './columns.ts'
 import { podStatus } from './pod-status.ts'
 import { podsGone } from './pods-gone.ts'
@@ -55,6 +62,19 @@ export function podsIn(state: State, scope: Scope): HeldPod[] {
   return state.once(`pods ${scope}`, () =>
     instancesIn(state, scope).map((each) => heldPod(state, each)),
   )
+}
+
+const afterEndMs = 5000
+
+/** `kubectl logs -l` lists pods and then asks for their logs. During a roll-out one of them may go in between. */
+export function justEnded(state: State, namespace: string, name: string): HeldPod | undefined {
+  const ended = workloadsIn(state, namespace).flatMap((owner) =>
+    allocationsOf(state, owner.job.id).flatMap((each) => instanceOf(state, owner, each) ?? []),
+  )
+  const found = ended.findLast(
+    (each) => each.name === name && each.changed > stampAt(state.now - afterEndMs),
+  )
+  return found && heldPod(state, found)
 }
 
 function heldPod(state: State, instance: Instance): HeldPod {

@@ -1,5 +1,5 @@
 /** What is served below an object, such as `deployments/web/scale`. Discovery lists what stands in this table. */
-import { type HeldPod, pods } from '../kinds/pods.ts'
+import { type HeldPod, justEnded } from '../kinds/pods.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { selectorText } from '../objects/selectors.ts'
@@ -7,13 +7,12 @@ import { patchObject } from '../patch/patch.ts'
 import { checkFields } from '../schema/check.ts'
 import type { Json } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
-import type { State } from '../store/state.ts'
 import { scalableKinds } from '../store/workloads.ts'
 import { answerStream, type StreamName } from '../streams/streams.ts'
 import { bodyOf, type Call } from './call.ts'
 import { evict } from './delete.ts'
 import { presentOne } from './present.ts'
-import { findOrRefuse, shown } from './read.ts'
+import { find, findOrRefuse, shown } from './read.ts'
 import { change, isApply, typeOf } from './write.ts'
 
 /** Returns the body of the answer, or `call.reply` if it answers by itself. */
@@ -82,7 +81,9 @@ async function stream(call: Call): Promise<unknown> {
   // All containers of a pod share their ports.
   const first = () => findOrRefuse(state, call).object.spec.containers[0].name
   const container = subresource === 'portforward' ? first() : query.get('container')
-  const ref = findContainer(state, namespace!, pod, container)
+  const held =
+    subresource === 'log' ? (find(state, call) ?? justEnded(state, namespace!, pod)) : undefined
+  const ref = findContainer((held ?? findOrRefuse(state, call)) as HeldPod, container)
   await answerStream(subresource as StreamName, { backend, request, reply, pod, ref })
   return reply
 }
@@ -116,10 +117,10 @@ async function rescale(call: Call, wanted: (live: KubeObject) => Json): Promise<
 
 /**
  * Returns the allocation and the task of a pod's container. The name may be left out if it has only one.
- * Throws 404 if there is no such pod, and 400 if it has no such container or no node yet.
+ * Throws 400 if it has no such container, or no node yet.
  */
-function findContainer(state: State, namespace: string, name: string, container: string | null) {
-  const { object, instance } = findOrRefuse(state, { resource: pods, namespace, name }) as HeldPod
+function findContainer({ object, instance }: HeldPod, container: string | null) {
+  const { name } = instance
   const namesOf = (containers: Fields[] = []): string[] => containers.map((each) => each.name)
   const main = namesOf(object.spec.containers)
   const all = [...main, ...namesOf(object.spec.initContainers)]
