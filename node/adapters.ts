@@ -13,10 +13,12 @@ import type { Logger } from './base/logger.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
+import type { Admissions } from './join/admissions.ts'
+import { findAgents } from './join/find.ts'
 import type { Names } from './names/names.ts'
 import { createNetwork } from './network/libp2p-network.ts'
 import type { DuplicateAgent, Network } from './network/network.ts'
-import { announced, hostOf } from './node-description.ts'
+import { announced, hostOf, seekerOf } from './node-description.ts'
 import { receive } from './receive.ts'
 import { EngineCare } from './runtime/docker/care.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
@@ -129,6 +131,8 @@ export interface NetworkHooks {
   onStream(stream: Duplex): void
   onDuplicate(duplicate: DuplicateAgent): void
   addressesOf(member: MemberId): readonly string[]
+  /** Returns undefined until the agent is ready. */
+  view(): ClusterView | undefined
 }
 
 export function connectAgent(
@@ -137,6 +141,12 @@ export function connectAgent(
 ): Network {
   const { keyring, entries, identity } = directory
   const [clusterKey, ...otherKeys] = keyring.keys
+  // Only an agent that is asked for the key loads what it takes to answer.
+  let admissions: Promise<Admissions> | undefined
+  const loadAdmissions = async () => {
+    const { Admissions } = await import('./join/admissions.ts')
+    return new Admissions({ keyring, identity, driver, logger, view: hooks.view })
+  }
   return createNetwork({
     privateKey: identity.privateKey,
     clusterKey,
@@ -146,6 +156,7 @@ export function connectAgent(
     listen: settings.listen,
     announce: announced(settings),
     join: [...settings.join],
+    find: (address) => findAgents(address, seekerOf(settings, keyring.cluster)),
     ...journaledAddresses(entries, identity.self),
     handlers: {
       ...receive(driver),
@@ -156,6 +167,10 @@ export function connectAgent(
       onLinkClosed: (member) => driver.tell({ type: 'link-closed', member }),
       onStream: (_from, stream) => hooks.onStream(stream),
       onDuplicate: (duplicate) => hooks.onDuplicate(duplicate),
+      onNewcomer: async (connection, signal) => {
+        admissions ??= loadAdmissions()
+        return (await admissions).answer(connection, signal)
+      },
       onReport: (level, text) => {
         logger[level](text)
         hooks.onChanged()

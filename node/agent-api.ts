@@ -20,6 +20,7 @@ import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { Keyring } from './identity/keyring.ts'
+import { joinTokenRoutes } from './join/routes.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
 import type { Names } from './names/names.ts'
@@ -71,6 +72,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
     accessRoute(backend, parts.keyring),
+    ...joinTokenRoutes(backend, parts.keyring),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')

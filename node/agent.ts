@@ -4,6 +4,7 @@
  */
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ObservedTask } from '../protocol/contract/event.ts'
+import type { Command, Reply } from '../protocol/contract/request.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import type { Core } from '../protocol/core.ts'
 import { AddressRange } from '../protocol/discovery/address-range.ts'
@@ -26,7 +27,7 @@ import { beginCore } from './begin-core.ts'
 import { TaskFiles } from './documents/task-files.ts'
 import { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
-import { type DataDirectory, openDataDirectory } from './identity/data-directory.ts'
+import type { DataDirectory } from './identity/data-directory.ts'
 import { IdentityClaim } from './identity/identity-claim.ts'
 import { listenFailure } from './listen-failure.ts'
 import { Metrics } from './metrics/metrics.ts'
@@ -38,7 +39,7 @@ import { Notifications } from './notifications.ts'
 import { clientsHaveLeft, endTasks, longestStopMs } from './own-tasks.ts'
 import { Performer } from './perform.ts'
 import { Recorder, recordFile } from './recorder.ts'
-import { loadRuntimes, type RuntimeFactories } from './runtime/factories.ts'
+import type { RuntimeFactories } from './runtime/factories.ts'
 import { createGuards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
 import { PortTable } from './runtime/ports.ts'
@@ -57,18 +58,6 @@ export interface AgentInit {
   readonly logger: Logger
   /** Called after a bug, when the flight record is written. The process must end. */
   readonly onBug: (error: unknown, record: string) => void
-}
-
-export async function startAgent(init: AgentInit): Promise<Agent> {
-  const directory = await openDataDirectory(init.settings)
-  const agent = new Agent(init, directory, await loadRuntimes(init.settings))
-  try {
-    await agent.start()
-    return agent
-  } catch (error) {
-    await agent.close()
-    throw error
-  }
 }
 
 export class Agent {
@@ -113,7 +102,7 @@ export class Agent {
     const shared = { settings, directory, logger, driver: this.#driver }
     this.#secrets = new Secrets({
       keyring: directory.keyring,
-      view: () => this.#view(),
+      view: () => this.view(),
       request: (command) => this.#driver.request(command),
       warn: (text) => logger.warn(text),
     })
@@ -126,7 +115,7 @@ export class Agent {
     this.#taskFiles = new TaskFiles({
       ...{ node: this.self, dataDir: settings.data },
       ...{ secrets: this.#secrets, runtimes: this.#runtimes },
-      ...{ view: () => this.#view(), warn: (text) => logger.warn(text) },
+      ...{ view: () => this.view(), warn: (text) => logger.warn(text) },
     })
     this.#checks = createChecks(shared, this.#runtimes, (ref) => this.#taskFiles.secretsOf(ref))
     this.#network = connectAgent(shared, this.#networkHooks())
@@ -134,26 +123,26 @@ export class Agent {
       ...{ cluster: this.cluster, logger, isWanted: settings.names === 'auto' },
       isLocal: isLoopback(hostOf(settings)),
       range: new AddressRange(settings.serviceCidr),
-      view: () => this.#view(),
+      view: () => this.view(),
       api: () => this.#apiUrl,
       onChanged: () => this.#reporter.update(),
     })
     this.#taskAccess = new TaskAccess({
       keys: directory.keyring.keys,
-      view: () => this.#view(),
+      view: () => this.view(),
       api: () => reachableUrl(settings, this.#apiUrl),
       apiAddress: () => this.#names.apiAddress,
     })
     this.#addressNews = new AddressNews(
-      () => this.#view(),
+      () => this.view(),
       (notification) => this.#notifications.publish(notification),
     )
     const links = { network: this.#network, names: this.#names }
-    const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.#view() })
+    const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.view() })
     const running = { ...links, runtimes: this.#runtimes, artifacts }
     const adapters = {
       ...{ ...running, secrets: this.#secrets },
-      ...createDiskParts(shared, { ...running, view: () => this.#view() }),
+      ...createDiskParts(shared, { ...running, view: () => this.view() }),
     }
     this.#adapters = adapters
     this.#performer = this.#createPerformer()
@@ -164,7 +153,7 @@ export class Agent {
       joinedAt: () => joinedAt(settings, this.peerAddresses),
       onLost: () => void this.#giveWay(),
     })
-    const usage = { view: () => this.#view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
+    const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
     this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
     this.#reporter = new NodeReporter({ ...shared, ...adapters, usage: this.#usage })
     this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
@@ -182,6 +171,11 @@ export class Agent {
   /** Why the agent had to end by itself. */
   get failure(): AgentError | undefined {
     return this.#claim.failure
+  }
+
+  /** Asks the core for a change, as a client of the API would. */
+  request(command: Command): Promise<Reply> {
+    return this.#driver.request(command)
   }
 
   async start(): Promise<void> {
@@ -226,7 +220,7 @@ export class Agent {
     this.#isLeaving = true
     const keepTasks = this.#init.settings.onStop === 'keep'
     this.#driver.tell({ type: 'leave-requested', keepTasks })
-    return keepTasks ? 0 : longestStopMs(this.#view())
+    return keepTasks ? 0 : longestStopMs(this.view())
   }
 
   /** The core has told everybody that this agent leaves, and its tasks have ended or are kept. */
@@ -239,7 +233,7 @@ export class Agent {
   async #giveWay(): Promise<void> {
     if (this.#core === undefined) return
     this.#driver.stop()
-    await endTasks(this.#view(), this.#runtimes)
+    await endTasks(this.view(), this.#runtimes)
     await this.close()
   }
 
@@ -295,6 +289,7 @@ export class Agent {
         else this.#api.acceptStream(stream)
       },
       onDuplicate: (duplicate) => this.#claim.onDuplicate(duplicate),
+      view: () => (this.#isReady ? this.view() : undefined),
       addressesOf: (member) => this.#core?.view().addressesOf(member) ?? [],
     }
   }
@@ -324,11 +319,11 @@ export class Agent {
       checks: this.#checks,
       node: { name: settings.name, host: hostOf(settings) },
       taskAccess: this.#taskAccess,
-      servicesNear: (job) => servicePlaces(this.#view().services(), job, this.#names.isServing),
-      slotAddress: (job, slot) => this.#view().slotAddress(job, slot),
-      clientsHaveLeft: (allocation) => clientsHaveLeft(this.#view(), allocation),
-      peersOf: (job) => peersOf(this.#view(), job),
-      endpointsFor: (job, task) => endpointsFor(this.#view(), job, task),
+      servicesNear: (job) => servicePlaces(this.view().services(), job, this.#names.isServing),
+      slotAddress: (job, slot) => this.view().slotAddress(job, slot),
+      clientsHaveLeft: (allocation) => clientsHaveLeft(this.view(), allocation),
+      peersOf: (job) => peersOf(this.view(), job),
+      endpointsFor: (job, task) => endpointsFor(this.view(), job, task),
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock),
       taskFiles: this.#taskFiles,
@@ -343,7 +338,7 @@ export class Agent {
   }
 
   #followNotifications(): void {
-    const nameOf = (member: MemberId) => nodeName(this.#view(), member)
+    const nameOf = (member: MemberId) => nodeName(this.view(), member)
     this.#notifications.subscribe(({ notification }) => {
       this.#metrics.count(notification)
       this.#names.follow()
@@ -375,7 +370,7 @@ export class Agent {
       notifications: this.#notifications,
       metrics: this.#metrics,
       usage: this.#usage,
-      view: () => this.#view(),
+      view: () => this.view(),
       ready: () => this.#isReady && !this.#isLeaving,
       api: () => reachableUrl(settings, this.#apiUrl),
       peerPort: () => Number(joinedAt(settings, this.peerAddresses).split(':').at(-1)),
@@ -384,7 +379,7 @@ export class Agent {
     this.#apiUrl = (await this.#api.listen(host, port)).url
   }
 
-  #view(): ClusterView {
+  view(): ClusterView {
     return this.#core!.view()
   }
 

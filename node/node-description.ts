@@ -6,6 +6,7 @@ import type { Resources } from '../protocol/records/job/resources.ts'
 import type { NodeBody } from '../protocol/records/node.ts'
 import { version } from './base/version.ts'
 import { isLoopback } from './http/auth.ts'
+import type { Seeker } from './join/find.ts'
 import { isLinkLocal } from './names/ranges/footprint.ts'
 import { toHostPort, toMultiaddr } from './network/wire/address.ts'
 import type { Settings } from './settings.ts'
@@ -19,6 +20,11 @@ type Place = Pick<Settings, 'advertise' | 'listen'>
 export function hostOf({ advertise, listen }: Place): string {
   if (advertise !== undefined) return advertise
   return isWildcard(listen.host) ? (firstAddress() ?? '127.0.0.1') : listen.host
+}
+
+/** Describes this node as one that looks for the other agents of a cluster. */
+export function seekerOf(place: Place, cluster: string): Seeker {
+  return { cluster, host: hostOf(place), port: place.listen.port }
 }
 
 /** The URL of the API for clients. Where it listens on all addresses, it is one that other machines can use. */

@@ -1,11 +1,17 @@
-/** Runs an agent as a process: handles signals and bugs, and sets the exit code. */
+/** Runs an agent as a process: gets what it needs to start, handles signals and bugs, and sets the exit code. */
 import { flushCompileCache } from 'node:module'
-import { type Agent, startAgent } from './agent.ts'
+import { Agent, type AgentInit } from './agent.ts'
 import { bugExitCode } from './base/errors.ts'
 import { collectWhenCalm } from './base/garbage.ts'
 import { createLogger, type Logger } from './base/logger.ts'
 import { after } from './base/timer.ts'
-import { type Flags, readSettings } from './settings.ts'
+import type { InCloud } from './cloud/this-machine.ts'
+import { type FetchKey, openDataDirectory } from './identity/data-directory.ts'
+import { listenFailure } from './listen-failure.ts'
+import { listenedOn } from './network/wire/address.ts'
+import { seekerOf } from './node-description.ts'
+import { loadRuntimes } from './runtime/factories.ts'
+import { type Flags, readSettings, type Settings } from './settings.ts'
 
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
 const leaveMarginMs = 30_000
@@ -23,7 +29,7 @@ export async function runAgent(flags: Flags): Promise<void> {
   process.on('uncaughtException', crash)
   process.on('unhandledRejection', crash)
   const signals = waitForSignals(logger, () => agent)
-  agent = await startAgent({ settings, logger, onBug })
+  agent = await startAgent({ settings, logger, onBug }, signals.asked)
   if (signals.isAsked()) signals.leave(agent)
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
   flushCompileCache()
@@ -37,9 +43,63 @@ export async function runAgent(flags: Flags): Promise<void> {
   process.exit(0)
 }
 
+async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<Agent> {
+  const { logger } = init
+  const { labels, spot } = await askCloud(init.settings)
+  const settings = { ...init.settings, labels: { ...labels, ...init.settings.labels } }
+  const directory = await openDataDirectory(settings, keyFetcher(init, askedToEnd))
+  const agent = new Agent({ ...init, settings }, directory, await loadRuntimes(settings))
+  try {
+    await agent.start()
+  } catch (error) {
+    await agent.close()
+    throw error
+  }
+  if (settings.join.includes('lan')) await answerOnLan(agent, init)
+  if (spot !== undefined) {
+    const { SpotWatch } = await import('./cloud/spot-watch.ts')
+    new SpotWatch({ spot, agent, logger, data: settings.data }).start()
+  }
+  return agent
+}
+
+async function askCloud({ cloud }: Settings): Promise<InCloud> {
+  if (cloud === 'none') return { labels: {} }
+  const { describeMachine } = await import('./cloud/this-machine.ts')
+  return await describeMachine(cloud)
+}
+
+/** The wait for the key has no limit, so a signal ends it. Nothing runs yet that would have to be stopped. */
+function keyFetcher(
+  { settings, logger }: AgentInit,
+  askedToEnd: Promise<void>,
+): FetchKey | undefined {
+  const { joinToken: token, join, listen, name } = settings
+  if (token === undefined) return undefined
+  const seeker = seekerOf(settings, token.cluster)
+  return async (identity) => {
+    const { fetchKey } = await import('./join/fetch-key.ts')
+    const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger }).catch(
+      (error) => {
+        throw listenFailure(error, '--listen', `${listen.host}:${listen.port}`)
+      },
+    )
+    return (await Promise.race([fetched, askedToEnd])) ?? process.exit(0)
+  }
+}
+
+async function answerOnLan(agent: Agent, { settings, logger }: AgentInit): Promise<void> {
+  const lan = await import('./join/lan.ts')
+  const port = listenedOn(agent.peerAddresses)[0]?.port ?? settings.listen.port
+  await lan
+    .answerOnLan({ ...seekerOf(settings, agent.cluster), port })
+    .catch((error) => logger.warn(`others cannot find this agent with lan: ${error.message}`))
+}
+
 /** After the first signal the agent leaves. A second signal, or too long a wait, ends the process at once. */
 function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   let isAsked = false
+  const asked = Promise.withResolvers<void>()
   const end = (reason: string) => {
     logger.warn(`the agent ends at once: ${reason}`)
     process.exit(forcedExitCode)
@@ -51,11 +111,12 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   const onSignal = (signal: NodeJS.Signals) => {
     if (isAsked) return end('asked twice')
     isAsked = true
+    asked.resolve()
     logger.info({ signal }, 'the agent leaves the cluster')
     const started = agent()
     if (started !== undefined) leave(started)
   }
   process.on('SIGTERM', onSignal)
   process.on('SIGINT', onSignal)
-  return { isAsked: () => isAsked, leave }
+  return { isAsked: () => isAsked, asked: asked.promise, leave }
 }

@@ -4,6 +4,8 @@ import { type Config, defaultConfig } from '../protocol/base/config.ts'
 import { check } from '../protocol/base/schema.ts'
 import { duration } from '../protocol/records/job/duration.ts'
 import { AgentError } from './base/errors.ts'
+import { searchOf } from './join/find.ts'
+import { type JoinToken, parseJoinToken } from './join/token.ts'
 import { dialable, type HostPort, parseHostPort, toDial } from './network/wire/address.ts'
 
 /** The port on which agents listen for each other. */
@@ -26,12 +28,21 @@ export function joinAddresses(given: Given | undefined): string[] {
   const addresses = listOf(given)
   const isWrong = (each: string) =>
     dialable([toDial(each)]).length === 0 || parseHostPort(each)?.port === 0
-  const wrong = addresses.find(isWrong)
+  const wrong = addresses.filter((each) => searchOf(each) === undefined).find(isWrong)
   if (wrong === undefined) return addresses
   const example = /^[^:/\s]+$/.test(wrong)
     ? `; an agent's port is ${defaultPort} unless told otherwise`
-    : ''
+    : '; agents are also found by aws:KEY=VALUE, gce:TAG, digitalocean:TAG and lan'
   throw invalid(`${given!.from}: HOST:PORT is expected, not ${wrong}${example}`)
+}
+
+/** The error does not repeat the text, because most of it may be a secret. */
+export function joinToken(given: Given | undefined): JoinToken | undefined {
+  const token = given && parseJoinToken(given.text)
+  if (given === undefined || token !== undefined) return token
+  throw invalid(
+    `${given.from}: this is no join token; copy all that \`starling join-command\` prints`,
+  )
 }
 
 /** Undefined if nothing is given, and empty for `none`. */

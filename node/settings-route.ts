@@ -50,6 +50,8 @@ function textOf(settings: Settings, name: SettingName): string {
       return `${listen.host}:${listen.port}`
     case 'join':
       return settings.join.join(', ')
+    case 'join-token':
+      return settings.joinToken === undefined ? '' : `the token ${settings.joinToken.id}`
     case 'labels':
       return Object.entries(labels)
         .map((pair) => pair.join('='))

@@ -9,6 +9,8 @@ import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
+import { type CloudName, cloudNames } from './cloud/cloud.ts'
+import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import {
   address,
@@ -18,6 +20,7 @@ import {
   type Given,
   invalid,
   joinAddresses,
+  joinToken,
   labels,
   nodeName,
   oneOf,
@@ -33,7 +36,10 @@ export interface Settings {
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
+  /** Addresses of agents, and places where they are looked for (join/find.ts). */
   readonly join: readonly string[]
+  /** If there is no key file, the cluster's key is fetched with this. */
+  readonly joinToken: JoinToken | undefined
   /**
    * The key file. If undefined, it is `cluster.key` in the data directory, which is made if this node joins nobody.
    */
@@ -45,6 +51,8 @@ export interface Settings {
   /** MiB to offer. If undefined, most of the machine's. */
   readonly memory: number | undefined
   readonly labels: { readonly [key: string]: string }
+  /** The cloud whose metadata service is asked about this machine. */
+  readonly cloud: CloudName | 'auto' | 'none'
   /** Containers may mount these and what is in them. If undefined, they may mount all. */
   readonly hostPaths: readonly string[] | undefined
   /** How long an image that this node has brought stays unused, such as `72h`. */
@@ -70,6 +78,8 @@ export interface Settings {
 const logLevels = ['error', 'warn', 'info', 'debug', 'trace'] as const
 export type LogLevel = (typeof logLevels)[number]
 
+const cloudChoices = ['none', 'auto', ...cloudNames] as const
+
 interface Setting {
   readonly value: string
   readonly help: string
@@ -90,13 +100,27 @@ export const settingTable = {
     help: 'host that others reach this node at',
     fallback: 'found from --listen',
   },
-  join: { value: 'HOST:PORT,…', help: 'any agents of the cluster', fallback: 'none' },
+  join: {
+    value: 'HOST:PORT,…',
+    help: 'any agents of the cluster; also aws:KEY=VALUE, gce:TAG, digitalocean:TAG or lan',
+    fallback: 'none',
+  },
+  'join-token': {
+    value: 'TOKEN',
+    help: "gets the cluster's key if this machine lacks it; see `starling join-command`",
+    fallback: 'none',
+  },
   key: { value: 'FILE', help: "the cluster's key", fallback: 'cluster.key in the data directory' },
   name: { value: 'NAME', help: "the node's name", fallback: "the machine's host name" },
   runtime: { value: 'auto|docker|process', help: 'what runs tasks', fallback: 'auto' },
   cpu: { value: 'MILLICORES', help: 'CPU to offer', fallback: 'all of the machine' },
   memory: { value: 'MIB', help: 'memory to offer', fallback: 'all but 512 MiB' },
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
+  cloud: {
+    value: cloudChoices.join('|'),
+    help: 'take labels from this cloud, and drain a spot machine before its end',
+    fallback: 'none',
+  },
   'host-paths': {
     value: 'DIR,…',
     help: 'directories and devices that containers may use',
@@ -205,12 +229,14 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),
+    joinToken: joinToken(given('join-token')),
     key: text('key'),
     name: nodeName(given('name')),
     runtime: oneOf(given('runtime'), ['auto', 'docker', 'process'], 'auto'),
     cpu: amount(given('cpu'), 1_000_000),
     memory: amount(given('memory'), 16_777_216),
     labels: labels(given('labels')),
+    cloud: oneOf(given('cloud'), cloudChoices, 'none'),
     hostPaths: directories(given('host-paths')),
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:

@@ -5,6 +5,7 @@ import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryImage } from './trials/image.ts'
+import { tryJoin } from './trials/join/trial.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
@@ -16,6 +17,7 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  join: tryJoin,
   clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
@@ -33,6 +35,8 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
+  some try what cannot work, and both sides have to say why. It needs root and nft.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.

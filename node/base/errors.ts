@@ -10,6 +10,10 @@ const errorCodes = {
   'key-invalid': { exitCode: 2 },
   /** The key is that of another cluster than the data directory's. */
   'other-cluster': { exitCode: 2 },
+  /** The cluster will never give its key for this join token. */
+  'join-refused': { exitCode: 2 },
+  /** The metadata service of the cloud that --cloud names does not answer. */
+  'cloud-silent': { exitCode: 1 },
   /** Another agent uses the data directory. */
   'data-locked': { exitCode: 1 },
   /** The data directory cannot be made, read or written. */

@@ -39,6 +39,10 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['nodes', 'watchers', 'drain', 'cordon', 'uncordon', 'label'],
     load: async () => (await import('./nodes.ts')).addNodes,
   },
+  {
+    verbs: ['join-command', 'join-tokens'],
+    load: async () => (await import('./access/join.ts')).addJoin,
+  },
   { verbs: ['push'], load: async () => (await import('./artifacts/push.ts')).addPush },
   {
     verbs: ['artifacts', 'artifact'],

@@ -18,7 +18,11 @@ export interface DataDirectorySettings {
   /** The key file, if it is not in the data directory. */
   readonly key: string | undefined
   readonly join: readonly string[]
+  readonly joinToken?: { readonly cluster: string } | undefined
 }
+
+/** Gets the cluster's key from another agent, for the node with this identity. */
+export type FetchKey = (identity: Identity) => Promise<Keyring>
 
 export interface DataDirectory {
   readonly journal: Journal
@@ -36,13 +40,16 @@ const codes: { readonly [storeCode: string]: ErrorCode } = {
 }
 
 /** Opens the journal first, because that locks the whole directory. */
-export async function openDataDirectory(settings: DataDirectorySettings): Promise<DataDirectory> {
+export async function openDataDirectory(
+  settings: DataDirectorySettings,
+  fetchKey?: FetchKey,
+): Promise<DataDirectory> {
   const journal = await openLocked(settings.data)
   try {
     const entries: StoreWrite[] = []
     for await (const entry of journal.entries()) entries.push(entry)
     const keyFile = settings.key ?? join(settings.data, 'cluster.key')
-    const keyring = await findKeyring(keyFile, settings)
+    const keyring = await findKeyring(keyFile, settings, fetchKey)
     await requireOwnCluster(settings.data, { cluster: keyring.cluster, keyFile })
     const identity = await loadIdentity(settings.data)
     const groups = await detectCopy(settings.data, identity.self)
@@ -74,25 +81,44 @@ function fullDisk(code: string | undefined): ErrorCode {
   return code === 'ENOSPC' ? 'disk-full' : 'data-unusable'
 }
 
-/** Makes a new key for the first machine of a cluster. A machine that joins others needs theirs. */
-async function findKeyring(file: string, settings: DataDirectorySettings): Promise<Keyring> {
+async function findKeyring(
+  file: string,
+  settings: DataDirectorySettings,
+  fetchKey: FetchKey | undefined,
+): Promise<Keyring> {
   const found = await readKeyring(file)
-  if (found !== undefined) return found
+  if (found === undefined) {
+    const keyring = fetchKey
+      ? await fetchKey(await loadIdentity(settings.data))
+      : firstKeyring(file, settings)
+    await writeKeyring(file, keyring)
+    return keyring
+  }
+  const wanted = settings.joinToken?.cluster ?? found.cluster
+  if (wanted === found.cluster) return found
+  throw new AgentError(
+    'other-cluster',
+    `the join token is for cluster ${wanted}, but this machine has the key of cluster ${found.cluster} in ${file}. ` +
+      `To leave that cluster for good, remove the key file and the data directory ${settings.data}`,
+  )
+}
+
+/** Makes a new key for the first machine of a cluster. A machine that joins others needs theirs. */
+function firstKeyring(file: string, settings: DataDirectorySettings): Keyring {
   const isNamed = settings.key !== undefined
   if (settings.join.length > 0)
     throw new AgentError(
       'key-missing',
       `there is no key file ${file}: to join others this node needs their key. ` +
-        `Copy the key file from one of them${isNamed ? '' : ', and give it with --key FILE'}`,
+        `Copy the key file from one of them${isNamed ? '' : ', and give it with --key FILE'}. ` +
+        'Or start with the line that `starling join-command` prints on one of them',
     )
   if (isNamed)
     throw new AgentError(
       'key-missing',
       `there is no key file ${file}; \`starling init ${file}\` makes one for a new cluster`,
     )
-  const keyring = newKeyring()
-  await writeKeyring(file, keyring)
-  return keyring
+  return newKeyring()
 }
 
 /** Addresses of other members that are tried besides the join addresses. */

@@ -89,6 +89,10 @@ class Libp2pNetwork implements Network {
         else if (direction === 'inbound' || this.#parts?.links.count !== 0)
           this.#strangers.onStranger(address, stranger)
       },
+      onNewcomer: async (connection, signal) => {
+        const refusal = await this.#init.handlers.onNewcomer?.(connection, signal)
+        if (refusal !== undefined) this.#strangers.onRefused(connection.remoteAddr, refusal)
+      },
     })
     const parts = this.#build(node)
     await parts.links.start()
@@ -206,7 +210,7 @@ class Libp2pNetwork implements Network {
 
   #build(node: Node): Parts {
     const counters = this.#counters
-    const { clusterKey, otherKeys = [], join, remembered = [], former = [] } = this.#init
+    const { clusterKey, otherKeys = [], join, find, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
     const links: Links = new Links({
       node,
@@ -228,7 +232,7 @@ class Libp2pNetwork implements Network {
         onGossip: (bytes) => handlers.onGossip(bytes),
       }),
       index: new ServiceIndex(node, counters),
-      join: new JoinLoop({ links, given: join, remembered, former, report: this.#joins }),
+      join: new JoinLoop({ links, given: join, find, remembered, former, report: this.#joins }),
       sweep: new Sweep({ node, links, http: this.#protocols.http, counters }),
     }
   }

@@ -14,7 +14,7 @@ import { createLibp2p } from 'libp2p'
 import { networkLimits } from '../base/limits.ts'
 import type { DuplicateAgents } from './duplicate-agents.ts'
 import { gossipOptions } from './gossip-options.ts'
-import { protector } from './protector.ts'
+import { type OnNewcomer, protector } from './protector.ts'
 import { type OnHandshake, watched } from './watched-transport.ts'
 import { networkKey, type ProtocolIds } from './wire/cluster.ts'
 import type { Counters } from './wire/counters.ts'
@@ -32,6 +32,7 @@ export interface NodeInit {
   /** Without it, nobody looks for another agent with this identity. */
   duplicates?: DuplicateAgents
   onHandshake?: OnHandshake
+  onNewcomer?: OnNewcomer
 }
 
 export type Node = Awaited<ReturnType<typeof createNode>>
@@ -49,6 +50,7 @@ export async function createNode(init: NodeInit) {
       networkKey(init.clusterKey),
       init.duplicates,
       init.otherKeys?.map(networkKey),
+      init.onNewcomer,
     ),
     connectionEncrypters: [noise()],
     streamMuxers: [yamux(yamuxOptions)],

@@ -3,7 +3,7 @@
  * protocol repairs that.
  */
 import type { Duplex } from 'node:stream'
-import type { PrivateKey } from '@libp2p/interface'
+import type { MultiaddrConnection, PrivateKey } from '@libp2p/interface'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { GossipMesh } from '../../protocol/membership/gossip-mesh.ts'
 import type { NetworkCounters } from './wire/counters.ts'
@@ -22,8 +22,10 @@ export interface NetworkInit {
   listen: { host: string; port: number }
   /** Multiaddrs that other members are told instead of those that the agent listens on. */
   announce?: string[]
-  /** HOST:PORT of any agents, as the operator gave them. */
+  /** Where any agents are, as the operator gave it. */
   join: string[]
+  /** Turns one of `join` into multiaddrs. By default it has to be an address, and only the DNS is asked. */
+  find?: (address: string) => Promise<string[]>
   /** Multiaddrs at which other members were when the agent last ran. */
   remembered?: string[]
   /** Multiaddrs at which this agent itself was then. */
@@ -79,6 +81,8 @@ export interface NetworkHandlers {
   onStream(from: MemberId, stream: Duplex): void
   /** Another agent has our identity. This is called again and again while both run. */
   onDuplicate?(duplicate: DuplicateAgent): void
+  /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused, and never rejects. */
+  onNewcomer?(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined>
   /** Something that the operator should know. */
   onReport?(level: 'info' | 'warn', text: string): void
   /** The multiaddrs of a member, or none if they are unknown. */

@@ -23,7 +23,7 @@ import type {
 } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, byteStream, type SendResult } from '@libp2p/utils'
 import { isSameLife, type Life, nonceBytes, type OwnLife } from './wire/life.ts'
-import { Refusal, strangerOf } from './wire/refusal.ts'
+import { newcomerByte, Refusal, strangerOf } from './wire/refusal.ts'
 import { timing } from './wire/timing.ts'
 
 /** The first byte. Other programs, such as libp2p without a cluster key, begin with another one. */
@@ -39,20 +39,31 @@ export interface LifeObserver {
   onLife(connection: MultiaddrConnection, life: Life): void
 }
 
+/** Answers a machine that has no key yet and asks for it. The connection is closed when this has resolved. */
+export type OnNewcomer = (connection: MultiaddrConnection, signal?: AbortSignal) => Promise<void>
+
+interface Protection {
+  readonly keys: readonly Uint8Array[]
+  readonly own: LifeObserver | undefined
+  readonly onNewcomer: OnNewcomer | undefined
+}
+
 /** We prove that we know `key`. The other side may prove instead that it knows one of `otherKeys`. */
 export function protector(
   key: Uint8Array,
   own?: LifeObserver,
   otherKeys: readonly Uint8Array[] = [],
+  onNewcomer?: OnNewcomer,
 ): () => ConnectionProtector {
+  const protection = { keys: [key, ...otherKeys], own, onNewcomer }
   return () => ({
     protect: (connection, options) =>
-      protect({ keys: [key, ...otherKeys], own }, connection as MultiaddrConnection, options),
+      protect(protection, connection as MultiaddrConnection, options),
   })
 }
 
 async function protect(
-  { keys, own }: { keys: readonly Uint8Array[]; own: LifeObserver | undefined },
+  { keys, own, onNewcomer }: Protection,
   connection: MultiaddrConnection,
   options: AbortOptions = {},
 ): Promise<MessageStream> {
@@ -60,6 +71,10 @@ async function protect(
   const ourNonce = own?.life.nonce() ?? randomBytes(nonceBytes)
   await bytes.write(Buffer.concat([Uint8Array.of(version), ourNonce]), options)
   const first = (await bytes.read({ bytes: 1, ...options }).catch(refuseSilence)).subarray()
+  if (first[0] === newcomerByte && connection.direction === 'inbound' && onNewcomer !== undefined) {
+    await onNewcomer(bytes.unwrap(), options.signal)
+    throw new DOMException('the connection of a newcomer never becomes a link', 'AbortError')
+  }
   if (first[0] !== version) {
     const rest = await bytes.read(options).catch(() => null)
     throw new Refusal(strangerOf(Buffer.concat([first, rest?.subarray() ?? first.subarray(1)])))

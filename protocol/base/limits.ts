@@ -36,6 +36,10 @@ export const limits = {
   variablesPerChange: 256,
   /** Characters of a door's document, one byte each, with 4 KiB left for the rest of the record. */
   documentLength: 60 * kib,
+  /** Each use of a join token is a record, and the list of tokens names them all: 1,000 × 70 B for one token. */
+  joinTokenUses: 1000,
+  /** Join tokens, with those that have ended within the last day: 1,024 × 400 B = 400 KiB. */
+  joinTokens: 1024,
   /** A key has 256 characters, of which 9 say that it is that of a document. */
   documentNameLength: 247,
   /** The value of a shared key, and seven that it replaced or won against. */

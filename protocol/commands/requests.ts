@@ -112,6 +112,7 @@ export class Requests {
       isPresent: (id) => isPresent(this.#stateOf(id)),
       allowsPlacesOf: (spec) => this.#placement.allowsPlacesOf(spec),
       record: (key) => replica.get(key),
+      keys: (prefix) => [...replica.keys(prefix)],
       versions: (key) => replica.versions(key),
       stamp: () => replica.stamp(now),
       scheduleLag: this.#scheduleLag,

@@ -4,6 +4,7 @@ import { batchRules } from './batch.ts'
 import type { CommandOf, CommandType, Facts, Outcome, Rule, Rules } from './command.ts'
 import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
+import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
@@ -15,6 +16,7 @@ const rules: Rules<CommandType> = {
   ...deploymentRules,
   ...batchRules,
   ...nodeRules,
+  ...joinTokenRules,
   ...allocationRules,
   ...secretRules,
   ...variableRules,

@@ -29,6 +29,23 @@ export type Command =
   | Step
   /** Stops one allocation. Its slot is placed again. */
   | { readonly type: 'stop-allocation'; readonly allocation: AllocationId }
+  /** `digest`, `key` and `uses` are as in records/join-token.ts. */
+  | (Write & {
+      readonly type: 'create-join-token'
+      readonly id: string
+      readonly digest: string
+      readonly key: string
+      readonly uses: number
+      readonly ttlMs: Millis
+    })
+  | (Write & { readonly type: 'revoke-join-token'; readonly id: string })
+  /** Counts a use for a machine whose secret the agent has checked. It is `invalid` if the token has ended. */
+  | (Write & {
+      readonly type: 'use-join-token'
+      readonly id: string
+      readonly member: MemberId
+      readonly name: string
+    })
   /** All of it is written, or nothing. Each step is decided by what was there before any of them. */
   | (Write & {
       readonly type: 'write-together'

@@ -10,6 +10,7 @@ import type { AllocationBody } from '../records/allocation.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
+import type { JoinTokenBody } from '../records/join-token.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
@@ -81,6 +82,8 @@ export interface ClusterView {
   variable(name: string): VariableView | undefined
   /** The documents of doors, by name. */
   documents(): DocumentView[]
+  /** By id. `admitted` has the names of the machines that have used the token. */
+  joinTokens(): (JoinTokenBody & { id: string; admitted: string[] })[]
   /** By job, slot and name. */
   volumes(): VolumeView[]
   services(): ServiceView[]

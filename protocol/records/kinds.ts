@@ -30,6 +30,7 @@ import {
 import { documentSchema } from './document.ts'
 import { type JobBody, jobSchema, slotCount } from './job/job.ts'
 import { serviceAddresses } from './job/service.ts'
+import { admissionSchema, joinTokenSchema } from './join-token.ts'
 import { keptSchema } from './kept.ts'
 import { type RecordKind, recordKind } from './kind.ts'
 import type { Moved } from './moved-times.ts'
@@ -143,6 +144,14 @@ export const kinds = {
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
   /** Somebody has said that the member is gone for good. It counts until the list of voters is written again. */
   forgotten: recordKind('forgotten/<member>', { writer: 'people', body: object({}, open) }),
+  /** New machines get the cluster's key for the secret that belongs to this. */
+  joinToken: recordKind('join-token/<token>', {
+    writer: 'people',
+    body: joinTokenSchema,
+    isConfidential: true,
+  }),
+  /** The member has got the cluster's key for the token. */
+  admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

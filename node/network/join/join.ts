@@ -21,6 +21,8 @@ export interface JoinInit {
   }
   /** The operator's addresses. If one cannot be joined, the operator is told. */
   readonly given: readonly string[]
+  /** Turns an address into multiaddrs. By default only the DNS is asked. */
+  readonly find?: ((address: string) => Promise<string[]>) | undefined
   /** Addresses at which other members were when this agent last ran. */
   readonly remembered: readonly string[]
   /**
@@ -50,7 +52,7 @@ export class JoinLoop {
     this.#endFirstRound = resolve
     this.#init = init
     const isDialable = (address: string) => dialable([toDial(address)]).length > 0
-    this.#addresses = [...new Set([...init.given, ...init.remembered])].filter(isDialable)
+    this.#addresses = [...new Set([...init.given, ...init.remembered.filter(isDialable)])]
   }
 
   start(): void {
@@ -125,7 +127,7 @@ export class JoinLoop {
    */
   async #dialAny(address: string): Promise<unknown> {
     try {
-      const targets = await resolveAll(address)
+      const targets = await (this.#init.find ?? resolveAll)(address)
       await Promise.any(targets.map((target) => this.#init.links.dialAddress(target)))
       return undefined
     } catch (error) {

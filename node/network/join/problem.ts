@@ -10,6 +10,17 @@ export interface JoinProblem {
   readonly isLasting: boolean
 }
 
+/** A failure whose explanation is known where it is thrown. */
+export class JoinFailure extends Error {
+  override name = 'JoinFailure'
+  readonly advice: string
+
+  constructor(reason: string, advice: string) {
+    super(reason)
+    this.advice = advice
+  }
+}
+
 const ofSystem: { readonly [code: string]: readonly [reason: string, advice: string] } = {
   ECONNREFUSED: ['connection refused', 'start the agent there, or correct the address'],
   ENOTFOUND: ['no such name is known', 'correct the name or the DNS'],
@@ -45,6 +56,7 @@ const hungUp = [
 ] as const
 
 export function joinProblem(error: unknown): JoinProblem {
+  if (error instanceof JoinFailure) return problem([error.message, error.advice], false)
   const causes = causesOf(error)
   const refusal = causes.find((each) => each instanceof Refusal)
   if (refusal !== undefined) return problem(ofStranger[refusal.stranger], true)

@@ -17,7 +17,7 @@ const explanations: { readonly [stranger in Stranger]?: string } = {
 const reportAgainMs = 600_000
 /** Whoever wants to join tries several times within this time. */
 const presentMs = 120_000
-/** Pairs of a host and a reason: 256 × 100 B. The oldest is forgotten, and would be reported again. */
+/** Pairs of a host and a reason: 256 × 300 B. The oldest is forgotten, and would be reported again. */
 const rememberedMax = 256
 
 export class StrangerReport {
@@ -32,12 +32,17 @@ export class StrangerReport {
 
   onStranger(address: Multiaddr, stranger: Stranger, now = Date.now()): void {
     const explanation = explanations[stranger]
+    if (explanation !== undefined) this.onRefused(address, explanation, now)
+  }
+
+  /** The explanation must have no text that a stranger has chosen, because each new one is logged. */
+  onRefused(address: Multiaddr, explanation: string, now = Date.now()): void {
     const host = hostOf(address)
-    if (explanation === undefined || host === undefined) return
+    if (host === undefined) return
     const { since } = this.#present(now).find(([each]) => each === host)?.[1] ?? { since: now }
     if (this.#refused.has(host) || this.#refused.size < rememberedMax)
       this.#refused.set(host, { since, lastAt: now, explanation })
-    if (this.isDue(`${host} ${stranger}`, now))
+    if (this.isDue(`${host} ${explanation}`, now))
       this.#report('warn', `a stranger from ${host} was refused: ${explanation}`)
   }
 
@@ -73,6 +78,6 @@ export class StrangerReport {
   }
 }
 
-function hostOf(address: Multiaddr): string | undefined {
+export function hostOf(address: Multiaddr): string | undefined {
   return toHostPort(address.toString())?.replace(/:\d+$/, '')
 }

@@ -33,6 +33,12 @@ export class Refusal extends Error {
 /** The first byte of an agent is a small number. A libp2p program begins with a length of 19. */
 const versionMax = 15
 
+/**
+ * A machine that asks for the cluster's key begins with this byte (node/join/). An agent of an earlier release takes
+ * it for another version of the handshake, and tells its operator so.
+ */
+export const newcomerByte = versionMax
+
 /** Guesses what kind of program sends these first bytes, which are not those of our release. */
 export function strangerOf(greeting: Uint8Array): Stranger {
   const text = Buffer.from(greeting).toString('latin1')

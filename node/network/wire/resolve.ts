@@ -8,7 +8,7 @@ import { toDial, toMultiaddr } from './address.ts'
 import { timing } from './timing.ts'
 
 /** Addresses that are dialled at the same time. One that answers is enough, and the next round takes others. */
-const addressesMax = 8
+export const addressesMax = 8
 
 /** Resolves with multiaddrs, in random order. */
 export async function resolveAll(address: string): Promise<string[]> {

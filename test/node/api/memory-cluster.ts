@@ -76,7 +76,7 @@ export class MemoryCluster {
   request(command: Command): Reply {
     if (this.failing !== undefined) return { ok: false, problem: this.failing }
     if ('volume' in command) return this.#written(command.volume, null)
-    if (command.type === 'set-variables' || command.type === 'write-together')
+    if ('id' in command || command.type === 'set-variables' || command.type === 'write-together')
       return this.#written(command.type, null)
     if (command.type === 'forget-node') return this.#written(command.member, null)
     switch (command.type) {
@@ -118,7 +118,7 @@ export class MemoryCluster {
     }
   }
 
-  #changeSecret(command: Extract<Command, { name: string }>): Reply {
+  #changeSecret(command: Extract<Command, { type: `${string}-secret` }>): Reply {
     const { name, ifMatch } = command
     const held = this.secrets.get(name)
     const mode = 'mode' in command ? command.mode : 'replace'

@@ -69,6 +69,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     secret: (name) => cluster.secrets.get(name),
     jobIds: () => [...cluster.jobs.keys()].sort(),
     documents: () => [],
+    joinTokens: () => [],
     record: () => undefined,
     foresee: () => undefined,
     variables: () => [variable],

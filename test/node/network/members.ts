@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
 import { createNetwork } from '../../../node/network/libp2p-network.ts'
-import type { Network, NetworkInit } from '../../../node/network/network.ts'
+import type { Network, NetworkHandlers, NetworkInit } from '../../../node/network/network.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 
 export const clusterKey = new Uint8Array(32).fill(7)
@@ -31,6 +31,7 @@ export async function keyOf(seed: number): Promise<Ed25519PrivateKey> {
 export async function member(
   seed: number,
   options: Partial<Omit<NetworkInit, 'handlers'>> = {},
+  handlers: Partial<NetworkHandlers> = {},
 ): Promise<TestMember> {
   const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
   const self: TestMember = {
@@ -63,6 +64,7 @@ export async function member(
           self.onStream?.(stream)
         },
         addressesOf: (id) => self.book.get(id) ?? [],
+        ...handlers,
       },
     }),
   }

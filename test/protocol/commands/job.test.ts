@@ -66,6 +66,7 @@ const facts: Facts = {
   isPresent: () => true,
   allowsPlacesOf: () => true,
   record: (key) => versions(key)[0],
+  keys: () => [],
   versions,
   stamp: () => 99,
   scheduleLag: () => 0,

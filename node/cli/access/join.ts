@@ -1,0 +1,80 @@
+/** `join-command` prints the line that adds a machine, and `join-tokens` lists and revokes the tokens of such lines. */
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import type { Written } from '../../api/shapes.ts'
+import type { ListedJoinToken, NewJoinToken } from '../../join/routes.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { clockTime, table, zonedTime } from '../text/table.ts'
+
+const path = '/v1/join-tokens'
+
+interface JoinOptions extends CommonOptions {
+  ttl: string
+  uses: number
+}
+
+export function addJoin(program: Command): void {
+  reading(program, 'join-command', 'Print the one line that adds a machine to the cluster')
+    .option('--ttl <time>', 'how long the line works', '1h')
+    .option('--uses <count>', 'how many machines it admits', readNumber, 1)
+    .action((options: JoinOptions, command: Command) => create(clientOf(options, command), options))
+  reading(program, 'join-tokens', 'List the tokens that join-command has made, or revoke one')
+    .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
+    .argument('[id]', 'the token to revoke: its id, or the whole token')
+    .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      return action === 'ls' ? show(client, options) : revoke(client, id, options)
+    })
+}
+
+/** Only the line goes to standard output, so that a script can pass it on. */
+async function create(client: Client, { ttl, uses, json }: JoinOptions): Promise<void> {
+  const made = (await client.ask({ method: 'POST', path, body: { ttl, uses } }))
+    .body as NewJoinToken
+  const [own = ''] = made.join
+  const isLocal = /^(127\.|\[::1\])/.test(own)
+  const listen = own.replace(/^.*:/, own.startsWith('[') ? '[::]:' : '0.0.0.0:')
+  const words = [
+    ...['starling', 'agent', ...(isLocal ? [] : ['--listen', listen])],
+    ...['--join', made.join.join(','), '--join-token', made.token],
+  ]
+  // A shell would take the brackets of IPv6 for a pattern.
+  const command = words.map((word) => (word.includes('[') ? `'${word}'` : word)).join(' ')
+  if (json) return printJson({ ...made, command })
+  print(`${command}\n`)
+  const machines = uses === 1 ? 'one machine' : `${uses} machines`
+  process.stderr.write(
+    `The line admits ${machines} until ${zonedTime(made.expiresAt)}, so keep it secret. ` +
+      `\`starling join-tokens revoke ${made.id}\` ends that.\n${isLocal ? onlyHere : ''}`,
+  )
+}
+
+const onlyHere =
+  'This agent listens on loopback, so the line works only on this machine, with a --name, --data, --api and --listen ' +
+  'of its own. For other machines, start this agent with --listen 0.0.0.0:4601.\n'
+
+/** The table names so many machines of a token, and `--json` names all. */
+const namesShown = 5
+
+async function show(client: Client, { json }: CommonOptions): Promise<void> {
+  const items = await client.list<ListedJoinToken>(path, {})
+  if (json) return printJson({ items })
+  if (items.length === 0) return print('no join tokens; `starling join-command` makes one\n')
+  const rows = items.map(({ id, state, uses, expiresAt, admitted }) => [
+    ...[id, state, `${admitted.length}/${uses}`, clockTime(expiresAt)],
+    admitted.slice(0, namesShown).join(', ') + (admitted.length > namesShown ? ', …' : ''),
+  ])
+  print(table(['TOKEN', 'STATE', 'USED', 'UNTIL', 'ADMITTED'], rows))
+}
+
+async function revoke(client: Client, given: string | undefined, { json }: CommonOptions) {
+  if (given === undefined) throw new InvalidArgumentError('write `starling join-tokens revoke ID`')
+  // The id is the third part of a whole token.
+  const id = given.split('.')[2] ?? given
+  const { body } = await client.ask({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}` })
+  if (json) return printJson(body)
+  const { copies } = body as Written
+  print(
+    `join token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`,
+  )
+}

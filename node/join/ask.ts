@@ -1,0 +1,96 @@
+/** The newcomer's side of one exchange (exchange.ts): it makes sure of the cluster, and only then shows its token. */
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { connect as connectTls, type TLSSocket } from 'node:tls'
+import { within } from '../base/within.ts'
+import type { Identity } from '../identity/identity.ts'
+import { JoinFailure } from '../network/join/problem.ts'
+import type { HostPort } from '../network/wire/address.ts'
+import { nonceBytes } from '../network/wire/life.ts'
+import { newcomerByte, Refusal, strangerOf } from '../network/wire/refusal.ts'
+import { timing } from '../network/wire/timing.ts'
+import {
+  answerSchema,
+  bindingOf,
+  certifiedName,
+  type JoinAnswer,
+  readLine,
+  writeLine,
+} from './exchange.ts'
+import { type JoinToken, pinOf } from './token.ts'
+
+export interface Newcomer {
+  readonly token: JoinToken
+  readonly identity: Pick<Identity, 'self' | 'seal'>
+  readonly name: string
+  /** Other agents will reach this one there. */
+  readonly address: HostPort
+}
+
+/** A lost SYN is sent again after a second. A longer wait would hold up the next address. */
+const connectMs = 2500
+
+/** Rejects with an error that `joinProblem` explains. */
+export async function askForKey(agent: HostPort, newcomer: Newcomer): Promise<JoinAnswer> {
+  const socket = connect(agent).on('error', () => socket.destroy())
+  try {
+    await within(once(socket, 'connect'), connectMs, () => {
+      throw new DOMException('no answer', 'TimeoutError')
+    })
+    return await within(talk(socket, newcomer), timing.proofMs, () => {
+      throw new Refusal('silent')
+    })
+  } finally {
+    socket.destroy()
+  }
+}
+
+async function talk(plain: Socket, { token, identity, name, address }: Newcomer) {
+  plain.write(Uint8Array.of(newcomerByte))
+  await skipGreeting(plain)
+  // The usual check would ask the authorities of the web. `verify` asks the one of the token instead.
+  const options = { servername: token.pin, rejectUnauthorized: false }
+  const socket = connectTls({ socket: plain, minVersion: 'TLSv1.3', ...options })
+  socket.on('error', () => socket.destroy())
+  await once(socket, 'secureConnect').catch(() => {
+    throw new JoinFailure(
+      'it hung up: its release may know no join tokens, or it may be too busy',
+      'see what its log says',
+    )
+  })
+  verify(socket, token)
+  const signature = Buffer.from(identity.seal.sign(bindingOf(socket))).toString('hex')
+  const { id, secret } = token
+  writeLine(socket, { id, secret, member: identity.self, signature, name, ...address })
+  const answer = await readLine(socket, answerSchema)
+  if (answer === undefined) throw new Refusal('another-version')
+  return answer
+}
+
+/** An agent greets with the version of its handshake, which is a small number, and a nonce. */
+async function skipGreeting(socket: Socket): Promise<void> {
+  let greeting = Buffer.of()
+  for await (const piece of socket.iterator({ destroyOnReturn: false })) {
+    greeting = Buffer.concat([greeting, piece])
+    const stranger = strangerOf(greeting)
+    if (stranger !== 'another-version') throw new Refusal(stranger)
+    if (greeting.length > nonceBytes) return
+  }
+  throw Object.assign(new Error('it hung up'), { code: 'ECONNRESET' })
+}
+
+/** TLS has proved that the other side holds the key of its certificate. This checks who has signed that. */
+function verify(socket: TLSSocket, { cluster, pin }: JoinToken): void {
+  const shown = socket.getPeerX509Certificate()
+  const authority = shown?.issuerCertificate
+  if (!shown?.checkHost(certifiedName(cluster)))
+    throw new JoinFailure(
+      `it belongs to another cluster than ${cluster}, for which the join token is`,
+      'correct the address, or get a line of that cluster with `starling join-command`',
+    )
+  if (authority === undefined || pinOf(authority) !== pin || !shown.verify(authority.publicKey))
+    throw new JoinFailure(
+      `it cannot prove that it belongs to cluster ${cluster}, so the join token was not shown to it`,
+      'copy the whole line again, and see in `starling nodes` whether that agent lacks a key',
+    )
+}

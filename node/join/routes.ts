@@ -1,0 +1,148 @@
+/** Join tokens in the API: they are made, listed and revoked. A token itself is told only once, to whoever makes it. */
+import { randomBytes, X509Certificate } from 'node:crypto'
+import { limits } from '../../protocol/base/limits.ts'
+import {
+  type Infer,
+  integer,
+  list,
+  literal,
+  object,
+  refine,
+  withDefault,
+} from '../../protocol/base/schema.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { duration, durationMs } from '../../protocol/records/job/duration.ts'
+import { joinTokenState, joinTokenStates } from '../../protocol/records/join-token.ts'
+import type { Backend } from '../api/backend.ts'
+import { anyText, toWritten, whole, writtenShape } from '../api/shapes.ts'
+import { checkBody } from '../http/body.ts'
+import { listOf, page } from '../http/page.ts'
+import { copies, paging } from '../http/parameter.ts'
+import { problemShape } from '../http/problem.ts'
+import { type Route, route } from '../http/route.ts'
+import { keyName } from '../identity/cluster-key.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import { toHostPort } from '../network/wire/address.ts'
+import { digestOf, formatJoinToken, pinOf } from './token.ts'
+
+const ttlMax = '8760h'
+/** A line has the addresses of so many agents, so it still works when one or two have gone. */
+const addressesTold = 3
+
+const ttlSchema = refine(duration, (ttl, path, complain) => {
+  if (durationMs(ttl) < 1000 || durationMs(ttl) > durationMs(ttlMax))
+    complain(path, `must be from 1s to ${ttlMax}`)
+})
+
+const wishSchema = object({
+  ttl: withDefault(ttlSchema, '1h'),
+  uses: withDefault(integer(1, limits.joinTokenUses), 1),
+})
+
+const newSchema = object({
+  id: anyText,
+  /** The value for `--join-token`. */
+  token: anyText,
+  /** The values for `--join`. The first is the address of the agent that has answered. */
+  join: list(anyText, addressesTold),
+  uses: whole,
+  expiresAt: whole,
+})
+
+const listedSchema = object({
+  id: anyText,
+  /** `key-replaced`: the cluster's key was replaced after the token was made. */
+  state: literal(...joinTokenStates, 'key-replaced'),
+  uses: whole,
+  expiresAt: whole,
+  /** The names of the machines that have used it. After a partition they may be more than `uses`. */
+  admitted: list(anyText, limits.members),
+})
+
+export type NewJoinToken = Infer<typeof newSchema>
+export type ListedJoinToken = Infer<typeof listedSchema>
+
+type Source = Pick<Backend, 'view' | 'request'>
+
+const problem = { shape: problemShape }
+
+export function joinTokenRoutes(backend: Source, keyring: Keyring): Route[] {
+  return [
+    route({
+      method: 'POST',
+      path: '/v1/join-tokens',
+      summary: "Make a token for which new machines get the cluster's key. It is told only here",
+      query: copies,
+      body: { name: 'JoinTokenWish', schema: wishSchema },
+      bodyIsOptional: true,
+      answers: {
+        201: { shape: { name: 'NewJoinToken', schema: newSchema } },
+        ...{ 400: problem, 415: problem, 422: problem, 503: problem, 507: problem },
+      },
+      async handle({ query, body, reply }) {
+        const wish = checkBody('join token', wishSchema, body ?? {})
+        const made = await createJoinToken(backend, keyring, { ...wish, copies: query.w ?? null })
+        reply.code(201)
+        return made
+      },
+    }),
+    route({
+      method: 'GET',
+      path: '/v1/join-tokens',
+      summary: 'All join tokens, by id, with the machines that have used them',
+      query: paging,
+      answers: { 200: { shape: listOf({ name: 'JoinToken', schema: listedSchema }) } },
+      handle: ({ query }) =>
+        page(
+          listed(backend.view(), keyring),
+          ({ id }) => [id],
+          query,
+          (each) => each,
+        ),
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/join-tokens/:id',
+      summary: 'Revoke a join token. The machines that have used it stay members',
+      query: copies,
+      answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
+      async handle({ params, query }) {
+        const target = { id: params.id!, copies: query.w ?? null }
+        return toWritten(await backend.request({ type: 'revoke-join-token', ...target }))
+      },
+    }),
+  ]
+}
+
+export async function createJoinToken(
+  backend: Source,
+  { cluster, keys: [key] }: Keyring,
+  { ttl, uses, copies }: Infer<typeof wishSchema> & { copies: number | null },
+): Promise<NewJoinToken> {
+  const { authorityCertificate } = await import('../identity/authority.ts')
+  const pin = pinOf(new X509Certificate(authorityCertificate(key)))
+  const [id, secret] = [randomBytes(4).toString('hex'), randomBytes(16).toString('hex')]
+  const ttlMs = durationMs(ttl)
+  const expiresAt = backend.view().time() + ttlMs
+  const fields = { id, digest: digestOf(secret), key: keyName(key), uses, ttlMs, copies }
+  toWritten(await backend.request({ type: 'create-join-token', ...fields }))
+  const token = formatJoinToken({ cluster, pin, id, secret })
+  return { id, token, join: addressesIn(backend.view()), uses, expiresAt }
+}
+
+function addressesIn(view: ClusterView): string[] {
+  const others = view.nodes().filter(({ id, state }) => id !== view.self && state === 'alive')
+  return [view.self, ...others.map(({ id }) => id)]
+    .flatMap((member) => toHostPort(view.addressesOf(member)[0] ?? '') ?? [])
+    .slice(0, addressesTold)
+}
+
+function listed(view: ClusterView, { keys }: Keyring): ListedJoinToken[] {
+  const accepted = keys.map(keyName)
+  return view.joinTokens().map((token) => {
+    const { id, uses, expiresAt, admitted } = token
+    const state = joinTokenState(token, admitted.length, view.time())
+    const isReplaced = state === 'valid' && !accepted.includes(token.key)
+    return { id, state: isReplaced ? 'key-replaced' : state, uses, expiresAt, admitted }
+  })
+}
