@@ -10,6 +10,7 @@ import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
 import { artifactRoutes } from './artifacts/routes.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
+import { backupRoutes } from './backup/routes.ts'
 import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
@@ -69,6 +70,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
     ...variableRoutes(backend),
+    ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
     accessRoute(backend, parts.keyring),

@@ -76,6 +76,10 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['advice'], load: async () => (await import('./explain/advice.ts')).addAdvice },
   { verbs: ['events', 'failures'], load: async () => (await import('./events.ts')).addEvents },
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },
+  {
+    verbs: ['backup', 'restore'],
+    load: async () => (await import('./stored/backup.ts')).addBackup,
+  },
   { verbs: ['snapshot'], load: async () => (await import('./snapshot.ts')).addSnapshot },
 ]
 

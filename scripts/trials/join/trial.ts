@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
 import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
 import { until } from '../../cluster/cluster.ts'
+import { tryBackup } from './backup.ts'
 import { type Machine, passed, withMachines } from './bed.ts'
 import { tryObstacles } from './obstacles.ts'
 
@@ -14,6 +15,7 @@ export async function tryJoin(): Promise<boolean> {
   const count = Number(process.env.MACHINES ?? 30)
   await withMachines(count + 1, ([late, ...all]) => joinAll(all, late!))
   await withMachines(3, tryObstacles)
+  await withMachines(2, tryBackup)
   return true
 }
 

@@ -1,0 +1,71 @@
+/**
+ * What a backup holds: the variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
+ * the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
+ */
+
+import { limits } from '../../protocol/base/limits.ts'
+import {
+  anything,
+  boolean,
+  type Infer,
+  literal,
+  object,
+  optional,
+  text,
+  union,
+} from '../../protocol/base/schema.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { documentName, documentSchema } from '../../protocol/records/document.ts'
+import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
+import { sealedSchema } from '../../protocol/records/secret.ts'
+import { anyText } from '../api/shapes.ts'
+
+export const itemSchema = union('kind', {
+  variable: object({
+    kind: literal('variable'),
+    name: anyText,
+    value: text({ max: limits.variableLength }),
+  }),
+  secret: object({ kind: literal('secret'), name: anyText, sealed: sealedSchema }),
+  document: object({ kind: literal('document'), name: documentName, body: documentSchema }),
+  job: object({
+    kind: literal('job'),
+    name: anyText,
+    /** The core checks it when it is restored. */
+    spec: anything(),
+    /** It is a batch without a schedule or parameters, so a restore would do its work again. */
+    runsOnce: boolean(),
+    /** Its schedule is paused. */
+    isPaused: boolean(),
+    /** The manifest from which a door has made the job. */
+    document: optional(documentSchema),
+  }),
+})
+
+export type Item = Infer<typeof itemSchema>
+
+/** Jobs come last, so that what they name is there when they are restored. */
+export function itemsOf(view: ClusterView): Item[] {
+  const documents = view.documents()
+  const bodies = new Map(documents.map(({ name, body }) => [name, body]))
+  const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
+  return [
+    ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
+    ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
+    // A document without a colon in its name belongs to a job.
+    ...documents
+      .filter(({ name }) => name.includes(':'))
+      .map(({ name, body }): Item => ({ kind: 'document', name, body })),
+    ...jobs.map(
+      ({ id, activeSpec, count, state }): Item => ({
+        kind: 'job',
+        name: id,
+        // The count of a system job follows from the nodes.
+        spec: activeSpec.type === 'system' ? activeSpec : { ...activeSpec, count },
+        runsOnce: activeSpec.type === 'batch' && !hasOnlyRuns(activeSpec),
+        isPaused: state === 'paused',
+        ...(bodies.has(id) && { document: bodies.get(id)! }),
+      }),
+    ),
+  ]
+}
