@@ -79,12 +79,11 @@ function keyFetcher(
   const seeker = seekerOf(settings, token.cluster)
   return async (identity) => {
     const { fetchKey } = await import('./join/fetch-key.ts')
-    const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger }).catch(
-      (error) => {
-        throw listenFailure(error, '--listen', `${listen.host}:${listen.port}`)
-      },
-    )
-    return (await Promise.race([fetched, askedToEnd])) ?? process.exit(0)
+    const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger })
+    const keyring = await Promise.race([fetched, askedToEnd]).catch((error) => {
+      throw listenFailure(error, '--listen', `${listen.host}:${listen.port}`)
+    })
+    return keyring ?? process.exit(0)
   }
 }
 

@@ -36,7 +36,7 @@ export interface Settings {
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
-  /** Addresses of agents, and places where they are looked for (join/find.ts). */
+  /** These are addresses of agents, or say where to look for them (join/find.ts). */
   readonly join: readonly string[]
   /** If there is no key file, the cluster's key is fetched with this. */
   readonly joinToken: JoinToken | undefined
@@ -51,7 +51,7 @@ export interface Settings {
   /** MiB to offer. If undefined, most of the machine's. */
   readonly memory: number | undefined
   readonly labels: { readonly [key: string]: string }
-  /** The cloud whose metadata service is asked about this machine. */
+  /** The metadata service of this cloud is asked about the machine. */
   readonly cloud: CloudName | 'auto' | 'none'
   /** Containers may mount these and what is in them. If undefined, they may mount all. */
   readonly hostPaths: readonly string[] | undefined

@@ -1,4 +1,4 @@
-/** The join tokens that this member holds, and the machines that have used them. */
+/** Lists the join tokens that this member holds, and the machines that have used them. */
 import type { ClusterView } from './contract/view.ts'
 import { kinds } from './records/kinds.ts'
 import type { Replica } from './replication/replica.ts'

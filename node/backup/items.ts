@@ -1,5 +1,5 @@
 /**
- * What a backup holds: the variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
+ * A backup holds the variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
  * the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
  */
 
@@ -37,7 +37,7 @@ export const itemSchema = union('kind', {
     runsOnce: boolean(),
     /** Its schedule is paused. */
     isPaused: boolean(),
-    /** The manifest from which a door has made the job. */
+    /** A door has made the job from this manifest. */
     document: optional(documentSchema),
   }),
 })

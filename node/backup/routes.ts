@@ -1,4 +1,4 @@
-/** Backups in the API: one request reads all items, and each item is restored by a request of its own. */
+/** One request reads all items of a backup, and each item is restored by a request of its own. */
 import { limits } from '../../protocol/base/limits.ts'
 import { boolean, list, literal, object } from '../../protocol/base/schema.ts'
 import type { Backend } from '../api/backend.ts'
@@ -14,7 +14,7 @@ const format = 'starling-backup/1'
 
 export interface Backup {
   readonly format: typeof format
-  /** Unix milliseconds. */
+  /** The backup was made at this time, in Unix milliseconds. */
   readonly at: number
   readonly items: readonly Item[]
 }

@@ -1,6 +1,6 @@
 /**
- * Amazon EC2: its metadata service in version 2, and `DescribeInstances` with the role of the instance. The variables
- * that name other endpoints are those of Amazon's own tools.
+ * Asks the metadata service of Amazon EC2 in version 2, and calls `DescribeInstances` with the role of the instance.
+ * The variables that name other endpoints are those of Amazon's own tools.
  */
 import { childOf, parseXml, textOf } from '../artifacts/maven/xml.ts'
 import type { Cloud } from './cloud.ts'

@@ -1,15 +1,15 @@
-/** What an agent asks of the cloud in which its machine runs. A cloud's code is loaded when it is needed. */
+/** An agent asks each cloud the same questions. A cloud's code is loaded when it is needed. */
 
 export interface Machine {
   readonly region: string
   readonly zone?: string
   readonly type?: string
-  /** It is there if the cloud may take the machine back. */
+  /** Only a machine that the cloud may take back has this. */
   readonly spot?: Spot
 }
 
 export interface Spot {
-  /** The time from the cloud's notice to the end of the machine. */
+  /** The machine ends so long after the cloud's notice. */
   readonly noticeMs: number
   /** Resolves with whether the notice has come. */
   isEnding(): Promise<boolean>

@@ -1,5 +1,5 @@
 /**
- * DigitalOcean: its metadata service, and the list of droplets. A droplet has no credentials of its own, so the list
+ * Asks the metadata service of DigitalOcean, and lists droplets. A droplet has no credentials of its own, so the list
  * takes a token from the environment. The metadata service does not tell the size, and there are no zones and no spot
  * machines.
  */

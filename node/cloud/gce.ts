@@ -1,5 +1,5 @@
 /**
- * Google Compute Engine: its metadata service, and the list of the project's instances with the service account of
+ * Asks the metadata service of Google Compute Engine, and lists the project's instances with the service account of
  * this one. The variables that name other endpoints are those of Google's own tools.
  */
 import type { Cloud } from './cloud.ts'

@@ -5,9 +5,9 @@ import { httpFor } from '../base/http.ts'
 import { JoinFailure } from '../network/join/problem.ts'
 
 export interface Service {
-  /** A message calls it so. */
+  /** Messages for the operator call the service by this name. */
   readonly name: string
-  /** What the operator can do if the service refuses or is silent. */
+  /** This says what the operator can do if the service refuses or is silent. */
   readonly advice: string
   /** A metadata service answers at once, and must never be asked through a proxy. */
   readonly isMetadata: boolean

@@ -17,7 +17,7 @@ export interface SpotWatchInit {
   readonly logger: Pick<Logger, 'info' | 'warn'>
 }
 
-/** The shortest notice is 30 s. The metadata service is on the machine's own host, so a look costs no traffic. */
+/** The shortest notice is 30 s. The metadata service is on the machine's own host, so a look costs little. */
 const lookEveryMs = 2000
 /** What has not moved is stopped so long before the end, which leaves it the usual ten seconds of grace. */
 const marginMs = 15_000

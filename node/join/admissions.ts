@@ -1,5 +1,5 @@
 /**
- * The agent's side of the exchange (exchange.ts): it speaks TLS with a newcomer, and passes on the verdict.
+ * Answers newcomers (exchange.ts): it speaks TLS with them, and passes on what judge.ts decides.
  *
  * An exchange counts as a handshake of the network. So it has 5 s, one address may begin 32 in a second, and at most
  * 192 go on at once (`networkLimits`).
@@ -25,7 +25,7 @@ const otherCluster =
 
 export class Admissions {
   readonly #judge: Judge
-  /** They are listed by pin, and the first is that of the key in use. */
+  /** The contexts of TLS are listed by pin, and the first is that of the key in use. */
   readonly #contexts: ReadonlyMap<string, SecureContext>
 
   constructor(init: JudgeInit) {
@@ -76,7 +76,7 @@ function contextsOf({ cluster, keys, former }: Keyring): Map<string, SecureConte
   )
 }
 
-/** It needs no back-pressure, because it ends the connection after `bytesMax`. */
+/** The stream needs no back-pressure, because it ends the connection after `bytesMax`. */
 function toDuplex(connection: MultiaddrConnection): Duplex {
   const duplex = new Duplex({
     read() {},

@@ -1,4 +1,4 @@
-/** The newcomer's side of one exchange (exchange.ts): it makes sure of the cluster, and only then shows its token. */
+/** Asks one agent for the key (exchange.ts). The newcomer makes sure of the cluster before it shows its token. */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'

@@ -1,5 +1,5 @@
 /**
- * The exchange in which a newcomer, a machine without the cluster's key, gets that key for a join token. It takes place
+ * A newcomer is a machine without the cluster's key. In this exchange it gets that key for a join token. It takes place
  * on the port for other agents, because that is the only one that has to be open.
  *
  * 1. The newcomer sends `newcomerByte`, and skips the greeting with which an agent begins each connection.
@@ -29,7 +29,7 @@ export const requestSchema = object(
     id: text({ max: 8 }),
     secret: text({ max: 32 }),
     member: text({ max: limits.memberIdLength }),
-    /** The member's signature of `bindingOf`, in hexadecimal. Without it, anybody could claim an earlier use. */
+    /** The member signs `bindingOf`, because otherwise anybody could claim its earlier use. It is in hexadecimal. */
     signature: text({ max: 128 }),
     name: text({ max: 256, pattern: /^[!-~]+$/ }),
     /** Other agents will reach the newcomer there. */

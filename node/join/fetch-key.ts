@@ -20,7 +20,7 @@ import { askForKey, type Newcomer } from './ask.ts'
 import { findAgents, type Seeker } from './find.ts'
 
 export interface FetchInit extends Omit<Newcomer, 'address'> {
-  /** What the operator has given with `--join`. */
+  /** The operator has given these with `--join`. */
   readonly join: readonly string[]
   readonly listen: HostPort
   readonly seeker: Seeker

@@ -7,7 +7,7 @@ import { JoinFailure } from '../network/join/problem.ts'
 import { parseHostPort, toMultiaddr } from '../network/wire/address.ts'
 import { addressesMax, resolveAll, shuffled } from '../network/wire/resolve.ts'
 
-/** The agent that looks for others. */
+/** A seeker is an agent that looks for others. */
 export interface Seeker {
   readonly cluster: string
   readonly host: string

@@ -27,9 +27,9 @@ export interface JudgeInit {
 }
 
 interface Connection {
-  /** The host from which the newcomer has connected. */
+  /** The newcomer has connected from this host. */
   readonly from: string
-  /** What the newcomer has to sign. */
+  /** The newcomer has to sign these bytes. */
   readonly binding: Uint8Array
 }
 

@@ -1,4 +1,4 @@
-/** Join tokens in the API: they are made, listed and revoked. A token itself is told only once, to whoever makes it. */
+/** These routes make, list and revoke join tokens. A token itself is told only once, to whoever makes it. */
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { limits } from '../../protocol/base/limits.ts'
 import {
@@ -41,9 +41,9 @@ const wishSchema = object({
 
 const newSchema = object({
   id: anyText,
-  /** The value for `--join-token`. */
+  /** This is the value for `--join-token`. */
   token: anyText,
-  /** The values for `--join`. The first is the address of the agent that has answered. */
+  /** These are the values for `--join`. The first is the address of the agent that has answered. */
   join: list(anyText, addressesTold),
   uses: whole,
   expiresAt: whole,
@@ -51,11 +51,11 @@ const newSchema = object({
 
 const listedSchema = object({
   id: anyText,
-  /** `key-replaced`: the cluster's key was replaced after the token was made. */
+  /** `key-replaced` means that the cluster's key was replaced after the token was made. */
   state: literal(...joinTokenStates, 'key-replaced'),
   uses: whole,
   expiresAt: whole,
-  /** The names of the machines that have used it. After a partition they may be more than `uses`. */
+  /** These machines have used it. After a partition they may be more than `uses`. */
   admitted: list(anyText, limits.members),
 })
 

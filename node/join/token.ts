@@ -1,12 +1,12 @@
 /**
- * The join token as people pass it on: `CLUSTER.PIN.ID.SECRET`, in hexadecimal. The first two parts identify the
+ * People pass a join token on as `CLUSTER.PIN.ID.SECRET`, in hexadecimal. The first two parts identify the
  * cluster to the new machine, and the last two identify the new machine to the cluster. No part tells anything of the
  * cluster's key.
  */
 import { createHash, type X509Certificate } from 'node:crypto'
 
 export interface JoinToken {
-  /** The cluster's name. */
+  /** It is the name in the cluster's key file. */
   readonly cluster: string
   /** It identifies the cluster's authority (identity/authority.ts). See `pinOf`. */
   readonly pin: string

@@ -22,7 +22,7 @@ export interface NetworkInit {
   listen: { host: string; port: number }
   /** Multiaddrs that other members are told instead of those that the agent listens on. */
   announce?: string[]
-  /** Where any agents are, as the operator gave it. */
+  /** The operator has named these addresses and searches with `--join`. */
   join: string[]
   /** Turns one of `join` into multiaddrs. By default it has to be an address, and only the DNS is asked. */
   find?: (address: string) => Promise<string[]>
@@ -81,7 +81,7 @@ export interface NetworkHandlers {
   onStream(from: MemberId, stream: Duplex): void
   /** Another agent has our identity. This is called again and again while both run. */
   onDuplicate?(duplicate: DuplicateAgent): void
-  /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused, and never rejects. */
+  /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused. */
   onNewcomer?(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined>
   /** Something that the operator should know. */
   onReport?(level: 'info' | 'warn', text: string): void

@@ -38,7 +38,7 @@ export const limits = {
   documentLength: 60 * kib,
   /** Each use of a join token is a record, and the list of tokens names them all: 1,000 × 70 B for one token. */
   joinTokenUses: 1000,
-  /** Join tokens, with those that have ended within the last day: 1,024 × 400 B = 400 KiB. */
+  /** Join tokens count for a day after their end, too: 1,024 × 400 B = 400 KiB. */
   joinTokens: 1024,
   /** A key has 256 characters, of which 9 say that it is that of a document. */
   documentNameLength: 247,

@@ -29,7 +29,7 @@ export interface Facts {
   allowsPlacesOf(spec: JobSpec): boolean
   /** The newest record of a key, which may be a tombstone. */
   record(key: string): ReplicaRecord | undefined
-  /** The keys with this beginning that have a value. It looks at all keys, so it is for rare commands. */
+  /** Returns the keys with this beginning that have a value. It looks at all keys, so it is for rare commands. */
   keys(prefix: string): readonly string[]
   /** All records of a key that are kept, the newest first. */
   versions(key: string): readonly ReplicaRecord[]

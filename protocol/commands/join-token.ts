@@ -1,6 +1,6 @@
 /**
- * The commands about join tokens. A member counts the uses that it knows of. So each side of a partition counts for
- * itself, and so do two members that are asked within the time that gossip takes.
+ * These commands make, revoke and use join tokens. A member counts the uses that it knows of. So each side of a
+ * partition counts for itself, and so do two members that are asked within the time that gossip takes.
  */
 import { millisOf } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
@@ -71,8 +71,8 @@ function use({ id, member, name }: CommandOf<'use-join-token'>, facts: Facts): O
   const token = tokenOf(id, facts)
   if (token === undefined) return { problem: refusal('not-found', `no join token ${id}`) }
   const key = kinds.admission.key(id, member)
-  const others = facts.keys(kinds.admission.key(id, ''))
-  const used = others.includes(key) ? 0 : others.length
+  const admissions = facts.keys(kinds.admission.key(id, ''))
+  const used = admissions.includes(key) ? 0 : admissions.length
   const state = joinTokenState(token, used, millisOf(facts.stamp()))
   if (state !== 'valid')
     return { problem: refusal('invalid', `the join token ${id} ${endings[state]}`) }

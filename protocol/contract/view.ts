@@ -82,7 +82,7 @@ export interface ClusterView {
   variable(name: string): VariableView | undefined
   /** The documents of doors, by name. */
   documents(): DocumentView[]
-  /** By id. `admitted` has the names of the machines that have used the token. */
+  /** They are sorted by id. `admitted` has the names of the machines that have used the token. */
   joinTokens(): (JoinTokenBody & { id: string; admitted: string[] })[]
   /** By job, slot and name. */
   volumes(): VolumeView[]

@@ -1,5 +1,5 @@
 /**
- * Join tokens, for which a new machine gets the cluster's key. A token's record has only a digest of its secret. Each
+ * A new machine gets the cluster's key for a join token. A token's record has only a digest of its secret. Each
  * use is a record of its own, an admission, so that none is lost when two members admit machines at the same time.
  */
 import type { Millis } from '../base/id.ts'
@@ -10,9 +10,9 @@ const open = { keepUnknown: true }
 
 export const joinTokenSchema = object(
   {
-    /** The SHA-256 of the token's secret, in hexadecimal. */
+    /** This is the SHA-256 of the token's secret, in hexadecimal. */
     digest: text({ min: 64, max: 64 }),
-    /** The name of the cluster key by whose authority the token identifies the cluster. */
+    /** This names the cluster key whose authority the token pins. */
     key: text({ min: 1, max: 64 }),
     uses: integer(1, limits.joinTokenUses),
     /** A revocation moves this to its own time. */

@@ -144,12 +144,11 @@ export const kinds = {
   voters: recordKind('voters/<list>', { writer: 'stewards', body: votersSchema }),
   /** Somebody has said that the member is gone for good. It counts until the list of voters is written again. */
   forgotten: recordKind('forgotten/<member>', { writer: 'people', body: object({}, open) }),
-  /** New machines get the cluster's key for the secret that belongs to this. */
-  joinToken: recordKind('join-token/<token>', {
-    writer: 'people',
-    body: joinTokenSchema,
-    isConfidential: true,
-  }),
+  /**
+   * New machines get the cluster's key for the secret whose digest is in this. It must not be confidential: members of
+   * earlier releases would keep more of its versions than others, and their replicas would never be equal.
+   */
+  joinToken: recordKind('join-token/<token>', { writer: 'people', body: joinTokenSchema }),
   /** The member has got the cluster's key for the token. */
   admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
   /** A text that only tasks that name it may see. */

@@ -1,4 +1,4 @@
-/** A real core of one member, in virtual time, for parts of the agent that read the view and send commands. */
+/** Runs a real core of one member in virtual time, for parts of the agent that read the view and send commands. */
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { Agents } from '../protocol/worlds/agents.ts'

@@ -10,7 +10,7 @@ export interface JoinProblem {
   readonly isLasting: boolean
 }
 
-/** A failure whose explanation is known where it is thrown. */
+/** Whoever throws this knows already what to tell the operator. */
 export class JoinFailure extends Error {
   override name = 'JoinFailure'
   readonly advice: string

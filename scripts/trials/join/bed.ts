@@ -1,4 +1,4 @@
-/** Machines in network namespaces, on which a person types commands. Each has its own host name and home directory. */
+/** Makes machines in network namespaces to type commands on. Each has its own host name and home directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -13,7 +13,7 @@ export class Machine {
   readonly name: string
   readonly host: string
   readonly home: string
-  /** What its last agent has written. */
+  /** Its last agent has written this. */
   log = ''
   agent: ChildProcess | undefined
   readonly #enter: readonly string[]

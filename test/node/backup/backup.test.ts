@@ -1,4 +1,4 @@
-/** A backup of one core, restored in another. */
+/** A backup of one core is restored in another. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type Item, itemSchema, itemsOf } from '../../../node/backup/items.ts'

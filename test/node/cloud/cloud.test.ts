@@ -1,4 +1,4 @@
-/** What an agent learns from its cloud: its labels, the other machines, and the end of a spot machine. */
+/** An agent learns from its cloud its labels, the other machines, and the end of a spot machine. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

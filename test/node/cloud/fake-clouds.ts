@@ -1,5 +1,5 @@
 /**
- * One local server that answers as the metadata services and the APIs of three clouds are documented to. Like them it
+ * One local server that stands in for the metadata services and the APIs of three clouds. Like them it
  * refuses requests without their tokens and headers, and it lists one machine on each page.
  */
 import { once } from 'node:events'

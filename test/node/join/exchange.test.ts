@@ -1,4 +1,4 @@
-/** The exchange of a token for the key, over real sockets, with a real core behind the agent that is asked. */
+/** A token is exchanged for the key over real sockets, with a real core behind the agent that is asked. */
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server } from 'node:net'

@@ -1,4 +1,4 @@
-/** Join tokens in a whole cluster: how their uses are counted, and how they end. */
+/** A whole cluster counts the uses of join tokens, and lets them end. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Command } from '../../../protocol/contract/request.ts'
