@@ -36,7 +36,8 @@ data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a we
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
-  some try what cannot work, and both sides have to say why. It needs root and nft.
+  some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
+  machine drains. It needs root, curl and nft.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.

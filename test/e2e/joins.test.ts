@@ -2,6 +2,7 @@
 import { createServer, type Server } from 'node:net'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { NewJoinToken } from '../../node/join/routes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../scripts/cluster/ports.ts'
 import { said } from './command-line.ts'
@@ -105,17 +106,23 @@ joins(
   },
 )
 
-joins('of several addresses those that fail are named, quietly, and nothing waits', async () => {
+joins('a token gets the key, and then addresses that fail are named quietly', async () => {
   const cluster = await LocalCluster.start({ agents: 1 })
   clusters.push(cluster)
   const [port] = await freePorts(1)
   const wrong = `127.0.0.9:${port}`
-  const second = await cluster.add(['--join', `${cluster.agents[0]!.peer},${wrong}`])
+  const first = cluster.agents[0]!
+  const { token } = (await (await first.request('POST', '/v1/join-tokens')).json()) as NewJoinToken
+  const withoutKey = ['--key', `${cluster.keyFile}.fetched`, '--join-token', token]
+  const second = await cluster.add([...withoutKey, '--join', `${first.peer},${wrong}`])
   await cluster.whole()
   assert.equal(await second.get('/readyz'), { status: 'ok' })
-  await says(second, `cannot join ${wrong}: connection refused`)
-  const [line] = linesOf(second, 'cannot join')
-  assert.is(JSON.parse(line!).level, 'info')
+  const isQuiet = (line: string) => JSON.parse(line).level === 'info'
+  await until(
+    () => linesOf(second, `cannot join ${wrong}: connection refused`).some(isQuiet),
+    'it is said quietly',
+    patienceMs,
+  )
 })
 
 joins('an agent that is told to join itself says so', async () => {

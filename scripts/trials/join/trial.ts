@@ -6,6 +6,7 @@ import { until } from '../../cluster/cluster.ts'
 import { tryBackup } from './backup.ts'
 import { type Machine, passed, withMachines } from './bed.ts'
 import { tryObstacles } from './obstacles.ts'
+import { trySpot } from './spot.ts'
 
 const tenMinutesMs = 600_000
 
@@ -16,6 +17,7 @@ export async function tryJoin(): Promise<boolean> {
   await withMachines(count + 1, ([late, ...all]) => joinAll(all, late!))
   await withMachines(3, tryObstacles)
   await withMachines(2, tryBackup)
+  await trySpot()
   return true
 }
 
