@@ -34,14 +34,11 @@ async function tryRefusals(first: Machine, second: Machine, other: Machine): Pro
   const line = await first.type('starling join-command')
   const revoked = await first.type('starling join-command')
   await first.type(`starling join-tokens revoke ${revoked.split(' ').at(-1)}`)
+  const expired = await first.type('starling join-command --ttl 1s')
+  const hasExpired = async () => /expired/.test(await first.type('starling join-tokens'))
+  await until(hasExpired, 'the token expires', 120_000)
   const cases: [what: string, line: string, reason: RegExp, exitCode: number, asked?: Machine][] = [
-    [
-      'an expired token',
-      await first.type('starling join-command --ttl 1s'),
-      /has expired/,
-      2,
-      first,
-    ],
+    ['an expired token', expired, /has expired/, 2, first],
     ['a revoked token', revoked, /was revoked/, 2, first],
     ['a name that is taken', `${line} --name ${first.name}`, /has the name m1 already/, 0, first],
     ['no --listen', line.replace(/--listen \S+/, ''), /only on its loopback address/, 0, first],

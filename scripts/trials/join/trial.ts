@@ -9,6 +9,7 @@ import { tryObstacles } from './obstacles.ts'
 import { trySpot } from './spot.ts'
 
 const tenMinutesMs = 600_000
+const loadNow = () => loadavg()[0]!.toFixed(1)
 
 export async function tryJoin(): Promise<boolean> {
   const missing = whyNoNetBed()
@@ -25,7 +26,7 @@ async function joinAll(all: readonly Machine[], late: Machine): Promise<void> {
   const [first, last] = [all[0]!, all.at(-1)!]
   const startedAt = performance.now()
   const leftMs = () => tenMinutesMs - (performance.now() - startedAt)
-  const load = loadavg()[0]!.toFixed(1)
+  const load = loadNow()
   first.start('starling agent --listen 0.0.0.0:4601')
   await first.says(/agent is up/)
   const line = await first.type(`starling join-command --ttl 1h --uses ${all.length - 1}`)
@@ -47,9 +48,16 @@ async function joinAll(all: readonly Machine[], late: Machine): Promise<void> {
   await last.type(`echo '${JSON.stringify(job)}' | starling run -`)
   const running = async () =>
     JSON.parse(await first.type('curl -s 127.0.0.1:4600/v1/jobs/all')).running
+  const ranMs = await until(
+    async () => (await running()) === all.length,
+    'a job',
+    tenMinutesMs,
+    500,
+  )
+  const deaths = all.flatMap(({ log }) => log.match(/ is down/g) ?? []).length
   passed(
-    'a job runs on each',
-    await until(async () => (await running()) === all.length, 'a job', 120_000, 500),
+    `a job runs on each; the load is ${loadNow()}, and the logs tell of ${deaths} deaths`,
+    ranMs,
   )
 
   late.start(line.replace(first.host, last.host))
