@@ -1,4 +1,5 @@
 /** Runs an agent as a process: gets what it needs to start, handles signals and bugs, and sets the exit code. */
+import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
 import { Agent, type AgentInit } from './agent.ts'
 import { bugExitCode } from './base/errors.ts'
@@ -31,6 +32,7 @@ export async function runAgent(flags: Flags): Promise<void> {
   const signals = waitForSignals(logger, () => agent)
   agent = await startAgent({ settings, logger, onBug }, signals.asked)
   if (signals.isAsked()) signals.leave(agent)
+  tellSystemd(logger)
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
   flushCompileCache()
   collectWhenCalm()
@@ -93,6 +95,14 @@ async function answerOnLan(agent: Agent, { settings, logger }: AgentInit): Promi
   await lan
     .answerOnLan({ ...seekerOf(settings, agent.cluster), port })
     .catch((error) => logger.warn(`others cannot find this agent with lan: ${error.message}`))
+}
+
+/** Tells systemd that the agent is up, if it waits for that. Node.js has no sockets of the kind that it listens on. */
+function tellSystemd(logger: Logger): void {
+  if (process.env.NOTIFY_SOCKET === undefined) return
+  execFile('systemd-notify', ['--ready'], (error) => {
+    if (error) logger.warn(`systemd was not told that the agent is up: ${error.message}`)
+  })
 }
 
 /** After the first signal the agent leaves. A second signal, or too long a wait, ends the process at once. */

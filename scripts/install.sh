@@ -1,0 +1,170 @@
+#!/bin/sh
+# Installs, upgrades or removes Starling on a machine with systemd. node/install.md explains it.
+set -eu
+usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--SETTING VALUE]...
+       sh install.sh --uninstall
+
+--from          where the files of a release are (default: the directory of this script)
+--format        which of them to install (default: deb or rpm where the machine uses them, and otherwise run)
+--unprivileged  run the agent as the user starling, without limits for processes and without addresses for services
+--no-start      start the agent only at the next boot, as in an image of a machine
+--SETTING       any option of "starling agent", such as --join; it is written into /etc/starling/agent.yaml
+--uninstall     end all tasks of this machine, and delete the program, its settings and ALL ITS DATA, volumes included'
+config=/etc/starling/agent.yaml
+current=/opt/starling/current
+unit=/etc/systemd/system/starling.service
+
+fail() {
+  echo "install.sh: $*" >&2
+  exit 1
+}
+has() { command -v "$1" >/dev/null; }
+has_systemd() { [ -d /run/systemd/system ]; }
+
+# Flatcar has neither dpkg nor rpm, and its /usr cannot be written.
+usual_format() {
+  if [ -e /etc/debian_version ]; then echo deb; elif has rpm && [ -w /usr ]; then echo rpm; else echo run; fi
+}
+
+architecture() {
+  case $(uname -m) in
+    x86_64) echo x64 ;;
+    aarch64) echo arm64 ;;
+    *) fail "there is no package for $(uname -m), only for x86_64 and aarch64" ;;
+  esac
+}
+
+fetch() {
+  case $from in
+    http://* | https://*) curl -fsSL --retry 5 --connect-timeout 20 -o "$work/$1" "$from/$1" ;;
+    *) cp "$from/$1" "$work/$1" ;;
+  esac || fail "cannot get $from/$1; say with --from where the files of a release are"
+}
+
+install_program() {
+  ending=-linux-$(architecture).$format
+  fetch SHA256SUMS
+  checksum=$(grep -- "$ending\$" "$work/SHA256SUMS") || fail "the release at $from has no file *$ending"
+  file=${checksum##* }
+  version=${file#starling-} && version=${version%"$ending"}
+  [ "$(basename "$(readlink $current)")" != "$version" ] || return 0
+  fetch "$file"
+  (cd "$work" && echo "$checksum" | sha256sum -c >/dev/null 2>&1) || fail "$file does not have the checksum in SHA256SUMS"
+  case $format in
+    deb) dpkg --install "$work/$file" ;;
+    rpm) rpm --upgrade --oldpackage --replacepkgs "$work/$file" ;;
+    run) install_single_file ;;
+  esac
+}
+
+install_single_file() {
+  sh "$work/$file" --unpack "/opt/starling/$version"
+  cp "/opt/starling/$version/systemd/starling.service" $unit
+  if [ -w /usr/local/bin ]; then commands=/usr/local/bin; else commands=/opt/bin; fi
+  mkdir -p $commands
+  ln -sf $current/bin/starling $commands/starling
+  "/opt/starling/$version/bin/starling-service" use
+}
+
+add_user() {
+  id starling >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/starling --shell /bin/false starling
+  [ -d /var/lib/starling ] || install -d -m 700 -o starling -g starling /var/lib/starling
+  [ "$(stat -c %U /var/lib/starling)" = starling ] ||
+    fail '--unprivileged needs a /var/lib/starling of the user starling; uninstall first, or give it to that user'
+  chgrp starling $config
+  chmod 640 $config
+  mkdir -p $unit.d
+  cp $current/systemd/unprivileged.conf $unit.d/
+}
+
+# A setting that is given takes the place of the one in the file, with the indented lines below it. The others stay.
+write_settings() {
+  [ -s "$work/settings" ] || return 0
+  awk -F: 'NR == FNR { given[$1] = $0; next }
+    /^[^ -]/ { replaced = $1 in given; if (replaced) { print given[$1]; delete given[$1] } }
+    !replaced { print }
+    END { for (name in given) print given[name] }' "$work/settings" $config >"$work/agent.yaml"
+  cat "$work/agent.yaml" >$config
+}
+
+settings_digest() { cat $config $unit.d/unprivileged.conf 2>/dev/null | sha256sum; }
+
+# The log of the agent is shown while it starts, because it says what keeps a machine from joining.
+start_agent() {
+  systemctl daemon-reload
+  journalctl --follow --lines 0 --output cat --unit starling &
+  follower=$!
+  systemctl restart starling && return
+  fail "the agent has not started. Its log ends with:
+$(journalctl --lines 6 --output cat --unit starling)"
+}
+
+print_hints() {
+  has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
+  has dockerd || echo 'Install Docker if this machine is to run containers.'
+  grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
+  echo 'Let the other machines, and nobody else, reach 4601/tcp and 20000-29999/tcp and udp, unless you set other ports.'
+  if has ufw; then echo '  ufw allow from THEIR_NETWORK'; fi
+  if has firewall-cmd; then
+    echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
+  fi
+}
+
+install_all() {
+  old_version=$(readlink $current || true) old_settings=$(settings_digest)
+  install_program
+  [ -z "$unprivileged" ] || add_user
+  write_settings
+  has systemctl || { echo "There is no systemd. Start the agent with: starling agent --config $config --data /var/lib/starling" && return; }
+  systemctl --quiet enable starling
+  if [ -n "$no_start" ] || ! has_systemd; then
+    echo "Starling $version is installed, and starts at the next boot."
+  elif [ "$(settings_digest)" != "$old_settings" ] || ! systemctl --quiet is-active starling; then
+    print_hints
+    start_agent
+    echo "Starling $version runs."
+  elif [ "$(readlink $current)" != "$old_version" ]; then
+    echo "Starling $version runs."
+  else
+    echo 'Nothing has changed.'
+  fi
+}
+
+uninstall() {
+  if has dpkg && dpkg --status starling >/dev/null 2>&1; then dpkg --purge starling; fi
+  if has rpm && rpm --quiet --query starling; then rpm --erase starling; fi
+  # A deb or an rpm has done this by itself.
+  [ ! -e $current ] || $current/bin/starling-service retire
+  for link in /usr/local/bin/starling /opt/bin/starling; do
+    [ "$(readlink $link)" != $current/bin/starling ] || rm $link
+  done
+  if [ -e $unit.d/unprivileged.conf ]; then userdel starling; fi
+  rm -rf --one-file-system $unit $unit.d /opt/starling /etc/starling /var/lib/starling
+  if has_systemd; then systemctl daemon-reload; fi
+  echo 'Starling is removed.'
+}
+
+[ "${1:-}" != --help ] || { echo "$usage" && exit; }
+[ "$(id -u)" = 0 ] || fail 'run this as root'
+umask 022
+[ "$*" != --uninstall ] || { uninstall; exit; }
+work=$(mktemp -d) follower=''
+trap 'rm -rf "$work"; [ -z "$follower" ] || kill "$follower"' EXIT
+trap 'exit 1' INT TERM
+from=$(dirname "$0") format=$(usual_format) unprivileged='' no_start=''
+while [ $# -gt 0 ]; do
+  case $1 in
+    --unprivileged) unprivileged=yes && shift && continue ;;
+    --no-start) no_start=yes && shift && continue ;;
+    --data | --config | --on-stop) fail "the unit sets $1; node/install.md says what to do instead" ;;
+    --*=* | --uninstall | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
+  esac
+  [ $# -ge 2 ] || fail "$1 needs a value; see --help"
+  case $1 in
+    --from) from=${2%/} ;;
+    --format) format=$2 ;;
+    *) printf "%s: '%s'\n" "${1#--}" "$(printf %s "$2" | sed "s/'/''/g")" >>"$work/settings" ;;
+  esac
+  shift 2
+done
+install_all

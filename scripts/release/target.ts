@@ -1,0 +1,48 @@
+/** What all parts of a release need to know about the version and the architecture that is being packed. */
+import { type ExecFileSyncOptions, execFileSync } from 'node:child_process'
+
+/** `debian` is the name that Debian, nfpm and Docker use. `node` is the checksum of the package `node-linux-*` at npm. */
+export const architectures = {
+  x64: {
+    debian: 'amd64',
+    node: 'sha512-3nULszZ5X0fciYpG0t6TrdApJzAn8+FlINP6OiMX7V8HrvpATPN936U1LlReOJriLRa4e8yEqQBYCnLyPNAs7Q==',
+  },
+  arm64: {
+    debian: 'arm64',
+    node: 'sha512-FpJRPEz2OvvTLfjIOlNGFY9JLPMKgl5m+d4oGYBLg24kJ1mmvN1Zl/HPJgF4HDaJ51ISev1l1cRZ/DM+keXW5g==',
+  },
+}
+
+export const nodeVersion = '24.21.0'
+
+export interface Target {
+  readonly version: string
+  readonly arch: keyof typeof architectures
+  readonly maintainer: string
+  /** The time of the commit, which all packed files get. */
+  readonly time: Date
+  /** A directory that is removed afterwards. */
+  readonly work: string
+  /** The directory with the files of the version, which each format holds in the same layout. */
+  readonly tree: string
+  /** The path of the files that are made, without their endings. */
+  readonly stem: string
+}
+
+/** Returns what the program prints, which may be 64 MiB. Throws if it fails. */
+export function run(program: string, words: string[], options: ExecFileSyncOptions = {}): string {
+  const stdio = ['ignore', 'pipe', 'inherit'] as ['ignore', 'pipe', 'inherit']
+  return String(execFileSync(program, words, { stdio, maxBuffer: 2 ** 26, ...options }))
+}
+
+/** Packs a directory so that the same files always give the same bytes. The ending of `file` chooses the compression. */
+export function archive(directory: string, file: string, time: Date): void {
+  const same = [
+    '--sort=name',
+    '--owner=0',
+    '--group=0',
+    '--numeric-owner',
+    `--mtime=${time.toISOString()}`,
+  ]
+  run('tar', ['--create', '--auto-compress', ...same, '--file', file, '-C', directory, '.'])
+}

@@ -1,0 +1,78 @@
+/** What the trial of the installation works with: two releases, and fresh Debian machines. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { NetBed } from '../../../test/e2e/beds/network.ts'
+import { root } from '../../cluster/checkout.ts'
+import { until } from '../../cluster/cluster.ts'
+
+/** Debian's root stays here for the next trial. */
+const home = join(root, '.starling/install')
+/** Each machine has this directory at /trial. */
+export const files = join(home, 'files')
+export const machineScript = join(import.meta.dirname, 'machine.sh')
+
+/** Runs a script with bash, and shows what it prints. Throws if one of its commands fails. */
+export function shell(script: string, cwd = root): void {
+  const { status } = spawnSync('bash', ['-euo', 'pipefail', '-c', script], {
+    cwd,
+    stdio: 'inherit',
+  })
+  if (status !== 0) throw new Error(`this has failed: ${script}`)
+}
+
+export function prepare(): void {
+  if (process.env.REUSE === undefined) {
+    rmSync(files, { recursive: true, force: true })
+    const release = `node scripts/release.ts --maintainer 'Trial <trial@example.com>'`
+    shell(`${release} --snapshot 0.0.1 --out ${files}/0.0.1`)
+    shell(`${release} --snapshot 0.0.2 --out ${files}/0.0.2 --arch x64 --format run,deb,rpm`)
+  }
+  for (const name of ['stories.sh', 'web.yaml'])
+    cpSync(join(import.meta.dirname, name), join(files, name))
+  if (existsSync(join(home, 'debian.tar'))) return
+  const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,busybox,python3'
+  shell(`mmdebstrap --quiet --variant=minbase --include=${packages} bookworm draft.tar`, home)
+  renameSync(join(home, 'draft.tar'), join(home, 'debian.tar'))
+}
+
+/** Gives `use` an empty directory, and removes that afterwards. */
+export async function inDirectory(use: (directory: string) => void | Promise<void>): Promise<void> {
+  const directory = mkdtempSync(join(home, 'work-'))
+  try {
+    await use(directory)
+  } finally {
+    rmSync(directory, { recursive: true, force: true })
+  }
+}
+
+export function freshRoot(directory: string, name: string): string {
+  const path = join(directory, name)
+  mkdirSync(path)
+  shell(`tar -xf ${home}/debian.tar -C ${path} && echo ${name} >${path}/etc/hostname`)
+  return path
+}
+
+/** Boots the containers `m1`, `m2` and so on in one network, with the addresses 10.66.0.1, 10.66.0.2 and so on. */
+export async function withMachines(count: number, use: (directory: string) => void): Promise<void> {
+  const bed = new NetBed(count)
+  await inDirectory(async (directory) => {
+    const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`))
+    const ends = roots.map((path, i) => {
+      const [program, ...words] = [...bed.options.wrap(i), machineScript, 'container', path, files]
+      return once(spawn(program!, words, { stdio: 'inherit' }), 'exit')
+    })
+    const systemctl = (path: string, verb: string) =>
+      spawnSync(machineScript, ['enter', path, 'systemctl', verb], { encoding: 'utf8' }).stdout
+    const hasBooted = (path: string) =>
+      /running|degraded/.test(systemctl(path, 'is-system-running'))
+    try {
+      await until(() => roots.every(hasBooted), 'the machines have booted', 120_000)
+      use(directory)
+    } finally {
+      for (const path of roots) systemctl(path, 'poweroff')
+      await Promise.all(ends)
+    }
+  }).finally(bed.down)
+}

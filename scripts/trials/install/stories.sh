@@ -1,0 +1,152 @@
+#!/bin/bash
+# stories.sh STORY runs as root in a machine of the trial. /trial has these files, and the releases 0.0.1 and 0.0.2.
+set -euo pipefail
+export PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin HOME=/root
+cd /trial
+patience=120
+
+fail() {
+  echo "FAIL $1; the last answer was: ${said:-}"
+  journalctl --unit starling --output cat --lines 30
+  exit 1
+}
+# `check WHAT COMMAND...` runs the command once, and `await` until it succeeds, for `patience` seconds at most.
+check() { if "${@:2}"; then echo "ok   $1"; else fail "$1"; fi; }
+await() {
+  local end=$((SECONDS + patience))
+  until "${@:2}" >/dev/null 2>&1; do
+    [ $SECONDS -lt $end ] || "${@:2}" || fail "$1"
+    sleep 1
+  done
+  echo "ok   $1"
+}
+# `prints PATTERN COMMAND...` expects that the command succeeds, and `refuses` that it fails.
+prints() { said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
+refuses() { ! said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
+
+# Prints all that an installation could leave behind. The logs and the records of dpkg and systemd are not among it.
+inventory() {
+  find / /run /dev/shm /sys/fs/cgroup -xdev -printf '%p\n' |
+    grep -vE '^/(trial|var/log|var/lib/(dpkg/[^/]*-old|systemd)|run/(systemd|log|udev|agetty.reload)|sys/fs/cgroup/.*\.[a-z_]+)(/|$)' | sort -u
+  cat /etc/passwd /etc/group
+  ip -brief link
+  nft list tables
+  grep -lE 'starling|busybox' /proc/[0-9]*/{cmdline,environ} 2>/dev/null || true
+}
+uninstall() {
+  sh 0.0.1/install.sh --uninstall
+  await 'nothing is left' is_as_before
+}
+is_as_before() { inventory | diff before -; }
+
+batch() { starling run --type batch --attempts 0 --wait "$@"; }
+web() { curl --fail --silent --max-time 10 "http://$(cat address)/$1"; }
+run_web() {
+  printf swordfish | starling secret set password
+  starling run web.yaml --wait --timeout 10m
+  starling services web | grep -oE '10\.(9[6-9]|1[01][0-9])\.[0-9]+\.[0-9]+' | sed -n 1p >address
+  await 'the service answers at its address' web pid
+}
+agent_version() { [[ $(readlink "/proc/$(systemctl show --value -p MainPID starling)/exe") == */$1/bin/node ]]; }
+
+# Runs the command while a client asks the service all the time. Neither the client nor the task may notice.
+unnoticed() {
+  local before client
+  before=$(web pid)
+  rm -f failures
+  (while :; do web pid >/dev/null || echo failed >>failures; sleep "${pause:-0.1}"; done) &
+  client=$!
+  "${@:2}"
+  await 'the agent has its task again' prints swordfish starling exec web -- cat password
+  kill $client
+  check "the task has not noticed $1" test "$(web pid)" = "$before"
+  check 'no request has failed' test ! -e failures
+}
+crash_agent() {
+  local pid
+  pid=$(systemctl show --value -p MainPID starling)
+  kill -9 "$pid"
+  await 'the killed agent has ended' test ! -e "/proc/$pid"
+}
+
+use_all_parts() {
+  check 'the console is served' prints '<script' curl -s -H 'Accept: text/html' http://127.0.0.1:4600/
+  check 'the catalog is there' prints kafka starling packages
+  check 'the API of Kubernetes answers' prints DeploymentSpec curl -s http://127.0.0.1:4600/openapi/v3/apis/apps/v1
+  check 'a file is copied into a task' starling cp web.yaml web:
+  check 'the simulator predicts' starling what-if --scale web=0
+  check 'the guard runs' grep -qs starling-guard /proc/[0-9]*/cmdline
+}
+
+story_deb() {
+  inventory >before
+  SECONDS=0
+  sh 0.0.1/install.sh
+  batch --id first -- /bin/true
+  check "a job has run $SECONDS s after the start, in less than a minute" test $SECONDS -lt 60
+  run_web
+  use_all_parts
+  check 'a second installation changes nothing' prints 'Nothing has changed' sh 0.0.1/install.sh
+  unnoticed 'a new setting' sh 0.0.1/install.sh --labels rack=a
+  check 'the node has its label' prints rack starling nodes --json
+  unnoticed 'a crash' crash_agent
+  unnoticed 'an upgrade' sh 0.0.2/install.sh
+  check 'the new version runs' agent_version 0.0.2
+  uninstall
+}
+
+# As on Flatcar, /usr cannot be written.
+story_single_file() {
+  mount --bind -o ro /usr /usr
+  mkdir -p /opt/bin
+  inventory >before
+  check 'the file runs as it is' prints '^0.0.1$' env XDG_CACHE_HOME=/trial/cache 0.0.1/*.run version
+  mkdir damaged && cp 0.0.1/SHA256SUMS damaged/ && echo exit >"damaged/$(basename 0.0.1/*.run)"
+  check 'a damaged file is refused' refuses checksum sh 0.0.1/install.sh --format run --from damaged
+  check 'a wrong setting is named' refuses 'runtime in /etc/starling' sh 0.0.1/install.sh --format run --runtime none
+  sh 0.0.1/install.sh --format run --runtime process
+  run_web
+  python3 -m http.server --bind 127.0.0.1 8000 2>/dev/null >&2 &
+  await 'a server has the release' curl -f http://127.0.0.1:8000/
+  unnoticed 'a second version' sh 0.0.1/install.sh --format run --from http://127.0.0.1:8000/0.0.2
+  check 'the new version runs' agent_version 0.0.2
+  unnoticed 'the way back' /opt/starling/0.0.1/bin/starling-service use
+  check 'the old version runs' agent_version 0.0.1
+  uninstall
+}
+
+story_unprivileged() {
+  inventory >before
+  sh 0.0.1/install.sh --unprivileged
+  check 'a task runs as the user starling' batch --id who -- sh -c 'id -un | grep -x starling'
+  starling run --id idle -- busybox sleep 1000
+  await 'another task stays' prints running starling ps idle
+  uninstall
+}
+
+# The virtual machine runs this at each of its two boots.
+story_reboot() {
+  patience=900
+  if [ ! -e before ]; then before_reboot; else after_reboot; fi
+}
+before_reboot() {
+  inventory >before
+  sh 0.0.1/install.sh
+  # In the emulator an agent needs more than the 30 s to start after which the guard of a singleton kills its task.
+  sed -i /singleton/d web.yaml
+  run_web
+  pause=3 unnoticed 'a restart' systemctl restart starling
+  systemctl daemon-reload
+  check 'the task has its limit, in cgroup v2' prints '^33554432$' cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(web pid)/cgroup")/memory.max"
+  check 'a task that takes too much is killed' refuses memory batch --id greedy --memory 16 -- tail /dev/zero
+  check 'a task cannot set the clock' refuses 'not permitted' batch --id clock -- date -s now
+  systemctl reboot
+}
+after_reboot() {
+  await 'after the reboot the job runs again, with its volume' prints $'^start\nstart$' web starts
+  uninstall
+  echo 'ok   the story has ended'
+  systemctl poweroff
+}
+
+"story_$1"
