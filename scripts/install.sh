@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs, upgrades or removes Starling on a machine with systemd. node/install.md explains it.
+# Installs, upgrades or removes Starling on a machine with systemd. node/install/README.md explains it.
 set -eu
 usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--SETTING VALUE]...
        sh install.sh --uninstall
@@ -51,7 +51,9 @@ install_program() {
   fetch "$file"
   (cd "$work" && echo "$checksum" | sha256sum -c >/dev/null 2>&1) || fail "$file does not have the checksum in SHA256SUMS"
   case $format in
-    deb) dpkg --install "$work/$file" ;;
+    # A new machine often runs its own upgrades, and apt waits for them where dpkg would fail.
+    deb) apt-get -qq -o DPkg::Lock::Timeout=600 -o APT::Sandbox::User=root --allow-downgrades --no-install-recommends \
+      --reinstall install "$work/$file" ;;
     rpm) rpm --upgrade --oldpackage --replacepkgs "$work/$file" ;;
     run) install_single_file ;;
   esac
@@ -100,6 +102,7 @@ $(journalctl --lines 6 --output cat --unit starling)"
 }
 
 print_hints() {
+  grep -q '^api:' $config || echo 'Every user of this machine can submit jobs. With --api 0.0.0.0:4600 they need a token.'
   has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
@@ -139,7 +142,8 @@ uninstall() {
     [ "$(readlink $link)" != $current/bin/starling ] || rm $link
   done
   if [ -e $unit.d/unprivileged.conf ]; then userdel starling; fi
-  rm -rf --one-file-system $unit $unit.d /opt/starling /etc/starling /var/lib/starling
+  rm -rf --one-file-system $unit $unit.d /opt/starling /etc/starling /var/lib/starling ||
+    echo 'What is mounted at or in /var/lib/starling is still there.' >&2
   if has_systemd; then systemctl daemon-reload; fi
   echo 'Starling is removed.'
 }
@@ -156,7 +160,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --unprivileged) unprivileged=yes && shift && continue ;;
     --no-start) no_start=yes && shift && continue ;;
-    --data | --config | --on-stop) fail "the unit sets $1; node/install.md says what to do instead" ;;
+    --data | --config | --on-stop) fail "the unit sets $1; node/install/README.md says what to do instead" ;;
     --*=* | --uninstall | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
   esac
   [ $# -ge 2 ] || fail "$1 needs a value; see --help"

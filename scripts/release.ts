@@ -26,7 +26,8 @@ const writers: { readonly [format: string]: (target: Target) => void } = {
   image: writeImage,
 }
 
-const usage = `node scripts/release.ts TAG --maintainer 'NAME <ADDRESS>' [--out DIR] [--arch x64,arm64] [--format run,deb,rpm,image]
+const usage = `node scripts/release.ts TAG --maintainer 'NAME <ADDRESS>' [--out DIR]
+  [--arch x64,arm64] [--format run,deb,rpm,image]
 node scripts/release.ts --snapshot VERSION ...
 
 Makes the single file, the deb, the rpm and the container image for each architecture, with an SBOM, install.sh and

@@ -20,7 +20,7 @@ export function writeSingleFile({ tree, work, time, version, stem }: Target): vo
   appendFileSync(`${stem}.run`, content)
 }
 
-/** Node.js needs the first of these. Without the others the agent runs, but lacks some features. */
+/** Node.js needs what is in `depends`. Without the others the agent runs, but lacks some features. */
 const relations = {
   deb: {
     depends: ['libc6 (>= 2.28)', 'libstdc++6', 'libgcc-s1'],
@@ -69,7 +69,8 @@ export function writeLinuxPackage(target: Target, format: 'deb' | 'rpm'): void {
 /** When a package is removed and not upgraded, dpkg gives its scripts the word `remove`, and rpm the number 0. */
 function packageScripts(target: Target, service: string) {
   const script = (name: string, text: string) => save(target, name, `#!/bin/sh\nset -e\n${text}\n`)
-  const purge = 'rm -rf --one-file-system /etc/starling /var/lib/starling'
+  // A disk that is mounted at the data directory is emptied, and the directory itself cannot be removed then.
+  const purge = 'rm -rf --one-file-system /etc/starling /var/lib/starling || true'
   return {
     postinstall: script('postinstall', `${service} use`),
     preremove: script('preremove', `case $1 in remove | 0) ${service} retire ;; esac`),
@@ -81,7 +82,8 @@ function packageScripts(target: Target, service: string) {
 function debianDocuments(target: Target) {
   const { version, maintainer, time } = target
   const signature = `${maintainer}  ${time.toUTCString().replace('GMT', '+0000')}`
-  const changes = `starling (${version.replace('-', '~')}) stable; urgency=medium\n\n  * See the history of the repository.\n\n -- ${signature}\n`
+  const heading = `starling (${version.replace('-', '~')}) stable; urgency=medium`
+  const changes = `${heading}\n\n  * See the history of the repository.\n\n -- ${signature}\n`
   const files = {
     'doc/starling/changelog.gz': gzipSync(changes, { level: 9 }),
     'doc/starling/copyright': readFileSync('scripts/release/copyright'),

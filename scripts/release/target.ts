@@ -1,7 +1,7 @@
 /** What all parts of a release need to know about the version and the architecture that is being packed. */
 import { type ExecFileSyncOptions, execFileSync } from 'node:child_process'
 
-/** `debian` is the name that Debian, nfpm and Docker use. `node` is the checksum of the package `node-linux-*` at npm. */
+/** Debian, nfpm and Docker use the name in `debian`. `node` is the checksum of the package of Node.js at npm. */
 export const architectures = {
   x64: {
     debian: 'amd64',
@@ -35,7 +35,7 @@ export function run(program: string, words: string[], options: ExecFileSyncOptio
   return String(execFileSync(program, words, { stdio, maxBuffer: 2 ** 26, ...options }))
 }
 
-/** Packs a directory so that the same files always give the same bytes. The ending of `file` chooses the compression. */
+/** Packs a directory so that the same files give the same bytes. The ending of `file` chooses the compression. */
 export function archive(directory: string, file: string, time: Date): void {
   const same = [
     '--sort=name',

@@ -24,10 +24,10 @@ await() {
 prints() { said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
 refuses() { ! said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
 
-# Prints all that an installation could leave behind. The logs and the records of dpkg and systemd are not among it.
+# Prints all that an installation could leave behind. The logs and the records of apt and systemd are not among it.
 inventory() {
   find / /run /dev/shm /sys/fs/cgroup -xdev -printf '%p\n' |
-    grep -vE '^/(trial|var/log|var/lib/(dpkg/[^/]*-old|systemd)|run/(systemd|log|udev|agetty.reload)|sys/fs/cgroup/.*\.[a-z_]+)(/|$)' | sort -u
+    grep -vE '^/(trial|var/(log|cache/apt)|var/lib/(apt|dpkg/[^/]*-old|systemd)|run/(systemd|log|udev|agetty.reload)|sys/fs/cgroup/.*\.[a-z_]+)(/|$)' | sort -u
   cat /etc/passwd /etc/group
   ip -brief link
   nft list tables

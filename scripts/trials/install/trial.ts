@@ -1,4 +1,4 @@
-/** Makes a release, and installs each of its files as an operator would. `stories.sh` has what happens in the machines. */
+/** Makes a release, and installs its files as an operator would. `stories.sh` has what happens in the machines. */
 import { join } from 'node:path'
 import { startEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { root } from '../../cluster/checkout.ts'
@@ -89,7 +89,7 @@ function tryImage(directory: string): void {
     printf swordfish | starling secret set password
     starling run - --wait <${import.meta.dirname}/container.yaml
     docker ps --format '{{.Image}}' | grep busybox
-    test "$(starling exec web -- sh -c 'printf "GET /password HTTP/1.0\\r\\n\\r\\n" | nc $WEB_SERVICE_HOST 80 | tail -n 1')" = swordfish
+    starling exec web -- sh -c 'printf "GET /password HTTP/1.0\\r\\n\\r\\n" | nc web 80' | grep swordfish
     compose down
     test -z "$(docker ps --all --quiet)"`
   try {
@@ -116,7 +116,8 @@ function tryArm(directory: string): void {
 /** Ansible reaches the containers by a script that takes the place of ssh. */
 function tryAnsible(directory: string): void {
   const script = `
-    printf '#!/bin/bash\\nexec ${machineScript} enter "${directory}/\${@: -2:1}" sh -c "\${@: -1}"\\n' >ssh && chmod +x ssh
+    printf '#!/bin/bash\\nexec ${machineScript} enter "${directory}/\${@: -2:1}" sh -c "\${@: -1}"\\n' >ssh
+    chmod +x ssh
     export ANSIBLE_SSH_EXECUTABLE=$PWD/ssh ANSIBLE_SSH_TRANSFER_METHOD=piped ANSIBLE_SSH_USETTY=false
     printf '[starling]\\nm1\\nm2\\n' >inventory
     play() {

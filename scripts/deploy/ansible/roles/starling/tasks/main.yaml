@@ -6,7 +6,9 @@
 
 - name: Note the machines that are new
   ansible.builtin.set_fact:
-    starling_new: "{{ ansible_play_hosts | map('extract', hostvars) | rejectattr('starling_cluster.stat.exists') | map(attribute='inventory_hostname') }}"
+    starling_new: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | rejectattr('starling_cluster.stat.exists')
+      | map(attribute='inventory_hostname') | list }}
     starling_options: >-
       --from {{ starling_release | quote }}
       {% for name, value in starling_settings.items() %} --{{ name }} {{ value | string | quote }}{% endfor %}
