@@ -42,8 +42,8 @@ join: thirty machines, or as many as $MACHINES says, join by a loop over the lin
   machine drains. It needs root, curl and nft.
   some try what cannot work, and both sides have to say why. It needs root and nft.
 install: a release is made and linted. Its files are installed, upgraded and removed in fresh Debian machines, one of
-  them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names. $ONLY selects parts
-  by a pattern, and with $REUSE set it takes the releases of the last trial.
+  them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names. $ONLY
+  selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.

@@ -18,7 +18,7 @@ const story = (name: string) => () =>
   withMachines(1, (at) => shell(`${machineScript} enter ${at}/m1 bash /trial/stories.sh ${name}`))
 
 const parts: { readonly [name: string]: () => void | Promise<void> } = {
-  lint,
+  lint: () => inDirectory(lint),
   deb: story('deb'),
   single: story('single_file'),
   unprivileged: story('unprivileged'),
@@ -40,19 +40,17 @@ export async function tryInstall(): Promise<boolean> {
   return true
 }
 
-function lint(): Promise<void> {
-  shell(`
+function lint(directory: string): void {
+  const machine = freshRoot(directory, 'lint')
+  const script = `
     shellcheck scripts/install.sh scripts/release/{starling-service,*.sh} scripts/trials/install/*.sh
     terraform fmt -check -diff -recursive scripts/deploy
     (cd scripts/deploy/ansible && ansible-lint --offline --profile production)
-    lintian --fail-on error,warning ${stem}-x64.deb`)
-  return inDirectory((directory) => {
-    const machine = freshRoot(directory, 'lint')
-    shell(`
-      cp ${stem}-x64.deb ${machine}/starling.deb
-      chroot ${machine} dpkg --install starling.deb
-      chroot ${machine} systemd-analyze verify starling.service 2>&1 | diff /dev/null -`)
-  })
+    lintian --fail-on error,warning ${stem}-x64.deb
+    cp ${stem}-x64.deb ${machine}/starling.deb
+    chroot ${machine} dpkg --install starling.deb
+    chroot ${machine} systemd-analyze verify starling.service 2>&1 | diff /dev/null -`
+  shell(script)
 }
 
 /** The root has nothing but busybox, so the scripts of the package cannot lean on bash or on GNU's programs. */
