@@ -75,6 +75,7 @@ use_all_parts() {
   check 'the API of Kubernetes answers' prints DeploymentSpec curl -s http://127.0.0.1:4600/openapi/v3/apis/apps/v1
   check 'a file is copied into a task' starling cp web.yaml web:
   check 'the simulator predicts' starling what-if --scale web=0
+  check 'a task cannot gain rights' starling exec web -- grep -q 'NoNewPrivs:.1' /proc/self/status
   check 'the guard runs' grep -qs starling-guard /proc/[0-9]*/cmdline
 }
 
@@ -117,7 +118,12 @@ story_single_file() {
 
 story_unprivileged() {
   inventory >before
-  sh 0.0.1/install.sh --unprivileged
+  sh 0.0.1/install.sh --unprivileged --no-start --api 0.0.0.0:4600
+  check 'the agent is not started' refuses inactive systemctl is-active starling
+  systemctl start starling
+  check 'the API asks for a token' refuses token starling nodes
+  STARLING_TOKEN=$(starling token --data /var/lib/starling)
+  export STARLING_TOKEN
   check 'a task runs as the user starling' batch --id who -- sh -c 'id -un | grep -x starling'
   starling run --id idle -- busybox sleep 1000
   await 'another task stays' prints running starling ps idle
@@ -135,15 +141,14 @@ before_reboot() {
   # In the emulator an agent needs more than the 30 s to start after which the guard of a singleton kills its task.
   sed -i /singleton/d web.yaml
   run_web
-  pause=3 unnoticed 'a restart' systemctl restart starling
-  systemctl daemon-reload
-  check 'the task has its limit, in cgroup v2' prints '^33554432$' cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(web pid)/cgroup")/memory.max"
-  check 'a task that takes too much is killed' refuses memory batch --id greedy --memory 16 -- tail /dev/zero
-  check 'a task cannot set the clock' refuses 'not permitted' batch --id clock -- date -s now
   systemctl reboot
 }
 after_reboot() {
   await 'after the reboot the job runs again, with its volume' prints $'^start\nstart$' web starts
+  pause=3 unnoticed 'a restart' systemctl restart starling
+  systemctl daemon-reload
+  check 'the task has its limit, in cgroup v2' prints '^33554432$' cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(web pid)/cgroup")/memory.max"
+  check 'a task that takes too much is killed' refuses memory batch --id greedy --memory 16 -- tail /dev/zero
   uninstall
   echo 'ok   the story has ended'
   systemctl poweroff

@@ -106,7 +106,7 @@ function tryArm(directory: string): void {
     unshare --net --pid --fork --kill-child --mount-proc=root/proc bash -ec '
       ip link set lo up
       chroot root /qemu /tree/bin/node /tree/dist/node/main.js agent --runtime process --names off --data /data &
-      for _ in $(seq 600); do ${root}/scripts/starling nodes --json 2>/dev/null | grep -q arm64 && exit; sleep 1; done
+      for _ in $(seq 120); do ${root}/scripts/starling nodes 2>/dev/null | grep alive && exit; sleep 1; done
       exit 1'`
   shell(script, directory)
 }
@@ -120,7 +120,7 @@ function tryAnsible(directory: string): void {
     printf '[starling]\\nm1\\nm2\\n' >inventory
     play() {
       ansible-playbook -i inventory ${join(root, 'scripts/deploy/ansible/playbook.yaml')} \\
-        -e starling_release=/trial/0.0.1 -e starling_member=m1 | tee log
+        -e starling_release=/trial/0.0.1 -e starling_member=m1 -e ansible_become=false | tee log
     }
     play
     play
