@@ -82,6 +82,10 @@ add_user() {
 # A setting that is given takes the place of the one in the file, with the indented lines below it. The others stay.
 write_settings() {
   [ -s "$work/settings" ] || return 0
+  options=$($current/bin/starling agent --help)
+  while IFS=: read -r name _; do
+    case $options in *"  --$name <"*) ;; *) fail "there is no option --$name, here or in \"starling agent --help\"" ;; esac
+  done <"$work/settings"
   awk -F: 'NR == FNR { given[$1] = $0; next }
     /^[^ -]/ { replaced = $1 in given; if (replaced) { print given[$1]; delete given[$1] } }
     !replaced { print }

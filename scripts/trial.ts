@@ -40,7 +40,6 @@ image: an image that one machine has built runs on five, none of which reaches a
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
-  some try what cannot work, and both sides have to say why. It needs root and nft.
 install: a release is made and linted. Its files are installed, upgraded and removed in fresh Debian machines, one of
   them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names. $ONLY
   selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
