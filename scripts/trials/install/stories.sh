@@ -134,10 +134,9 @@ story_unprivileged() {
 # The virtual machine runs this at each of its two boots.
 story_reboot() {
   patience=900
-  if [ ! -e before ]; then before_reboot; else after_reboot; fi
+  if [ ! -e address ]; then before_reboot; else after_reboot; fi
 }
 before_reboot() {
-  inventory >before
   sh 0.0.1/install.sh
   # In the emulator an agent needs more than the 30 s to start after which the guard of a singleton kills its task.
   sed -i /singleton/d web.yaml
@@ -150,7 +149,7 @@ after_reboot() {
   systemctl daemon-reload
   check 'the task has its limit, in cgroup v2' prints '^33554432$' cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(web pid)/cgroup")/memory.max"
   check 'a task that takes too much is killed' refuses memory batch --id greedy --memory 16 -- tail /dev/zero
-  uninstall
+  sh 0.0.1/install.sh --uninstall
   echo 'ok   the story has ended'
   systemctl poweroff
 }
