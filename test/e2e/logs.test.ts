@@ -39,6 +39,13 @@ e2e('-f of a batch ends with the batch, and has all of it in order', async () =>
   assert.is(await said(agent(2), 'logs short 3 --tail 2 --stderr'), 'err2\nerr3\n')
 })
 
+e2e('the lines of a folder begin with their jobs', async () => {
+  for (const name of ['a', 'bb'])
+    await submit(agent(0), { id: `stack/${name}`, type: 'batch', tasks: [task(`echo ${name}`)] })
+  const lines = (await said(agent(0), 'logs stack/ -f')).trimEnd().split('\n')
+  assert.match(lines.sort().join(), /^stack\/a {2}\| n\d \| a,stack\/bb \| n\d \| bb$/)
+})
+
 e2e(
   'a node whose agent is killed and comes back is read on, without gap or repetition',
   async () => {

@@ -73,7 +73,7 @@ folders('whoever names a folder as a job is told what to write', async () => {
       /^error: no job shop\/eu, but the folder shop\/eu\/ has 1 job: name one, such as/,
     )
   }
-  for (const verb of ['status', 'logs', 'why', 'history']) {
+  for (const verb of ['status', 'why', 'history']) {
     const { err } = await say(`${verb} shop/eu/`)
     assert.match(
       err,

@@ -40,7 +40,7 @@ const noPolicies =
 
 const networkPolicies: Resource = {
   ...kept(networking, 'NetworkPolicy', undefined, { shortNames: ['netpol'] }),
-  write(_, { metadata }) {
+  write: (_, { metadata }) => {
     throw forbidden(networkPolicies, metadata.name, noPolicies)
   },
 }
