@@ -43,7 +43,7 @@ e2e('the lines of a folder begin with their jobs', async () => {
   for (const name of ['a', 'bb'])
     await submit(agent(0), { id: `stack/${name}`, type: 'batch', tasks: [task(`echo ${name}`)] })
   const lines = (await said(agent(0), 'logs stack/ -f')).trimEnd().split('\n')
-  assert.match(lines.sort().join(), /^stack\/a {2}\| n\d \| a,stack\/bb \| n\d \| bb$/)
+  assert.match(lines.sort().join(), /^stack\/a {2}\| n\d\| a,stack\/bb \| n\d\| bb$/)
 })
 
 e2e(
