@@ -15,7 +15,7 @@ import {
   union,
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import { documentName, documentSchema } from '../../protocol/records/document.ts'
+import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
 import { sealedSchema } from '../../protocol/records/secret.ts'
 import { anyText } from '../api/shapes.ts'
@@ -52,9 +52,8 @@ export function itemsOf(view: ClusterView): Item[] {
   return [
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
-    // A document without a colon in its name belongs to a job.
     ...documents
-      .filter(({ name }) => name.includes(':'))
+      .filter(({ name }) => !belongsToJob(name))
       .map(({ name, body }): Item => ({ kind: 'document', name, body })),
     ...jobs.map(
       ({ id, activeSpec, count, state }): Item => ({

@@ -14,9 +14,9 @@ interface Terminal {
 export async function isConfirmed(
   plan: string,
   question: string,
-  { input, output }: Terminal = { input: process.stdin, output: process.stderr },
+  { input, output } = ownTerminal(),
 ): Promise<boolean> {
-  if (input.isTTY !== true || output.isTTY !== true)
+  if (!canAsk({ input, output }))
     throw new CommandFailure(
       'nobody can be asked here whether to go on: add --yes to do it',
       plan.trimEnd().split('\n'),
@@ -28,4 +28,13 @@ export async function isConfirmed(
   const answer = await Promise.race([terminal.question(`${question} [y/N] `), closed])
   terminal.close()
   return /^\s*y(es)?\s*$/i.test(answer)
+}
+
+/** A question needs a terminal on which it is shown and answered. */
+export function canAsk({ input, output } = ownTerminal()): boolean {
+  return input.isTTY === true && output.isTTY === true
+}
+
+function ownTerminal(): Terminal {
+  return { input: process.stdin, output: process.stderr }
 }

@@ -11,6 +11,11 @@ import { type Infer, object, optional, text } from '../base/schema.ts'
 const open = { keepUnknown: true }
 const content = text({ max: limits.documentLength, pattern: /^[ -~]*$/, hint: 'must be ASCII' })
 
+/** Whether the document with this name is that of a job, whose id it has. */
+export function belongsToJob(name: string): boolean {
+  return !name.includes(':')
+}
+
 export const documentName = text({
   min: 1,
   max: limits.documentNameLength,

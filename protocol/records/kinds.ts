@@ -27,7 +27,7 @@ import {
   versionName,
   versionSchema,
 } from './deployment.ts'
-import { documentSchema } from './document.ts'
+import { belongsToJob, documentSchema } from './document.ts'
 import { type JobBody, jobSchema, slotCount } from './job/job.ts'
 import { serviceAddresses } from './job/service.ts'
 import { admissionSchema, joinTokenSchema } from './join-token.ts'
@@ -202,7 +202,7 @@ export function ownerOf(key: string): MemberId | undefined {
  */
 export function versionsKept(key: string): number {
   const kind = kindOf(key)
-  if (kind === kinds.document && !kinds.document.idsOf(key)[0].includes(':'))
+  if (kind === kinds.document && belongsToJob(kinds.document.idsOf(key)[0]))
     return limits.versionsPerKey
   return kind?.writer === 'owner' || kind?.isConfidential ? 1 : limits.versionsPerKey
 }

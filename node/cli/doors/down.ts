@@ -9,7 +9,7 @@ import { projectName } from '../../doors/compose/project/project.ts'
 import { folderOfProject, jobOfService, ownFolder, stackLabel } from '../../doors/compose/stack.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
-import { isConfirmed } from '../confirm.ts'
+import { canAsk, isConfirmed } from '../confirm.ts'
 import { CommandFailure } from '../failure.ts'
 import { jobPath, pathOf, secretPath } from '../names.ts'
 import { findStopped } from '../packages/installed.ts'
@@ -74,7 +74,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
 
 /** A person is always asked. As in Compose, a script that says `--volumes` means it. */
 async function agreeToDelete(lines: readonly string[]): Promise<void> {
-  if (lines.length === 0 || !process.stdin.isTTY || !process.stderr.isTTY) return
+  if (lines.length === 0 || !canAsk()) return
   if (!(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all that is in them?')))
     throw new CommandFailure('nothing was changed')
 }

@@ -39,10 +39,19 @@ export interface PreparedStack {
   readonly nodes: readonly Node[]
 }
 
+type Named = Pick<Project, 'name'>
+
+function jobsInFolder(client: Client, project: Named): Promise<Job[]> {
+  return client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
+}
+
 /** Jobs that somebody has put into the folder by other means are no part of the stack. */
-export async function jobsOfStack(client: Client, project: Pick<Project, 'name'>): Promise<Job[]> {
-  const jobs = await client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
-  return jobs.filter(({ spec }) => spec.labels[stackLabel] === project.name)
+function isOfStack({ spec }: Job, project: Named): boolean {
+  return spec.labels[stackLabel] === project.name
+}
+
+export async function jobsOfStack(client: Client, project: Named): Promise<Job[]> {
+  return (await jobsInFolder(client, project)).filter((job) => isOfStack(job, project))
 }
 
 export async function prepareStack(
@@ -50,12 +59,13 @@ export async function prepareStack(
   project: Project,
   flags: StackFlags,
 ): Promise<PreparedStack> {
-  const [cluster, nodes, present, remembered] = await Promise.all([
+  const [cluster, nodes, inFolder, remembered] = await Promise.all([
     client.get<Cluster>('/v1/cluster'),
     client.list<Node>('/v1/nodes'),
-    jobsOfStack(client, project),
+    jobsInFolder(client, project),
     recall(client, project),
   ])
+  const present = inFolder.filter((job) => isOfStack(job, project))
   const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
   const held = await heldVolumes(client, project)
   const adopted = home.isHere ? await leftByCompose(project, held) : []
@@ -68,7 +78,7 @@ export async function prepareStack(
   // Nobody should wait for a build only to hear that the file is refused.
   const { jobs: first } = accepted(translateStack(project, around))
   requireHome(home, first)
-  await requireOwnIds(client, project, first)
+  requireOwnIds(inFolder, project, first)
   const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
   const node = enginesAmong(nodes, cluster)[0]?.name
   const images = new Map([
@@ -125,15 +135,13 @@ function accepted(stack: TranslatedStack): TranslatedStack {
 }
 
 /** The folder of a stack may also be a namespace of Kubernetes, or have native jobs. */
-async function requireOwnIds(
-  client: Client,
+function requireOwnIds(
+  inFolder: readonly Job[],
   project: Project,
   jobs: readonly StackJob[],
-): Promise<void> {
-  const all = await client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
-  const other = all.find(
-    ({ id, spec }) =>
-      spec.labels[stackLabel] !== project.name && jobs.some(({ job }) => job.id === id),
+): void {
+  const other = inFolder.find(
+    (each) => !isOfStack(each, project) && jobs.some(({ job }) => job.id === each.id),
   )
   if (other !== undefined)
     throw new CommandFailure(

@@ -10,7 +10,7 @@ import type { SetSecret } from '../../api/secrets.ts'
 import type { StackJob } from '../../doors/compose/translate.ts'
 import type { Client } from '../client.ts'
 import { clientOf, print, printJson, reading } from '../command.ts'
-import { isConfirmed } from '../confirm.ts'
+import { canAsk, isConfirmed } from '../confirm.ts'
 import { CommandFailure } from '../failure.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { askPlans, type SubmitOptions, submit } from '../run.ts'
@@ -74,9 +74,8 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   if (options.dryRun) return print(planOf(plans, stack))
   const changed = plans.filter(({ effect }) => effect === 'change')
   // As with Compose, a script that says `up` means the changes, and has to ask for the end of orphans.
-  const isScript = !process.stdin.isTTY || !process.stderr.isTTY
   const isOpen =
-    (changed.length > 0 && !isScript) || (stack.orphans.length > 0 && !options.removeOrphans)
+    (changed.length > 0 && canAsk()) || (stack.orphans.length > 0 && !options.removeOrphans)
   const needsConsent = isOpen && !options.yes && !options.replace
   if (needsConsent && !(await isConfirmed(planOf(changed, stack), 'Change the stack?')))
     throw new CommandFailure('nothing was changed')
@@ -176,10 +175,11 @@ async function waitForService(
   const { job: id, type } = plan
   const isAwaited = stack.jobs.some(({ job }) => awaitedBy(job as Partial<JobSpec>).includes(id))
   try {
+    if (type !== 'batch' && options.detach)
+      return void (await waitUntilBegun(client, id, options.timeout))
     const isFree = type === 'batch' && !isAwaited
-    const mayGoOn = isFree || (options.detach && type !== 'batch')
-    const isRunning = mayGoOn && (await waitUntilBegun(client, id, options.timeout))
-    if (!(isFree ? isRunning : mayGoOn)) await waitForJob(client, id, options)
+    if (isFree && (await waitUntilBegun(client, id, options.timeout))) return
+    await waitForJob(client, id, options)
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     const advice = `the rest of the stack goes on: \`starling up\` changes it, and \`starling down\` stops it`

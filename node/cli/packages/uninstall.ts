@@ -6,7 +6,7 @@ import type { Volume } from '../../api/volumes.ts'
 import { installationOf, secretsIn } from '../../catalog/labels.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
-import { isConfirmed } from '../confirm.ts'
+import { canAsk, isConfirmed } from '../confirm.ts'
 import { CommandFailure, Refusal } from '../failure.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
@@ -92,8 +92,7 @@ async function leftBefore(client: Client, name: string, jobs: readonly Job[]): P
 
 /** A person is always asked. A script that says `--volumes` means those of the jobs that it stops. */
 async function agreeToDelete(own: readonly Volume[], earlier: readonly Volume[]): Promise<void> {
-  const isPerson = process.stdin.isTTY && process.stderr.isTTY
-  if (earlier.length === 0 && (own.length === 0 || !isPerson)) return
+  if (earlier.length === 0 && (own.length === 0 || !canAsk())) return
   const listed = (heading: string, volumes: readonly Volume[]) => {
     const lines = volumes.map(({ id, job, slot, node }) => `${id} of ${job}/${slot} on ${node}\n`)
     return lines.length === 0 ? '' : `${heading}:\n${lines.join('')}`

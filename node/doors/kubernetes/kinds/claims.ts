@@ -181,7 +181,7 @@ function withVolume(state: State, held: HeldClaim): HeldClaim {
   return { ...held, changed: stampOfVolume(state, volume), object: { ...object, spec, status } }
 }
 
-/** As in Kubernetes, a claim that is in use is `Terminating` until its pod is gone. No other pod gets its data. */
+/** A claim that is in use stays `Terminating` until its pod is gone, and no other pod gets its data. */
 function remove(state: State, { stored, volumes, object }: HeldClaim, isForced: boolean): Plan {
   const wanted = volumes.filter((each) => each.state !== 'deleted')
   const inDoubt = wanted.find(

@@ -3,7 +3,9 @@
  * each other, a claim is deleted when its pods are gone, and notes outlive their pods. Every agent whose door is open
  * looks after this. Two that do the same write the same.
  */
+
 import { stampAt } from '../../../../protocol/base/id.ts'
+import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { claimChores } from '../kinds/claims.ts'
 import { keyOf, namedBy, uidOf } from '../objects/object.ts'
@@ -93,7 +95,7 @@ export class Chores {
 
 /** Returns undefined for a document on which no job depends. */
 function namespaceOfDocument(name: string): string | undefined {
-  if (!name.includes(':')) return namespaceOf(name)
+  if (belongsToJob(name)) return namespaceOf(name)
   const { plural = '', namespace } = parseDocumentName(name) ?? {}
   return surroundingPlurals.includes(plural) ? namespace : undefined
 }
@@ -110,7 +112,7 @@ function litterOf(state: State, store: Store): Correction[] {
     ...state
       .stored('runs', undefined)
       .filter((note) => !runs.has(keyOf(namedBy(note.content().object)))),
-    ...[...state.documents.values()].filter(({ name }) => !name.includes(':') && isStopped(name)),
+    ...[...state.documents.values()].filter(({ name }) => belongsToJob(name) && isStopped(name)),
     ...store.documents.strayParts,
   ]
   const old = litter.filter(({ stamp }) => stamp < stampAt(state.now - litterAgeMs))

@@ -16,8 +16,9 @@ export const claimPlural = 'persistentvolumeclaims'
 export function volumesIn(state: State, scope: Scope): VolumeView[] {
   const counts = ({ state: use, allocation, isNodeHere }: VolumeView) =>
     use === 'deleted' ? allocation !== null && isNodeHere : use !== 'left-behind'
+  const all = state.once('volumes', () => state.view.volumes())
   return state.once(`volumes ${scope}`, () =>
-    state.view.volumes().filter((volume) => isIn(scope, volume.job) && counts(volume)),
+    all.filter((volume) => isIn(scope, volume.job) && counts(volume)),
   )
 }
 

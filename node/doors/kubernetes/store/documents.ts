@@ -63,6 +63,7 @@ export function parseDocumentName(document: string): (Named & { plural: string }
   return plural === undefined ? undefined : { plural, namespace, name }
 }
 
+/** The answer leaves room for `relabelled`, which is added when the content is written. */
 export function fitsOneRecord(content: Content): boolean {
   return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }).length <= partLength - 64
 }

@@ -3,8 +3,10 @@
  * and its document adds the words in which it was asked for. So what is scaled, changed or stopped from another side is
  * seen here, and no controller has to copy anything.
  */
+
 import { type JobId, millisOf, type Stamp } from '../../../../protocol/base/id.ts'
 import type { JobView } from '../../../../protocol/contract/view.ts'
+import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -56,7 +58,7 @@ export const surroundingPlurals = ['services', 'persistentvolumeclaims', 'poddis
 export function surroundingsOf(state: State, namespace: string): KubeObject[] {
   return state.once(`surroundings ${namespace}`, () => {
     const ofJobs = [...state.documents.values()].filter(
-      ({ name }) => !name.includes(':') && isIn(namespace, name),
+      ({ name }) => belongsToJob(name) && isIn(namespace, name),
     )
     const all = [
       ...[...surroundingPlurals, 'serviceaccounts'].flatMap((plural) =>
@@ -69,7 +71,7 @@ export function surroundingsOf(state: State, namespace: string): KubeObject[] {
   })
 }
 
-/** With `mayTake` the job may count on getting the volumes of its claims from jobs that no longer use them. */
+/** The caller sets `mayTake` if it will hand the job the volumes of its claims that other jobs no longer use. */
 export function translate(
   state: State,
   object: KubeObject,
@@ -81,10 +83,6 @@ export function translate(
     (other) => other.kind !== kind || other.metadata.name !== metadata.name,
   )
   const holders = holdersOfClaims(state, metadata.namespace!)
-  const isIdleNow = (id: string) => {
-    const job = state.view.job(id)
-    return job === undefined || isIdle(job)
-  }
   const revisions = (previous && state.documents.get(previous.id)?.content().revisions)?.map(
     ({ hash, template }) => ({ hash, labels: template.metadata.labels ?? {} }),
   )
@@ -94,7 +92,7 @@ export function translate(
     previous,
     revisions,
     mayTake,
-    isIdle: isIdleNow,
+    isIdle: (id) => isIdle(state.view.job(id)),
   })
 }
 
@@ -112,7 +110,9 @@ function holdersOfClaims(state: State, namespace: string): Map<string, Holder> {
 }
 
 /** Whether the job has no pods, and gets none unless somebody changes it. */
-export function isIdle({ count, state, spec }: JobView): boolean {
+function isIdle(job: JobView | undefined): boolean {
+  if (job === undefined) return true
+  const { count, state, spec } = job
   return spec.type === 'batch'
     ? ['complete', 'failed', 'cancelled'].includes(state)
     : spec.type === 'service' && count === 0

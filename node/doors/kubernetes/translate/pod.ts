@@ -8,7 +8,7 @@ import { Fields, type Labels } from './fields.ts'
 export interface Surroundings {
   /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace. All else is passed over. */
   readonly objects: readonly JsonObject[]
-  /** Who has the volume of each claim now. The key is the name of the claim. */
+  /** This map tells for the name of each claim which job has its volume now. */
   readonly holders?: ReadonlyMap<string, Holder>
   /** Whether a job has no pods and wants none. */
   readonly isIdle?: (job: string) => boolean
