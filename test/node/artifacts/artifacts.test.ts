@@ -50,8 +50,10 @@ artifacts('a node that needs it alone gets it through one that reaches the sourc
 
 artifacts('a node gets it before a task comes there, or says why it cannot', async () => {
   nodes = await startNodes(names, ['n4'])
-  const [first, second] = nodes.all as [Node, Node]
   const { sha256, url } = source
+  // The file passes through its carer and through n4, so the node that asks has to be another one.
+  const [carer] = carersOf(sha256, names.map(memberNamed))
+  const [first, second] = [nodes.all[carer === memberNamed('n1') ? 2 : 0]!, nodes.all[1]!]
   const fetch = (wanted: object) =>
     askToFetch(first.cluster, memberNamed('n2'), [{ sha256, destination: 'a', ...wanted }])
   await fetch({}).then(

@@ -89,7 +89,8 @@ direct('a silent link is asked for a sign of life, and kept when one comes', asy
 
 direct('without a sign of life the link is cut, and counted', async () => {
   const { stream, heard, isClosed, dropped, stop } = await silentPartner()
-  const asked = performance.now() + timing.idleCheckMs + 1000
+  // A fraction could be rounded so that the time-out seems not quite over.
+  const asked = Math.ceil(performance.now()) + timing.idleCheckMs + 1000
   stream.checkSilence(asked)
   await until('asked', () => heard.length === 2)
   stream.checkSilence(asked + timing.pingTimeoutMs - 1)
