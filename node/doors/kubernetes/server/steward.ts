@@ -5,11 +5,11 @@
  */
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hashText } from '../../../../protocol/base/hash.ts'
 import { type MemberId, stampAt } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
+import { carersOf } from '../../../artifacts/peers.ts'
 import { withCode } from '../objects/refusals.ts'
 import type { Call } from './call.ts'
 
@@ -42,11 +42,10 @@ export async function throughSteward(call: Call, write: () => unknown): Promise<
   return reply.code(answer.status).type('application/json').send(answer.body)
 }
 
-/** Rendezvous hashing: a member that comes or goes changes only the stewards of its own namespaces. */
+/** A member that comes or goes changes only the stewards of its own namespaces, as with the carers of files. */
 function stewardOf(view: ClusterView, namespace: string): MemberId {
   const alive = view.nodes().flatMap(({ id, state }) => (state === 'alive' ? id : []))
-  const weightOf = (id: MemberId) => hashText(`${namespace} ${id}`)
-  return alive.reduce((best, id) => (weightOf(id) > weightOf(best) ? id : best), view.self)
+  return carersOf(namespace, alive)[0] ?? view.self
 }
 
 async function ask({ backend, request }: Call, steward: MemberId) {
