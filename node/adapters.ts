@@ -12,6 +12,7 @@ import type { Chore } from './base/chore.ts'
 import type { Logger } from './base/logger.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
+import { apiToken } from './identity/cluster-key.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
@@ -31,6 +32,7 @@ import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
+import { Upgrader, type UpgraderInit } from './upgrade/upgrader.ts'
 import { VolumeCopies } from './volumes/copies.ts'
 import { VolumeDirectories } from './volumes/directories.ts'
 import { VolumeSizes } from './volumes/sizes.ts'
@@ -52,7 +54,8 @@ export interface Adapters {
   readonly artifacts: TaskArtifacts
   readonly volumes: VolumeDirectories
   readonly transfers: VolumeTransfers
-  /** What is done about volumes, images and stopped containers now and then. */
+  readonly upgrader: Upgrader
+  /** What is done about volumes, images, stopped containers and versions now and then. */
   readonly diskChores: readonly Chore[]
 }
 
@@ -93,21 +96,28 @@ export function createRuntimes(
 }
 
 export function createDiskParts(
-  { settings, driver, logger }: AdapterInit,
-  around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> & { view(): ClusterView },
-): Pick<Adapters, 'volumes' | 'transfers' | 'diskChores'> {
+  { settings, directory, driver, logger }: AdapterInit,
+  around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> &
+    Pick<UpgraderInit, 'view' | 'isReady' | 'api' | 'onChanged'>,
+): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'diskChores'> {
   const { network, artifacts } = around
   const volumes = new VolumeDirectories(settings.data, artifacts)
   const tell = (event: Event) => driver.tell(event)
   const directories = { directories: volumes, dataDir: settings.data }
   const init = { ...around, ...directories, self: network.self, tell }
+  const upgrader = new Upgrader({
+    ...{ ...around, data: settings.data, isAllowed: settings.upgrades === 'auto', logger },
+    token: apiToken(directory.keyring.keys[0]),
+    fetch: (sha256, source) => artifacts.fetch(sha256, source),
+  })
   const diskChores = [
+    upgrader,
     new VolumeCopies(init),
     new VolumeSizes(init),
     new WorkCare(settings.data, around.view),
     new EngineCare({ ...around, settings, logger }),
   ]
-  return { volumes, transfers: new VolumeTransfers(volumes, network), diskChores }
+  return { volumes, transfers: new VolumeTransfers(volumes, network), upgrader, diskChores }
 }
 
 export function createChecks(

@@ -32,6 +32,8 @@ import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
 import type { TaskAccess } from './task-access.ts'
+import { upgradeRoutes } from './upgrade/routes.ts'
+import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 import { transferRoutes } from './volumes/routes.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
@@ -48,6 +50,7 @@ export interface BackendParts {
   readonly runtimes: Runtimes
   readonly artifacts: TaskArtifacts
   readonly transfers: VolumeTransfers
+  readonly upgrader: Pick<Upgrader, 'unreadableJobs'>
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
@@ -75,6 +78,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     settingsRoute(parts.settings),
     accessRoute(backend, parts.keyring),
     ...joinTokenRoutes(backend, parts.keyring),
+    ...upgradeRoutes(backend, parts.upgrader.unreadableJobs),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
@@ -121,6 +125,7 @@ function createBackend(parts: BackendParts): Backend {
         ...network.refused(),
         ...parts.secrets.troubles(),
         ...parts.names.otherRanges,
+        ...parts.upgrader.unreadableJobs.troubles(),
         clockTrouble(clockAheadMs) ?? [],
       ].flat()
     },

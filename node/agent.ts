@@ -140,10 +140,9 @@ export class Agent {
     const links = { network: this.#network, names: this.#names }
     const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.view() })
     const running = { ...links, runtimes: this.#runtimes, artifacts }
-    const adapters = {
-      ...{ ...running, secrets: this.#secrets },
-      ...createDiskParts(shared, { ...running, view: () => this.view() }),
-    }
+    const own = { view: () => this.view(), isReady: () => this.#isReady, api: () => this.#apiUrl }
+    const around = { ...running, ...own, onChanged: () => this.#reporter.update() }
+    const adapters = { ...running, secrets: this.#secrets, ...createDiskParts(shared, around) }
     this.#adapters = adapters
     this.#performer = this.#createPerformer()
     this.#claim = new IdentityClaim({

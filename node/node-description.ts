@@ -81,6 +81,7 @@ export interface Offer {
   readonly runtimes: NodeBody['runtimes']
   readonly troubles: readonly string[]
   readonly keys: readonly string[]
+  readonly installation?: NodeBody['installation']
 }
 
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
@@ -97,6 +98,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
     version,
+    ...(offer.installation && { installation: offer.installation }),
     awayUntil: null,
   }
 }

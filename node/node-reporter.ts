@@ -12,6 +12,7 @@ import { describeNode } from './node-description.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
+import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 
 const measureIntervalMs = 5000
@@ -27,6 +28,7 @@ export interface NodeReporterInit {
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
   readonly usage: Pick<UsageSampler, 'total'>
   readonly names: Pick<Names, 'troubles'>
+  readonly upgrader: Pick<Upgrader, 'installation' | 'unreadableJobs'>
 }
 
 export class NodeReporter {
@@ -70,14 +72,16 @@ export class NodeReporter {
   }
 
   #describe(): NodeBody {
-    const { settings, network, runtimes, secrets, names } = this.#init
-    const troubles = [runtimes, network, secrets, names].flatMap((each) => each.troubles())
+    const { settings, network, runtimes, secrets, names, upgrader } = this.#init
+    const sources = [runtimes, network, secrets, names, upgrader.unreadableJobs]
+    const troubles = sources.flatMap((each) => each.troubles())
     return describeNode(settings, {
       addresses: network.addresses(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),
       troubles: troubles.slice(0, troublesMax),
       keys: secrets.sealer.accepted,
+      installation: upgrader.installation(),
     })
   }
 

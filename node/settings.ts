@@ -69,6 +69,8 @@ export interface Settings {
   readonly serviceCidr: string
   /** Whether tasks are stopped when the agent is told to stop. */
   readonly onStop: 'stop' | 'keep'
+  /** Whether `starling upgrade` may replace this agent. */
+  readonly upgrades: 'auto' | 'off'
   /** The file for a flight record from the start. */
   readonly record: string | undefined
   /** The configuration of the protocol, which can only be changed in the settings file. */
@@ -146,6 +148,11 @@ export const settingTable = {
     fallback: usualRange.cidr,
   },
   'on-stop': { value: 'stop|keep', help: 'tasks when the agent stops', fallback: 'stop' },
+  upgrades: {
+    value: 'auto|off',
+    help: 'whether `starling upgrade` may replace this agent',
+    fallback: 'auto: if it is installed',
+  },
   record: { value: 'FILE', help: 'write a flight record from the start', fallback: 'none' },
 } satisfies { [name: string]: Setting }
 
@@ -247,6 +254,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),
     serviceCidr: oneOf(given('service-cidr'), cidrs, usualRange.cidr),
     onStop: oneOf(given('on-stop'), ['stop', 'keep'], 'stop'),
+    upgrades: oneOf(given('upgrades'), ['auto', 'off'], 'auto'),
     record: text('record'),
     protocol: protocolConfig(protocol),
   }

@@ -40,6 +40,7 @@ import { viewSlots } from './slot-view.ts'
 import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
 import { explainStrict, unknownVoters } from './strict-view.ts'
 import type { Timekeeper } from './timekeeping/timekeeper.ts'
+import { unreadableJobIds } from './upgrade/unreadable-jobs.ts'
 import { viewVolumes } from './volume-view.ts'
 import { viewWatch } from './watch-view.ts'
 
@@ -86,6 +87,7 @@ export function createView(sources: Sources): ClusterView {
     jobIds: () => inventory.jobIds(),
     job: (id) => inventory.job(id) && jobView(id),
     stoppedJobIds: () => stoppedJobIds(replica),
+    unreadableJobIds: () => unreadableJobIds(replica),
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
     deployments: (id) => {

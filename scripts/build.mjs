@@ -14,6 +14,7 @@ const entries = [
     'node/names/process',
     'node/names/socket-maker',
     'node/runtime/docker/connector',
+    'node/upgrade/watchdog',
   ],
   ...['sim/main', 'sim/cli/seed-worker'],
 ]

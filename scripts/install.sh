@@ -61,7 +61,6 @@ install_program() {
 
 install_single_file() {
   sh "$work/$file" --unpack "/opt/starling/$version"
-  cp "/opt/starling/$version/systemd/starling.service" $unit
   if [ -w /usr/local/bin ]; then commands=/usr/local/bin; else commands=/opt/bin; fi
   mkdir -p $commands
   ln -sf $current/bin/starling $commands/starling

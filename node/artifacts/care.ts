@@ -18,7 +18,7 @@ export interface Cared {
   readonly cluster: Cluster
   /** All jobs, whether they run or wait. */
   jobs(): readonly Naming[]
-  /** The SHA-256 of files that make up copies of volumes. */
+  /** The SHA-256 of files that make up copies of volumes, and of those that an upgrade needs. */
   archives?(): readonly string[]
 }
 

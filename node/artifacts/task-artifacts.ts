@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs'
 import type { FetchFiles } from '../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../protocol/records/job/artifact.ts'
+import { filesOfUpgrade } from '../../protocol/upgrade/progress.ts'
 import { artifactLimits } from '../base/limits.ts'
 import { FilesFailure } from '../files/failure.ts'
 import { filesNeededBy } from '../job-file/needed-files.ts'
@@ -43,11 +44,10 @@ export class TaskArtifacts {
     this.#cluster = cluster
     this.#view = () => links.view()
     const jobs = () => links.view().jobs()
-    const archives = () =>
-      links
-        .view()
-        .volumes()
-        .flatMap((volume) => volume.archives)
+    const archives = () => {
+      const view = links.view()
+      return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]
+    }
     this.#care = new ArtifactCare({ store, cluster, artifacts: this.artifacts, jobs, archives })
   }
 
@@ -89,8 +89,9 @@ export class TaskArtifacts {
   }
 
   /** Resolves with the path of the file once this node has it. */
-  async fetch(sha256: string): Promise<string> {
-    return (await this.#get({ sha256, destination: 'archive' }).catch(refuse)).path
+  async fetch(sha256: string, source?: string): Promise<string> {
+    const wanted = { sha256, ...(source && { source }), destination: 'archive', unpack: false }
+    return (await this.#get(wanted).catch(refuse)).path
   }
 
   /** What the runtime has to wait for. */

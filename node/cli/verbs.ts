@@ -43,6 +43,7 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },
+  { verbs: ['upgrade'], load: async () => (await import('./upgrade/upgrade.ts')).addUpgrade },
   { verbs: ['push'], load: async () => (await import('./artifacts/push.ts')).addPush },
   {
     verbs: ['artifacts', 'artifact'],

@@ -8,6 +8,7 @@ import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
+import { upgradeRules } from './upgrade.ts'
 import { variableRules } from './variable.ts'
 import { volumeRules } from './volume.ts'
 
@@ -17,6 +18,7 @@ const rules: Rules<CommandType> = {
   ...batchRules,
   ...nodeRules,
   ...joinTokenRules,
+  ...upgradeRules,
   ...allocationRules,
   ...secretRules,
   ...variableRules,

@@ -3,6 +3,7 @@ import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts
 import type { Issue } from '../base/schema.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Sealed } from '../records/secret.ts'
+import type { UpgradeBody } from '../records/upgrade.ts'
 
 interface Write {
   /** How many nodes must hold the write before it is answered; null for 2, or 1 where no other member is reachable. */
@@ -46,6 +47,7 @@ export type Command =
       readonly member: MemberId
       readonly name: string
     })
+  | (Write & { readonly type: 'set-upgrade'; readonly upgrade: UpgradeBody })
   /** All of it is written, or nothing. Each step is decided by what was there before any of them. */
   | (Write & {
       readonly type: 'write-together'

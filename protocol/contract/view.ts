@@ -51,6 +51,8 @@ export interface ClusterView {
   job(id: JobId): JobView | undefined
   /** Jobs that somebody has stopped, while they are kept. Sorted. */
   stoppedJobIds(): JobId[]
+  /** A later version has written fields into these jobs that this one does not know. It looks at all keys. */
+  unreadableJobIds(): JobId[]
   /** Undefined if nobody has stopped a job with this id, or if it is forgotten. */
   stoppedJob(id: JobId): StoppedJobView | undefined
   /** The member that decides about the job now. */

@@ -37,6 +37,7 @@ import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
+import { upgradeSchema } from './upgrade.ts'
 import { variableSchema } from './variable.ts'
 import { moveVolumeTimes, volumeSchema } from './volume.ts'
 import { votersSchema } from './voters.ts'
@@ -151,6 +152,8 @@ export const kinds = {
   joinToken: recordKind('join-token/<token>', { writer: 'people', body: joinTokenSchema }),
   /** The member has got the cluster's key for the token. */
   admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
+  /** Somebody wants all agents to have this version. There is one such record. */
+  upgrade: recordKind('upgrade/<cluster>', { writer: 'people', body: upgradeSchema }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

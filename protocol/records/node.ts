@@ -17,6 +17,7 @@ import {
 import type { Resources } from './job/resources.ts'
 import { resourcesSchema } from './job/resources.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import { type Installation, installationSchema } from './upgrade.ts'
 
 export interface NodeBody {
   /** The operator chooses it. Nothing makes sure that it is unique. */
@@ -38,6 +39,8 @@ export interface NodeBody {
   /** Where it has the addresses of services. Left out if it is the usual range (discovery/address-range.ts). */
   readonly serviceCidr?: string | undefined
   readonly version: string
+  /** This is left out if the agent cannot replace itself with another version. */
+  readonly installation?: Installation | undefined
   /** How far the clock of the machine is ahead of the cluster's time. Left out while it is right. */
   readonly clockAheadMs?: Millis | undefined
   /**
@@ -62,6 +65,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),
     version: text({ max: 256 }),
+    installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     awayUntil: nullable(natural),
     isLeaving: optional(boolean()),

@@ -58,6 +58,7 @@ settings('with nothing given, the defaults', () => {
     names: 'auto',
     serviceCidr: '10.96.0.0/12',
     onStop: 'stop',
+    upgrades: 'auto',
     record: undefined,
     protocol: defaultConfig,
   })

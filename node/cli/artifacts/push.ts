@@ -39,7 +39,7 @@ export function addPush(program: Command): void {
     })
 }
 
-async function pushFile(
+export async function pushFile(
   client: Client,
   file: string,
   { copies }: PushOptions,
@@ -72,7 +72,7 @@ export async function pushImage(client: Client, name: string, options: PushOptio
   }
 }
 
-async function digestOf(file: string): Promise<string> {
+export async function digestOf(file: string): Promise<string> {
   const hash = createHash('sha256')
   await pipeline(createReadStream(file), hash).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EISDIR')

@@ -97,7 +97,10 @@ function returningUntil(facts: MemberStatusFacts): Millis {
 export interface MemberStatusSources {
   readonly context: Pick<PlacementContext, 'stateOf' | 'incarnationOf' | 'read'>
   readonly inventory: Pick<Inventory, 'node'>
-  readonly config: Pick<Config, 'lostGraceMs' | 'lostForGoodMs' | 'unknownMemberMs' | 'leaseMs'>
+  readonly config: Pick<
+    Config,
+    'lostGraceMs' | 'lostForGoodMs' | 'unknownMemberMs' | 'leaseMs' | 'awayMs'
+  >
   readonly absences: Absences
   readonly now: Millis
 }
@@ -123,7 +126,10 @@ export function statusesFor(
     if (held !== undefined) return held
     const state = context.stateOf(member)
     const missingSince = absences.sinceOf(member, state, now)
-    const awayUntil = inventory.node(member)?.awayUntil ?? null
+    const node = inventory.node(member)
+    // An agent that is tried may crash without a word. The one before it comes back then, and finds the tasks.
+    const isTried = node?.installation?.attempt?.state === 'trying'
+    const awayUntil = isTried ? missingSince + config.awayMs : (node?.awayUntil ?? null)
     const record = isPresent(state) ? undefined : context.read(kinds.node.key(member))
     const writtenAt = record === undefined ? null : millisOf(record.stamp)
     const life = record === undefined ? 0 : epochOf(record.counter)

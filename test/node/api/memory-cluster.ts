@@ -78,6 +78,7 @@ export class MemoryCluster {
     if ('volume' in command) return this.#written(command.volume, null)
     if ('id' in command || command.type === 'set-variables' || command.type === 'write-together')
       return this.#written(command.type, null)
+    if (command.type === 'set-upgrade') return this.#written(command.upgrade.id, null)
     if (command.type === 'forget-node') return this.#written(command.member, null)
     switch (command.type) {
       case 'submit-job':

@@ -1,0 +1,155 @@
+/** `upgrade` takes the agents of the cluster to a version, and shows how far they are. */
+import { type Command, InvalidArgumentError } from 'commander'
+import { check } from '../../../protocol/base/schema.ts'
+import { releaseVersion } from '../../../protocol/records/upgrade.ts'
+import type { UpgradeStatus } from '../../upgrade/status.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { isConfirmed } from '../confirm.ts'
+import { CommandFailure } from '../failure.ts'
+import { stateCell } from '../text/colour.ts'
+import { duration, table } from '../text/table.ts'
+import { named, waitFor } from '../wait.ts'
+import { pushRelease, readRelease } from './release.ts'
+
+const path = '/v1/upgrade'
+
+interface Options extends CommonOptions {
+  readonly from?: string
+  readonly canary?: string
+  readonly canaryOnly?: boolean
+  readonly parallel?: number
+  readonly watch?: string
+  readonly timeout?: string
+  readonly dryRun?: boolean
+  readonly detach?: boolean
+  readonly yes?: boolean
+  readonly cancel?: boolean
+  readonly wait?: boolean
+}
+
+export function addUpgrade(program: Command): void {
+  reading(program, 'upgrade [version]', 'Take all agents to a version, or show how far they are')
+    .option(
+      '--from <DIR|URL>',
+      'where the release is; not needed for a version that the nodes have',
+    )
+    .option('--canary <node>', 'the node that tries it first (default: one with few tasks)')
+    .option('--canary-only', 'leave the other nodes as they are')
+    .option('--watch <duration>', 'how long the canary has to be well (default: 1m)')
+    .option('--parallel <count>', 'nodes at a time after the canary (default: 1)', readNumber)
+    .option('--timeout <duration>', 'how long a new agent may take to start (default: 20s)')
+    .option('--dry-run', 'only show the plan')
+    .option('--detach', 'do not wait for the end')
+    .option('-y, --yes', 'begin without asking first')
+    .option('--wait', 'without a version: wait for the end of the upgrade that is under way')
+    .option('--cancel', 'let no further node begin')
+    .action((version: string | undefined, options: Options, command: Command) => {
+      const client = clientOf(options, command)
+      if (options.cancel) return cancel(client, options)
+      if (version !== undefined) return begin(client, readVersion(version), options)
+      if (options.from !== undefined)
+        throw new InvalidArgumentError('name the version: starling upgrade VERSION --from …')
+      return options.wait ? follow(client, options) : look(client, options)
+    })
+}
+
+function readVersion(given: string): string {
+  const version = given.replace(/^v/, '')
+  if (check(releaseVersion, version).ok) return version
+  throw new InvalidArgumentError(
+    `${given} is no version such as 1.2.3. A package is upgraded by \`starling install NAME --upgrade\``,
+  )
+}
+
+async function look(client: Client, options: Options): Promise<void> {
+  show(await client.get<UpgradeStatus>(path), options)
+}
+
+async function cancel(client: Client, options: Options): Promise<void> {
+  show((await client.ask({ method: 'DELETE', path })).body as UpgradeStatus, options)
+}
+
+async function begin(client: Client, version: string, options: Options): Promise<void> {
+  const { from, canary, canaryOnly, parallel, watch, timeout } = options
+  const isUrl = /^https?:\/\//.test(from ?? '')
+  const local = from === undefined || isUrl ? [] : await readRelease(from, version)
+  const wish = { version, canary, canaryOnly, parallel, watch, timeout, ...(isUrl && { from }) }
+  const post = async (some: typeof local, dryRun: boolean) => {
+    const files = Object.fromEntries(some.map(({ arch, sha256 }) => [arch, { sha256 }]))
+    const body = { ...wish, files, dryRun }
+    return (await client.ask({ method: 'POST', path, body })).body as UpgradeStatus
+  }
+  const plan = await post(local, true)
+  if (options.json && (options.dryRun || plan.upgrade === null)) return printJson(plan)
+  if (plan.upgrade === null) return print(`all nodes that are here have ${version}\n`)
+  if (options.dryRun) return print(planText(plan))
+  if (options.yes) process.stderr.write(planText(plan))
+  else if (!(await isConfirmed(planText(plan), 'Begin?'))) return
+  const needed = local.filter(({ arch }) => plan.nodes.some((node) => node.arch === arch))
+  await pushRelease(client, needed)
+  const begun = await post(needed, false)
+  if (options.detach) show(begun, options)
+  else await follow(client, options)
+}
+
+function planText({ upgrade, nodes }: UpgradeStatus): string {
+  const { version, parallel, watchMs } = upgrade!
+  const canary = nodes.find(({ isCanary }) => isCanary)!
+  const others = nodes.filter(({ step, isCanary }) => step === 'waiting' && !isCanary)
+  const left = nodes.filter(({ step }) => step === 'manual' || step === 'down')
+  const lines = [
+    `${canary.name} goes from ${canary.version} to ${version} first, and back unless it is well for ${duration(watchMs)}.`,
+    ...(others.length > 0 ? [`Then ${parallel} at a time: ${named(others.map(nameOf))}.`] : []),
+    ...[...Map.groupBy(left, ({ reason }) => reason)].map(
+      ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,
+    ),
+    'Tasks go on. The API of each agent is away for a few seconds.',
+  ]
+  return `${lines.join('\n')}\n`
+}
+
+const nameOf = ({ name }: { readonly name: string }) => name
+
+/** Fails unless the upgrade is complete. The agent that is asked is replaced too, and is waited for then. */
+async function follow(client: Client, options: Options): Promise<void> {
+  const look = async () => {
+    const status = await client.get<UpgradeStatus>(path)
+    if (status.upgrade === null) throw new CommandFailure('there is no upgrade')
+    const isBusy = status.nodes.some(({ step }) => step === 'trying')
+    const { state, summary: text } = status.upgrade
+    return { text, isDone: state !== 'running' && (state === 'failed' || !isBusy), status }
+  }
+  const goesOn = 'the upgrade goes on: `starling upgrade` shows it, and --cancel ends it'
+  const never = () => new CommandFailure(goesOn)
+  const { status } = await waitFor(look, Number.POSITIVE_INFINITY, never, goesOn)
+  const { state, version } = status.upgrade!
+  if (options.json) printJson(status)
+  else print(nodeTable(status))
+  if (state === 'complete') return
+  throw new CommandFailure(`the upgrade to ${version} has not reached all nodes`, nextSteps(status))
+}
+
+function nextSteps({ upgrade, nodes }: UpgradeStatus): string[] {
+  const failure = nodes.find(({ step }) => step === 'failed')
+  const isMixed = nodes.some(({ step }) => step === 'done')
+  const old = (failure ?? nodes.find(({ step }) => step !== 'done'))?.version
+  return [
+    ...(failure ? [`\`journalctl -u starling\` on ${failure.name} has the log`] : []),
+    `\`starling upgrade ${upgrade!.version} --from …\` tries the remaining nodes again`,
+    ...(isMixed ? [`\`starling upgrade ${old}\` takes the others back`] : []),
+  ]
+}
+
+function show(status: UpgradeStatus, { json }: Options): void {
+  if (json) printJson(status)
+  else print(`${status.upgrade?.summary ?? 'there has been no upgrade'}\n\n${nodeTable(status)}`)
+}
+
+function nodeTable({ nodes }: UpgradeStatus): string {
+  const rows = nodes.map(({ name, version, step, reason, arch, isCanary }) => [
+    ...[name, version || '-', stateCell(step ?? '-')],
+    reason ?? (arch === undefined ? 'cannot replace its agent' : isCanary ? 'canary' : ''),
+  ])
+  return table(['NODE', 'VERSION', 'STEP', 'NOTE'], rows)
+}
