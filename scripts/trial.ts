@@ -10,6 +10,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { tryUpgrade } from './trials/upgrade/trial.ts'
 
 const trials = {
   kafka: () => tryPackage('kafka'),
@@ -20,6 +21,7 @@ const trials = {
   image: tryImage,
   join: tryJoin,
   install: tryInstall,
+  upgrade: tryUpgrade,
   clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
@@ -43,6 +45,8 @@ join: thirty machines, or as many as $MACHINES says, join by a loop over the lin
 install: a release is made and linted. Its files are installed, upgraded and removed in fresh Debian machines, one of
   them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names. $ONLY
   selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
+upgrade: four machines under load go from an earlier commit ($BEFORE) to this one and to a made-up next one, and back.
+  It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and nfpm.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.

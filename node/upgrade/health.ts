@@ -2,13 +2,16 @@
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Cluster } from '../api/cluster.ts'
+import type { Node } from '../api/nodes.ts'
 
 type Task = Pick<Allocation['tasks'][number], 'name' | 'restarts' | 'pid' | 'containerId' | 'role'>
 
 /** An agent of any version has to tell this much, or nobody can upgrade to it. */
 export interface Sight {
   readonly cluster: Pick<Cluster, 'members' | 'storageFailed' | 'servicePath'>
-  readonly runtimes: readonly string[]
+  readonly node: Pick<Node, 'runtimes' | 'address' | 'addresses'>
+  /** These are the names of the nodes that have the new version and are down. */
+  readonly downWithVersion: readonly string[]
   readonly unreadableJobs: readonly string[]
   readonly allocations: readonly (Pick<Allocation, 'id' | 'job' | 'slot' | 'state' | 'healthy'> & {
     readonly tasks: readonly Task[]
@@ -79,9 +82,14 @@ function lostAbilities(before: Sight, now: Sight): string[] {
   const othersOf = ({ cluster: { members } }: Sight) => members.alive + members.suspect - 1
   const [knew, knows] = [othersOf(before), othersOf(now)]
   const hasAddresses = ({ cluster }: Sight) => cluster.servicePath !== 'host-ports'
-  const lost = before.runtimes.filter((runtime) => !now.runtimes.includes(runtime))
+  const lost = before.node.runtimes.filter((runtime) => !now.node.runtimes.includes(runtime))
+  // A version may get on with the old one, and not with itself.
+  const missed = now.downWithVersion.filter((name) => !before.downWithVersion.includes(name))
+  const [address = ''] = before.node.addresses
   const faults: [boolean, string][] = [
     [2 * knows < knew, `it reached only ${knows} of the ${knew} other nodes`],
+    [missed.length > 0, `it did not reach ${missed.join(', ')}, which has the same version`],
+    [!now.node.addresses.includes(address), `others could not reach it at ${before.node.address}`],
     [now.cluster.storageFailed, 'it could not write to its disk'],
     [hasAddresses(before) && !hasAddresses(now), 'it did not serve the addresses of services'],
     [lost.length > 0, `it lacked the runtime ${lost.join(' and ')}`],

@@ -59,17 +59,27 @@ export function service(home: string, words: readonly string[], timeoutMs?: numb
 /** A slow disk unpacks 150 MB in a minute. */
 const runMs = 300_000
 
-/** Resolves with what the command prints. Rejects with the last line of its complaint. */
+/** Resolves with what the command prints. Rejects with the gist of its complaint. */
 export function run(command: readonly string[], timeout = runMs): Promise<string> {
   const [program, ...words] = withoutOurFiles(command)
   const options = { cwd: '/', env: { PATH: process.env.PATH ?? defaultPath }, timeout }
   return new Promise((resolve, reject) => {
     execFile(program, words, { ...options, killSignal: 'SIGKILL' }, (error, printed, complaint) => {
       if (error === null) return resolve(printed.trim())
-      const lines = complaint.trim().split('\n')
-      const said = lines.find((line) => line.includes('No space left')) ?? lines.at(-1)
-      const ended = said || `it ended with ${error.signal ?? error.code}`
+      const ended = gistOf(complaint) || `it ended with ${error.signal ?? error.code}`
       reject(new Error(error.killed ? `it took more than ${timeout / 1000} s` : ended))
     })
   })
+}
+
+/** Programs often end with a line that says little, such as the version of Node.js or that tar gives up. */
+export function gistOf(complaint: string): string {
+  const lines = complaint
+    .split('\n')
+    .filter((line) => !/^(\s|$|\{"level":"(info|warn)")/.test(line))
+  const telling = lines.find((line) =>
+    /No space left|^\w*error\b|"level":"(error|fatal)"/i.test(line),
+  )
+  const line = telling ?? lines.at(-1) ?? ''
+  return /"(?:message|msg)":"((?:[^"\\]|\\.)*)"/.exec(line)?.[1] ?? line.replace(/^error: /, '')
 }

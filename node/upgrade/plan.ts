@@ -45,7 +45,9 @@ export const wishSchema = object({
 
 export type Wish = Infer<typeof wishSchema>
 
-type Planned = Pick<NodeView, 'id' | 'state' | 'body' | 'instances'>
+type Planned = Pick<NodeView, 'id' | 'state' | 'body' | 'instances'> & {
+  readonly isStrict?: boolean
+}
 
 /** Returns undefined if all nodes that are here have the version. Throws a problem that says what to do. */
 export function planUpgrade(
@@ -72,9 +74,14 @@ export function planUpgrade(
 
 const byHand = `${manualReason}. Restart it with the new version, or run the install.sh of the new release there`
 
-/** A canary without tasks would not show whether they go on, and one with many would put many at risk. */
+/**
+ * A canary without tasks would not show whether they go on, and one with many would put many at risk. The task of a
+ * strict slot ends if its agent is cut off for 15 s, so a node with one comes last.
+ */
 function bestCanary(nodes: readonly Planned[]): Planned {
-  const risk = ({ instances }: Planned) => instances || Number.MAX_SAFE_INTEGER
+  const many = 1_000_000
+  const risk = ({ instances, isStrict }: Planned) =>
+    isStrict ? 2 * many + instances : instances || many
   return nodes.reduce((best, node) => (risk(node) < risk(best) ? node : best))
 }
 

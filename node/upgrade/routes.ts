@@ -1,5 +1,7 @@
 /** These routes begin, show and cancel an upgrade of the cluster's agents. */
 import { randomBytes } from 'node:crypto'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isStrict } from '../../protocol/placement/job/strict.ts'
 import type { ReleaseFiles, UpgradeBody } from '../../protocol/records/upgrade.ts'
 import { progressOf, upgradeIn } from '../../protocol/upgrade/progress.ts'
 import type { Backend } from '../api/backend.ts'
@@ -58,7 +60,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
 async function begin(backend: Source, wish: Wish): Promise<UpgradeBody | undefined> {
   const files = wish.from === undefined ? wish.files : await filesAt(wish.from, wish.version)
   const view = backend.view()
-  const [nodes, now, last] = [view.nodes(), view.time(), upgradeIn(view)]
+  const [nodes, now, last] = [nodesIn(view), view.time(), upgradeIn(view)]
   const progress = last && progressOf(last, nodes, now)
   // An upgrade that waits for a node that is down is begun again, to go on without that node.
   if (last && progress?.state === 'running' && progress.missed.length === 0) {
@@ -69,6 +71,13 @@ async function begin(backend: Source, wish: Wish): Promise<UpgradeBody | undefin
   const id = randomBytes(4).toString('hex')
   const upgrade = planUpgrade({ ...wish, files, canary }, nodes, { id, now })
   return upgrade === undefined || wish.dryRun ? upgrade : await write(backend, upgrade)
+}
+
+function nodesIn(view: ClusterView) {
+  const jobs = view.jobs().filter(({ activeSpec }) => isStrict(activeSpec))
+  const running = jobs.flatMap(({ id }) => view.allocations({ job: id }))
+  const hosts = new Set(running.flatMap(({ state, member }) => (state === 'running' ? member : [])))
+  return view.nodes().map((node) => ({ ...node, isStrict: hosts.has(node.id) }))
 }
 
 async function write(backend: Source, upgrade: UpgradeBody): Promise<UpgradeBody> {

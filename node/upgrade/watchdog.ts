@@ -98,10 +98,13 @@ async function look(): Promise<Sight> {
 
 async function ask(): Promise<Sight> {
   const cluster = await client.get<Cluster>('/v1/cluster')
-  const { runtimes } = await client.get<Node>(`/v1/nodes/${cluster.self}`)
+  const node = await client.get<Node>(`/v1/nodes/${cluster.self}`)
   const allocations = await client.list<Allocation>('/v1/allocations', { node: cluster.self })
   const { unreadableJobs } = await client.get<UpgradeStatus>('/v1/upgrade')
-  return { cluster, runtimes, allocations, unreadableJobs }
+  const down = await client.list<Node>('/v1/nodes', { state: 'down' })
+  const isMissed = ({ version, awayUntil }: Node) => version === brief.version && !awayUntil
+  const downWithVersion = down.filter(isMissed).map(({ name }) => name)
+  return { cluster, node, allocations, unreadableJobs, downWithVersion }
 }
 
 /** Resolves with the words that tell the operator what runs now. */

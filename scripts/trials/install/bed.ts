@@ -31,6 +31,11 @@ export function prepare(): void {
   }
   for (const name of ['stories.sh', 'web.yaml'])
     cpSync(join(import.meta.dirname, name), join(files, name))
+  prepareRoot()
+}
+
+export function prepareRoot(): void {
+  mkdirSync(files, { recursive: true })
   if (existsSync(join(home, 'debian.tar'))) return
   const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,busybox,python3'
   shell(`mmdebstrap --quiet --variant=minbase --include=${packages} bookworm draft.tar`, home)
@@ -55,7 +60,10 @@ export function freshRoot(directory: string, name: string): string {
 }
 
 /** Boots the containers `m1`, `m2` and so on in one network, with the addresses 10.66.0.1, 10.66.0.2 and so on. */
-export async function withMachines(count: number, use: (directory: string) => void): Promise<void> {
+export async function withMachines(
+  count: number,
+  use: (directory: string) => void | Promise<void>,
+): Promise<void> {
   const bed = new NetBed(count)
   await inDirectory(async (directory) => {
     const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`))
@@ -69,7 +77,7 @@ export async function withMachines(count: number, use: (directory: string) => vo
       /running|degraded/.test(systemctl(path, 'is-system-running'))
     try {
       await until(() => roots.every(hasBooted), 'the machines have booted', 120_000)
-      use(directory)
+      await use(directory)
     } finally {
       for (const path of roots) systemctl(path, 'poweroff')
       await Promise.all(ends)
