@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { ask, pathOf } from '../data/client.ts'
 import { Action } from '../parts/action.tsx'
-import { NameField } from './name-field.tsx'
+import { TextField } from '../parts/text-field.tsx'
 
 export function SecretForm({ onSet }: { onSet: () => void }) {
   const [name, setName] = useState('')
@@ -17,7 +17,7 @@ export function SecretForm({ onSet }: { onSet: () => void }) {
   }
   return (
     <form class="set-secret" onSubmit={(event) => event.preventDefault()}>
-      <NameField label="Name" example="shop/db" value={name} onChange={setName} />
+      <TextField label="Name" example="shop/db" value={name} onChange={setName} />
       <label>
         Value
         <input

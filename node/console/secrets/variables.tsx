@@ -6,7 +6,7 @@ import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'
-import { NameField } from './name-field.tsx'
+import { TextField } from '../parts/text-field.tsx'
 
 const variables = live(() => list<Variable>('/v1/variables'), {
   on: ['variable-changed', 'job-changed'],
@@ -58,7 +58,7 @@ function VariableForm() {
   const wanted = name.trim()
   return (
     <form class="set-secret" onSubmit={(event) => event.preventDefault()}>
-      <NameField label="Variable" example="shop/limit" value={name} onChange={setName} />
+      <TextField label="Variable" example="shop/limit" value={name} onChange={setName} />
       <label>
         Text
         <input value={value} onInput={({ currentTarget }) => setValue(currentTarget.value)} />

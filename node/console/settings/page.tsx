@@ -6,6 +6,7 @@ import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { type Theme, theme, themes } from '../data/theme.ts'
 import { Opening, Section } from '../parts/section.tsx'
+import { Upgrade } from './upgrade.tsx'
 import './settings.css'
 
 const settings = live(() => ask<{ items: ShownSetting[] }>('/v1/settings'), { everyMs: 60_000 })
@@ -32,6 +33,7 @@ export function SettingsPage() {
             </dd>
           </dl>
         </Section>
+        <Upgrade />
         <Section title="This agent">
           <dl class="settings">
             {shown.map(({ name, value, help }) => (

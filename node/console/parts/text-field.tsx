@@ -1,12 +1,12 @@
-/** A field for the name of a secret or a variable, whose folder is a part of it. */
-export interface NameFieldProps {
+/** A field with a label, for a short text such as a name. */
+export interface TextFieldProps {
   label: string
   example: string
   value: string
   onChange: (value: string) => void
 }
 
-export function NameField({ label, example, value, onChange }: NameFieldProps) {
+export function TextField({ label, example, value, onChange }: TextFieldProps) {
   return (
     <label>
       {label}
