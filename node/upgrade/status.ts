@@ -62,7 +62,9 @@ export function statusOf(
 ): Omit<UpgradeStatus, 'unreadableJobs'> {
   const progress = upgrade && progressOf(upgrade, all, now)
   const isShown = (node: UpgradeNode) =>
-    node.state !== 'left' || progress?.steps.get(node.id) === 'failed'
+    node.state !== 'left' ||
+    progress?.missed.includes(node.id) ||
+    progress?.steps.get(node.id) === 'failed'
   const nodes = all.filter(isShown).map((node) => show(node, upgrade, progress))
   if (upgrade === undefined || progress === undefined) return { upgrade: null, nodes }
   const { id, version, parallel, watchMs, begunAt } = upgrade

@@ -63,13 +63,16 @@ export function progressOf(
   const found = new Map(nodes.map((node) => [node.id, stepOf(upgrade, node)]))
   const at = (...wanted: Step[]) => nodes.filter(({ id }) => wanted.includes(found.get(id)!))
   const upgraded = at('done').filter((node) => attemptOf(upgrade, node) !== undefined)
-  const hasPassed = upgraded.length > 0 || found.get(upgrade.canary) === 'done'
-  const canary = hasPassed ? [] : at('down').filter(({ id }) => id === upgrade.canary)
+  const isAnyWell = nodes.some((node) => attemptOf(upgrade, node)?.state === 'well')
+  const hasPassed = isAnyWell || found.get(upgrade.canary) === 'done'
+  const canary = found.get(upgrade.canary) ?? 'skipped'
+  const lacksCanary = !hasPassed && ['down', 'manual', 'skipped'].includes(canary)
   // A node that goes down with the new version may be the first of many.
-  const missed = [...canary, ...at('fetching', 'trying'), ...upgraded].filter(isMissing)
+  const gone = idsOf([...at('fetching', 'trying'), ...upgraded].filter(isMissing))
+  const missed = lacksCanary ? [upgrade.canary] : gone
   const busy = nodes.filter((node) => isBusy(upgrade, node))
   const waiting = at('waiting').filter(({ id }) => hasPassed || id === upgrade.canary)
-  const isOver = at('waiting', 'fetching', 'trying').length === 0 && canary.length === 0
+  const isOver = at('waiting', 'fetching', 'trying').length === 0 && !lacksCanary
   const ending = endingOf(upgrade, at('failed').length > 0, now)
   const room = ending === undefined && missed.length === 0 ? upgrade.parallel - busy.length : 0
   const free = idsOf(waiting.filter((node) => !busy.includes(node)))
@@ -77,7 +80,7 @@ export function progressOf(
     state: isOver && (ending ?? 'expired') === 'expired' ? 'complete' : (ending ?? 'running'),
     steps: found,
     next: free.slice(0, Math.max(0, room)),
-    missed: idsOf(missed),
+    missed,
   }
 }
 

@@ -89,7 +89,7 @@ function expectNewRecords(bed: UpgradeBed): void {
 
 async function backFromNext(bed: UpgradeBed): Promise<void> {
   const job = (fields: string) =>
-    `echo '{ id: new, count: 0, ${fields} tasks: [{ name: a, process: { command: [x] } }] }' | starling run -`
+    `echo '{ id: new, count: 0, ${fields} tasks: [{ name: a, process: { command: [x] } }] }' | starling run -y -`
   bed.on(1, job('budget: 1,'))
   expectFailure(bed, upgrade('1.0.0'), /could not read the jobs new.*the node went back/)
   await bed.agree(all('1.1.0'))
