@@ -25,8 +25,9 @@ prints() { said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
 refuses() { ! said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]]; }
 
 # Prints all that an installation could leave behind. The logs and the records of apt and systemd are not among it.
+# The private directories that systemd makes for its own services have other names at each boot.
 inventory() {
-  find / /run /dev/shm /sys/fs/cgroup -xdev -printf '%p\n' |
+  find / /run /dev/shm /sys/fs/cgroup -xdev -name 'systemd-private-*' -prune -o -print |
     grep -vE '^/(trial|var/(log|cache/apt)|var/lib/(apt|dpkg/[^/]*-old|systemd)|run/(systemd|log|udev|agetty.reload)|sys/fs/cgroup/.*\.[a-z_]+)(/|$)' | sort -u
   cat /etc/passwd /etc/group
   ip -brief link
@@ -134,9 +135,11 @@ story_unprivileged() {
 # The virtual machine runs this at each of its two boots.
 story_reboot() {
   patience=900
-  if [ ! -e address ]; then before_reboot; else after_reboot; fi
+  if [ ! -e before ]; then before_reboot; else after_reboot; fi
 }
 before_reboot() {
+  systemctl is-system-running --wait
+  inventory >before
   sh 0.0.1/install.sh
   # In the emulator an agent needs more than the 30 s to start after which the guard of a singleton kills its task.
   sed -i /singleton/d web.yaml
@@ -149,7 +152,7 @@ after_reboot() {
   systemctl daemon-reload
   check 'the task has its limit, in cgroup v2' prints '^33554432$' cat "/sys/fs/cgroup$(cut -d: -f3 "/proc/$(web pid)/cgroup")/memory.max"
   check 'a task that takes too much is killed' refuses memory batch --id greedy --memory 16 -- tail /dev/zero
-  sh 0.0.1/install.sh --uninstall
+  patience=120 uninstall
   echo 'ok   the story has ended'
   systemctl poweroff
 }
