@@ -79,7 +79,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },
   {
     verbs: ['backup', 'restore'],
-    load: async () => (await import('./stored/backup.ts')).addBackup,
+    load: async () => (await import('./backup/verbs.ts')).addBackup,
   },
   { verbs: ['snapshot'], load: async () => (await import('./snapshot.ts')).addSnapshot },
 ]

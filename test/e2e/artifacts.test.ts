@@ -86,6 +86,27 @@ artifacts('a task on any node finds a file that somebody has pushed', async () =
   await says(agent(0), 'logs reader', /pushed/)
 })
 
+artifacts('a backup brings a job back together with its pushed file', async () => {
+  const [file, backup] = [join(cluster.directory, 'data'), join(cluster.directory, 'backup.tar')]
+  writeFileSync(file, `${'-'.repeat(2 ** 20)}\nsaved\n`)
+  const { sha256 } = JSON.parse(await said(agent(1), `push ${file} --json`))
+  const words = ['tail', '-n1', 'data']
+  await said(agent(1), 'run -', job('saved', 'batch', words, { sha256, destination: 'data' }))
+  const never = { sha256: 'b'.repeat(64), destination: 'data' }
+  await said(agent(1), 'run -', job('lacking', 'batch', words, never))
+  const { code, err } = await starling(agent(1), `backup ${backup}`)
+  assert.is(code, 1)
+  assert.match(err, /lacks files that jobs need\s+job lacking: no node has the file [^\n]*\n$/)
+
+  await said(agent(1), 'stop saved lacking --wait')
+  await said(agent(1), `artifact delete ${sha256}`)
+  writeFileSync(file, readFileSync(backup).subarray(0, 2 ** 19))
+  assert.match((await starling(agent(1), `restore ${file} --batches`)).err, /no whole backup/)
+  assert.is(await said(agent(1), `restore ${backup} saved --batches`), 'restored: 1 job\n')
+  await says(agent(1), 'artifacts', new RegExp(`^${sha256.slice(0, 12)} .* saved$`, 'm'))
+  assert.match(await said(agent(1), `restore ${backup} saved --batches`), /^restored: nothing/)
+})
+
 artifacts('a wrong checksum is what the job waits for, and nothing is half there', async () => {
   const wrong = { source: source.url, sha256: 'a'.repeat(64), destination: 'file' }
   await said(agent(0), 'run -', job('wrong', 'service', ['cat', 'file'], wrong))

@@ -4,6 +4,7 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { Command } from 'commander'
 import { isArchiveName } from '../../../protocol/records/job/artifact.ts'
@@ -46,11 +47,20 @@ export async function pushFile(
 ): Promise<KeptArtifact> {
   const sha256 = await digestOf(file)
   const { size } = await stat(file)
+  return await upload(client, { sha256, size, content: createReadStream(file) }, copies)
+}
+
+/** `size` is in bytes. The agent may answer before it has read all of `content`. */
+export async function upload(
+  client: Client,
+  { sha256, size, content }: { sha256: string; size: number; content: Readable },
+  copies?: number,
+): Promise<KeptArtifact> {
   const { body } = await client.ask({
     method: 'PUT',
     path: `/v1/artifacts/${sha256}`,
     query: { w: copies },
-    archive: createReadStream(file),
+    archive: content,
     headers: { 'content-type': 'application/octet-stream', 'content-length': `${size}` },
   })
   return body as KeptArtifact

@@ -16,16 +16,16 @@ export async function tryBackup(machines: readonly Machine[]): Promise<void> {
     `curl -sf ${secrets} -H content-type:application/json -d '${JSON.stringify(secret)}'`,
   )
   await old.type(
-    `cd ${next.home} && starling backup shop.json && cp ~/.starling/cluster.key shop.key`,
+    `cd ${next.home} && starling backup shop.tar && cp ~/.starling/cluster.key shop.key`,
   )
   await old.ended('SIGTERM')
 
   next.start('starling agent --key shop.key --listen 0.0.0.0:4601')
   await next.says(/agent is up/)
-  passed(await next.type('starling restore shop.json'))
+  passed(await next.type('starling restore shop.tar'))
   const hasSecret = async () => /sesame/.test(await next.type('starling logs app').catch(() => ''))
   await until(hasSecret, 'the restored job has its secret', 120_000, 500)
   assert.equal(JSON.parse(await next.type(`curl -sf ${secrets}/k`)).data.a, btoa('b'))
-  assert.match(await next.type('starling restore shop.json'), /^restored: nothing\n/)
+  assert.match(await next.type('starling restore shop.tar'), /^restored: nothing\n/)
   passed('the job runs with its secret, the manifest is back, and a second restore changes nothing')
 }

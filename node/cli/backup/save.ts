@@ -1,0 +1,94 @@
+/** Writes a backup. The files of jobs pass through the agent that is asked, which gets them from whoever has them. */
+import { createHash } from 'node:crypto'
+import { PassThrough } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { type Pack, pack } from 'tar-stream'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { sizeHeader } from '../../artifacts/peers.ts'
+import type { Item } from '../../backup/items.ts'
+import type { Backup } from '../../backup/routes.ts'
+import { printable } from '../../base/printable.ts'
+import { writeWholeFile } from '../../base/whole-file.ts'
+import { writeEntry } from '../../files/pack.ts'
+import { filesNeededBy } from '../../job-file/needed-files.ts'
+import type { Client } from '../client.ts'
+import { CommandFailure, Refusal } from '../failure.ts'
+import { counted, filePrefix, listName } from './contents.ts'
+
+interface NamedFile {
+  readonly kind: 'file'
+  readonly sha256: string
+  readonly job: string
+}
+
+/** A file that cannot be had does not keep the rest from being saved, but the command fails then. */
+export async function save(client: Client, path: string, { downloads = false }): Promise<void> {
+  const backup = await client.get<Backup>('/v1/backup')
+  const files = filesOf(backup.items, downloads)
+  const [archive, bytes] = [pack(), new PassThrough()]
+  const [lacking] = await Promise.all([
+    fill(archive, client, backup, files).catch((error) => {
+      bytes.destroy(error)
+      return []
+    }),
+    pipeline(archive, bytes).catch(() => undefined),
+    writeWholeFile(path, bytes),
+  ]).catch((error) => {
+    bytes.destroy()
+    throw new CommandFailure(`the backup is not written to ${path}: ${error.message}`)
+  })
+  if (lacking.length > 0)
+    throw new CommandFailure(`the backup in ${path} lacks files that jobs need`, lacking)
+  process.stderr.write(
+    `${counted([...backup.items, ...files])} saved in ${path}. It lacks the cluster's key file, which opens ` +
+      'its secrets, and the data in volumes: keep those, too.\n',
+  )
+}
+
+function filesOf(items: readonly Item[], downloads: boolean): NamedFile[] {
+  const jobs = items.filter((item) => item.kind === 'job')
+  const named = jobs.flatMap(({ name, spec }) =>
+    filesNeededBy(spec as JobSpec)
+      .filter(({ source }) => downloads || source === undefined)
+      .map(({ sha256 }) => [sha256, { kind: 'file', sha256, job: name }] as const),
+  )
+  return [...new Map(named).values()]
+}
+
+/** Resolves with a line for each file that the archive lacks. */
+async function fill(archive: Pack, client: Client, backup: Backup, files: readonly NamedFile[]) {
+  const list = Buffer.from(`${JSON.stringify(backup)}\n`)
+  await writeEntry(archive, { name: listName, size: list.length, mode: 0o600 }, [list])
+  const lacking: string[] = []
+  for (const { sha256, job } of files) {
+    const reason = await addFile(archive, client, sha256)
+    if (reason !== undefined) lacking.push(printable(`job ${job}: ${reason}`))
+  }
+  archive.finalize()
+  return lacking
+}
+
+/** Resolves with the reason if the file cannot be had. Rejects if it breaks off, because the archive is spoilt then. */
+async function addFile(archive: Pack, client: Client, sha256: string): Promise<string | undefined> {
+  const path = `/v1/artifacts/${sha256}/fetch`
+  const answer = await client
+    .open({ method: 'POST', path, body: { effort: 'anywhere' } })
+    .catch((error) => (error instanceof Refusal ? error.message : Promise.reject(error)))
+  if (typeof answer === 'string') return answer
+  const size = Number(answer.headers[sizeHeader])
+  if (Number.isNaN(size)) {
+    answer.destroy()
+    return `the file ${sha256} is still being downloaded: try again later`
+  }
+  const hash = createHash('sha256')
+  const content = answer.map((part: Buffer) => {
+    hash.update(part)
+    return part
+  })
+  await writeEntry(archive, { name: filePrefix + sha256, size, mode: 0o600 }, content).catch(() => {
+    answer.destroy()
+    throw new Error(`the file ${sha256} has broken off: try again`)
+  })
+  if (hash.digest('hex') === sha256) return undefined
+  return `this agent's copy of the file ${sha256} is damaged: ask another agent with --api`
+}
