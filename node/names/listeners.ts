@@ -21,7 +21,7 @@ export interface Servers {
   readonly dns: DnsServer
 }
 
-interface Served extends Pick<NameTable, 'services' | 'resolvers'> {
+export interface Served extends Pick<NameTable, 'services' | 'resolvers'> {
   /** Those whose sockets are in the network of the machine. */
   readonly outside?: readonly NamedService[]
 }
@@ -39,7 +39,7 @@ export class Listeners {
     this.#servers = servers
   }
 
-  /** Rejects if a port cannot be listened on. It is tried again with the next table. */
+  /** Rejects if a port cannot be listened on. The next call tries it again. */
   update(table: Served): Promise<void> {
     const change = this.#changes.then(() => this.#follow(wantedFor(table)))
     this.#changes = change.catch(() => undefined)

@@ -6,7 +6,7 @@ import { DatagramProxy } from './datagram-proxy.ts'
 import { DnsServer } from './dns/server.ts'
 import { Feeders } from './feeders.ts'
 import { KernelPath } from './kernel-path.ts'
-import { Listeners, nodePortServices } from './listeners.ts'
+import { Listeners, nodePortServices, type Served } from './listeners.ts'
 import { ServiceProxy } from './proxy.ts'
 import type { Footprint } from './ranges/footprint.ts'
 import { mendRoute } from './service-network.ts'
@@ -32,6 +32,7 @@ export class NamesServer {
   #kernel: KernelPath | undefined
   /** What the agents have told last. Undefined once a successor serves. */
   #table: NameTable | undefined
+  #served: Served | undefined
   readonly #silence = new SilenceWatch({
     connected: async () =>
       new Set([...this.#connections.nodes(), ...((await this.#kernel?.nodes()) ?? [])]),
@@ -93,14 +94,21 @@ export class NamesServer {
     this.#datagrams.endLost()
     this.#endLost(Object.keys(table.nodes))
     this.#dns.update(table)
-    const isReady = this.#listeners.update({ ...called, outside })
     this.#kernel ??= new KernelPath(this.#footprint)
     this.#kernel.update(called)
-    const trouble = await isReady.then(
+    await this.#listen({ ...called, outside })
+  }
+
+  /** A quiet cluster sends no new table, so what has failed is tried again without one. */
+  async #listen(served: Served): Promise<void> {
+    this.#served = served
+    const trouble = await this.#listeners.update(served).then(
       () => undefined,
       (error: Error) => error.message,
     )
-    this.#feeders.tell({ trouble, usesKernel: await this.#kernel.isWorking })
+    const again = () => this.#served === served && this.#table && this.#listen(served)
+    if (trouble !== undefined) setTimeout(again, mendMs)
+    this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
   }
 
   #endLost(nodes: readonly string[]): void {

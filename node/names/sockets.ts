@@ -8,7 +8,8 @@ import { within } from './service-network.ts'
 import type { MadeSocket, WantedSocket } from './socket-maker.ts'
 
 const program = fileURLToPath(new URL('./socket-maker.ts', import.meta.url))
-const timeoutMs = 10_000
+/** A slow machine that is booting may need more than 10 s to start Node.js. */
+const timeoutMs = 30_000
 
 /**
  * Calls `take` with each socket at once, since clients may connect already. Rejects if one of them cannot be made.
