@@ -1,13 +1,14 @@
 #!/bin/sh
 # Installs, upgrades or removes Starling on a machine with systemd. node/install/README.md explains it.
 set -eu
-usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--SETTING VALUE]...
+usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--downgrade] [--SETTING VALUE]...
        sh install.sh --uninstall
 
 --from          where the files of a release are (default: the directory of this script)
 --format        which of them to install (default: deb or rpm where the machine uses them, and otherwise run)
 --unprivileged  run the agent as the user starling, without limits for processes and without addresses for services
 --no-start      start the agent only at the next boot, as in an image of a machine
+--downgrade     install this release also if the machine has a later one
 --SETTING       any option of "starling agent", such as --join; it is written into /etc/starling/agent.yaml
 --uninstall     end all tasks of this machine, and delete the program, its settings and ALL ITS DATA, volumes included'
 config=/etc/starling/agent.yaml
@@ -41,19 +42,29 @@ fetch() {
   esac || fail "cannot get $from/$1; say with --from where the files of a release are"
 }
 
+# For `sort`, a version with a ~ comes before the one without it, as 1.0.0-rc.1 does before 1.0.0.
+is_later() { ! printf '%s\n' "$1" "$2" | tr - '~' | sort -C -V; }
+
 install_program() {
   ending=-linux-$(architecture).$format
   fetch SHA256SUMS
   checksum=$(grep -- "$ending\$" "$work/SHA256SUMS") || fail "the release at $from has no file *$ending"
   file=${checksum##* }
   version=${file#starling-} && version=${version%"$ending"}
-  [ "$(basename "$(readlink $current)")" != "$version" ] || return 0
+  installed=$(basename "$(readlink -e $current)")
+  [ "$installed" != "$version" ] || return 0
+  # After `starling upgrade`, the script of the first release may be run again to change a setting.
+  if [ -z "$downgrade" ] && is_later "$installed" "$version"; then
+    echo "This machine keeps Starling $installed, which is later than $version. With --downgrade it goes back."
+    version=$installed
+    return
+  fi
   fetch "$file"
   (cd "$work" && echo "$checksum" | sha256sum -c >/dev/null 2>&1) || fail "$file does not have the checksum in SHA256SUMS"
   case $format in
     # A new machine often runs its own upgrades, and apt waits for them where dpkg would fail.
-    deb) apt-get -qq -o DPkg::Lock::Timeout=600 -o APT::Sandbox::User=root --allow-downgrades --no-install-recommends \
-      --reinstall install "$work/$file" ;;
+    deb) apt-get -qq -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 -o APT::Sandbox::User=root --allow-downgrades \
+      --no-install-recommends --reinstall install "$work/$file" ;;
     rpm) rpm --upgrade --oldpackage --replacepkgs "$work/$file" ;;
     run) install_single_file ;;
   esac
@@ -110,10 +121,11 @@ print_hints() {
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
   echo 'Let the other machines, and nobody else, reach 4601/tcp and 20000-29999/tcp and udp, unless you set other ports.'
-  if has ufw; then echo '  ufw allow from THEIR_NETWORK'; fi
+  if has ufw; then echo '  ufw allow from THEIR_NETWORK && ufw allow in on docker0'; fi
   if has firewall-cmd; then
     echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
   fi
+  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. node/install/operating.md has rules against that.'; fi
 }
 
 install_all() {
@@ -158,11 +170,12 @@ umask 022
 work=$(mktemp -d) follower=''
 trap 'rm -rf "$work"; [ -z "$follower" ] || kill "$follower"' EXIT
 trap 'exit 1' INT TERM
-from=$(dirname "$0") format=$(usual_format) unprivileged='' no_start=''
+from=$(dirname "$0") format=$(usual_format) unprivileged='' no_start='' downgrade=''
 while [ $# -gt 0 ]; do
   case $1 in
     --unprivileged) unprivileged=yes && shift && continue ;;
     --no-start) no_start=yes && shift && continue ;;
+    --downgrade) downgrade=yes && shift && continue ;;
     --data | --config | --on-stop) fail "the unit sets $1; node/install/README.md says what to do instead" ;;
     --*=* | --uninstall | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
   esac

@@ -45,9 +45,12 @@ async function create(client: Client, { ttl, uses, json }: JoinOptions): Promise
   const machines = uses === 1 ? 'one machine' : `${uses} machines`
   process.stderr.write(
     `The line admits ${machines} until ${zonedTime(made.expiresAt)}, so keep it secret. ` +
-      `\`starling join-tokens revoke ${made.id}\` ends that.\n${isLocal ? onlyHere : ''}`,
+      `\`starling join-tokens revoke ${made.id}\` ends that.\n${isLocal ? onlyHere : asService}`,
   )
 }
+
+const asService =
+  'For an agent that starts with its machine, write `sh install.sh` in the place of `starling agent`.\n'
 
 const onlyHere =
   'This agent listens on loopback, so the line works only on this machine, with a --name, --data, --api and --listen ' +

@@ -1,4 +1,4 @@
-/** Reads a backup, and gives the cluster first its files and then its items, so that no task starts without its files. */
+/** Reads a backup. The cluster gets the files first, so that no task starts without them. */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
