@@ -1,13 +1,13 @@
-/** What the trial of the installation works with: two releases, and fresh Debian machines. */
+/** What the trial of the installation works with: two releases, and fresh machines. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { root } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
 
-/** Debian's root stays here for the next trial. */
+/** The roots of the systems stay here for the next trial. */
 const home = join(root, '.starling/install')
 /** Each machine has this directory at /trial. */
 export const files = join(home, 'files')
@@ -31,19 +31,29 @@ export function prepare(): void {
   }
   for (const name of ['stories.sh', 'web.yaml'])
     cpSync(join(import.meta.dirname, name), join(files, name))
-  prepareRoot()
 }
 
-export function prepareRoot(): void {
-  mkdirSync(files, { recursive: true })
-  if (existsSync(join(home, 'debian.tar'))) return
-  const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,busybox,python3'
-  shell(`mmdebstrap --quiet --variant=minbase --include=${packages} bookworm draft.tar`, home)
-  renameSync(join(home, 'draft.tar'), join(home, 'debian.tar'))
+const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,python3'
+/** What mmdebstrap needs to know of each system. Debian has no package with the keys of Ubuntu. */
+const systems = {
+  debian: `--include=${packages},busybox bookworm draft.tar`,
+  ubuntu:
+    `--include=${packages},busybox-static --keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg ` +
+    `noble draft.tar 'deb http://archive.ubuntu.com/ubuntu noble main'`,
+}
+
+export type System = keyof typeof systems
+
+function archiveOf(system: System): string {
+  const path = join(home, `${system}.tar`)
+  if (!existsSync(path))
+    shell(`mmdebstrap --quiet --variant=minbase ${systems[system]} && mv draft.tar ${path}`, home)
+  return path
 }
 
 /** Gives `use` an empty directory, and removes that afterwards. */
 export async function inDirectory(use: (directory: string) => void | Promise<void>): Promise<void> {
+  mkdirSync(files, { recursive: true })
   const directory = mkdtempSync(join(home, 'work-'))
   try {
     await use(directory)
@@ -52,10 +62,10 @@ export async function inDirectory(use: (directory: string) => void | Promise<voi
   }
 }
 
-export function freshRoot(directory: string, name: string): string {
+export function freshRoot(directory: string, name: string, system: System = 'debian'): string {
   const path = join(directory, name)
   mkdirSync(path)
-  shell(`tar -xf ${home}/debian.tar -C ${path} && echo ${name} >${path}/etc/hostname`)
+  shell(`tar -xf ${archiveOf(system)} -C ${path} && echo ${name} >${path}/etc/hostname`)
   return path
 }
 
@@ -63,10 +73,11 @@ export function freshRoot(directory: string, name: string): string {
 export async function withMachines(
   count: number,
   use: (directory: string) => void | Promise<void>,
+  system?: System,
 ): Promise<void> {
   const bed = new NetBed(count)
   await inDirectory(async (directory) => {
-    const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`))
+    const roots = Array.from({ length: count }, (_, i) => freshRoot(directory, `m${i + 1}`, system))
     const ends = roots.map((path, i) => {
       const [program, ...words] = [...bed.options.wrap(i), machineScript, 'container', path, files]
       return once(spawn(program!, words, { stdio: 'inherit' }), 'exit')

@@ -86,7 +86,11 @@ story_deb() {
   sh 0.0.1/install.sh
   batch --id first -- /bin/true
   check "a job has run $SECONDS s after the start, in less than a minute" test $SECONDS -lt 60
+  python3 -m http.server --bind 127.0.0.1 30080 2>/dev/null >&2 &
   run_web
+  await 'the agent says that a port is taken' prints nodePort starling status
+  kill $!
+  await 'it opens that port once it is free' curl -f http://127.0.0.1:30080/pid
   use_all_parts
   check 'a second installation changes nothing' prints 'Nothing has changed' sh 0.0.1/install.sh
   unnoticed 'a new setting' sh 0.0.1/install.sh --labels rack=a
@@ -94,6 +98,10 @@ story_deb() {
   unnoticed 'a crash' crash_agent
   unnoticed 'an upgrade' sh 0.0.2/install.sh
   check 'the new version runs' agent_version 0.0.2
+  check 'the older script keeps it' prints 'keeps Starling 0.0.2' sh 0.0.1/install.sh --labels rack=b
+  check 'that script has changed the setting' prints 'rack=b +0.0.2' starling nodes
+  unnoticed 'a downgrade' sh 0.0.1/install.sh --downgrade
+  check 'the old version runs' agent_version 0.0.1
   uninstall
 }
 

@@ -8,18 +8,24 @@ import {
   inDirectory,
   machineScript,
   prepare,
+  type System,
   shell,
   withMachines,
 } from './bed.ts'
 
 const stem = `${files}/0.0.1/starling-0.0.1-linux`
 
-const story = (name: string) => () =>
-  withMachines(1, (at) => shell(`${machineScript} enter ${at}/m1 bash /trial/stories.sh ${name}`))
+const story = (name: string, system?: System) => () =>
+  withMachines(
+    1,
+    (at) => shell(`${machineScript} enter ${at}/m1 bash /trial/stories.sh ${name}`),
+    system,
+  )
 
 const parts: { readonly [name: string]: () => void | Promise<void> } = {
   lint: () => inDirectory(lint),
   deb: story('deb'),
+  ubuntu: story('deb', 'ubuntu'),
   single: story('single_file'),
   unprivileged: story('unprivileged'),
   rpm: () => inDirectory(tryRpm),

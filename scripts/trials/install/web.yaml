@@ -15,5 +15,5 @@ tasks:
     resources: { cpu: 100, memory: 32 }
     ports: [{ name: http }]
     files: [{ path: password, text: "{starling.secret.password}" }]
-services: [{ name: web, port: http }]
+services: [{ name: web, port: http, nodePort: 30080 }]
 update: { minHealthyTime: 1s }

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { until } from '../../cluster/cluster.ts'
-import { prepareRoot, shell, withMachines } from '../install/bed.ts'
+import { shell, withMachines } from '../install/bed.ts'
 import { machines, UpgradeBed } from './bed.ts'
 import { home, makeReleases } from './releases.ts'
 
@@ -12,7 +12,6 @@ const all = (version: string) => machines.map(() => version)
 const upgrade = (words: string) => `starling upgrade ${words} --yes --watch 5s`
 
 export async function tryUpgrade(): Promise<boolean> {
-  prepareRoot()
   await makeReleases()
   shell(`cp load.py site.yaml broken.sh ../install/web.yaml ${home}/`, import.meta.dirname)
   await withMachines(machines.length, async (directory) => {
