@@ -56,6 +56,7 @@ export interface BackendParts {
   readonly usage: UsageSampler
   readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges'>
   view(): ClusterView
+  readonly begun: Promise<void>
   ready(): boolean
   api(): string
   peerPort(): number | undefined
@@ -84,7 +85,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
   const doors = [kubernetesDoor(backend, onError)]
-  return createApi(backend, { onError, credentials, routes, doors })
+  return createApi(backend, { onError, credentials, routes, doors, begun: parts.begun })
 }
 
 function createBackend(parts: BackendParts): Backend {

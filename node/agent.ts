@@ -85,6 +85,7 @@ export class Agent {
   readonly #metrics: Metrics
   readonly #usage: UsageSampler
   readonly #stopped = Promise.withResolvers<void>()
+  readonly #begun = Promise.withResolvers<void>()
   #core: Core | undefined
   #api: Api | undefined
   #apiUrl = ''
@@ -303,6 +304,7 @@ export class Agent {
         if (event.type !== 'persisted' || this.#isReady) return
         this.#isReady = true
         queueMicrotask(() => this.#metrics.begin())
+        this.#begun.resolve()
       },
       onEffects: (effects) => this.#recorder.onStepped(effects),
       onBug: (error) => this.crash(error),
@@ -370,6 +372,7 @@ export class Agent {
       metrics: this.#metrics,
       usage: this.#usage,
       view: () => this.view(),
+      begun: this.#begun.promise,
       ready: () => this.#isReady && !this.#isLeaving,
       api: () => reachableUrl(settings, this.#apiUrl),
       peerPort: () => Number(joinedAt(settings, this.peerAddresses).split(':').at(-1)),

@@ -28,6 +28,7 @@ import {
   answerUnknown,
   unsupported,
 } from '../http/error-response.ts'
+import { holdUntil } from '../http/hold.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
@@ -67,6 +68,8 @@ export interface ApiOptions {
   requestTimeoutMs?: number
   /** The API also speaks TLS on the same port if it has these. */
   credentials?: () => Promise<Credentials>
+  /** Resolves when the agent has read its records. Until then it would answer as if the cluster were empty. */
+  begun?: Promise<void>
   /** Further routes. */
   routes?: readonly Route[]
   /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
@@ -120,6 +123,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
     done()
   })
+  if (options.begun !== undefined) holdUntil(app, options.begun)
   for (const each of routes) register(app, each)
   for (const door of options.doors ?? []) app.register(door)
   serveConsole(app, () => agents.list(Date.now()))

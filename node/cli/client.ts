@@ -186,6 +186,8 @@ function failureOf(status: number, text: string): CommandFailure {
       wrong.map(({ path, message }) => `${optionOf(path)} ${message}`).join('; '),
     )
   const detail = problem.detail ?? problem.title ?? `status ${status}`
+  // Whoever waits for something goes on waiting while an agent starts.
+  if (detail.startsWith('the agent is starting')) return new Unreachable(detail)
   return new Refusal(detail, fields, detail.startsWith('no route ') ? [olderAgent] : [])
 }
 

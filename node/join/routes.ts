@@ -2,6 +2,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { limits } from '../../protocol/base/limits.ts'
 import {
+  boolean,
   type Infer,
   integer,
   list,
@@ -15,6 +16,7 @@ import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { joinTokenState, joinTokenStates } from '../../protocol/records/join-token.ts'
 import type { Backend } from '../api/backend.ts'
 import { anyText, toWritten, whole, writtenShape } from '../api/shapes.ts'
+import { isInstalled } from '../base/version.ts'
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, paging } from '../http/parameter.ts'
@@ -47,6 +49,8 @@ const newSchema = object({
   join: list(anyText, addressesTold),
   uses: whole,
   expiresAt: whole,
+  /** The agent that has answered is run by the unit of a release, so new machines probably get one, too. */
+  isInstalled: boolean(),
 })
 
 const listedSchema = object({
@@ -127,7 +131,7 @@ export async function createJoinToken(
   const fields = { id, digest: digestOf(secret), key: keyName(key), uses, ttlMs, copies }
   toWritten(await backend.request({ type: 'create-join-token', ...fields }))
   const token = formatJoinToken({ cluster, pin, id, secret })
-  return { id, token, join: addressesIn(backend.view()), uses, expiresAt }
+  return { id, token, join: addressesIn(backend.view()), uses, expiresAt, isInstalled }
 }
 
 function addressesIn(view: ClusterView): string[] {

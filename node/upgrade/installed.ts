@@ -5,6 +5,7 @@ import { rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { check } from '../../protocol/base/schema.ts'
 import { releaseVersion, versionsMax } from '../../protocol/records/upgrade.ts'
+import { isInstalled } from '../base/version.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath } from '../runtime/command.ts'
 
@@ -15,10 +16,9 @@ const places = ['/usr/lib/starling', unpacked]
 /** A release has its own Node.js, as `bin/node` in the directory of its version. */
 export const ownHome = dirname(dirname(process.execPath))
 
-/** Only the unit of a release sets this variable, and only root can restart that unit. */
+/** Only root can restart the unit. */
 export function canReplaceItself(): boolean {
-  const isUnit = process.env.STARLING_PROGRAM !== undefined && process.getuid?.() === 0
-  return isUnit && places.includes(dirname(ownHome))
+  return isInstalled && process.getuid?.() === 0 && places.includes(dirname(ownHome))
 }
 
 export function versionsOnDisk(): string[] {

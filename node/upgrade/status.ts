@@ -87,7 +87,8 @@ function show(node: UpgradeNode, upgrade?: UpgradeBody, progress?: Progress): Sh
 
 function reasonFor(step: Step, node: UpgradeNode, upgrade: UpgradeBody): string | undefined {
   if (step === 'manual') return manualReason
-  if (step === 'down') return 'it catches up if it is back within a day of the beginning'
+  if (step === 'down')
+    return `it is down${node.body?.installation ? ', and catches up if it is back within a day' : ''}`
   if (step !== 'skipped') return attemptOf(upgrade, node)?.reason
   const isOther = attemptOf(upgrade, node) || !upgrade.from.includes(node.body?.version ?? '')
   return isOther ? 'it has got its version in another way' : 'only the canary was asked for'

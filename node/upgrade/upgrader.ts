@@ -110,7 +110,7 @@ export class Upgrader extends Chore {
   /** Resolves with the directory of the version, which has shown that it runs on this machine. */
   async #provide({ version: wanted, files }: UpgradeBody): Promise<string> {
     const file = files[process.arch]
-    const path = file && (await this.#init.fetch(file.sha256, file.source))
+    const path = file && (await this.#init.fetch(file.sha256, file.source).catch(explainFetch))
     const explain = (what: string) => (error: Error) => {
       throw new Error(`${wanted} ${what}: ${error.message}`)
     }
@@ -184,6 +184,14 @@ export class Upgrader extends Chore {
     this.#note = note
     this.#init.onChanged()
   }
+}
+
+/** The usual advice about a file is meant for those of jobs. */
+function explainFetch(error: Error & { code?: string }): never {
+  if (error.code !== 'artifact-changed') throw error
+  throw new Error(
+    'the single file does not have the checksum in SHA256SUMS, so copy the release again',
+  )
 }
 
 /** After a restart of the machine, another program may have the pid. */

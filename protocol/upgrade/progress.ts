@@ -75,7 +75,7 @@ export function progressOf(
   const isOver = at('waiting', 'fetching', 'trying').length === 0 && !lacksCanary
   const ending = endingOf(upgrade, at('failed').length > 0, now)
   const room = ending === undefined && missed.length === 0 ? upgrade.parallel - busy.length : 0
-  const free = idsOf(waiting.filter((node) => !busy.includes(node)))
+  const free = idsOf(waiting.filter((node) => node.body && !busy.includes(node)))
   return {
     state: isOver && (ending ?? 'expired') === 'expired' ? 'complete' : (ending ?? 'running'),
     steps: found,
@@ -98,8 +98,10 @@ export function stepOf(upgrade: UpgradeBody, node: UpgradeNode): Step {
     return attempt === 'fetching' ? 'fetching' : 'trying'
   }
   if (node.body?.version === upgrade.version) return 'done'
-  if (node.body === undefined || node.state === 'left' || attempt === 'well') return 'skipped'
-  if (node.body.installation === undefined) return 'manual'
+  if (node.state === 'left' || attempt === 'well') return 'skipped'
+  // A node's record arrives a moment after the node.
+  if (node.body === undefined) return isMissing(node) ? 'down' : 'waiting'
+  if (node.body.installation === undefined) return isMissing(node) ? 'down' : 'manual'
   if (!upgrade.from.includes(node.body.version)) return 'skipped'
   if (upgrade.isCanaryOnly && node.id !== upgrade.canary) return 'skipped'
   return isMissing(node) ? 'down' : 'waiting'

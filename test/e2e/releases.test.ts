@@ -1,5 +1,5 @@
 /** Bad releases, batches that may not be repeated and moves of what may not run twice, on three real agents. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -132,6 +132,20 @@ releases('a node that is lost ends what may not be begun again', async () => {
   lost.start()
   await cluster.whole()
   await says(witness, 'ps pay', /running/)
+})
+
+releases('an upgrade of agents that run from a checkout is refused, with what to do', async () => {
+  writeFileSync(join(folder, 'SHA256SUMS'), `${'0'.repeat(64)}  starling-9.0.0-linux-x64.run\n`)
+  for (const [words, reason] of [
+    [`9.1.0 --from ${folder}`, /is the release 9\.0\.0, and not 9\.1\.0/],
+    [`9.0.0 --from ${agent(2).api}/v1`, /the agent cannot read the release: .*404/],
+    [`v9.0.0 --from ${folder} --yes`, /cannot replace itself.*install\.sh/],
+  ] as const) {
+    const { code, err } = await starling(agent(1), `upgrade ${words}`)
+    assert.is(code, 1)
+    assert.match(err, reason)
+  }
+  assert.match(await said(agent(1), 'upgrade'), /there has been no upgrade/)
 })
 
 releases.run()

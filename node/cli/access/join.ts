@@ -1,6 +1,7 @@
 /** `join-command` prints the line that adds a machine, and `join-tokens` lists and revokes the tokens of such lines. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import type { Written } from '../../api/shapes.ts'
+import { isOnlyLocal, joinLine } from '../../join/line.ts'
 import type { ListedJoinToken, NewJoinToken } from '../../join/routes.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
@@ -31,26 +32,22 @@ export function addJoin(program: Command): void {
 async function create(client: Client, { ttl, uses, json }: JoinOptions): Promise<void> {
   const made = (await client.ask({ method: 'POST', path, body: { ttl, uses } }))
     .body as NewJoinToken
-  const [own = ''] = made.join
-  const isLocal = /^(127\.|\[::1\])/.test(own)
-  const listen = own.replace(/^.*:/, own.startsWith('[') ? '[::]:' : '0.0.0.0:')
-  const words = [
-    ...['starling', 'agent', ...(isLocal ? [] : ['--listen', listen])],
-    ...['--join', made.join.join(','), '--join-token', made.token],
-  ]
-  // A shell would take the brackets of IPv6 for a pattern.
-  const command = words.map((word) => (word.includes('[') ? `'${word}'` : word)).join(' ')
+  const command = joinLine(made)
   if (json) return printJson({ ...made, command })
   print(`${command}\n`)
   const machines = uses === 1 ? 'one machine' : `${uses} machines`
   process.stderr.write(
     `The line admits ${machines} until ${zonedTime(made.expiresAt)}, so keep it secret. ` +
-      `\`starling join-tokens revoke ${made.id}\` ends that.\n${isLocal ? onlyHere : asService}`,
+      `\`starling join-tokens revoke ${made.id}\` ends that.\n${hintFor(made)}`,
   )
 }
 
-const asService =
-  'For an agent that starts with its machine, write `sh install.sh` in the place of `starling agent`.\n'
+function hintFor(made: NewJoinToken): string {
+  if (isOnlyLocal(made)) return onlyHere
+  return made.isInstalled
+    ? 'Run it as root in the directory of a release, or add --from DIR or --from URL.\n'
+    : 'To install the agent as a service, write `sh install.sh` in place of `starling agent`.\n'
+}
 
 const onlyHere =
   'This agent listens on loopback, so the line works only on this machine, with a --name, --data, --api and --listen ' +

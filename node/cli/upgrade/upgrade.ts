@@ -99,7 +99,8 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
   const others = nodes.filter(({ step, isCanary }) => step === 'waiting' && !isCanary)
   const left = nodes.filter(({ step }) => step === 'manual' || step === 'down')
   const lines = [
-    `${canary.name} goes from ${canary.version} to ${version} first, and back unless it is well for ${duration(watchMs)}.`,
+    `${canary.name} goes from ${canary.version} to ${version} first, ` +
+      `and back unless it is well for ${duration(watchMs)}.`,
     ...(others.length > 0 ? [`Then ${parallel} at a time: ${named(others.map(nameOf))}.`] : []),
     ...[...Map.groupBy(left, ({ reason }) => reason)].map(
       ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,

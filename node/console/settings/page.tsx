@@ -6,6 +6,7 @@ import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { type Theme, theme, themes } from '../data/theme.ts'
 import { Opening, Section } from '../parts/section.tsx'
+import { AddMachines } from './join.tsx'
 import { Upgrade } from './upgrade.tsx'
 import './settings.css'
 
@@ -33,6 +34,7 @@ export function SettingsPage() {
             </dd>
           </dl>
         </Section>
+        <AddMachines />
         <Upgrade />
         <Section title="This agent">
           <dl class="settings">

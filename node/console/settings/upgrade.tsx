@@ -52,7 +52,7 @@ function UpgradeForm() {
     status.refresh()
   }
   return (
-    <form class="upgrade" onSubmit={(event) => event.preventDefault()}>
+    <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
       <TextField label="Version" example="0.2.0" value={version} onChange={setVersion} />
       <TextField
         label="Release"

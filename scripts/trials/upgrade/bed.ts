@@ -19,7 +19,7 @@ interface Load {
 /** Each command finds the `starling` of the earlier commit if no other is installed, and has the API's token. */
 const preamble = `set -eo pipefail; cd /trial/upgrade
   export PATH=/usr/local/bin:$PATH:/trial/upgrade/before/bin STARLING_TOKEN=$(cat /root/token 2>/dev/null)
-  api() { curl --silent --fail-with-body -H "Authorization: Bearer $STARLING_TOKEN" "http://127.0.0.1:4600$1" "\${@:2}"; }`
+  api() { curl --silent --fail -H "Authorization: Bearer $STARLING_TOKEN" "http://127.0.0.1:4600$1"; }`
 
 export class UpgradeBed {
   readonly #directory: string

@@ -1,4 +1,4 @@
-/** Makes the versions that the trial of upgrades goes through: an earlier commit, this checkout, and a made-up next one. */
+/** Makes the versions that the trial goes through: an earlier commit, this checkout, and a made-up next one. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../../cluster/checkout.ts'

@@ -67,4 +67,20 @@ test('a what-if shows where the work of a lost node would go', async () => {
   assert.equal(await barriersOf(page), [])
 })
 
+test('a line for new machines is made and revoked, and an upgrade says why it cannot begin', async () => {
+  await page.goto(`${cluster.agents[0]!.api}/#/settings`)
+  await page.getByRole('button', { name: 'Make a line' }).click()
+  await page.getByText(/^starling agent --join .* --join-token /).waitFor()
+  const revoke = page.getByRole('button', { name: /^Revoke / })
+  await revoke.click()
+  await revoke.waitFor({ state: 'detached' })
+  await page.getByLabel('Version').fill('9.0.0')
+  await page.getByRole('button', { name: 'Upgrade' }).click()
+  await page.getByRole('button', { name: 'Replace the agent on every node' }).click()
+  await page.getByText(/cannot replace itself/).waitFor()
+  assert.equal(await barriersOf(page), [])
+  // The browser complains of the refusal.
+  complaints.length = 0
+})
+
 test.run()

@@ -76,9 +76,8 @@ export class MemoryCluster {
   request(command: Command): Reply {
     if (this.failing !== undefined) return { ok: false, problem: this.failing }
     if ('volume' in command) return this.#written(command.volume, null)
-    if ('id' in command || command.type === 'set-variables' || command.type === 'write-together')
+    if ('id' in command || 'changes' in command || 'steps' in command || 'upgrade' in command)
       return this.#written(command.type, null)
-    if (command.type === 'set-upgrade') return this.#written(command.upgrade.id, null)
     if (command.type === 'forget-node') return this.#written(command.member, null)
     switch (command.type) {
       case 'submit-job':

@@ -1,0 +1,23 @@
+/** Lets requests wait while the agent starts, so that no client is told that its jobs are gone. */
+import type { FastifyInstance } from 'fastify'
+import { within } from '../base/within.ts'
+import { RequestProblem } from './problem.ts'
+
+/** The start waits for one write to the disk. A disk that takes longer than this is probably full. */
+const holdMs = 5000
+
+/** These say that the agent is not ready, and why. */
+const monitoring = ['/healthz', '/readyz', '/metrics', '/v1/cluster']
+
+export function holdUntil(app: FastifyInstance, begun: Promise<void>): void {
+  let hasBegun = false
+  void begun.then(() => {
+    hasBegun = true
+  })
+  const giveUp = () =>
+    new RequestProblem('not-ready', 'the agent is starting; ask again, or ask another')
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (hasBegun || monitoring.includes(request.routeOptions.url ?? '')) return done()
+    void within(begun, holdMs, giveUp).then((problem) => done(problem ?? undefined))
+  })
+}
