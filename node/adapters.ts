@@ -108,7 +108,7 @@ export function createDiskParts(
   const upgrader = new Upgrader({
     ...{ ...around, data: settings.data, isAllowed: settings.upgrades === 'auto', logger },
     token: apiToken(directory.keyring.keys[0]),
-    fetch: (sha256, source) => artifacts.fetch(sha256, source),
+    fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })
   const diskChores = [
     upgrader,

@@ -4,6 +4,7 @@
  * then asks the source, and if it cannot reach that, it looks for a member that can. The bytes go on to all who wait
  * while they come.
  */
+import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -50,27 +51,36 @@ export class Artifacts {
     this.#cluster = cluster
   }
 
-  /** Resolves when this node has the whole file. Rejects with a failure that says what to do. */
-  async obtain(wanted: Wanted): Promise<void> {
+  /**
+   * Resolves when this node has the whole file. Rejects with a failure that says what to do. After the signal it rejects
+   * at once, and the file stops coming unless somebody else waits for it.
+   */
+  async obtain(wanted: Wanted, signal?: AbortSignal): Promise<void> {
     const release = this.#hold(wanted.sha256)
+    const aborted = signal ? [once(signal, 'abort').then(() => signal.throwIfAborted())] : []
     try {
-      for (let tries = 1, behind = 0; ; tries++) {
-        if ((await this.#store.find(wanted.sha256)) !== undefined) return
-        const part = await this.#store.partOf(wanted.sha256)
-        if (part > behind) tries = 1
-        behind = part
-        const { kept } = await (this.#arrivals.get(wanted.sha256) ?? this.#seek(wanted))
-        const failure = await kept.then(
-          () => undefined,
-          (error) => error,
-        )
-        if (failure === undefined) return
-        const isWorthATry = failure instanceof ArtifactFailure && !failure.isFinal
-        if (!isWorthATry || tries === triesMax) throw failure
-        await sleep(tries * breakPauseMs)
-      }
+      await Promise.race([this.#tryAgainAndAgain(wanted, signal), ...aborted])
     } finally {
       release()
+    }
+  }
+
+  async #tryAgainAndAgain(wanted: Wanted, signal: AbortSignal | undefined): Promise<void> {
+    for (let tries = 1, behind = 0; ; tries++) {
+      if ((await this.#store.find(wanted.sha256)) !== undefined) return
+      const part = await this.#store.partOf(wanted.sha256)
+      if (part > behind) tries = 1
+      behind = part
+      signal?.throwIfAborted()
+      const { kept } = await (this.#arrivals.get(wanted.sha256) ?? this.#seek(wanted))
+      const failure = await kept.then(
+        () => undefined,
+        (error) => error,
+      )
+      if (failure === undefined) return
+      const isWorthATry = failure instanceof ArtifactFailure && !failure.isFinal
+      if (!isWorthATry || tries === triesMax) throw failure
+      await sleep(tries * breakPauseMs)
     }
   }
 

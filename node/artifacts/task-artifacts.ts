@@ -89,9 +89,9 @@ export class TaskArtifacts {
   }
 
   /** Resolves with the path of the file once this node has it. */
-  async fetch(sha256: string, source?: string): Promise<string> {
+  async fetch(sha256: string, source?: string, signal?: AbortSignal): Promise<string> {
     const wanted = { sha256, ...(source && { source }), destination: 'archive', unpack: false }
-    return (await this.#get(wanted).catch(refuse)).path
+    return (await this.#get(wanted, signal).catch(refuse)).path
   }
 
   /** What the runtime has to wait for. */
@@ -137,12 +137,12 @@ export class TaskArtifacts {
     return { path, sha256 }
   }
 
-  async #get(artifact: ArtifactSpec): Promise<NodeFile> {
+  async #get(artifact: ArtifactSpec, signal?: AbortSignal): Promise<NodeFile> {
     const { sha256, source } = artifact
-    await this.artifacts.obtain({ sha256, source }).catch(async (error) => {
+    await this.artifacts.obtain({ sha256, source }, signal).catch(async (error) => {
       if (!(error instanceof FilesFailure && error.code === 'disk-full')) throw error
       await this.#care.tidy()
-      await this.artifacts.obtain({ sha256, source })
+      await this.artifacts.obtain({ sha256, source }, signal)
     })
     const place = placeOf(artifact)
     if (isUnpacked(artifact)) return { path: await this.#store.tree(sha256), place }

@@ -163,7 +163,7 @@ export class Client {
   }
 }
 
-const brokeOff = 'the connection to the agent broke off before the copy was complete'
+const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'
 
 function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
   // Codes that begin with HPE_ are those of the HTTP parser.

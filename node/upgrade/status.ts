@@ -78,14 +78,22 @@ export const manualReason =
 function show(node: UpgradeNode, upgrade?: UpgradeBody, progress?: Progress): ShownNode {
   const { id, body } = node
   const [step, arch] = [progress?.steps.get(id), body?.installation?.arch]
-  const reason = upgrade && step && reasonFor(step, node, upgrade)
+  const reason = upgrade && step && reasonFor(step, node, upgrade, progress!)
   return {
     ...{ id, name: body?.name ?? id, version: body?.version ?? '', ...(arch && { arch }) },
     ...{ ...(step && { step }), ...(reason && { reason }), isCanary: id === upgrade?.canary },
   }
 }
 
-function reasonFor(step: Step, node: UpgradeNode, upgrade: UpgradeBody): string | undefined {
+function reasonFor(
+  step: Step,
+  node: UpgradeNode,
+  upgrade: UpgradeBody,
+  { state }: Progress,
+): string | undefined {
+  const hasStopped = state !== 'running' && state !== 'complete'
+  if (hasStopped && (step === 'waiting' || step === 'down')) return 'it does not begin any more'
+  if (step === 'trying' && node.state === 'down') return 'it does not answer at present'
   if (step === 'manual') return manualReason
   if (step === 'down')
     return `it is down${node.body?.installation ? ', and catches up if it is back within a day' : ''}`

@@ -39,7 +39,7 @@ export interface UpgraderInit {
   isReady(): boolean
   api(): string
   /** Resolves with the path of the file once this node has it. */
-  fetch(sha256: string, source: string | undefined): Promise<string>
+  fetch(sha256: string, source: string | undefined, signal: AbortSignal): Promise<string>
   /** What the node's record has to say has changed. */
   onChanged(): void
 }
@@ -100,17 +100,26 @@ export class Upgrader extends Chore {
   async #begin(upgrade: UpgradeBody): Promise<void> {
     const earlier = this.#note
     this.#show({ attempt: { id: upgrade.id, state: 'fetching' } })
-    const home = await this.#provide(upgrade)
-    const isWanted =
+    const isWanted = () =>
       this.#wanted()?.id === upgrade.id && this.#progress(upgrade).state === 'running'
-    if (isWanted) this.#handOver(upgrade, home)
-    else this.#show(earlier)
+    const stop = new AbortController()
+    const looking = setInterval(() => isWanted() || stop.abort(), lookMs).unref()
+    try {
+      const home = await this.#provide(upgrade, stop.signal)
+      if (isWanted()) return this.#handOver(upgrade, home)
+    } catch (error) {
+      if (!stop.signal.aborted) throw error
+    } finally {
+      clearInterval(looking)
+    }
+    this.#show(earlier)
   }
 
   /** Resolves with the directory of the version, which has shown that it runs on this machine. */
-  async #provide({ version: wanted, files }: UpgradeBody): Promise<string> {
+  async #provide({ version: wanted, files }: UpgradeBody, signal: AbortSignal): Promise<string> {
     const file = files[process.arch]
-    const path = file && (await this.#init.fetch(file.sha256, file.source).catch(explainFetch))
+    const path =
+      file && (await this.#init.fetch(file.sha256, file.source, signal).catch(explainFetch))
     const explain = (what: string) => (error: Error) => {
       throw new Error(`${wanted} ${what}: ${error.message}`)
     }
@@ -180,7 +189,8 @@ export class Upgrader extends Chore {
 
   #show(note: Note | undefined): void {
     const reason = note?.attempt.reason
-    if (reason !== undefined) this.#init.logger.warn(`the upgrade has failed here: ${reason}`)
+    if (reason !== undefined && this.#note?.attempt.id === note?.attempt.id)
+      this.#init.logger.warn(`the upgrade has failed here: ${reason}`)
     this.#note = note
     this.#init.onChanged()
   }

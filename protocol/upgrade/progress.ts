@@ -50,9 +50,10 @@ export function openUpgradeIn(view: Pick<ClusterView, 'record' | 'time'>): Upgra
   return upgrade && endingOf(upgrade, false, view.time()) === undefined ? upgrade : undefined
 }
 
-/** Returns the SHA-256 of the files that nodes may still ask for. */
+/** Returns the SHA-256 of the pushed files that nodes may still ask for. */
 export function filesOfUpgrade(view: Pick<ClusterView, 'record' | 'time'>): string[] {
-  return Object.values(openUpgradeIn(view)?.files ?? {}).map(({ sha256 }) => sha256)
+  const files = Object.values(openUpgradeIn(view)?.files ?? {})
+  return files.flatMap(({ sha256, source }) => (source === undefined ? sha256 : []))
 }
 
 export function progressOf(

@@ -143,8 +143,10 @@ function nextSteps({ upgrade, nodes }: UpgradeStatus): string[] {
 }
 
 function show(status: UpgradeStatus, { json }: Options): void {
-  if (json) printJson(status)
-  else print(`${status.upgrade?.summary ?? 'there has been no upgrade'}\n\n${nodeTable(status)}`)
+  if (json) return printJson(status)
+  const { summary = 'there has been no upgrade', state = 'complete' } = status.upgrade ?? {}
+  print(`${summary}\n\n${nodeTable(status)}`)
+  if (state !== 'running' && state !== 'complete') print(`\n${nextSteps(status).join('\n')}\n`)
 }
 
 function nodeTable({ nodes }: UpgradeStatus): string {

@@ -96,6 +96,21 @@ artifacts('the others get it while it comes', async () => {
   assert.is(source.requests, 1)
 })
 
+artifacts('a download that stands still ends when nobody wants the file any more', async () => {
+  nodes = await startNodes(['n1'], ['n1'])
+  const { artifacts: own } = nodes.all[0]!
+  const closed = Promise.withResolvers<void>()
+  source.answer = (response, content) => {
+    response.once('close', closed.resolve).write(content.subarray(0, 1000))
+  }
+  const stop = new AbortController()
+  const obtained = own.obtain({ sha256: source.sha256, source: source.url }, stop.signal)
+  while ((await own.arriving()).size === 0) await sleep(5)
+  stop.abort()
+  assert.is(await obtained.catch((error) => error.name), 'AbortError')
+  await closed.promise
+})
+
 artifacts('a wrong file is refused with both checksums, and leaves nothing', async () => {
   nodes = await startNodes(names, names)
   source.answer = (response, content) => response.end(content.subarray(1))
