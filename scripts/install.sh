@@ -22,8 +22,9 @@ fail() {
 has() { command -v "$1" >/dev/null; }
 has_systemd() { [ -d /run/systemd/system ]; }
 
-# Flatcar has neither dpkg nor rpm, and its /usr cannot be written.
+# Flatcar has neither dpkg nor rpm, and its /usr cannot be written. A machine that has only the single file stays with it.
 usual_format() {
+  if [ -e $current ] && [ ! -d /usr/lib/starling ]; then echo run && return; fi
   if [ -e /etc/debian_version ]; then echo deb; elif has rpm && [ -w /usr ]; then echo rpm; else echo run; fi
 }
 
@@ -108,11 +109,15 @@ settings_digest() { cat $config $unit.d/unprivileged.conf 2>/dev/null | sha256su
 # The log of the agent is shown while it starts, because it says what keeps a machine from joining.
 start_agent() {
   systemctl daemon-reload
-  journalctl --follow --lines 0 --output cat --unit starling &
+  grep -q '^join-token:' $config && [ ! -e /var/lib/starling/cluster ] &&
+    echo 'The agent tries until it has joined. You may press Ctrl-C, and run this again with other settings.'
+  mkfifo "$work/log"
+  sed -u 's/^{.*"msg":"\(.*\)"}$/\1/' "$work/log" &
+  journalctl --follow --lines 0 --output cat --identifier starling >"$work/log" &
   follower=$!
   systemctl restart starling && return
   fail "the agent has not started. Its log ends with:
-$(journalctl --lines 6 --output cat --unit starling)"
+$(journalctl --lines 6 --output cat --identifier starling)"
 }
 
 print_hints() {
@@ -125,7 +130,7 @@ print_hints() {
   if has firewall-cmd; then
     echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
   fi
-  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. node/install/operating.md has rules against that.'; fi
+  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. node/install/firewalls.md has rules against that.'; fi
 }
 
 install_all() {
@@ -171,6 +176,8 @@ work=$(mktemp -d) follower=''
 trap 'rm -rf "$work"; [ -z "$follower" ] || kill "$follower"' EXIT
 trap 'exit 1' INT TERM
 from=$(dirname "$0") format=$(usual_format) unprivileged='' no_start='' downgrade=''
+# An agent that is not installed prints its line for new machines with these words in front.
+[ "${1:-} ${2:-}" != 'starling agent' ] || shift 2
 while [ $# -gt 0 ]; do
   case $1 in
     --unprivileged) unprivileged=yes && shift && continue ;;

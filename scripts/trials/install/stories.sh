@@ -88,7 +88,7 @@ story_deb() {
   check "a job has run $SECONDS s after the start, in less than a minute" test $SECONDS -lt 60
   python3 -m http.server --bind 127.0.0.1 30080 2>/dev/null >&2 &
   run_web
-  await 'the agent says that a port is taken' prints nodePort starling status
+  await 'the agent says that a port is taken' prints nodePort journalctl --unit starling
   kill $!
   await 'it opens that port once it is free' curl -f http://127.0.0.1:30080/pid
   use_all_parts
@@ -119,7 +119,7 @@ story_single_file() {
   run_web
   python3 -m http.server --bind 127.0.0.1 8000 2>/dev/null >&2 &
   await 'a server has the release' curl -f http://127.0.0.1:8000/
-  unnoticed 'a second version' sh 0.0.1/install.sh --format run --from http://127.0.0.1:8000/0.0.2
+  unnoticed 'a second version' sh 0.0.1/install.sh --from http://127.0.0.1:8000/0.0.2
   check 'the new version runs' agent_version 0.0.2
   unnoticed 'the way back' /opt/starling/0.0.1/bin/starling-service use
   check 'the old version runs' agent_version 0.0.1
