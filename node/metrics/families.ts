@@ -63,7 +63,7 @@ export class Families {
     const jobs = readJobs(view)
     const self = view.node(view.self)
     const node = self === undefined ? '' : nameOf(self)
-    const down = view.nodes().filter(({ state }) => state === 'down')
+    const down = missedNodes(view.nodes())
     this.#jobs.fill(jobs.slice(0, metricLimits.jobs))
     this.#totals.fill(this.#taskTotals.tell().map((total) => ({ ...total, node })))
     this.#uses.fill(uses.map((use) => ({ ...use, node })))
@@ -74,6 +74,14 @@ export class Families {
       { what: 'tasks', amount: Math.max(0, runningTasks(view).length - metricLimits.tasks) },
     ])
   }
+}
+
+/** A machine that was set up anew has its old name, and nobody misses the node that it was before. */
+function missedNodes(nodes: readonly NodeView[]): NodeView[] {
+  const down = nodes.filter(({ state }) => state === 'down')
+  if (down.length === 0) return []
+  const alive = new Set(nodes.filter(({ state }) => state === 'alive').map(nameOf))
+  return down.filter((node) => !alive.has(nameOf(node)))
 }
 
 function nameOf({ id, body }: NodeView): string {

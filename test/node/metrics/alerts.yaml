@@ -64,3 +64,35 @@ tests:
             exp_annotations:
               summary: "Tasks of proxy restart again and again: 12 times in 15 minutes"
               description: "`starling status proxy` shows how they end."
+
+  - name: it is an alert when the last agent has gone, and not before
+    interval: 1m
+    input_series:
+      - { series: 'starling_build_info{job="c", instance="a"}', values: 1x5 stale }
+      - { series: 'starling_build_info{job="c", instance="b"}', values: 1x20 stale }
+    alert_rule_test:
+      - { eval_time: 19m, alertname: StarlingNoAgentAnswers }
+      - eval_time: 25m
+        alertname: StarlingNoAgentAnswers
+        exp_alerts:
+          - exp_labels: { job: c, severity: critical }
+            exp_annotations:
+              summary: No agent of c answers
+              description: All machines are gone or out of reach, or the token of Prometheus is no longer accepted.
+
+  - name: the others have to have room for the work of the largest node, unless it is alone
+    interval: 1m
+    input_series:
+      - { series: 'starling_node_capacity_cpu_cores{job="c", instance="a"}', values: 8x130 }
+      - { series: 'starling_node_capacity_cpu_cores{job="c", instance="b"}', values: 4x85 stale }
+      - { series: 'starling_node_committed_cpu_cores{job="c", instance="a"}', values: 4x40 5x90 }
+    alert_rule_test:
+      - { eval_time: 39m, alertname: StarlingNoRoomToLoseANode }
+      - eval_time: 80m
+        alertname: StarlingNoRoomToLoseANode
+        exp_alerts:
+          - exp_labels: { job: c, severity: warning }
+            exp_annotations:
+              summary: Without its largest node, c would have no room for all that runs
+              description: "`starling what-if --power-off NODE` says what would wait. Add a machine, or let jobs ask for less."
+      - { eval_time: 125m, alertname: StarlingNoRoomToLoseANode }

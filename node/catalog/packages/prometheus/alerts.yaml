@@ -61,6 +61,29 @@ groups:
           summary: "The node {{ $labels.node }} is down"
           description: "What it ran is started elsewhere, as far as there is room: `starling ps` shows it."
 
+      # If all machines are gone, no agent is left to say that they are down.
+      - alert: StarlingNoAgentAnswers
+        expr: count by (job) (last_over_time(starling_build_info[1d])) unless count by (job) (starling_build_info)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No agent of {{ $labels.job }} answers"
+          description: "All machines are gone or out of reach, or the token of Prometheus is no longer accepted."
+
+      # The sums are only a lower bound, since each instance has to fit on one node.
+      - alert: StarlingNoRoomToLoseANode
+        expr: >-
+          (sum by (job) (starling_node_committed_memory_bytes)
+          > sum by (job) (starling_node_capacity_memory_bytes) - max by (job) (starling_node_capacity_memory_bytes)
+          or sum by (job) (starling_node_committed_cpu_cores)
+          > sum by (job) (starling_node_capacity_cpu_cores) - max by (job) (starling_node_capacity_cpu_cores))
+          and count by (job) (starling_node_capacity_cpu_cores) > 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Without its largest node, {{ $labels.job }} would have no room for all that runs"
+          description: "`starling what-if --power-off NODE` says what would wait. Add a machine, or let jobs ask for less."
+
       # Half of a cluster that is cut in two may be out of reach of Prometheus, too.
       - alert: StarlingAgentsDisagreeOnMembers
         expr: max by (job) (starling_members{state="alive"}) != min by (job) (starling_members{state="alive"})
