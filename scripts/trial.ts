@@ -4,6 +4,7 @@ import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
+import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryInstall } from './trials/install/trial.ts'
 import { tryJoin } from './trials/join/trial.ts'
@@ -22,6 +23,7 @@ const trials = {
   join: tryJoin,
   install: tryInstall,
   upgrade: tryUpgrade,
+  disasters: tryDisasters,
   clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
@@ -42,11 +44,13 @@ image: an image that one machine has built runs on five, none of which reaches a
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
-install: a release is made and linted. Its files are installed, upgraded and removed in fresh Debian machines, one of
-  them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names. $ONLY
-  selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
+install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
+  one of them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names.
+  $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
 upgrade: four machines under load go from an earlier commit ($BEFORE) to this one and to a made-up next one, and back.
   It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and nfpm.
+disasters: a node, a rack, the majority and at last all machines are lost, and the commands of node/install/disasters.md
+  are run as they stand there. It needs root, systemd-nspawn and mmdebstrap. With $REUSE set it takes its last release.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
