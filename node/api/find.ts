@@ -58,6 +58,12 @@ export function findNode(view: ClusterView, name: string): NodeView {
   return theOnlyPresent(fits, name)
 }
 
+/** Returns all nodes of this name that are down, since machines may have had it one after the other, or else one node. */
+export function findGoneNodes(view: ClusterView, name: string): NodeView[] {
+  const gone = view.nodes().filter(({ body, state }) => body?.name === name && state === 'down')
+  return gone.length > 0 ? gone : [findNode(view, name)]
+}
+
 function isPartOf(name: string, id: string): boolean {
   return id.startsWith(name) || (name.length >= 4 && id.endsWith(name))
 }

@@ -27,7 +27,7 @@ import { type Route, route, type Shape } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import type { Backend } from './backend.ts'
 import { listWatchers, type Watcher } from './cluster/watchers.ts'
-import { findNode } from './find.ts'
+import { findGoneNodes, findNode } from './find.ts'
 import { ask, wasForwarded } from './proxy.ts'
 import {
   anyText,
@@ -36,6 +36,7 @@ import {
   textByName,
   toWritten,
   troublesMax,
+  type Written,
   whole,
   writtenShape,
 } from './shapes.ts'
@@ -232,9 +233,11 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
         409: { shape: problemShape },
       },
       async handle({ params, query }) {
-        const member = findNode(backend.view(), params.id!).id
-        const command = { type: 'forget-node', member, copies: query.w ?? null } as const
-        return toWritten(await backend.request(command))
+        const command = { type: 'forget-node', copies: query.w ?? null } as const
+        const written: Written[] = []
+        for (const { id } of findGoneNodes(backend.view(), params.id!))
+          written.push(toWritten(await backend.request({ ...command, member: id })))
+        return written.at(-1)!
       },
     }),
     route({

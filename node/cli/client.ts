@@ -171,9 +171,11 @@ function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
   const other = 'what listens there does not speak HTTP (is it the port for other agents?)'
   const refused = error.code === 'ECONNREFUSED' ? 'nothing listens there' : error.message
   const reason = isOther ? other : refused
-  return new Unreachable(
-    `no agent at ${api.origin}: ${reason}. Start one with \`starling agent\`, or name another with --api`,
-  )
+  // Where an agent is installed, `starling agent` would found a second cluster beside it.
+  const remedy = process.execPath.match(/^\/(opt|usr\/lib)\/starling\//)
+    ? 'If this machine has one, it may be restarting: see `systemctl status starling`. Or'
+    : 'Start one with `starling agent`, or'
+  return new Unreachable(`no agent at ${api.origin}: ${reason}. ${remedy} name another with --api`)
 }
 
 function failureOf(status: number, text: string): CommandFailure {

@@ -35,7 +35,8 @@ export async function save(client: Client, path: string, { downloads = false }):
     writeWholeFile(path, bytes),
   ]).catch((error) => {
     bytes.destroy()
-    throw new CommandFailure(`the backup is not written to ${path}: ${error.message}`)
+    const reason = error.code === 'ENOENT' ? 'its directory is not there' : error.message
+    throw new CommandFailure(`the backup is not written to ${path}: ${reason}`)
   })
   if (lacking.length > 0)
     throw new CommandFailure(`the backup in ${path} lacks files that jobs need`, lacking)

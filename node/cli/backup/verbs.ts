@@ -10,7 +10,7 @@ export function addBackup(program: Command): void {
   talking(program, 'backup <file>', 'Save all jobs, variables, secrets, manifests and pushed files')
     .option('--downloads', 'also the files that jobs download, in case their sources go away')
     .action((file: string, options: Options, command: Command) =>
-      save(clientOf(options, command), file, options),
+      save(clientOf(options, command), file === '-' ? '/dev/stdout' : file, options),
     )
   talking(
     program,
@@ -20,6 +20,9 @@ export function addBackup(program: Command): void {
     .argument('[names...]', 'only these jobs, variables and secrets; shop/ is a folder')
     .option('--batches', 'also batches without a schedule, which then do their work again')
     .action((file: string, names: string[], options: Options, command: Command) =>
-      restoreFrom(clientOf(options, command), file, { ...options, names }),
+      restoreFrom(clientOf(options, command), file === '-' ? '/dev/stdin' : file, {
+        ...options,
+        names,
+      }),
     )
 }
