@@ -90,6 +90,15 @@ add_user() {
   cp $current/systemd/unprivileged.conf $unit.d/
 }
 
+add_setting() { printf "%s: '%s'\n" "$1" "$(printf %s "$2" | sed "s/'/''/g")" >>"$work/settings"; }
+
+# With a token of another cluster the agent would not start any more, so nobody could end its tasks.
+refuse_other_cluster() {
+  own=$(cat /var/lib/starling/cluster 2>/dev/null) || return 0
+  [ "$own" = "$1" ] || fail "this machine is in the cluster $own, and the token is for $1. Nothing has changed.
+To move it, run \"sh install.sh --uninstall\", which ends its tasks and deletes its data, and then this line again."
+}
+
 # A setting that is given takes the place of the one in the file, with the indented lines below it. The others stay.
 write_settings() {
   [ -s "$work/settings" ] || return 0
@@ -122,6 +131,7 @@ $(journalctl --lines 6 --output cat --identifier starling)"
 
 print_hints() {
   grep -q '^api:' $config || echo 'Every user of this machine can submit jobs. With --api 0.0.0.0:4600 they need a token.'
+  ! grep -q '^api:' $config || echo 'As root, "starling token --data /var/lib/starling" prints the token of the API.'
   has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
@@ -183,14 +193,19 @@ while [ $# -gt 0 ]; do
     --unprivileged) unprivileged=yes && shift && continue ;;
     --no-start) no_start=yes && shift && continue ;;
     --downgrade) downgrade=yes && shift && continue ;;
-    --data | --config | --on-stop) fail "the unit sets $1; node/install/README.md says what to do instead" ;;
-    --*=* | --uninstall | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
+    --data) fail 'the data directory is /var/lib/starling; to use another disk, mount it there' ;;
+    --config | --on-stop) fail "the unit sets $1: the settings are in $config, and tasks go on when the agent stops" ;;
+    --uninstall) fail '--uninstall takes no other options' ;;
+    --*=* | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
   esac
   [ $# -ge 2 ] || fail "$1 needs a value; see --help"
   case $1 in
     --from) from=${2%/} ;;
     --format) format=$2 ;;
-    *) printf "%s: '%s'\n" "${1#--}" "$(printf %s "$2" | sed "s/'/''/g")" >>"$work/settings" ;;
+    # The agent does not run in this directory.
+    --key) add_setting key "$(readlink -m "$2")" ;;
+    --join-token) refuse_other_cluster "${2%%.*}" && add_setting join-token "$2" ;;
+    *) add_setting "${1#--}" "$2" ;;
   esac
   shift 2
 done

@@ -22,8 +22,11 @@ const errorCodes = {
   /** The journal is damaged. Other nodes have the same records in their replicas. */
   'journal-corrupt': { exitCode: 1 },
   'identity-invalid': { exitCode: 1 },
-  /** Another running agent has the same identity, because one data directory is a copy. */
-  'identity-in-use': { exitCode: 1 },
+  /**
+   * Another running agent has the same identity, because one data directory is a copy. With the code 2 systemd does not
+   * start it again and again, which would let it take the identity as soon as the other machine reboots.
+   */
+  'identity-in-use': { exitCode: 2 },
   /** Another program listens on the port. */
   'address-in-use': { exitCode: 1 },
   /** The address does not belong to this machine, or the agent may not use it. */

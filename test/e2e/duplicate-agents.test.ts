@@ -61,7 +61,7 @@ async function seesTwo(agent: LocalAgent): Promise<void> {
 
 async function endsItself(agent: LocalAgent): Promise<void> {
   await until(() => !agent.isRunning, `${agent.name} ends`, patienceMs)
-  assert.is(agent.child?.exitCode, 1)
+  assert.is(agent.child?.exitCode, 2)
   assert.match(agent.log(), whatToDo)
 }
 

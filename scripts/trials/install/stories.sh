@@ -93,6 +93,7 @@ story_deb() {
   await 'it opens that port once it is free' curl -f http://127.0.0.1:30080/pid
   use_all_parts
   check 'a second installation changes nothing' prints 'Nothing has changed' sh 0.0.1/install.sh
+  check 'a token of another cluster is refused' refuses 'is in the cluster' sh 0.0.1/install.sh --join-token a.b.c.d
   unnoticed 'a new setting' sh 0.0.1/install.sh --labels rack=a
   check 'the node has its label' prints rack starling nodes --json
   unnoticed 'a crash' crash_agent
