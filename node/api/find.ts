@@ -58,7 +58,7 @@ export function findNode(view: ClusterView, name: string): NodeView {
   return theOnlyPresent(fits, name)
 }
 
-/** Returns all nodes of this name that are down, since machines may have had it one after the other, or else one node. */
+/** Machines may have had one name in turn. Returns all of them that are down, or else the one node that is meant. */
 export function findGoneNodes(view: ClusterView, name: string): NodeView[] {
   const gone = view.nodes().filter(({ body, state }) => body?.name === name && state === 'down')
   return gone.length > 0 ? gone : [findNode(view, name)]

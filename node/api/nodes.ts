@@ -232,13 +232,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
         404: { shape: problemShape },
         409: { shape: problemShape },
       },
-      async handle({ params, query }) {
-        const command = { type: 'forget-node', copies: query.w ?? null } as const
-        const written: Written[] = []
-        for (const { id } of findGoneNodes(backend.view(), params.id!))
-          written.push(toWritten(await backend.request({ ...command, member: id })))
-        return written.at(-1)!
-      },
+      handle: ({ params, query }) => forget(backend, params.id!, query.w ?? null),
     }),
     route({
       method: 'POST',
@@ -256,4 +250,11 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       },
     }),
   ]
+}
+
+async function forget(backend: Backend, name: string, copies: number | null): Promise<Written> {
+  const written: Written[] = []
+  for (const { id: member } of findGoneNodes(backend.view(), name))
+    written.push(toWritten(await backend.request({ type: 'forget-node', member, copies })))
+  return written.at(-1)!
 }
