@@ -8,7 +8,7 @@ import { version } from './base/version.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import { newKeyring, readKeyring, writeKeyring } from './identity/keyring.ts'
 import { addKeyringVerb } from './keyring-verb.ts'
-import { type Flags, type SettingName, settingTable, variableOf } from './settings.ts'
+import { type Flags, readSettings, type SettingName, settingTable, variableOf } from './settings.ts'
 
 export function agentVerbs(program: Command): void {
   addAgent(program)
@@ -33,7 +33,12 @@ function addAgent(program: Command): void {
   for (const [name, { value, help, fallback }] of Object.entries(settingTable))
     agent.option(`--${name} <${value}>`, `${help} (default: ${fallback})`)
   agent.option('--config <FILE>', 'settings file')
-  agent.action(async () => {
+  agent.option('--check', 'only check the settings, and start nothing')
+  agent.action(async ({ check }: { check?: boolean }) => {
+    if (check) {
+      readSettings(flagsOf(agent.opts()), process.env)
+      return print('the settings are valid')
+    }
     // The agent takes a while to load, and the other commands do not need it.
     const { runAgent } = await import('./run-agent.ts')
     await runAgent(flagsOf(agent.opts()))

@@ -52,8 +52,8 @@ export class Artifacts {
   }
 
   /**
-   * Resolves when this node has the whole file. Rejects with a failure that says what to do. After the signal it rejects
-   * at once, and the file stops coming unless somebody else waits for it.
+   * Resolves when this node has the whole file. Rejects with a failure that says what to do. After the signal it
+   * rejects at once, and the file stops coming unless somebody else waits for it.
    */
   async obtain(wanted: Wanted, signal?: AbortSignal): Promise<void> {
     const release = this.#hold(wanted.sha256)

@@ -4,7 +4,10 @@ import type { Allocation } from '../api/allocations.ts'
 import type { Cluster } from '../api/cluster.ts'
 import type { Node } from '../api/nodes.ts'
 
-type Task = Pick<Allocation['tasks'][number], 'name' | 'restarts' | 'pid' | 'containerId' | 'role'>
+type Task = Pick<
+  Allocation['tasks'][number],
+  'name' | 'restarts' | 'pid' | 'containerId' | 'role' | 'reason'
+>
 
 /** An agent of any version has to tell this much, or nobody can upgrade to it. */
 export interface Sight {
@@ -62,7 +65,13 @@ function endedTasks(before: Sight, now: Sight): string[] {
     const isSame = (task: Task) =>
       lifeOf(task) === lifeOf(is.tasks.find((each) => each.name === task.name))
     const ended = was.tasks.find((task) => task.role === undefined && !isSame(task))
-    if (ended !== undefined) return [`the task ${ended.name} of ${name} did not go on`]
+    if (ended !== undefined) {
+      const { reason = 'no reason is known' } =
+        is.tasks.find((each) => each.name === ended.name) ?? {}
+      return [
+        `the task ${ended.name} of ${name} did not go on (${reason}), perhaps for a cause of its own`,
+      ]
+    }
     return is.state === 'failed' ? [`${name} has failed`] : []
   })
 }

@@ -60,9 +60,13 @@ export function service(home: string, words: readonly string[], timeoutMs?: numb
 const runMs = 300_000
 
 /** Resolves with what the command prints. Rejects with the gist of its complaint. */
-export function run(command: readonly string[], timeout = runMs): Promise<string> {
+export function run(command: readonly string[], timeout = runMs, variables = {}): Promise<string> {
   const [program, ...words] = withoutOurFiles(command)
-  const options = { cwd: '/', env: { PATH: process.env.PATH ?? defaultPath }, timeout }
+  const options = {
+    cwd: '/',
+    env: { PATH: process.env.PATH ?? defaultPath, ...variables },
+    timeout,
+  }
   return new Promise((resolve, reject) => {
     execFile(program, words, { ...options, killSignal: 'SIGKILL' }, (error, printed, complaint) => {
       if (error === null) return resolve(printed.trim())
@@ -82,4 +86,12 @@ export function gistOf(complaint: string): string {
   )
   const line = telling ?? lines.at(-1) ?? ''
   return /"(?:message|msg)":"((?:[^"\\]|\\.)*)"/.exec(line)?.[1] ?? line.replace(/^error: /, '')
+}
+
+/**
+ * A mistake in the settings may have lain there since the last start. The old agent would not start with it either, so
+ * there would be no way back. Rejects with what the version in this directory says of them.
+ */
+export async function checkSettings(home: string): Promise<void> {
+  await run([join(home, 'bin/starling'), ...process.argv.slice(2), '--check'], runMs, process.env)
 }

@@ -61,10 +61,13 @@ export function statusOf(
   now: number,
 ): Omit<UpgradeStatus, 'unreadableJobs'> {
   const progress = upgrade && progressOf(upgrade, all, now)
+  const namesHere = new Set(
+    all.flatMap(({ state, body }) => (state === 'alive' ? [body?.name] : [])),
+  )
+  const isGone = ({ state, body }: UpgradeNode) =>
+    state === 'left' || (state === 'down' && namesHere.has(body?.name))
   const isShown = (node: UpgradeNode) =>
-    node.state !== 'left' ||
-    progress?.missed.includes(node.id) ||
-    progress?.steps.get(node.id) === 'failed'
+    !isGone(node) || progress?.missed.includes(node.id) || progress?.steps.get(node.id) === 'failed'
   const nodes = all.filter(isShown).map((node) => show(node, upgrade, progress))
   if (upgrade === undefined || progress === undefined) return { upgrade: null, nodes }
   const { id, version, parallel, watchMs, begunAt } = upgrade
@@ -93,13 +96,18 @@ function reasonFor(
 ): string | undefined {
   const hasStopped = state !== 'running' && state !== 'complete'
   if (hasStopped && (step === 'waiting' || step === 'down')) return 'it does not begin any more'
-  if (step === 'trying' && node.state === 'down') return 'it does not answer at present'
+  if (isSilent(step, node))
+    return 'it does not answer; if that lasts, see `journalctl -u starling` there'
   if (step === 'manual') return manualReason
   if (step === 'down')
     return `it is down${node.body?.installation ? ', and catches up if it is back within a day' : ''}`
   if (step !== 'skipped') return attemptOf(upgrade, node)?.reason
   const isOther = attemptOf(upgrade, node) || !upgrade.from.includes(node.body?.version ?? '')
   return isOther ? 'it has got its version in another way' : 'only the canary was asked for'
+}
+
+function isSilent(step: Step, { state }: UpgradeNode): boolean {
+  return state === 'down' && (step === 'trying' || step === 'done')
 }
 
 /** So many nodes are named in one sentence. */
@@ -115,7 +123,7 @@ function summaryOf(version: string, { state, missed }: Progress, nodes: ShownNod
   const count = `${version} runs on ${at('done').length} of ${nodes.length} nodes`
   const [failure] = at('failed')
   if (failure !== undefined) return `${count}; it has failed on ${failure.name}: ${failure.reason}`
-  const away = nodes.filter(({ id, step }) => missed.includes(id) && step !== 'trying')
+  const away = nodes.filter(({ id }) => missed.includes(id))
   const parts: [ShownNode[], string][] = [
     [at('fetching'), 'is fetched by'],
     [at('trying'), `is tried on${at('trying')[0]?.isCanary ? ' the canary' : ''}`],

@@ -17,6 +17,7 @@ import { defaultPath } from '../runtime/command.ts'
 import { steadyAllocations } from './health.ts'
 import {
   canReplaceItself,
+  checkSettings,
   homeOf,
   ownHome,
   run,
@@ -131,6 +132,8 @@ export class Upgrader extends Chore {
     const command = [join(home, 'bin/starling'), 'version']
     const found = await run(command).catch(explain('does not run on this machine'))
     if (found !== wanted) throw new Error(`the file for ${wanted} has the version ${found}`)
+    await checkSettings(ownHome)
+    await checkSettings(home).catch(explain('refuses the settings'))
     return home
   }
 
@@ -170,7 +173,14 @@ export class Upgrader extends Chore {
     const isNew = ownHome === trial.to
     if (isNew && isCurrent(trial.to)) return this.#conclude({ attempt: { id, state: 'well' } })
     // The old agent will find the same note, and tell of the failure.
-    if (isNew && (await service(trial.from, ['back']).then(Boolean, () => false))) return
+    if (
+      isNew &&
+      (await service(trial.from, ['back']).then(
+        (said) => said === '',
+        () => false,
+      ))
+    )
+      return
     const reason = 'the machine was restarted or the watchdog was killed during the trial'
     this.#conclude(failed(id, `${reason}; the node runs ${version}`))
   }

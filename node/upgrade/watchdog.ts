@@ -110,8 +110,7 @@ async function ask(): Promise<Sight> {
 /** Resolves with the words that tell the operator what runs now. */
 async function goBack(): Promise<string> {
   try {
-    await service(ownHome, ['back'])
-    return 'the node went back'
+    return (await service(ownHome, ['back'])) || 'the node went back'
   } catch (error) {
     return `the old agent did not start either: ${(error as Error).message}`
   }

@@ -82,7 +82,7 @@ async function begin(client: Client, version: string, options: Options): Promise
   }
   const plan = await post(local, true)
   if (options.json && (options.dryRun || plan.upgrade === null)) return printJson(plan)
-  if (plan.upgrade === null) return print(`all nodes that are here have ${version}\n`)
+  if (plan.upgrade === null) return print(nothingToDo(version, plan))
   if (options.dryRun) return print(planText(plan))
   if (options.yes) process.stderr.write(planText(plan))
   else if (!(await isConfirmed(planText(plan), 'Begin?'))) return
@@ -93,6 +93,15 @@ async function begin(client: Client, version: string, options: Options): Promise
   else await follow(client, options)
 }
 
+function nothingToDo(version: string, { nodes }: UpgradeStatus): string {
+  const others = nodes.filter((node) => node.version !== version).map(nameOf)
+  if (others.length === 0) return `all nodes have ${version}\n`
+  return (
+    `all nodes have ${version} but those that are down: ${named(others)}. If an agent does not start, run\n` +
+    `/opt/starling/${version}/bin/starling-service use on its machine, or the same in /usr/lib/starling\n`
+  )
+}
+
 function planText({ upgrade, nodes }: UpgradeStatus): string {
   const { version, parallel, watchMs } = upgrade!
   const canary = nodes.find(({ isCanary }) => isCanary)!
@@ -101,7 +110,9 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
   const lines = [
     `${canary.name} goes from ${canary.version} to ${version} first, ` +
       `and back unless it is well for ${duration(watchMs)}.`,
-    ...(others.length > 0 ? [`Then ${parallel} at a time: ${named(others.map(nameOf))}.`] : []),
+    ...(others.length > 0
+      ? [`The others (${named(others.map(nameOf))}) follow, ${parallel} at a time.`]
+      : []),
     ...[...Map.groupBy(left, ({ reason }) => reason)].map(
       ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,
     ),

@@ -48,6 +48,14 @@ export class UpgradeBed {
     return stdout
   }
 
+  failWithLogs(error: unknown): never {
+    for (const machine of machines)
+      process.stderr.write(
+        this.attempt(machine, "journalctl -u starling -u 'before-*' -n 40").stdout,
+      )
+    throw error
+  }
+
   get<T>(machine: number, path: string): T {
     return JSON.parse(this.on(machine, `api '${path}'`)) as T
   }

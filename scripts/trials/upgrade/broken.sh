@@ -11,7 +11,7 @@ echo '{ "version": "$2", "type": "module" }' >"\$2/dist/package.json"
 cd "\$2/dist/node"
 mv main.js real-main.js
 cat >main.js <<'CODE'
-if (process.argv[2] === 'agent') { $3 }
+if (process.argv[2] === 'agent' && !process.argv.includes('--check')) { $3 }
 await import('./real-main.js')
 CODE
 END

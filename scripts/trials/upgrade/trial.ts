@@ -16,8 +16,9 @@ export async function tryUpgrade(): Promise<boolean> {
   shell(`cp load.py site.yaml broken.sh ../install/web.yaml ${home}/`, import.meta.dirname)
   await withMachines(machines.length, async (directory) => {
     const bed = new UpgradeBed(directory)
-    for (const story of [begin, toThisVersion, toNext, backFromNext, brokenVersions, backToBefore])
-      await story(bed)
+    const there = [begin, toThisVersion, toNext]
+    for (const story of [...there, backFromNext, wrongSetting, brokenVersions, backToBefore])
+      await story(bed).catch((error) => bed.failWithLogs(error))
     await bed.expectAllJobs()
   })
   return true
@@ -130,6 +131,13 @@ async function brokenVersions(bed: UpgradeBed): Promise<void> {
     await bed.agree(all('1.0.0'))
     bed.expectUnnoticed(`a canary that ${what} goes back`, { wasKilled: true })
   }
+}
+
+async function wrongSetting(bed: UpgradeBed): Promise<void> {
+  bed.on(2, 'echo "lables: a=b" >>/etc/starling/agent.yaml')
+  expectFailure(bed, upgrade('1.1.0 --canary m2'), /nothing was changed.*no setting lables/)
+  bed.on(2, 'sed -i /lables/d /etc/starling/agent.yaml')
+  bed.expectUnnoticed('an agent with a mistake in its settings is not stopped')
 }
 
 async function backToBefore(bed: UpgradeBed): Promise<void> {

@@ -44,7 +44,10 @@ for (const [nodes, special, reason] of [
   })
 
 for (const [nodes, summary] of [
-  ['a, b trying 2.0.0 down', '0 of 2 nodes; it is tried on the canary b'],
+  [
+    'a, b trying 2.0.0 down',
+    '0 of 2 nodes; it is tried on the canary b; it waits for the return of b',
+  ],
   ['a, b left', '0 of 2 nodes; it waits for the return of b'],
   ['a, b well down', '1 of 2 nodes; it waits for the return of b'],
   ['a manual, b well, c down, d left', '1 of 3 nodes; it is not on a, c'],
