@@ -116,10 +116,15 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
     ...[...Map.groupBy(left, ({ reason }) => reason)].map(
       ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,
     ),
+    ...(left.some(({ step }) => step === 'down') ? [lostSingleton] : []),
     'Tasks go on. The API of each agent is away for a few seconds.',
   ]
   return `${lines.join('\n')}\n`
 }
+
+const lostSingleton =
+  'If a node went down with a singleton, the upgrade can stop that for a minute. ' +
+  'Bring the node back first, or use `starling nodes forget` if it is gone for good.'
 
 const nameOf = ({ name }: { readonly name: string }) => name
 

@@ -7,6 +7,7 @@ import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
@@ -14,7 +15,7 @@ import { ofSlot } from '../state/placed-list.ts'
 
 export interface PromisesInit {
   readonly config: Pick<Config, 'leaseMs'>
-  readonly context: Pick<PlacementContext, 'self' | 'stateOf'>
+  readonly context: Pick<PlacementContext, 'self' | 'stateOf' | 'read'>
   readonly inventory: Pick<Inventory, 'allocationsOf'>
 }
 
@@ -43,19 +44,22 @@ export class Promises {
     now: Millis,
   ): Placed | undefined {
     return ofSlot(this.#init.inventory.allocationsOf(job), slot).find(
-      ({ member, body }) =>
-        body.id !== id && !isEnded(body.state) && now < this.#mayRunUntil(member, now),
+      (rival) =>
+        rival.body.id !== id && !isEnded(rival.body.state) && now < this.#mayRunUntil(rival, now),
     )
   }
 
   /**
    * The host stops its tasks two leases after it last heard of more than half of the voters. The third lease is for
-   * clocks that run slowly. A member that has left has stopped its tasks before.
+   * clocks that run slowly. A member that has left has stopped its tasks before. If somebody has said that a member is
+   * gone for good, the wait for it does not begin anew with each start of this one.
    */
-  #mayRunUntil(member: MemberId, now: Millis): Millis {
+  #mayRunUntil({ member, stamp }: Placed, now: Millis): Millis {
     const { config, context } = this.#init
     if (context.stateOf(member) === 'left') return 0
     const heardAt = member === context.self ? now : this.#heardAt.get(member)
+    const forgottenAt = context.read(kinds.forgotten.key(member))?.stamp ?? 0
+    if (heardAt === undefined && forgottenAt > stamp) return 0
     return (heardAt ?? this.#startedAt) + 3 * config.leaseMs
   }
 }

@@ -119,6 +119,25 @@ strictSlots('after a disaster the rest is a majority again once the others are f
   assert.is(agents.tasks().length, 1)
 })
 
+strictSlots(
+  'a host that was forgotten is not waited for again when the agents are restarted',
+  () => {
+    const agents = start()
+    const gone = [host(agents), othersThan(host(agents))[0]!]
+    for (const member of gone) agents.powerOff(member)
+    agents.advance(120 * second)
+    const before = agents.tasks((allocation) => allocation)
+    agents.ask(host(agents), { type: 'forget-node', member: gone[0]!, copies: null })
+    for (const member of othersThan(...gone)) {
+      agents.advance(10 * second)
+      agents.kill(member)
+      agents.start(member)
+    }
+    agents.advance(120 * second)
+    assert.equal([agents.tasks((allocation) => allocation), agents.starts.length], [before, 2])
+  },
+)
+
 strictSlots('a slot with onLost: new goes on elsewhere with an empty volume', () => {
   const volumes = [{ name: 'data', size: 100, onLost: 'new' }]
   const agents = start({ volumes })
