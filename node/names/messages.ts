@@ -35,5 +35,8 @@ export function toLine(message: FromAgent | ToAgent): string {
 
 export function readMessages<Message>(stream: Readable, take: (message: Message) => void): void {
   const lines = createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY })
-  lines.on('line', (line) => take(JSON.parse(line)))
+  // The reader repeats the errors of its stream, which the owner of the stream handles.
+  lines.on('error', () => undefined)
+  // What is left at the end is half a line of a writer that was killed.
+  lines.on('line', (line) => stream.readableEnded || take(JSON.parse(line)))
 }
