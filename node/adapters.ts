@@ -26,6 +26,7 @@ import { keepFilesProgram } from './runtime/files.ts'
 import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
 import { findGpus } from './runtime/machine.ts'
+import { NodePolicy } from './runtime/policy/node-policy.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
@@ -61,15 +62,17 @@ export function createRuntimes(
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
   hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound'> & { onEnded(ref: TaskRef): void },
 ): Runtimes {
-  const { runtime, data: dataDir, advertise, hostPaths } = settings
+  const { runtime, data: dataDir, advertise } = settings
+  const policy = createPolicy(settings)
   const onExit: ExitListener = (ref, exit) => {
+    policy.forget(ref)
     hooks.onEnded(ref)
     driver.tell({ type: 'task-exited', ...ref, ...exit })
   }
   keepFilesProgram(dataDir)
   const runtimes: Runtime[] = []
   if (createProcessRuntime !== undefined)
-    runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit }))
+    runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit, policy }))
   if (createDockerRuntime !== undefined)
     runtimes.push(
       createDockerRuntime({
@@ -78,7 +81,7 @@ export function createRuntimes(
         onExit,
         // An advertised address may be that of another machine, which forwards to this one.
         hostIp: advertise === undefined ? hostOf(settings) : '0.0.0.0',
-        hostPaths,
+        policy,
         host: process.env.DOCKER_HOST,
         directory: dataDir,
       }),
@@ -87,9 +90,16 @@ export function createRuntimes(
     runtimes,
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
+    policy,
     gpus: new GpuTable(findGpus(), join(dataDir, 'gpus.json')),
     ...hooks,
   })
+}
+
+function createPolicy({ name, policy, data, key }: Settings): NodePolicy {
+  const [, socket] = /^unix:\/\/(.+)/.exec(process.env.DOCKER_HOST ?? '') ?? []
+  const own = [data, key, socket].filter((path) => path !== undefined)
+  return new NodePolicy({ node: name, policy, own })
 }
 
 export function createDiskParts(

@@ -79,6 +79,7 @@ export interface Offer {
   readonly addresses: readonly string[]
   readonly capacity: Resources
   readonly runtimes: NodeBody['runtimes']
+  readonly policy: NodeBody['policy']
   readonly troubles: readonly string[]
   readonly keys: readonly string[]
 }
@@ -91,6 +92,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     labels: settings.labels,
     capacity: offer.capacity,
     runtimes: offer.runtimes,
+    ...(offer.policy && { policy: offer.policy }),
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),
     keys: offer.keys,
     host,

@@ -76,6 +76,7 @@ export class NodeReporter {
       addresses: network.addresses(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),
+      policy: runtimes.policy?.told,
       troubles: troubles.slice(0, troublesMax),
       keys: secrets.sealer.accepted,
     })

@@ -45,16 +45,6 @@ export function joinToken(given: Given | undefined): JoinToken | undefined {
   )
 }
 
-/** Undefined if nothing is given, and empty for `none`. */
-export function directories(given: Given | undefined): string[] | undefined {
-  if (given === undefined) return undefined
-  if (given.text === 'none') return []
-  const paths = listOf(given)
-  const wrong = paths.find((path) => !path.startsWith('/'))
-  if (wrong === undefined) return paths
-  throw invalid(`${given.from}: absolute paths or \`none\` are expected, not ${wrong}`)
-}
-
 export function nodeName(given: Given | undefined): string {
   if (given === undefined) return hostname()
   if (/^[A-Za-z0-9]([A-Za-z0-9._-]{0,62})$/.test(given.text)) return given.text

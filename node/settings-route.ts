@@ -1,6 +1,7 @@
 /** Tells with which settings the agent runs. The values of keys and tokens are not among them, only names of files. */
 import { list, object, text } from '../protocol/base/schema.ts'
 import { type Route, route } from './http/route.ts'
+import { isOfPolicy, showPolicySetting } from './runtime/policy/settings.ts'
 import { type SettingName, type Settings, settingTable } from './settings.ts'
 
 const short = text({ max: 4096 })
@@ -42,7 +43,8 @@ export function showSettings(settings: Settings) {
 
 /** Empty if nobody has set it. */
 function textOf(settings: Settings, name: SettingName): string {
-  const { api, listen, labels, ports, hostPaths } = settings
+  const { api, listen, labels, ports } = settings
+  if (isOfPolicy(name)) return showPolicySetting(settings.policy, name)
   switch (name) {
     case 'api':
       return `${api.host}:${api.port}`
@@ -58,8 +60,6 @@ function textOf(settings: Settings, name: SettingName): string {
         .join(', ')
     case 'ports':
       return ports?.join('-') ?? ''
-    case 'host-paths':
-      return hostPaths?.join(', ') || (hostPaths && 'none') || ''
     case 'keep-images':
       return settings.keepImages
     case 'engine-free':

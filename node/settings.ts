@@ -9,14 +9,15 @@ import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
+import type { Policy } from '../protocol/records/policy.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
+import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import {
   address,
   amount,
   defaultPort,
-  directories,
   type Given,
   invalid,
   joinAddresses,
@@ -53,8 +54,8 @@ export interface Settings {
   readonly labels: { readonly [key: string]: string }
   /** The metadata service of this cloud is asked about the machine. */
   readonly cloud: CloudName | 'auto' | 'none'
-  /** Containers may mount these and what is in them. If undefined, they may mount all. */
-  readonly hostPaths: readonly string[] | undefined
+  /** What jobs may do on this node. */
+  readonly policy: Policy
   /** How long an image that this node has brought stays unused, such as `72h`. */
   readonly keepImages: string
   /** MiB. With less room on the engine's disk, unused images and stopped containers go early. */
@@ -121,11 +122,7 @@ export const settingTable = {
     help: 'take labels from this cloud, and drain a spot machine before its end',
     fallback: 'none',
   },
-  'host-paths': {
-    value: 'DIR,…',
-    help: 'directories and devices that containers may use',
-    fallback: 'all',
-  },
+  ...policySettings,
   'keep-images': { value: 'TIME', help: 'how long unused images of tasks stay', fallback: '72h' },
   'engine-free': {
     value: 'MIB',
@@ -237,7 +234,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     memory: amount(given('memory'), 16_777_216),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
-    hostPaths: directories(given('host-paths')),
+    policy: readPolicy(given),
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:
       amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),

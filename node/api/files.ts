@@ -108,6 +108,7 @@ export function fileRoutes(backend: Backend): Route[] {
 const codes = {
   'file-missing': 'not-found',
   'file-refused': 'not-permitted',
+  'policy-refused': 'not-permitted',
   'disk-full': 'storage-failed',
   'copy-impossible': 'invalid',
 } as const

@@ -18,6 +18,7 @@ import { shownNode } from '../../protocol/contract/shown.ts'
 import type { NodeView, WatchFinding } from '../../protocol/contract/view.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { labelChangesSchema } from '../../protocol/records/node.ts'
+import { policySchema } from '../../protocol/records/policy.ts'
 import { clockTrouble } from '../base/clock-trouble.ts'
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
@@ -60,6 +61,8 @@ export const nodeShape: Shape = {
     runtimes: list(literal('process', 'docker'), 2),
     /** In words: why a runtime does not answer that the node should have, that its disk is full, or its clock wrong. */
     troubles: list(anyText, troublesMax),
+    /** The settings of its policy that somebody has set. Left out for an agent that has no policy yet. */
+    policy: optional(policySchema),
     /** How far its clock is ahead of most others. Negative when it is behind, left out while it is right. */
     clockAheadMs: optional(integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     /** It counts when strict slots need more than half of the nodes. Left out if it does not. */

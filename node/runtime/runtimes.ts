@@ -11,6 +11,7 @@ import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
 import type { GpuHolder, GpuTable } from './gpu/table.ts'
 import { type CapacitySettings, DiskUsage, machineCapacity } from './machine.ts'
+import type { NodePolicy } from './policy/node-policy.ts'
 import {
   type ContainerEngine,
   type ExecResult,
@@ -35,6 +36,8 @@ export interface RuntimesOptions {
   /** Runtimes that the operator asked for. It is a trouble if one of them never answers. @default [] */
   readonly required?: readonly Kind[]
   readonly dataDir: string
+  /** The same that the runtimes have. */
+  readonly policy?: NodePolicy
   /** Without it tasks are told nothing about GPUs. */
   readonly gpus?: GpuTable
   /** @default 3000 */
@@ -94,6 +97,7 @@ export class Runtimes {
    * busy for a minute does not hold up the start of the agent: `onFound` tells later what it runs.
    */
   async open(): Promise<ObservedTask[]> {
+    await this.policy?.open()
     const checks = this.#entries.map((entry) => this.#check(entry))
     const limitMs = this.#options.openTimeoutMs ?? 5000
     const found = await Promise.all(checks.map((check) => within(check, limitMs, () => undefined)))
@@ -114,6 +118,10 @@ export class Runtimes {
     this.#options.onFound?.(found.flat())
   }
 
+  get policy(): NodePolicy | undefined {
+    return this.#options.policy
+  }
+
   kinds(): Kind[] {
     return this.#entries.filter((each) => each.isAvailable).map((each) => each.runtime.kind)
   }
@@ -123,14 +131,14 @@ export class Runtimes {
     return this.#entries.filter((each) => !each.isObserved).map((each) => each.runtime.kind)
   }
 
-  /** Why runtimes are missing that were asked for or have been there, and that the disk is full, for a person. */
+  /** Tells a person why runtimes are missing that should be there, that the disk is full, and what the policy warns of. */
   troubles(): string[] {
     const { required = [] } = this.#options
     const missing = this.#entries.flatMap(({ runtime, isAvailable, isObserved }) => {
       if (isAvailable || !(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
-    return [...missing, ...this.#disk.troubles()]
+    return [...missing, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
   }
 
   async #poll(): Promise<void> {
@@ -253,14 +261,17 @@ export class Runtimes {
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {
+    this.policy?.requireEntry(ref)
     return await this.#runtimeOf(ref).converse(ref, session)
   }
 
-  copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array> {
-    return this.#runtimeOf(ref).copyFrom(ref, from)
+  async *copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array> {
+    this.policy?.requireEntry(ref)
+    yield* this.#runtimeOf(ref).copyFrom(ref, from)
   }
 
   async copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport> {
+    this.policy?.requireEntry(ref)
     return await this.#runtimeOf(ref).copyTo(ref, to)
   }
 

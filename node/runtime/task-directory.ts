@@ -43,6 +43,8 @@ export interface TaskRecord extends TaskRef {
   readonly secretVariables?: readonly string[]
   readonly directory: string
   readonly user: User | null
+  /** The user as its job names it. Left out if the job names none, and by older agents. */
+  readonly userName?: string
   /** Its own /etc/resolv.conf. Left out if it has that of the machine. */
   readonly resolverFile?: string
   /** Both are missing in files of older agents. */
@@ -52,6 +54,10 @@ export interface TaskRecord extends TaskRef {
   readonly memory: number
   /** Unix time in milliseconds. */
   readonly startedAt: number
+}
+
+export function userNamedIn({ userName, user }: TaskRecord): string | undefined {
+  return userName ?? (user ? `${user.uid}:${user.gid}` : undefined)
 }
 
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/

@@ -48,6 +48,7 @@ export function shownNode({
     labels: body?.labels ?? {},
     runtimes: body?.runtimes ?? [],
     troubles: body?.troubles ?? [],
+    ...(body?.policy && { policy: body.policy }),
     ...(clockAheadMs !== 0 && { clockAheadMs }),
     ...(votes && { votes }),
     keys: body?.keys ?? [],

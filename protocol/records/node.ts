@@ -17,6 +17,7 @@ import {
 import type { Resources } from './job/resources.ts'
 import { resourcesSchema } from './job/resources.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import { type Policy, policySchema } from './policy.ts'
 
 export interface NodeBody {
   /** The operator chooses it. Nothing makes sure that it is unique. */
@@ -29,6 +30,8 @@ export interface NodeBody {
   readonly runtimes: readonly ('process' | 'docker')[]
   /** Why runtimes that the machine should have do not answer, for a person. */
   readonly troubles?: readonly string[] | undefined
+  /** What it lets jobs do. Agents of older releases tell none. */
+  readonly policy?: Policy | undefined
   /** The names of the cluster keys that its agent accepts, first the one in use. Agents of older releases tell none. */
   readonly keys?: readonly string[] | undefined
   /** The address at which the services of the node are reached. */
@@ -57,6 +60,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     capacity: resourcesSchema,
     runtimes: list(literal('process', 'docker'), 8),
     troubles: optional(list(text({ max: 4096 }), 8)),
+    policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),

@@ -1,5 +1,6 @@
 /** What is to be known of a node besides its load: where it is, what it runs, its clock and its labels. */
 import type { Node } from '../../api/nodes.ts'
+import { describePolicy } from '../../runtime/policy/settings.ts'
 import { clockInWords } from '../nodes/clock.ts'
 import { Section } from '../parts/section.tsx'
 import { Labels } from './labels.tsx'
@@ -20,6 +21,8 @@ export function Facts({ node }: { node: Node }) {
         <dd>{address || 'not known yet'}</dd>
         <dt>Runs</dt>
         <dd>{runs || 'nothing: no runtime answers'}</dd>
+        <dt>Policy</dt>
+        <dd>{describePolicy(node.policy)}</dd>
         <dt>Clock</dt>
         <dd class={clockAheadMs ? 'waiting' : ''}>{clockInWords(node)}</dd>
         <dt>Agent</dt>

@@ -25,8 +25,6 @@ export interface ContainerSettings {
   readonly node: string
   /** The host's address at which ports are published. */
   readonly hostIp: string
-  /** If undefined, containers may mount all directories of the machine. */
-  readonly hostPaths?: readonly string[] | undefined
   readonly logBytesMax: number
   readonly logFiles: number
 }

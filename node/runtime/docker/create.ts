@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
 import { archiveOfTexts } from '../files.ts'
+import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
 import { secretVariablesOf } from '../secret-variables.ts'
 import { archiveOf, payloadPath } from './archive.ts'
@@ -13,9 +14,9 @@ import { containerName, previousName, readLabels } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
-import { requireAccess } from './host-paths.ts'
 import type { Images } from './images/images.ts'
 import { putNodeFiles } from './node-files.ts'
+import { requirePermission, requireUser } from './permission.ts'
 import { resolverFor } from './resolver.ts'
 
 /** Where a container finds the files that are kept elsewhere. */
@@ -24,20 +25,29 @@ const linkedPath = '/starling-files'
 /** The programs of s6-overlay and systemd. */
 const ownInit = /^(\/usr)?(\/sbin)?\/init$|\/systemd$/
 
+interface Parts {
+  /** Where files are kept for a moment. */
+  readonly directory: string
+  readonly images: Images
+  readonly networks: GroupNetworks
+}
+
 export class ContainerCreator {
   readonly #docker: Docker
   readonly #settings: ContainerSettings
   readonly #images: Images
   readonly #networks: GroupNetworks
   readonly #directory: string
+  readonly #policy: NodePolicy
 
-  /** `directory` is where files are kept for a moment. */
   constructor(
     docker: Docker,
     settings: ContainerSettings,
-    { directory, images, networks }: { directory: string; images: Images; networks: GroupNetworks },
+    { directory, images, networks }: Parts,
+    policy: NodePolicy,
   ) {
     this.#directory = directory
+    this.#policy = policy
     this.#docker = docker
     this.#settings = settings
     this.#images = images
@@ -53,16 +63,20 @@ export class ContainerCreator {
     had: Docker.ContainerInspectInfo | undefined,
     signal: AbortSignal,
   ): Promise<string> {
-    await requireAccess(task.spec.docker!, this.#settings.hostPaths)
+    await requirePermission(this.#docker, this.#policy, task)
     // The directories that it mounts are written anew for each start.
     await task.volumes
     const attached = { gpus: await task.gpus, group: await this.#networks.open(task) }
     const id =
       had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
+    await requireUser(this.#docker, this.#policy, id)
     if (task.spec.docker!.nonRoot) requireNonRoot((await inspect(this.#docker, id))?.Config.User)
     // Without a HEALTHCHECK the start fails now, and not when the grace of the check is over.
     if (task.spec.checks.some(({ type }) => type === 'image'))
       await healthCommandOf(this.#docker, id)
+    // A pull may have taken minutes, in which a link can have changed.
+    if (task.spec.docker!.mounts.length > 0)
+      await requirePermission(this.#docker, this.#policy, task)
     await this.#writeTexts(id, task)
     return id
   }

@@ -15,6 +15,7 @@ import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { FilesReport } from '../../files/task.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
+import { NodePolicy } from '../policy/node-policy.ts'
 import {
   bytesPerMib,
   type ContainerEngine,
@@ -59,6 +60,7 @@ import { healthCommandOf } from './health-command.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readTaskLogs } from './logs.ts'
+import { wishesOfFound } from './permission.ts'
 import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
@@ -69,8 +71,8 @@ export interface DockerRuntimeOptions extends EngineAddress {
   readonly onExit: ExitListener
   /** The host's address at which ports are published. @default '127.0.0.1' */
   readonly hostIp?: string
-  /** Containers may mount these directories of the machine and what is in them. @default all */
-  readonly hostPaths?: readonly string[] | undefined
+  /** @default the usual policy */
+  readonly policy?: NodePolicy
   /** The size at which a log file is rotated. @default 10 MiB */
   readonly logBytesMax?: number
   /** Log files that are kept for each container. @default 3 */
@@ -100,6 +102,7 @@ class DockerRuntime implements Runtime {
   readonly #settings: ContainerSettings
   readonly #creator: ContainerCreator
   readonly #directory: string
+  readonly #policy: NodePolicy
   readonly #events: EngineEvents
   readonly #known: KnownContainers
   readonly #starting = new Map<string, Starting>()
@@ -115,7 +118,6 @@ class DockerRuntime implements Runtime {
       cluster: options.cluster,
       node: options.nodeId,
       hostIp: options.hostIp ?? '127.0.0.1',
-      hostPaths: options.hostPaths,
       logBytesMax: options.logBytesMax ?? 10 * bytesPerMib,
       logFiles: Math.max(1, options.logFiles ?? 3),
     }
@@ -124,14 +126,15 @@ class DockerRuntime implements Runtime {
     this.#images = new Images(this.#docker, options.directory && `${this.#directory}/images.json`)
     this.#networks = new GroupNetworks(this.#docker, this.#settings, this.#images, this.#known)
     const parts = { directory: this.#directory, images: this.#images, networks: this.#networks }
-    this.#creator = new ContainerCreator(this.#docker, this.#settings, parts)
+    this.#policy = options.policy ?? new NodePolicy()
+    this.#creator = new ContainerCreator(this.#docker, this.#settings, parts, this.#policy)
     const remove = (allocation: AllocationId) => this.remove(allocation)
     const tidier = new Tidier({ ...parts, docker: this.#docker, node: options.nodeId, remove })
     this.engine = {
       pulls: () => this.#images.pulls(),
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),
-      ...reachInto(this.#docker, (ref) => this.#runningId(ref)),
+      ...reachInto(this.#docker, (ref) => this.#runningId(ref), this.#policy),
       tidy: (policy) => tidier.tidy(policy),
       lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),
       removeVolume: (name) => removeVolume(this.#docker, options.nodeId, name),
@@ -204,8 +207,7 @@ class DockerRuntime implements Runtime {
 
   #addStarted(task: TaskStart, found: Docker.ContainerInspectInfo): TaskStarted {
     this.#signsOfLife++
-    const ref = { allocation: task.allocation, task: task.task }
-    this.#known.addStarted(ref, task.ports, found)
+    this.#known.addStarted({ allocation: task.allocation, task: task.task }, task.ports, found)
     return { pid: found.State.Pid || null, containerId: found.Id }
   }
 
@@ -263,6 +265,7 @@ class DockerRuntime implements Runtime {
 
   async #describe(known: KnownContainer): Promise<ObservedTask> {
     const found = known.exit ? undefined : await inspect(this.#docker, known.id)
+    if (found) await this.#policy.adopt(known.ref, wishesOfFound(found, this.#directory))
     return {
       ...known.ref,
       running: known.exit === undefined,

@@ -5,6 +5,7 @@ import { type Duplex, PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import type Docker from 'dockerode'
 import { connectTo, firstConnection } from '../../base/connect.ts'
+import type { NodePolicy } from '../policy/node-policy.ts'
 import { type ContainerEngine, RuntimeFailure, type TaskRef } from '../runtime.ts'
 import { type Client, Terminal } from '../session.ts'
 import { ask, inspect, isLocal } from './engine/engine.ts'
@@ -20,10 +21,14 @@ const connectorMs = 10_000
 export function reachInto(
   docker: Docker,
   runningId: (ref: TaskRef) => Promise<string>,
+  policy: NodePolicy,
 ): Pick<ContainerEngine, 'attach' | 'connect' | 'restartedAt'> {
   const find = async (ref: TaskRef) => await existing(docker, await runningId(ref))
   return {
-    attach: async (ref, client) => await attach(docker, await find(ref), client),
+    async attach(ref, client) {
+      policy.requireEntry(ref)
+      await attach(docker, await find(ref), client)
+    },
     connect: async (ref, port) => await connect(docker, await find(ref), port),
     async restartedAt(ref) {
       const { FinishedAt, StartedAt } = (await find(ref)).State

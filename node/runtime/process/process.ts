@@ -7,6 +7,7 @@ import { readdir, rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
+import { wishesOfProcess, wishesOfTask } from '../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../files/task.ts'
 import { groupName } from '../cgroup.ts'
 import { Cgroups, detectCgroups, type Limits } from '../cgroups.ts'
@@ -14,6 +15,7 @@ import { defaultPath, requireProgram } from '../command.ts'
 import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
+import { NodePolicy } from '../policy/node-policy.ts'
 import { isRunning, readBootId } from '../process-identity.ts'
 import {
   type ExecResult,
@@ -37,6 +39,7 @@ import {
   readRecords,
   type TaskRecord,
   taskPaths,
+  userNamedIn,
 } from '../task-directory.ts'
 import { kill } from '../task-processes.ts'
 import { copyFrom, copyTo } from './files.ts'
@@ -52,6 +55,8 @@ export interface ProcessRuntimeOptions {
   /** Part of the name of the control groups, so each agent of a machine needs another one. */
   readonly nodeId: string
   readonly onExit: ExitListener
+  /** @default the usual policy */
+  readonly policy?: NodePolicy
   /** The size at which the log of a task is full. Three quarters of it stay. @default 32 MiB */
   readonly logBytesMax?: number
   /** @default 'auto' */
@@ -79,6 +84,7 @@ class LocalProcesses implements ProcessRuntime {
   readonly kind = 'process'
   readonly #dataDir: string
   readonly #onExit: ExitListener
+  readonly #policy: NodePolicy
   readonly #cgroups: Cgroups
   readonly #bootId = readBootId()
   readonly #tasks = new Map<string, ProcessTask>()
@@ -95,6 +101,7 @@ class LocalProcesses implements ProcessRuntime {
   constructor(options: ProcessRuntimeOptions) {
     this.#dataDir = resolve(options.dataDir)
     this.#onExit = options.onExit
+    this.#policy = options.policy ?? new NodePolicy()
     const parent = `starling-${options.nodeId.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`
     this.#cgroups =
       options.limits === 'none' ? new Cgroups('none', [], parent) : detectCgroups(parent)
@@ -131,6 +138,7 @@ class LocalProcesses implements ProcessRuntime {
   async #start(task: TaskStart): Promise<TaskStarted> {
     const known = await this.#find(task)
     if (known) return { pid: known.record.command.pid, containerId: null }
+    await this.#policy.require(wishesOfTask(task.spec))
     // The new control group has the name of the old one.
     await this.#ended.get(taskKey(task))?.isCleared
     this.#ended.delete(taskKey(task))
@@ -223,6 +231,8 @@ class LocalProcesses implements ProcessRuntime {
     const records = await readRecords(this.#dataDir)
     await Promise.all(records.map((record) => this.#adopt(record)))
     await this.#sweepGroups()
+    for (const { record } of this.#tasks.values())
+      await this.#policy.adopt(record, wishesOfProcess(userNamedIn(record)))
     const running = [...this.#tasks.values()].map(({ record }) => ({
       allocation: record.allocation,
       task: record.task,

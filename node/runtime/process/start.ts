@@ -220,6 +220,7 @@ function recordOf(
     secretVariables: [...secretVariablesOf(task.spec), tokenVariable],
     directory,
     user: user ?? null,
+    ...(task.spec.process?.user !== undefined && { userName: task.spec.process.user }),
     ...(resolverFile && { resolverFile }),
     stopSignal: task.spec.stopSignal ?? 'SIGTERM',
     stopSignalTo: task.spec.stopSignalTo ?? 'main',

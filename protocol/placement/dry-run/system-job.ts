@@ -25,7 +25,9 @@ function fateOn(
   const held = allocations.find((each) => each.member === member && isLive(each.body.state))
   if (node === undefined) return undefined
   const isDraining = inventory.isDraining(member)
-  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, node, now)
+  // A policy stops nothing that runs.
+  const judged = held && isCurrent(job, held.body) ? { ...node, policy: undefined } : node
+  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, judged, now)
   if (held !== undefined) {
     const from = member
     if (!isMeant) {

@@ -2,8 +2,8 @@
  * Whether a node may take a slot of a job, and if not, what is missing. The steward checks each candidate with it, and
  * each member checks its own node for system jobs.
  *
- * A refusal is a constant or the constraint itself. It becomes text only when a person reads it. Otherwise each waiting
- * slot would format 10,000 sentences on a full cluster of 10,000 nodes.
+ * A refusal is a constant, or the constraint or wish itself. It becomes text only when a person reads it. Otherwise
+ * each waiting slot would format 10,000 sentences on a full cluster of 10,000 nodes.
  */
 
 import type { MemberId, Millis } from '../../base/id.ts'
@@ -14,15 +14,20 @@ import { type JobSpec, slotResources } from '../../records/job/job.ts'
 import { add, type Resources, shortage } from '../../records/job/resources.ts'
 import { keptVolumes, spaceOf } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
-import { attributeOf, matchesGlob } from './attribute.ts'
+import { attributeOf } from './attribute.ts'
 import { devicesFit, type GpuKind } from './fragmentation.ts'
 import { countsSlots, type Occupancy } from './occupancy.ts'
+import { matchesGlob } from './policy/glob.ts'
+import { describeForbidden, forbiddenBy, type Wish } from './policy/rules.ts'
+import { wishesOfJob } from './policy/wishes.ts'
 
 /** What one slot of a job requires. It is computed once and then compared with many candidates. */
 export interface SlotRequirements {
   readonly spec: JobSpec
   readonly need: Resources
   readonly runtimes: readonly Runtime[]
+  /** What the policy of a node has to allow. */
+  readonly wishes: readonly Wish[]
   /** For each `group-by`, all values of its attribute that present nodes have. */
   readonly groups: ReadonlyMap<string, ReadonlySet<string>>
   /** What a free GPU may be wanted for. */
@@ -64,6 +69,7 @@ export type Refusal =
   | typeof volumeIsTaken
   | typeof volumeIsTooFull
   | Constraint
+  | Wish
 
 export type GroupedNode = Pick<Candidate, 'member' | 'node' | 'draining'>
 
@@ -99,6 +105,7 @@ export function requirementsOf(
     spec,
     need: add(slotResources(spec), spaceOf(keptVolumes(spec))),
     runtimes,
+    wishes: wishesOfJob(spec),
     groups,
     gpuKinds,
   }
@@ -117,7 +124,10 @@ export function refusalOf(
     requirements.spec.constraints.length === 0
       ? undefined
       : brokenBy(requirements, candidate, occupancy)
-  const short = broken ?? shortage(requirements.need, candidate.free)
+  const short =
+    broken ??
+    forbiddenBy(candidate.node?.policy, requirements.wishes) ??
+    shortage(requirements.need, candidate.free)
   if (short !== undefined || candidate.devices === undefined) return short
   return devicesFit(requirements.need, candidate.devices) ? undefined : 'gpu'
 }
@@ -243,7 +253,10 @@ function describeShortages(first: keyof Resources, free: Resources, need: Resour
 
 /** Puts the refusal in words: `cpu: needs 2000, 500 free`, `label.zone = a: is b`, `draining`. */
 export function describeRefusal(refusal: Refusal, candidate: Candidate, need: Resources): string {
-  if (typeof refusal === 'object') return describeConstraint(refusal, candidate)
+  if (typeof refusal === 'object')
+    return 'rule' in refusal
+      ? describeForbidden(refusal, candidate.node!.name, candidate.node!.policy!)
+      : describeConstraint(refusal, candidate)
   switch (refusal) {
     case 'cpu':
     case 'memory':

@@ -162,11 +162,11 @@ function refusalOfPorts(
 
 /**
  * Returns why a system job that runs here has to stop. A lack of room does not count, because the job has its room
- * already. Neither does an engine that is away for a moment.
+ * already. Neither does an engine that is away for a moment, nor a policy, which only decides what starts.
  */
 export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): string | undefined {
   if (own.isDraining) return 'the node is draining'
-  const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'] }
+  const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'], policy: undefined }
   const free = own.node.capacity
   return refusalOfSpec(spec, { ...own, node, free, hostPorts: () => noPorts }, now)
 }

@@ -9,6 +9,7 @@ import type { MemberId } from '../../base/id.ts'
 import { noResources, type Resources } from '../../records/job/resources.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
+import { forbiddenBy } from '../fit/policy/rules.ts'
 import { fitOfLeft, idleDevices } from '../fit/score.ts'
 import type { PlacementRing, Visit } from '../state/placement-ring.ts'
 import type { Breadth, Scored } from './candidates.ts'
@@ -143,13 +144,14 @@ export class CandidateSearch {
   }
 }
 
-/** True if no constraint or affinity matters, so the rows alone can say whether and how well the slot fits. */
-function hasOnlyNeeds({ spec, need, gpuKinds }: SlotRequirements): boolean {
+/** True if no constraint or affinity matters, and the usual policy allows the slot. Then the rows can judge it. */
+function hasOnlyNeeds({ spec, need, gpuKinds, wishes }: SlotRequirements): boolean {
   const { constraints, spread, affinities } = spec
   const others = constraints.length + spread.length + affinities.length + gpuKinds.length
   return (
     others === 0 &&
     !hasKeptVolumes(spec) &&
+    forbiddenBy({}, wishes) === undefined &&
     Math.max(need.cpu, need.memory, need.disk, need.gpu) <= rowMax
   )
 }

@@ -128,7 +128,7 @@ function insert(jobs: Job[], job: Job): void {
 }
 
 /** Returns a name for what a slot of the job requires. */
-export function shapeOf({ id, spec }: Job, { need, runtimes }: SlotRequirements): string {
+export function shapeOf({ id, spec }: Job, { need, runtimes, wishes }: SlotRequirements): string {
   // Such constraints depend on the job's other slots, and volumes on the slot, so no other job has that shape.
   const isOwn = spec.constraints.some(countsSlots) || hasKeptVolumes(spec)
   const rules = spec.constraints.map((each) => [each.attribute, each.operator, each.value ?? ''])
@@ -136,6 +136,7 @@ export function shapeOf({ id, spec }: Job, { need, runtimes }: SlotRequirements)
     [need.cpu, need.memory, need.disk, need.gpu],
     runtimes,
     rules,
+    wishes,
     isOwn ? id : '',
   ])
 }

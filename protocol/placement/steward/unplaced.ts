@@ -4,6 +4,7 @@
  */
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import type { Refusal } from '../fit/feasibility.ts'
+import { nameOfRule } from '../fit/policy/rules.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 
@@ -61,11 +62,12 @@ export function withoutVolume(slotSearch: SlotSearch, slot: number): Unplaced | 
 /** There are no counts in the reason, so it stays the same while nodes come and go. */
 function summaryOf(refusals: ReadonlySet<Refusal>): string {
   if (refusals.size === 0) return 'no node is known'
-  return `no node fits: ${[...refusals].map(nameOf).sort().join(', ')}`
+  return `no node fits: ${[...new Set([...refusals].map(nameOf))].sort().join(', ')}`
 }
 
 function nameOf(refusal: Refusal): string {
   if (typeof refusal === 'string') return refusal
+  if ('rule' in refusal) return nameOfRule(refusal)
   const { attribute, operator, value } = refusal
   return value === undefined ? `${attribute} ${operator}` : `${attribute} ${operator} ${value}`
 }

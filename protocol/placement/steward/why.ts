@@ -11,6 +11,7 @@ import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/alloc
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
+import { policyWord } from '../fit/policy/rules.ts'
 import { nameOfNewest } from '../job/deployment.ts'
 import type { Job } from '../job/job.ts'
 import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
@@ -64,10 +65,20 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     facts.plan.missing ??
     facts.plan.explain ??
     stuckBecause(facts, slots) ??
+    policyNote(slots) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts)
   return { job: facts.job.id, steward: facts.steward, note, slots }
+}
+
+/** Room may come by itself, but a policy stays until a person changes it or the job. */
+function policyNote(slots: readonly WhySlot[]): string | undefined {
+  const stuck = slots.filter(
+    ({ state, candidates }) => state === 'waiting' && candidates.every(({ refusal }) => refusal),
+  )
+  const refusals = stuck.flatMap(({ candidates }) => candidates.map(({ refusal }) => refusal))
+  return refusals.find((refusal) => refusal?.startsWith(`${policyWord} `))
 }
 
 function revertNote(job: Job): string | undefined {
@@ -132,7 +143,12 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
     const candidates = [explainCandidate(member, { slot: 0 }, facts)]
     return { slot: 0, member: undefined, state, reason, candidates }
   })
-  return { job: facts.job.id, steward: undefined, note: systemNote(facts), slots }
+  return {
+    job: facts.job.id,
+    steward: undefined,
+    note: systemNote(facts) ?? policyNote(slots),
+    slots,
+  }
 }
 
 function systemNote(facts: WhyFacts): string | undefined {

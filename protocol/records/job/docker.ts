@@ -74,8 +74,8 @@ const capability = refine(text({ min: 1, max: 32 }), (name, path, complain) => {
 
 const capabilitiesSchema = object({
   add: described(
-    'What the container gets besides those that the engine gives to all. A node with `--host-paths` refuses those ' +
-      'that could lead to other files of the machine, such as `SYS_ADMIN`.',
+    'What the container gets besides those that the engine gives to all. Those that lead out of it, such as ' +
+      '`SYS_ADMIN`, need a node that names them in `--capabilities`.',
     optional(list(capability, 64)),
     ['IPC_LOCK'],
   ),
@@ -195,7 +195,7 @@ export const dockerSchema = part({
         group:
           'one network for all tasks of the instance that say so. They reach each other at `localhost`, and their ' +
           'ports are published on the node',
-        host: 'the network of the node',
+        host: 'the network of the node, if that has `--host-network allow`',
         none: 'no network',
       }),
       'bridge',
@@ -240,7 +240,7 @@ export const dockerSchema = part({
     { drop: ['ALL'], add: ['NET_BIND_SERVICE'] },
   ),
   devices: described(
-    'Devices of the node that the container may use. A node with `--host-paths` has to name each of them there. ' +
+    'Devices of the node that the container may use. The node has to name each of them in `--host-paths`. ' +
       'GPUs of NVIDIA are given by `resources.gpu`.',
     optional(list(writtenAs('{ source: /dev/fuse }', deviceSchema), 32)),
     [{ source: '/dev/fuse' }],

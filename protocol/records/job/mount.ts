@@ -29,7 +29,8 @@ const innerPath = refine(text({ min: 1, max: 1024 }), (value, path, complain) =>
 
 export const mountSchema = object({
   source: described(
-    'A path on the node, which has to be there, or the name of a volume of the Docker engine, which is made if needed.',
+    'A path on the node, which has to be there and within its `--host-paths`. Or the name of a volume of the Docker ' +
+      "engine, which is made if needed, and then belongs to the job's folder.",
     text({ min: 1, max: 4096 }),
     'web-data',
   ),

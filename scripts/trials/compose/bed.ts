@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { NetBed, whyNoNetBed } from '../../../test/e2e/beds/network.ts'
 import type { Ended } from '../../../test/e2e/command-line.ts'
@@ -37,8 +38,10 @@ export class StackBed {
     )
     // An engine with a firewall would switch forwarding on by itself.
     const forwarding = ['sh', '-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward && exec "$@"', 'sh']
+    // The stacks mount directories of their own, which are among the temporary ones.
+    const flags = ['--names', 'auto', '--host-paths', tmpdir()]
     const cluster = await LocalCluster.start({
-      ...{ ...options, ...network.options, runtime: 'auto', flags: ['--names', 'auto'] },
+      ...{ ...options, ...network.options, runtime: 'auto', flags },
       wrap: (i) => [
         ...network.options.wrap(i),
         ...forwarding,

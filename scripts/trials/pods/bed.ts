@@ -1,5 +1,6 @@
 /** Three machines, each with a network, an engine and an agent of its own, and a real kubectl that talks to them. */
 import { execFile, execFileSync } from 'node:child_process'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
@@ -53,7 +54,11 @@ export class Bed implements Kubectl {
   readonly #engines: TestEngine[] = []
   readonly cluster = new LocalCluster({
     ...this.#network.options,
-    ...{ agents: machines, runtime: 'docker', flags: ['--names', 'auto'] },
+    ...{
+      agents: machines,
+      runtime: 'docker',
+      flags: ['--names', 'auto', '--host-paths', tmpdir()],
+    },
   })
   readonly directory = this.cluster.directory
 

@@ -14,6 +14,9 @@ export interface Labelled extends TaskRef {
   readonly ports: { readonly [name: string]: number }
 }
 
+/** On a volume of the engine, this label names the folder for which it was made: `/shop`, or `/` for none. */
+export const folderLabel = 'starling.folder'
+
 export function labelsOf(of: Labelled): { [label: string]: string } {
   return {
     'starling.cluster': of.cluster,

@@ -1,4 +1,4 @@
-/** The engine's own volumes: to delete one, and to let the engine fill an empty directory as it fills them. */
+/** The engine's own volumes: to make or delete one, and to let the engine fill an empty directory as it fills them. */
 import { readdir } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { RuntimeFailure, type VolumeMount } from '../../runtime.ts'
@@ -10,12 +10,33 @@ const filesTimeoutMs = 10 * 60_000
 /** The engine's own rule. The name becomes a part of the path of a request. */
 const volumeName = /^[A-Za-z0-9][\w.-]+$/
 
+function requireName(name: string): void {
+  if (!volumeName.test(name))
+    throw new RuntimeFailure('name-refused', `no volume can be called ${name}`, true)
+}
+
+/** Resolves with the volume of this name. It is made with these labels if it is missing. */
+export async function provideVolume(
+  docker: Docker,
+  Name: string,
+  Labels: { readonly [label: string]: string },
+): Promise<Docker.VolumeInspectInfo> {
+  requireName(Name)
+  const look = () => docker.getVolume(Name).inspect()
+  const make = async (error: unknown) => {
+    if (statusOf(error) !== 404) throw error
+    await docker.createVolume({ Name, Labels })
+    // Another task may have made it meanwhile, and then it has the labels of that one.
+    return await look()
+  }
+  return await ask('create-failed', look().catch(make))
+}
+
 /**
  * The engine keeps a volume for stopped containers, too, so those of this node go first. A missing one is no failure.
  */
 export async function removeVolume(docker: Docker, node: string, name: string): Promise<void> {
-  if (!volumeName.test(name))
-    throw new RuntimeFailure('name-refused', `no volume can be called ${name}`, true)
+  requireName(name)
   for (const { Id, State, Mounts } of await listOurs(docker, node))
     if (!isRunningState(State) && Mounts.some(({ Name }) => Name === name))
       await removeContainer(docker, Id)

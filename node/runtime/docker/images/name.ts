@@ -7,8 +7,14 @@ export function withTag(image: string): string {
   return last.includes(':') || image.includes('@') ? image : `${image}:latest`
 }
 
+const ofFiles = 'starling-pushed:'
+
 export function nameOfFile(sha256: string): string {
-  return `starling-pushed:${sha256.slice(0, 16)}`
+  return ofFiles + sha256.slice(0, 16)
+}
+
+export function isNameOfFile(image: string): boolean {
+  return image.startsWith(ofFiles)
 }
 
 export function imageOf({ image, archive }: DockerSpec): string {

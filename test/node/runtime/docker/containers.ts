@@ -4,7 +4,9 @@ import { dirname, join } from 'node:path'
 import Docker from 'dockerode'
 import { suite } from 'uvu'
 import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
+import { NodePolicy } from '../../../../node/runtime/policy/node-policy.ts'
 import { type Runtime, RuntimeFailure, type TaskStart } from '../../../../node/runtime/runtime.ts'
+import type { Policy } from '../../../../protocol/records/policy.ts'
 import { type Told, taskSpec } from '../fixture.ts'
 import { image, startEngine, type TestEngine, whyNoEngine } from './engine.ts'
 
@@ -37,9 +39,11 @@ export const untilTold = 'echo up; until [ -e /end ]; do sleep 0.05; done; echo 
 interface Agent {
   readonly runtime: Runtime
   readonly told: Told[]
+  readonly policy: NodePolicy
 }
 
-export function agentOn(engine: TestEngine, nodeId: string): Agent {
+export function agentOn(engine: TestEngine, nodeId: string, rules: Policy = {}): Agent {
+  const policy = new NodePolicy({ policy: rules })
   const told: Told[] = []
   const directory = join(dirname(engine.socketPath), nodeId)
   mkdirSync(directory, { recursive: true })
@@ -48,18 +52,22 @@ export function agentOn(engine: TestEngine, nodeId: string): Agent {
     nodeId,
     cluster: 'test',
     directory,
+    policy,
     onExit: (ref, exit) => told.push({ ref, exit }),
   })
-  return { runtime, told }
+  return { runtime, told, policy }
 }
 
 /** Each test is a node of its own on the shared engine; nothing of it stays. */
-export function withAgent(body: (agent: Agent, another: () => Agent) => Promise<void>) {
+export function withAgent(
+  body: (agent: Agent, another: (policy?: Policy) => Agent) => Promise<void>,
+  policy: Policy = {},
+) {
   return async () => {
     const nodeId = `node-${agents++}`
-    const all = [agentOn(engine, nodeId)]
-    const another = (): Agent => {
-      const agent = agentOn(engine, nodeId)
+    const all = [agentOn(engine, nodeId, policy)]
+    const another = (next = policy): Agent => {
+      const agent = agentOn(engine, nodeId, next)
       all.push(agent)
       return agent
     }

@@ -278,15 +278,18 @@ const refusals: [what: string, docker: object, code: string, text: RegExp][] = [
 for (const [what, wishes, code, text] of refusals)
   testDocker(
     `refuses ${what}`,
-    withAgent(async ({ runtime, told }) => {
-      const start = containerStart({ allocation: 'a', args: ['true'], docker: wishes })
-      const failure = await failureOf(runtime.start(start))
-      assert.is(failure.code, code, failure.message)
-      assert.match(failure.message, text)
-      assert.is(failure.definite, true)
-      assert.equal([await runtime.observe(), told], [[], []])
-      await runtime.remove('a')
-    }),
+    withAgent(
+      async ({ runtime, told }) => {
+        const start = containerStart({ allocation: 'a', args: ['true'], docker: wishes })
+        const failure = await failureOf(runtime.start(start))
+        assert.is(failure.code, code, failure.message)
+        assert.match(failure.message, text)
+        assert.is(failure.definite, true)
+        assert.equal([await runtime.observe(), told], [[], []])
+        await runtime.remove('a')
+      },
+      { 'host-paths': ['/no'] },
+    ),
   )
 
 testDocker(

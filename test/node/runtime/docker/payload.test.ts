@@ -15,6 +15,7 @@ import { saveImage } from '../../../../node/runtime/docker/images/save.ts'
 import { exitOf, main, readAll, until } from '../fixture.ts'
 import { containerStart, docker, engine, test, testDocker, withAgent } from './containers.ts'
 import { image } from './engine.ts'
+import './permission.ts'
 
 testDocker(
   'has the payload of its run, whoever it runs as',
@@ -76,29 +77,32 @@ testDocker(
 
 testDocker(
   'has the capabilities, devices, limits and directories in memory that its job names',
-  withAgent(async ({ runtime, told }) => {
-    const wishes = {
-      user: '1000',
-      capabilities: { drop: ['ALL'], add: ['KILL'] },
-      devices: [{ source: '/dev/zero', target: '/dev/given' }],
-      ulimits: { nofile: { soft: 100, hard: 200 } },
-      tmpfs: [{ target: '/www', size: 8 }],
-      shmSize: 16,
-      logs: { driver: 'local', size: 1, files: 1 },
-    }
-    const script =
-      'grep CapBnd /proc/self/status; ls /dev/given; ulimit -n; ulimit -Hn; df -m /www /dev/shm; ' +
-      'cp /bin/busybox /www/true && /www/true'
-    const start = containerStart({ allocation: 'w', args: ['sh', '-c', script], docker: wishes })
-    const { containerId } = await runtime.start(start)
-    assert.is((await exitOf(told, main('w'))).exitCode, 0)
-    assert.match(
-      await readAll(runtime, main('w')),
-      /\t0+20\n\/dev\/given\n100\n200\n.*\ntmpfs +8 .*\nshm +16 /,
-    )
-    const { LogConfig } = (await docker().getContainer(containerId!).inspect()).HostConfig
-    assert.equal([LogConfig?.Type, LogConfig?.Config['max-size']], ['local', '1048576'])
-  }),
+  withAgent(
+    async ({ runtime, told }) => {
+      const wishes = {
+        user: '1000',
+        capabilities: { drop: ['ALL'], add: ['KILL'] },
+        devices: [{ source: '/dev/zero', target: '/dev/given' }],
+        ulimits: { nofile: { soft: 100, hard: 200 } },
+        tmpfs: [{ target: '/www', size: 8 }],
+        shmSize: 16,
+        logs: { driver: 'local', size: 1, files: 1 },
+      }
+      const script =
+        'grep CapBnd /proc/self/status; ls /dev/given; ulimit -n; ulimit -Hn; df -m /www /dev/shm; ' +
+        'cp /bin/busybox /www/true && /www/true'
+      const start = containerStart({ allocation: 'w', args: ['sh', '-c', script], docker: wishes })
+      const { containerId } = await runtime.start(start)
+      assert.is((await exitOf(told, main('w'))).exitCode, 0)
+      assert.match(
+        await readAll(runtime, main('w')),
+        /\t0+20\n\/dev\/given\n100\n200\n.*\ntmpfs +8 .*\nshm +16 /,
+      )
+      const { LogConfig } = (await docker().getContainer(containerId!).inspect()).HostConfig
+      assert.equal([LogConfig?.Type, LogConfig?.Config['max-size']], ['local', '1048576'])
+    },
+    { 'host-paths': ['/dev/zero'] },
+  ),
 )
 
 testDocker(

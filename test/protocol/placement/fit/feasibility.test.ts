@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { matchesGlob } from '../../../../protocol/placement/fit/attribute.ts'
 import {
   type Candidate,
   describeRefusal,
@@ -9,6 +8,7 @@ import {
   requirementsOf,
 } from '../../../../protocol/placement/fit/feasibility.ts'
 import { Occupancy } from '../../../../protocol/placement/fit/occupancy.ts'
+import { matchesGlob } from '../../../../protocol/placement/fit/policy/glob.ts'
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { node, spec, task } from '../../worlds/machine.ts'
