@@ -2,6 +2,7 @@
  * `--wait` for a job: waits until the wanted version of a service has proved itself, or until a batch has ended.
  * Meanwhile it shows what it waits for.
  */
+import { policyWord } from '../../protocol/placement/fit/policy/rules.ts'
 import { minHealthyDefault, minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
@@ -56,6 +57,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     if (failure !== undefined) throw failure
     const proven = countProven(job, allocations, anyVersion)
     const isDone = isUp(job, allocations, proven, Date.now() - begunAt)
+    if (isDone && job.type === 'system' && job.count === 0) await requireAllowed(client, id)
     const awaited = allocations.filter(({ current, version }) =>
       anyVersion ? current : version === job.version,
     )
@@ -176,6 +178,12 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
   const wanted = isEarly ? Math.max(1, job.count) : job.count
   const isChanging = all.some(({ state }) => ['pending', 'starting', 'stopping'].includes(state))
   return job.waiting === 0 && proven >= wanted && !isChanging
+}
+
+/** It is no success if a system job runs nowhere because the nodes forbid it. */
+async function requireAllowed(client: Client, id: string): Promise<void> {
+  const { note } = await client.get<Why>(`${jobPath(id)}/why`)
+  if (note?.startsWith(`${policyWord} `)) throw new CommandFailure(`${id} runs on no node: ${note}`)
 }
 
 function progress(job: Job, proven: number): string {
