@@ -1,4 +1,6 @@
 /** Gives the HTTP API access to the agent. */
+import { join, resolve } from 'node:path'
+import { hostsOf, newLocalToken, noteLocalAccess } from './identity/local-token.ts'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { adviceRoutes } from './advice/routes.ts'
@@ -31,7 +33,7 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
-import type { TaskAccess } from './task-access.ts'
+import type { TaskAccess } from './access/task-access.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 import { transferRoutes } from './volumes/routes.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
@@ -59,7 +61,10 @@ export interface BackendParts {
 }
 
 export function createAgentApi(parts: BackendParts, logger: Logger): Api {
-  const backend = createBackend(parts)
+  const { settings } = parts
+  const isOpen = settings.auth === 'auto' && isLoopback(settings.api.host)
+  const localToken = isOpen ? undefined : newLocalToken()
+  const backend = createBackend(parts, localToken)
   const routes = [
     ...adviceRoutes(backend),
     ...whatIfRoutes(backend),
@@ -80,15 +85,27 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
   const doors = [kubernetesDoor(backend, onError)]
-  return createApi(backend, { onError, credentials, routes, doors })
+  const onListening = (url: string) => noteToken(settings, localToken, url, logger)
+  return createApi(backend, { onError, onListening, credentials, routes, doors })
 }
 
-function createBackend(parts: BackendParts): Backend {
+/** An agent whose disk is full has to start all the same. */
+function noteToken(settings: Settings, token: string | undefined, url: string, logger: Logger) {
+  const keyFile = resolve(settings.key ?? join(settings.data, 'cluster.key'))
+  try {
+    const access = token === undefined ? undefined : { token, hosts: hostsOf(url), keyFile }
+    noteLocalAccess(settings.data, access)
+  } catch (error) {
+    logger.warn({ err: error }, 'commands on this machine need the token of `starling token`')
+  }
+}
+
+function createBackend(parts: BackendParts, localToken: string | undefined): Backend {
   const { driver, network, runtimes, notifications, metrics } = parts
   return {
     self: parts.self,
     version,
-    tokens: isLoopback(parts.settings.api.host) ? undefined : parts.keyring.keys.map(apiToken),
+    tokens: localToken === undefined ? undefined : [localToken, ...parts.keyring.keys.map(apiToken)],
     isOfTask: (token) => parts.taskAccess.isOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,

@@ -1,4 +1,5 @@
 /** The commands that need no running agent: `agent`, `init`, `token`, `keyring` and `version`. */
+import { localAccesses } from './identity/local-token.ts'
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -66,18 +67,24 @@ function addInit(program: Command): void {
 function addToken(program: Command): void {
   program
     .command('token')
-    .description('Print the token that the API asks for on other addresses than loopback')
+    .description('Print the token of the cluster, which allows everything')
     .option('--key <FILE>', "the cluster's key (default: cluster.key in the data directory)")
     .option('--data <DIR>', 'data directory of an agent (default: ~/.starling)')
     .option('--json', 'print JSON')
     .action(async ({ key, data, json }: { key?: string; data?: string; json?: boolean }) => {
-      const file = resolve(key ?? process.env.STARLING_KEY ?? defaultKeyFile(data))
+      const file = resolve(key ?? process.env.STARLING_KEY ?? keyFileIn(data))
       const found = await readKeyring(file)
       if (found === undefined)
         throw new AgentError('key-missing', `there is no key file ${file}; name it with --key`)
       const token = apiToken(found.keys[0])
       print(json ? JSON.stringify({ token }) : token)
     })
+}
+
+/** Root finds the key of an installed agent without naming it. */
+function keyFileIn(data: string | undefined): string {
+  const usual = defaultKeyFile(data)
+  return data !== undefined || existsSync(usual) ? usual : (localAccesses()[0]?.keyFile ?? usual)
 }
 
 function defaultKeyFile(data = process.env.STARLING_DATA): string {

@@ -50,7 +50,7 @@ import { AddressNews } from './services/address-news.ts'
 import { endpointsFor, peersOf } from './services/peers.ts'
 import { servicePlaces } from './services/service-variables.ts'
 import type { Settings } from './settings.ts'
-import { TaskAccess } from './task-access.ts'
+import { TaskAccess } from './access/task-access.ts'
 import { UsageSampler } from './usage/sampler.ts'
 
 export interface AgentInit {

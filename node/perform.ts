@@ -45,7 +45,7 @@ import type { Secrets } from './secrets/secrets.ts'
 import { asksForPeers } from './services/peers.ts'
 import { type ServicePlaces, serviceVariables } from './services/service-variables.ts'
 import { type Store, StoreFailure } from './storage/store.ts'
-import type { TaskAccess } from './task-access.ts'
+import type { TaskAccess } from './access/task-access.ts'
 import type { VolumeDirectories } from './volumes/directories.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
 

@@ -34,6 +34,8 @@ export interface Settings {
   /** The data directory. */
   readonly data: string
   readonly api: HostPort
+  /** With `auto` the API asks for a token unless it listens on loopback. */
+  readonly auth: 'auto' | 'always'
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -91,6 +93,11 @@ interface Setting {
 export const settingTable = {
   data: { value: 'DIR', help: 'where the agent keeps everything', fallback: '~/.starling' },
   api: { value: 'HOST:PORT', help: 'address of the HTTP API', fallback: '127.0.0.1:4600' },
+  auth: {
+    value: 'auto|always',
+    help: 'when the API asks for a token',
+    fallback: 'auto: unless it listens on loopback',
+  },
   listen: {
     value: 'HOST:PORT',
     help: 'address for other agents; 0.0.0.0:4601 for several machines',
@@ -223,6 +230,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
   return {
     data: resolve(text('data') ?? join(homedir(), '.starling')),
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
+    auth: oneOf(given('auth'), ['auto', 'always'], 'auto'),
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),

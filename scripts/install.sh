@@ -106,7 +106,7 @@ $(journalctl --lines 6 --output cat --unit starling)"
 }
 
 print_hints() {
-  grep -q '^api:' $config || echo 'Every user of this machine can submit jobs. With --api 0.0.0.0:4600 they need a token.'
+  echo 'Root can use the command starling as it is. Other users and the console need a token: see "starling token --help".'
   has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
@@ -164,7 +164,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --unprivileged) unprivileged=yes && shift && continue ;;
     --no-start) no_start=yes && shift && continue ;;
-    --data | --config | --on-stop) fail "the unit sets $1; node/install/README.md says what to do instead" ;;
+    --data | --config | --on-stop | --auth) fail "the unit sets $1; node/install/README.md says what to do instead" ;;
     --*=* | --uninstall | [!-]* | -[!-]*) fail "$1 is not expected here; see --help" ;;
   esac
   [ $# -ge 2 ] || fail "$1 needs a value; see --help"

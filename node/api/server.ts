@@ -61,6 +61,8 @@ import { volumeRoutes } from './volumes.ts'
 export interface ApiOptions {
   /** Called with errors that are bugs of ours. The client is only told that the agent failed. */
   onError?: (error: unknown, request: string) => void
+  /** Called with the URL as soon as the API listens. */
+  onListening?: (url: string) => void
   /** How often a comment goes to each client that follows the events, so that proxies keep the connection. */
   keepAliveMs?: number
   /** How long a request may take to arrive, unless it brings a file. @default 30 s */
@@ -132,7 +134,9 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
         )
       gate = { ...gate, host }
       await app.listen({ host, port }).catch((error) => explain(error, host, port))
-      return addressOf(app.server, host)
+      const address = addressOf(app.server, host)
+      options.onListening?.(address.url)
+      return address
     },
     acceptStream(stream) {
       stream.on('error', () => stream.destroy())

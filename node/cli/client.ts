@@ -2,6 +2,7 @@
  * A client of the HTTP API. It uses `node:http` because `fetch` gives up on a body in which nothing comes for five
  * minutes, and the logs of a quiet service are such a body.
  */
+import { localAccessTo } from '../identity/local-token.ts'
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
@@ -45,11 +46,17 @@ interface ProblemBody {
 
 export class Client {
   readonly api: URL
-  readonly token: string | undefined
+  /** The token that the user has given. */
+  readonly givenToken: string | undefined
 
   constructor(api: URL, token: string | undefined) {
     this.api = api
-    this.token = token
+    this.givenToken = token
+  }
+
+  /** The local token is read for each request, because an agent that is restarted has another one. */
+  get token(): string | undefined {
+    return this.givenToken ?? localAccessTo(this.api)?.token
   }
 
   async get<T>(path: string, query: Query = {}): Promise<T> {
@@ -87,7 +94,7 @@ export class Client {
   async refusalIn(answer: IncomingMessage): Promise<CommandFailure> {
     const text = await readAll(answer)
     if (answer.statusCode === 401)
-      return new CommandFailure(this.token === undefined ? tokenNeeded : tokenRefused)
+      return new CommandFailure(this.givenToken === undefined ? tokenNeeded : tokenRefused)
     return failureOf(answer.statusCode ?? 0, text)
   }
 
@@ -113,7 +120,8 @@ export class Client {
   }
 
   #authorization(): { authorization?: string } {
-    return this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }
+    const { token } = this
+    return token === undefined ? {} : { authorization: `Bearer ${token}` }
   }
 
   #send({
@@ -201,7 +209,8 @@ function optionOf(parameter: string): string {
 const optionNames: { readonly [parameter: string]: string } = { w: 'copies' }
 
 const tokenNeeded =
-  'the agent asks for a token: `starling token` prints it on a node; give it with --token or STARLING_TOKEN'
+  'the agent asks for a token: `starling token` prints it on a node; give it with --token or STARLING_TOKEN. ' +
+  'On the node itself, `sudo starling` needs none'
 
 const tokenRefused =
   'the agent does not accept this token: `starling token` prints the present one on a node. ' +

@@ -48,6 +48,7 @@ export function writeImage(target: Target): void {
       Cmd: ['agent'],
       Env: [
         'PATH=/usr/sbin:/usr/bin:/sbin:/bin',
+        'STARLING_AUTH=always',
         'STARLING_DATA=/var/lib/starling',
         'STARLING_RUNTIME=docker',
       ],

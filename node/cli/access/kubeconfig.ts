@@ -1,4 +1,8 @@
 /** `kubeconfig`: what kubectl, helm and the libraries of Kubernetes need to talk to the cluster. */
+import { apiToken } from '../../identity/cluster-key.ts'
+import { readKeyring } from '../../identity/keyring.ts'
+import { localAccessTo } from '../../identity/local-token.ts'
+import type { Client } from '../client.ts'
 import { lookup } from 'node:dns/promises'
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
@@ -22,9 +26,16 @@ export function addKubeconfig(program: Command): void {
       if (options.hosts) return print(await hostsLines(access))
       const isDirect = options.direct || agentsOnPort(access).length === 0 || isLocal(access)
       const server = isDirect ? client.api.host : `${access.name}:${portOf(access)}`
-      print(stringify(kubeconfig(access, server, client.token), { lineWidth: 0 }))
+      print(stringify(kubeconfig(access, server, await lastingToken(client)), { lineWidth: 0 }))
       if (!isDirect) await warnOfGaps(access)
     })
+}
+
+/** The local token ends with its agent, so whoever has got in with it is given the cluster's. */
+async function lastingToken({ api, givenToken }: Client): Promise<string | undefined> {
+  const keyFile = givenToken === undefined ? localAccessTo(api)?.keyFile : undefined
+  const keyring = keyFile === undefined ? undefined : await readKeyring(keyFile)
+  return keyring === undefined ? givenToken : apiToken(keyring.keys[0])
 }
 
 function kubeconfig({ cluster: id, authority, name }: ApiAccess, server: string, token?: string) {

@@ -71,8 +71,10 @@ crash_agent() {
 
 use_all_parts() {
   check 'the console is served' prints '<script' curl -s -H 'Accept: text/html' http://127.0.0.1:4600/
+  check 'another user needs a token' refuses token setpriv --reuid nobody "$(command -v starling)" ps
   check 'the catalog is there' prints kafka starling packages
-  check 'the API of Kubernetes answers' prints DeploymentSpec curl -s http://127.0.0.1:4600/openapi/v3/apis/apps/v1
+  check 'the API of Kubernetes answers' prints DeploymentSpec \
+    curl -s -H "Authorization: Bearer $(starling token)" http://127.0.0.1:4600/openapi/v3/apis/apps/v1
   check 'a file is copied into a task' starling cp web.yaml web:
   check 'the simulator predicts' starling what-if --scale web=0
   check 'a task cannot gain rights' starling exec web -- grep -q 'NoNewPrivs:.1' /proc/self/status
@@ -122,9 +124,7 @@ story_unprivileged() {
   sh 0.0.1/install.sh --unprivileged --no-start --api 0.0.0.0:4600
   check 'the agent is not started' refuses inactive systemctl is-active starling
   systemctl start starling
-  check 'the API asks for a token' refuses token starling nodes
-  STARLING_TOKEN=$(starling token --data /var/lib/starling)
-  export STARLING_TOKEN
+  check 'the API asks for a token' refuses 401 curl -sSf http://127.0.0.1:4600/v1/nodes
   check 'a task runs as the user starling' batch --id who -- sh -c 'id -un | grep -x starling'
   starling run --id idle -- busybox sleep 1000
   await 'another task stays' prints running starling ps idle

@@ -2,12 +2,12 @@
  * Lets each task ask an agent about the cluster. It gets the URL of an API that it can reach, and a token that ends
  * with it. With the token it may read services, jobs and nodes, but no environment, and it may change nothing.
  */
-import type { ClusterView } from '../protocol/contract/view.ts'
-import { isEnded } from '../protocol/records/allocation.ts'
-import { isLoopback, isSameToken } from './http/auth.ts'
-import { taskNamedBy, taskToken } from './identity/task-token.ts'
-import type { TaskStart } from './runtime/runtime.ts'
-import { tokenVariable } from './runtime/secret-variables.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isEnded } from '../../protocol/records/allocation.ts'
+import { isLoopback, isSameToken } from '../http/auth.ts'
+import { taskNamedBy, taskToken } from '../identity/task-token.ts'
+import type { TaskStart } from '../runtime/runtime.ts'
+import { tokenVariable } from '../runtime/secret-variables.ts'
 
 export interface TaskAccessInit {
   /** The keys of the cluster, first the one in use. */

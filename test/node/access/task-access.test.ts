@@ -1,11 +1,11 @@
 /** What a task gets so that it can ask an agent, and for how long its token is good. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { newClusterKey } from '../../node/identity/cluster-key.ts'
-import type { TaskStart } from '../../node/runtime/runtime.ts'
-import { TaskAccess } from '../../node/task-access.ts'
-import type { AllocationView } from '../../protocol/contract/view.ts'
-import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { newClusterKey } from '../../../node/identity/cluster-key.ts'
+import type { TaskStart } from '../../../node/runtime/runtime.ts'
+import { TaskAccess } from '../../../node/access/task-access.ts'
+import type { AllocationView } from '../../../protocol/contract/view.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { task } from '../protocol/worlds/machine.ts'
 
 const access = suite('access of tasks to the API')

@@ -1,0 +1,56 @@
+/**
+ * The token with which the command line on a node gets in by itself. An agent that asks for tokens draws one at each
+ * start, and notes it in its data directory, which only its own user and root can read.
+ *
+ * The command line does not send the cluster's token instead: while the agent is down, any user of the machine can
+ * listen at its port. What he gets there ended with that agent.
+ */
+import { randomBytes } from 'node:crypto'
+import { rmSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { type Infer, list, object, text } from '../../protocol/base/schema.ts'
+import { readNote, writeNote } from '../base/note-file.ts'
+
+const noteSchema = object(
+  {
+    token: text({ max: 256 }),
+    /** Each is a `HOST:PORT` at which the agent itself listens. The token is sent to no other. */
+    hosts: list(text({ max: 512 }), 4),
+    keyFile: text({ max: 4096 }),
+  },
+  { keepUnknown: true },
+)
+
+export type LocalAccess = Infer<typeof noteSchema>
+
+const noteName = 'local-token.json'
+/** The data directory of an installed agent. */
+const installed = '/var/lib/starling'
+
+export function newLocalToken(): string {
+  return randomBytes(24).toString('base64url')
+}
+
+/** With undefined it takes away what an earlier agent has noted. */
+export function noteLocalAccess(data: string, access: LocalAccess | undefined): void {
+  if (access === undefined) rmSync(join(data, noteName), { force: true })
+  else writeNote(join(data, noteName), access)
+}
+
+/** Returns the hosts at which programs of this machine reach an API that listens at this URL. */
+export function hostsOf(url: string): string[] {
+  const { host, hostname } = new URL(url)
+  const loopbacks = { '0.0.0.0': ['127.0.0.1'], '[::]': ['127.0.0.1', '[::1]'] }[hostname] ?? []
+  return [host, ...loopbacks.map((each) => host.replace(hostname, each))]
+}
+
+/** Returns the notes of the agents of this machine that this user can read, with that of STARLING_DATA first. */
+export function localAccesses(): LocalAccess[] {
+  const directories = [process.env.STARLING_DATA || [], join(homedir(), '.starling'), installed]
+  return directories.flat().flatMap((each) => readNote(join(each, noteName), noteSchema) ?? [])
+}
+
+export function localAccessTo(api: URL): LocalAccess | undefined {
+  return localAccesses().find(({ hosts }) => hosts.includes(api.host))
+}
