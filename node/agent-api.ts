@@ -1,9 +1,13 @@
 /** Gives the HTTP API access to the agent. */
+
 import { join, resolve } from 'node:path'
-import { hostsOf, newLocalToken, noteLocalAccess } from './identity/local-token.ts'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
+import { AuditLog } from './access/audit-log.ts'
+import type { TaskAccess } from './access/task-access.ts'
 import { adviceRoutes } from './advice/routes.ts'
+import { auditRoute } from './api/access/audit.ts'
+import { tokenRoutes } from './api/access/tokens.ts'
 import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
 import { engineRoutes } from './api/engine/routes.ts'
@@ -21,8 +25,10 @@ import { variableRoutes } from './documents/routes.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
+import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { Keyring } from './identity/keyring.ts'
+import { hostsOf, newLocalToken, noteLocalAccess } from './identity/local-token.ts'
 import { joinTokenRoutes } from './join/routes.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
@@ -33,7 +39,6 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
-import type { TaskAccess } from './access/task-access.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 import { transferRoutes } from './volumes/routes.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
@@ -42,7 +47,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 export interface BackendParts {
   readonly self: MemberId
   readonly keyring: Keyring
-  readonly taskAccess: Pick<TaskAccess, 'isOfTask'>
+  readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
   readonly driver: Driver
@@ -65,6 +70,9 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const isOpen = settings.auth === 'auto' && isLoopback(settings.api.host)
   const localToken = isOpen ? undefined : newLocalToken()
   const backend = createBackend(parts, localToken)
+  const audit = new AuditLog(settings.data, (err) =>
+    logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
+  )
   const routes = [
     ...adviceRoutes(backend),
     ...whatIfRoutes(backend),
@@ -80,13 +88,18 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     settingsRoute(parts.settings),
     accessRoute(backend, parts.keyring),
     ...joinTokenRoutes(backend, parts.keyring),
+    ...tokenRoutes(backend),
+    auditRoute(backend, audit),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
   const doors = [kubernetesDoor(backend, onError)]
   const onListening = (url: string) => noteToken(settings, localToken, url, logger)
-  return createApi(backend, { onError, onListening, credentials, routes, doors })
+  const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
+  const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
+  const access = { audit, tls: settings.tls, certificate }
+  return createApi(backend, { onError, onListening, credentials, routes, doors, ...access })
 }
 
 /** An agent whose disk is full has to start all the same. */
@@ -105,8 +118,9 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
   return {
     self: parts.self,
     version,
-    tokens: localToken === undefined ? undefined : [localToken, ...parts.keyring.keys.map(apiToken)],
-    isOfTask: (token) => parts.taskAccess.isOfTask(token),
+    tokens: localToken === undefined ? undefined : parts.keyring.keys.map(apiToken),
+    localToken,
+    jobOfTask: (token) => parts.taskAccess.jobOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,
     sealer: parts.secrets.sealer,

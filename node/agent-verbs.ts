@@ -1,20 +1,18 @@
-/** The commands that need no running agent: `agent`, `init`, `token`, `keyring` and `version`. */
-import { localAccesses } from './identity/local-token.ts'
+/** The commands that need no running agent: `agent`, `init`, `keyring` and `version`. */
+
 import { existsSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { AgentError } from './base/errors.ts'
 import { version } from './base/version.ts'
-import { apiToken } from './identity/cluster-key.ts'
-import { newKeyring, readKeyring, writeKeyring } from './identity/keyring.ts'
+import { newKeyring, writeKeyring } from './identity/keyring.ts'
+import { defaultKeyFile } from './identity/local-token.ts'
 import { addKeyringVerb } from './keyring-verb.ts'
 import { type Flags, type SettingName, settingTable, variableOf } from './settings.ts'
 
 export function agentVerbs(program: Command): void {
   addAgent(program)
   addInit(program)
-  addToken(program)
   addKeyringVerb(program, defaultKeyFile)
   program
     .command('version')
@@ -62,33 +60,6 @@ function addInit(program: Command): void {
       print(`key of cluster ${keyring.cluster} written to ${path}`)
       print(`copy it to every machine, then: starling agent --key ${path} --join HOST:PORT`)
     })
-}
-
-function addToken(program: Command): void {
-  program
-    .command('token')
-    .description('Print the token of the cluster, which allows everything')
-    .option('--key <FILE>', "the cluster's key (default: cluster.key in the data directory)")
-    .option('--data <DIR>', 'data directory of an agent (default: ~/.starling)')
-    .option('--json', 'print JSON')
-    .action(async ({ key, data, json }: { key?: string; data?: string; json?: boolean }) => {
-      const file = resolve(key ?? process.env.STARLING_KEY ?? keyFileIn(data))
-      const found = await readKeyring(file)
-      if (found === undefined)
-        throw new AgentError('key-missing', `there is no key file ${file}; name it with --key`)
-      const token = apiToken(found.keys[0])
-      print(json ? JSON.stringify({ token }) : token)
-    })
-}
-
-/** Root finds the key of an installed agent without naming it. */
-function keyFileIn(data: string | undefined): string {
-  const usual = defaultKeyFile(data)
-  return data !== undefined || existsSync(usual) ? usual : (localAccesses()[0]?.keyFile ?? usual)
-}
-
-function defaultKeyFile(data = process.env.STARLING_DATA): string {
-  return join(data ?? join(homedir(), '.starling'), 'cluster.key')
 }
 
 function print(line: string): void {

@@ -8,6 +8,7 @@ import type { Command, Reply } from '../protocol/contract/request.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import type { Core } from '../protocol/core.ts'
 import { AddressRange } from '../protocol/discovery/address-range.ts'
+import { TaskAccess } from './access/task-access.ts'
 import {
   type Adapters,
   connectAgent,
@@ -50,7 +51,6 @@ import { AddressNews } from './services/address-news.ts'
 import { endpointsFor, peersOf } from './services/peers.ts'
 import { servicePlaces } from './services/service-variables.ts'
 import type { Settings } from './settings.ts'
-import { TaskAccess } from './access/task-access.ts'
 import { UsageSampler } from './usage/sampler.ts'
 
 export interface AgentInit {

@@ -48,6 +48,10 @@ function textOf(settings: Settings, name: SettingName): string {
   switch (name) {
     case 'api':
       return `${api.host}:${api.port}`
+    case 'tls-cert':
+      return settings.certificate?.cert ?? ''
+    case 'tls-key':
+      return settings.certificate?.key ?? ''
     case 'listen':
       return `${listen.host}:${listen.port}`
     case 'join':

@@ -36,6 +36,10 @@ export interface Settings {
   readonly api: HostPort
   /** With `auto` the API asks for a token unless it listens on loopback. */
   readonly auth: 'auto' | 'always'
+  /** Who has to use TLS from another machine: access tokens with `auto`, and all but tasks with `required`. */
+  readonly tls: 'auto' | 'required' | 'optional'
+  /** The files of the operator's own certificate for the API. */
+  readonly certificate: { readonly cert: string; readonly key: string } | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -98,6 +102,17 @@ export const settingTable = {
     help: 'when the API asks for a token',
     fallback: 'auto: unless it listens on loopback',
   },
+  tls: {
+    value: 'auto|required|optional',
+    help: 'whether clients on other machines have to use TLS',
+    fallback: 'auto: those whose token has a role',
+  },
+  'tls-cert': {
+    value: 'FILE',
+    help: 'a certificate for the API, with its chain',
+    fallback: "one from the cluster's authority",
+  },
+  'tls-key': { value: 'FILE', help: 'the key of that certificate', fallback: 'none' },
   listen: {
     value: 'HOST:PORT',
     help: 'address for other agents; 0.0.0.0:4601 for several machines',
@@ -225,12 +240,20 @@ function textOf(value: unknown): string {
     .join(',')
 }
 
+function certificateOf(cert: string | undefined, key: string | undefined): Settings['certificate'] {
+  if (cert !== undefined && key !== undefined) return { cert: resolve(cert), key: resolve(key) }
+  if ((cert ?? key) === undefined) return undefined
+  throw invalid('--tls-cert and --tls-key belong together: give both, or neither')
+}
+
 function settle(given: (name: SettingName) => Given | undefined, protocol: unknown): Settings {
   const text = (name: SettingName) => given(name)?.text
   return {
     data: resolve(text('data') ?? join(homedir(), '.starling')),
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
     auth: oneOf(given('auth'), ['auto', 'always'], 'auto'),
+    tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
+    certificate: certificateOf(text('tls-cert'), text('tls-key')),
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),

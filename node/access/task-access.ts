@@ -1,7 +1,9 @@
 /**
  * Lets each task ask an agent about the cluster. It gets the URL of an API that it can reach, and a token that ends
- * with it. With the token it may read services, jobs and nodes, but no environment, and it may change nothing.
+ * with it. With the token it may read nodes, and the services and jobs of its folder, but no environment. It may change
+ * nothing.
  */
+import type { JobId } from '../../protocol/base/id.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
@@ -33,12 +35,13 @@ export class TaskAccess {
     return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.keys[0]!, task) }
   }
 
-  /** Whether this is the token of a task that has not ended. */
-  isOfTask(token: string): boolean {
+  /** Returns the job of the task that has this token, or undefined if there is none or it has ended. */
+  jobOfTask(token: string): JobId | undefined {
     const task = taskNamedBy(token)
-    const state = task && this.#init.view().allocation(task.allocation)?.state
-    if (state === undefined || state === 'lost' || isEnded(state)) return false
-    return this.#init.keys.some((key) => isSameToken(token, taskToken(key, task!)))
+    const found = task && this.#init.view().allocation(task.allocation)
+    if (found === undefined || found.state === 'lost' || isEnded(found.state)) return undefined
+    const isRight = this.#init.keys.some((key) => isSameToken(token, taskToken(key, task!)))
+    return isRight ? found.body.job : undefined
   }
 
   /** A container with a network of its own cannot reach the loopback of its machine. */

@@ -1,6 +1,9 @@
 /** `GET /v1/advice`: what people could change, computed from what this agent knows and what the others tell of use. */
+
 import { list, literal, object, optional } from '../../protocol/base/schema.ts'
 import { shownAllocation } from '../../protocol/contract/shown.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { viewFor } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
 import { nodeNames } from '../api/find.ts'
 import { toJob } from '../api/jobs.ts'
@@ -58,9 +61,9 @@ export function adviceRoutes(backend: Backend): Route[] {
       path: '/v1/advice',
       summary: 'What people could change, so that the cluster holds more or survives more',
       answers: { 200: { shape: adviceShape } },
-      async handle({ reply }) {
+      async handle({ request, reply }) {
         const now = backend.view().time()
-        const observed = await observe(backend, lapses, signalOf(reply))
+        const observed = await observe(backend, viewFor(backend, request), lapses, signalOf(reply))
         const all = [
           ...adviseOnNodes(observed),
           ...adviseOnRequests(observed, now),
@@ -79,8 +82,12 @@ function gainOf({ kind, frees }: Advice): number {
     : 1e9 - kinds.indexOf(kind)
 }
 
-async function observe(backend: Backend, lapses: Lapses, signal: AbortSignal): Promise<Observed> {
-  const view = backend.view()
+async function observe(
+  backend: Backend,
+  view: ClusterView,
+  lapses: Lapses,
+  signal: AbortSignal,
+): Promise<Observed> {
   const nameOf = nodeNames(view)
   const running = view.allocations().filter(({ state }) => state === 'running')
   const { items: uses } = await usageOf(backend, running, view.time() - dayMs, signal)

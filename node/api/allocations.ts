@@ -16,6 +16,7 @@ import { shownAllocation } from '../../protocol/contract/shown.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { roleSchema } from '../../protocol/records/job/role.ts'
+import { viewFor } from '../access/visible.ts'
 import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { compareKeys, listOf, type Page, page } from '../http/page.ts'
@@ -145,7 +146,7 @@ export function allocationRoutes(backend: Backend): Route[] {
         node: name('Only those on this node.'),
       },
       answers: { 200: { shape: listOf(allocationShape) } },
-      handle: ({ query }) => presentAllocations(backend.view(), query),
+      handle: ({ query, request }) => presentAllocations(viewFor(backend, request), query),
     }),
     route({
       method: 'GET',

@@ -1,10 +1,12 @@
 /** What the HTTP API needs of the agent that it fronts. */
+
 import type { Duplex } from 'node:stream'
 import type { Config } from '../../protocol/base/config.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { TokenSources } from '../access/identify.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { ServicePath } from '../names/names.ts'
 import type { CopyFrom, CopyTo } from '../runtime/files.ts'
@@ -19,16 +21,12 @@ import type { Session } from '../runtime/session.ts'
 import type { Sealer } from '../secrets/sealer.ts'
 import type { Course, Peak, Sample } from '../usage/history.ts'
 
-export interface Backend {
+export interface Backend extends TokenSources {
   readonly self: MemberId
   readonly version: string
   readonly config: Config
   /** For files that are there only for a moment. */
   readonly directory: string
-  /** Clients must know one of them. Undefined if no token is needed. */
-  readonly tokens: readonly string[] | undefined
-  /** Whether this is the token of a task that runs. */
-  isOfTask(token: string): boolean
   /** Seals the values of secrets. Only the documents of doors are opened again for clients. */
   readonly sealer: Pick<Sealer, 'seal' | 'open' | 'nameOf' | 'standingOf'>
   view(): ClusterView

@@ -1,4 +1,5 @@
 /** The cluster at a glance, and what monitoring asks of this agent: whether it is up and ready, and its figures. */
+
 import { json as readJson } from 'node:stream/consumers'
 import type { MemberId } from '../../protocol/base/id.ts'
 import {
@@ -11,10 +12,14 @@ import {
   optional,
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { Grant } from '../../protocol/records/access-token.ts'
+import { callerOf, covers } from '../access/caller.ts'
+import { visibleMetrics } from '../access/visible.ts'
 import { listOf } from '../http/page.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
+import type { Failures } from './cluster/failure-counts.ts'
 import { type FailureCounting, periodsKept, worstJobs } from './cluster/failure-counts.ts'
 import { OtherAgents } from './cluster/other-agents.ts'
 import { nodeName } from './find.ts'
@@ -148,10 +153,20 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
       path: '/v1/failures',
       summary: 'How often tasks have failed, in each half hour of the last day',
       answers: { 200: { shape: failuresShape } },
-      handle: () => failures.read(),
+      handle: ({ request }) => visibleFailures(callerOf(request), failures.read()),
     }),
     ...monitoringRoutes(backend),
   ]
+}
+
+/** Only the jobs that failed most are kept for each period, so the sum for some folders can be too low. */
+function visibleFailures(grant: Grant, all: Failures): Failures {
+  if (grant.folders === null) return all
+  const periods = all.periods.map(({ from, jobs: worst }) => {
+    const jobs = worst.filter(({ job }) => covers(grant, job))
+    return { from, failures: jobs.reduce((sum, { failures }) => sum + failures, 0), jobs }
+  })
+  return { ...all, periods }
 }
 
 function agreementOf(view: ClusterView) {
@@ -197,9 +212,9 @@ function monitoringRoutes(backend: Backend): Route[] {
       path: '/metrics',
       summary: 'Figures for Prometheus',
       answers: { 200: { mediaType: 'text/plain' } },
-      handle({ reply }) {
+      async handle({ request, reply }) {
         reply.type('text/plain; version=0.0.4; charset=utf-8')
-        return backend.metrics()
+        return visibleMetrics(callerOf(request), await backend.metrics())
       },
     }),
   ]

@@ -4,6 +4,7 @@ import { literal, object, optional, text } from '../../protocol/base/schema.ts'
 import { shownDeployment } from '../../protocol/contract/shown.ts'
 import type { DeploymentView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { viewFor } from '../access/visible.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
@@ -56,8 +57,8 @@ function readingRoutes(backend: Backend): Route[] {
       summary: 'The newest deployment of each service, by job',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(deploymentShape) } },
-      handle({ query }) {
-        const view = backend.view()
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
         const isWanted = ({ job }: DeploymentView) =>
           query.folder === undefined || isWithin(query.folder, job)
         const newest = view.jobs().flatMap(({ deployment }) => deployment ?? [])

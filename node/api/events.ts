@@ -2,6 +2,8 @@
 
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownEvent } from '../../protocol/contract/shown.ts'
+import { callerOf } from '../access/caller.ts'
+import { seesEvent } from '../access/visible.ts'
 import { httpLimits } from '../base/limits.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
@@ -53,7 +55,9 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
         const nodeId = node === undefined ? undefined : findNode(backend.view(), node).id
         if (follow && feed.isFull)
           throw new RequestProblem('overloaded', 'too many clients follow the events already')
+        const caller = callerOf(request)
         const wants = (event: PublicEvent) =>
+          seesEvent(caller, event) &&
           (job === undefined || event.job === job) &&
           (nodeId === undefined || event.nodeId === nodeId) &&
           (type === undefined || event.type === type)

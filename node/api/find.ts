@@ -22,9 +22,10 @@ export function noJob(view: ClusterView, id: string): RequestProblem {
   const jobs = view.jobs().filter((job) => isWithin(folder, job.id))
   if (jobs.length === 0) {
     // The job of a StatefulSet `db` is `db.statefulset`, and that of a service of Compose is `shop/db`.
-    const alike = view
-      .jobIds()
-      .find((other) => other.startsWith(`${id}.`) || other.endsWith(`/${id}`))
+    // Whoever asks within a folder may have no right to know of the others.
+    const isAlike = (other: string) =>
+      other.startsWith(`${id}.`) || (!id.includes('/') && other.endsWith(`/${id}`))
+    const alike = view.jobIds().find(isAlike)
     const hint = alike === undefined ? '' : `: did you mean ${alike}?`
     return new RequestProblem('not-found', idProblem(id) ?? `no job ${id}${hint}`)
   }

@@ -7,6 +7,7 @@ import type { ClusterView, JobView, WhyView } from '../../protocol/contract/view
 import { jobsMax } from '../../protocol/records/job/dependencies.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { viewFor } from '../access/visible.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
 import { flag, name, oneOf, paging, wholeNumber } from '../http/parameter.ts'
@@ -187,8 +188,8 @@ function stateRoutes(backend: Backend): Route[] {
         brief: flag('Leave out their specs, which are most of a long list.'),
       },
       answers: { 200: { shape: listOf(listedJobShape) } },
-      handle({ query }) {
-        const view = backend.view()
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
         const nameOf = nodeNames(view)
         const present = query.brief ? shownJob : toJob
         return page(

@@ -1,7 +1,9 @@
 /** Jobs as they were: the versions of each, and those that somebody has stopped lately. */
+
 import { anything, boolean, literal, object } from '../../protocol/base/schema.ts'
 import type { HistoryEntry, StoppedJobView } from '../../protocol/contract/past-jobs.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
+import { viewFor } from '../access/visible.ts'
 import { httpLimits } from '../base/limits.ts'
 import { listOf, page } from '../http/page.ts'
 import { paging } from '../http/parameter.ts'
@@ -82,8 +84,8 @@ export function pastJobRoutes(backend: Backend): Route[] {
       summary: 'Jobs that were stopped, while they are kept; by id',
       query: paging,
       answers: { 200: { shape: listOf(stoppedShape) } },
-      handle({ query }) {
-        const view = backend.view()
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
         const nameOf = nodeNames(view)
         // To read one takes 50 µs, so a page of the usual size takes 50 ms, and a larger one would take too long.
         const limit = Math.min(query.limit ?? httpLimits.pageItems, httpLimits.pageItems)

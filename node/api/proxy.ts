@@ -13,13 +13,12 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import { http } from '../base/http.ts'
 import { usageLimits } from '../base/limits.ts'
 import { passOn } from '../base/pass-on.ts'
+import { forwardedHeader } from '../base/proxied.ts'
 import { archiveType, uploadIn } from '../http/archive.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { sendAnswer, signalOf } from '../http/stream.ts'
 import type { Backend } from './backend.ts'
 import { nodeName } from './find.ts'
-
-const forwardedHeader = 'x-starling-forwarded-by'
 
 /** An agent that is up answers within milliseconds, but the link to it may have to be opened first. */
 export const answerTimeoutMs = 5000

@@ -2,11 +2,13 @@
  * Secrets: they are set, listed and deleted, and their values never leave the agent again. A job names a secret in its
  * `env`, and only tasks that do so get the value.
  */
+
 import { list, literal, object, refine, text } from '../../protocol/base/schema.ts'
 import type { ClusterView, SecretView } from '../../protocol/contract/view.ts'
 import { secretsOf, wayOfSecret } from '../../protocol/placement/job/documents.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { valueIdOf } from '../../protocol/records/secret.ts'
+import { viewFor } from '../access/visible.ts'
 import { httpLimits } from '../base/limits.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
@@ -130,8 +132,8 @@ function readingRoutes(backend: Backend): Route[] {
       summary: 'All secrets, by name: who set them and when, and never their values',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(secretShape) } },
-      handle({ query }) {
-        const view = backend.view()
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
         const { folder } = query
         const all = view.secrets()
         const selected =
@@ -144,8 +146,8 @@ function readingRoutes(backend: Backend): Route[] {
       path: '/v1/secrets/:name',
       summary: 'One secret: who set it and when; the ETag is its version, for If-Match',
       answers: { 200: { shape: secretShape }, 404: problem },
-      handle({ params, reply }) {
-        const view = backend.view()
+      handle({ params, request, reply }) {
+        const view = viewFor(backend, request)
         const secret = view.secret(params.name!)
         if (secret === undefined) throw new RequestProblem('not-found', `no secret ${params.name}`)
         reply.header('etag', `"${secret.version}"`)
@@ -172,11 +174,12 @@ function setRoute(backend: Backend): Route {
       415: problem,
       422: problem,
     },
-    async handle({ params, query, body, request: { headers }, reply }): Promise<SetSecret> {
+    async handle({ params, query, body, request, reply }): Promise<SetSecret> {
+      const { headers } = request
       const name = params.name!
       if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
       const { value } = checkBody('secret', secretValueShape.schema, body) as { value: string }
-      const view = backend.view()
+      const view = viewFor(backend, request)
       const held = view.secret(name)
       const valueId = backend.sealer.nameOf(name, value, held)
       const isNews = held === undefined || valueIdOf(held) !== valueId
@@ -211,7 +214,7 @@ function deleteRoute(backend: Backend): Route {
       const seen = ifMatchOf(request.headers)
       const target = { name, ifMatch: seen, copies: query.w ?? null }
       const written = toWritten(await backend.request({ type: 'delete-secret', ...target }))
-      return { ...written, jobs: usersIn(backend.view())(name) }
+      return { ...written, jobs: usersIn(viewFor(backend, request))(name) }
     },
   })
 }

@@ -5,6 +5,7 @@
  * Fastify does the routing. Its schema compiler is not used: the core checks every job by the one definition of a job,
  * and to check the same body twice would only cost time.
  */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import {
@@ -15,11 +16,12 @@ import {
   fastify,
 } from 'fastify'
 import { limits } from '../../protocol/base/limits.ts'
+import { type Access, Gate, type GateOptions } from '../access/gate.ts'
+import { isAudited, needOf } from '../access/needs.ts'
 import { AgentError } from '../base/errors.ts'
 import { httpLimits } from '../base/limits.ts'
-import { writeForTask } from '../http/answer-for-task.ts'
 import { archiveType, fileType } from '../http/archive.ts'
-import { type Access, type Gate, isFromTask, isLoopback, refusal } from '../http/auth.ts'
+import { isLoopback } from '../http/auth.ts'
 import { jsonTypes, readBody, yamlTypes } from '../http/body.ts'
 import { serveConsole } from '../http/console.ts'
 import {
@@ -28,6 +30,7 @@ import {
   answerUnknown,
   unsupported,
 } from '../http/error-response.ts'
+import type { GivenCertificate } from '../http/given-certificate.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
@@ -58,7 +61,7 @@ import { submitRoutes } from './submit.ts'
 import { usageRoutes } from './usage.ts'
 import { volumeRoutes } from './volumes.ts'
 
-export interface ApiOptions {
+export interface ApiOptions extends GateOptions {
   /** Called with errors that are bugs of ours. The client is only told that the agent failed. */
   onError?: (error: unknown, request: string) => void
   /** Called with the URL as soon as the API listens. */
@@ -69,6 +72,8 @@ export interface ApiOptions {
   requestTimeoutMs?: number
   /** The API also speaks TLS on the same port if it has these. */
   credentials?: () => Promise<Credentials>
+  /** The operator's own, for the names that it has. */
+  certificate?: GivenCertificate | undefined
   /** Further routes. */
   routes?: readonly Route[]
   /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
@@ -109,14 +114,15 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   const endSilent = addTls(app.server, options)
   const peers = new Set<Duplex>()
   const following = new Set<ServerResponse>()
-  const isOfTask = (token: string) => backend.isOfTask(token)
-  let gate: Gate = { tokens: backend.tokens, host: 'localhost', isOfTask }
+  const gate = new Gate(backend, options)
   app.addHook('onRequest', (request, reply, done) => {
-    if (peers.has(request.raw.socket as Duplex)) return done()
-    // With a serializer of its own, an answer gets no type by itself.
-    if (isFromTask(request.raw.headers, gate))
-      reply.type('application/json; charset=utf-8').serializer(writeForTask)
-    done(refusal(request.raw, gate, request.routeOptions.config as RouteConfig))
+    if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
+    else gate.admit(request, reply)
+    done()
+  })
+  app.addHook('preHandler', (request, _reply, done) => {
+    gate.admitSubject(request)
+    done()
   })
   app.addHook('onRequest', (request, reply, done) => {
     if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
@@ -132,7 +138,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
           'address-unusable',
           `the API does not listen on ${host} without a token: anyone could run anything here`,
         )
-      gate = { ...gate, host }
+      gate.host = host
       await app.listen({ host, port }).catch((error) => explain(error, host, port))
       const address = addressOf(app.server, host)
       options.onListening?.(address.url)
@@ -149,6 +155,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     },
     async close() {
       unsubscribe()
+      gate.close()
       feed.close()
       failures.close()
       const force = setTimeout(() => app.server.closeAllConnections(), closeGraceMs)
@@ -160,11 +167,10 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   }
 }
 
-function addTls(server: Server, { credentials, onError }: ApiOptions) {
+function addTls(server: Server, { credentials, certificate: given, onError }: ApiOptions) {
   const fail = (error: unknown) => onError?.(error, 'making a certificate for TLS')
-  return (
-    credentials && acceptTls(server, credentials, { firstByteMs: headersTimeoutMs, onError: fail })
-  )
+  const tls = { firstByteMs: headersTimeoutMs, given, onError: fail }
+  return credentials && acceptTls(server, credentials, tls)
 }
 
 interface RouteSources extends ClusterSources {
@@ -288,11 +294,13 @@ function register(app: FastifyInstance, of: Route): void {
     query: parameters = {},
     body,
   } = of
+  const need = needOf(of.method, of.path)
+  const access = { open, forTasks, need, isAudited: need && isAudited(of.method, of.path, need) }
   app.route({
     method: of.method,
     url: of.path,
     exposeHeadRoute: of.method === 'GET' && !endless,
-    config: { open, forTasks, endless, upload, limit: body?.limit },
+    config: { ...access, endless, upload, limit: body?.limit },
     handler(request, reply) {
       const params = request.params as { [name: string]: string }
       if (Object.values(params).includes('')) return reply.callNotFound()

@@ -1,9 +1,12 @@
 /** Services: where the healthy instances of a name are reached. How they are found is in node/services/. */
+
 import type { MemberId } from '../../protocol/base/id.ts'
 import { boolean, type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
 import type { ServiceView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { callerOf, requireCovered } from '../access/caller.ts'
+import { viewFor } from '../access/visible.ts'
 import { readBytes } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
@@ -97,10 +100,9 @@ export function serviceRoutes(backend: Backend): Route[] {
       summary: 'All services and their endpoints, as the replicated state has them',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(serviceShape) } },
-      handle({ query }) {
+      handle({ query, request }) {
         const present = presenter(backend.view())
-        const services = backend
-          .view()
+        const services = viewFor(backend, request)
           .services()
           .filter(({ name }) => query.folder === undefined || isWithin(query.folder, name))
         return page(
@@ -117,7 +119,8 @@ export function serviceRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'All endpoints for TCP, as Prometheus asks for them with `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
-      handle: () => targetsOf(backend.view().services(), nodeNames(backend.view())),
+      handle: ({ request }) =>
+        targetsOf(viewFor(backend, request).services(), nodeNames(backend.view())),
     }),
     serviceRoute(backend),
   ]
@@ -158,8 +161,9 @@ function serviceRoute(backend: Backend): Route {
     },
     endless: true,
     async handle({ params, query, request, reply }) {
-      const view = backend.view()
+      const view = viewFor(backend, request)
       const name = meantService(view.services(), params.name!)
+      requireCovered(callerOf(request), name)
       // Another agent asks only for what runs here.
       const found = wasForwarded(request)
         ? { source: 'replica' as const, endpoints: lookup.own(name) }

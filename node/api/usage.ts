@@ -2,9 +2,11 @@
  * What allocations use, now and in the last day. Only the node that runs an allocation knows, so the agent that is
  * asked asks the others.
  */
+
 import { list, object, optional } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { viewFor } from '../access/visible.ts'
 import { usageLimits } from '../base/limits.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { name } from '../http/parameter.ts'
@@ -106,7 +108,7 @@ export function usageRoutes(backend: Backend): Route[] {
       },
       answers: { 200: { shape: usageShape }, 404: { shape: problemShape } },
       async handle({ query, request, reply }) {
-        const view = backend.view()
+        const view = viewFor(backend, request)
         const since = query.since?.(view.time())
         if (wasForwarded(request)) {
           const here = selectRunning(view, { ...query, node: backend.self })

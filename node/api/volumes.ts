@@ -1,4 +1,5 @@
 /** Volumes: what they belong to, where they are, and how one is deleted. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { JobId } from '../../protocol/base/id.ts'
 import {
@@ -14,6 +15,7 @@ import type { Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { viewFor } from '../access/visible.ts'
 import { checkBody } from '../http/body.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { listOf, page } from '../http/page.ts'
@@ -103,8 +105,8 @@ function listRoute(backend: Backend): Route {
     summary: 'All volumes, by job, slot and name',
     query: { ...paging, folder, job: name('Only those of this job.') },
     answers: { 200: { shape: listOf(volumeShape) } },
-    handle({ query }) {
-      const view = backend.view()
+    handle({ query, request }) {
+      const view = viewFor(backend, request)
       const { folder, job } = query
       const isWanted = (volume: VolumeView) =>
         (job === undefined || volume.job === job) &&

@@ -4,6 +4,8 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { boolean, list, object, optional } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { callerOf } from '../access/caller.ts'
+import { viewFor, visibleFiles } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
 import { findJob, nodeName } from '../api/find.ts'
 import { askNodes, type Missing, wasForwarded } from '../api/proxy.ts'
@@ -117,7 +119,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
     answers: { 200: { shape: holdingsShape }, 404: { shape: problemShape } },
     async handle({ query: { job }, request, reply }): Promise<Holdings> {
       const own = await holdingsHere(backend, artifacts)
-      const view = backend.view()
+      const view = viewFor(backend, request)
       const node = nodeName(view, backend.self)
       const ownPulls = (engine?.pulls() ?? []).map((each) => ({ node, ...each }))
       if (wasForwarded(request)) return { items: own, pulls: ownPulls, missing: [] }
@@ -135,7 +137,8 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
       const isWanted = ({ sha256 }: Holding) => wanted === undefined || wanted.has(sha256)
       const all = [...ownPulls, ...answers.flatMap((each) => each.pulls ?? [])]
       const pulls = all.filter(({ jobs }) => job === undefined || jobs.includes(job))
-      return { items: items.filter(isWanted), pulls, missing }
+      const [caller, files] = [callerOf(request), items.filter(isWanted)]
+      return { items: visibleFiles(caller, files), pulls: visibleFiles(caller, pulls), missing }
     },
   })
 }

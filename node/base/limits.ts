@@ -115,6 +115,24 @@ export const httpLimits = {
   logReaders: 64,
 } as const
 
+/** The rates hold for each access token and each task at one agent. The cluster's own token has none. */
+export const accessLimits = {
+  /** kubectl and helm begin with some hundred requests, and a Prometheus asks 1,000 nodes in 15 s: 67 a second. */
+  requests: { perSecond: 200, burst: 2000 },
+  /** Writes, shells and copies. Each is an entry of the audit log. The burst is a large chart, or `stop` of a folder. */
+  auditedRequests: { perSecond: 20, burst: 1000 },
+  /** Requests of one access token that are under way: an eighth of all connections. */
+  openRequests: 128,
+  /** Wrong tokens from one address. */
+  guesses: { perSecond: 1, burst: 20 },
+  /** Those of all addresses together that get an entry: 8,640 a day. */
+  auditedGuesses: { perSecond: 0.1, burst: 60 },
+  /** Addresses and tokens of which each of these rates knows: 10,000 × 200 B = 2 MiB. */
+  clientsRemembered: 10_000,
+  /** There are two files. So the last 16 MiB / 200 B = 80,000 entries are kept at least, or 8,000 of the longest. */
+  auditFileBytes: 16 * mib,
+} as const
+
 /** The limits of the simulator, which predicts for one client at a time. */
 export const whatIfLimits = {
   /** The loss of one of 1,000 nodes with 10,000 instances takes 14 s of one core, and others may use that, too. */

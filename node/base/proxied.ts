@@ -7,3 +7,6 @@ export const proxySource = '127.96.0.1'
 export function isProxied(remoteAddress: string | undefined): boolean {
   return remoteAddress === proxySource || remoteAddress === `::ffff:${proxySource}`
 }
+
+/** An agent that passes a request on to another one names itself in this header. */
+export const forwardedHeader = 'x-starling-forwarded-by'

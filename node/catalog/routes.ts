@@ -1,4 +1,5 @@
 /** The packages that come with Starling, and what it takes to install one. Clients submit the jobs by themselves. */
+
 import {
   anything,
   boolean,
@@ -10,6 +11,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { viewFor } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
 import { anyText } from '../api/shapes.ts'
 import { checkBody } from '../http/body.ts'
@@ -89,12 +91,12 @@ export function packageRoutes(backend: Backend): Route[] {
       body: orderShape,
       bodyIsOptional: true,
       answers: { 200: { shape: installingShape }, 400: problem, 404: problem, 422: problem },
-      async handle({ params, body }) {
+      async handle({ params, body, request }) {
         const order = checkBody('order', orderSchema, body ?? {})
         const found = await findOwnPackage(params.name!).catch(explain('not-found'))
         const { name = found.package, options: given, upgrade: isUpgrade } = order
         try {
-          const view = backend.view()
+          const view = viewFor(backend, request)
           const order = { name, given, isUpgrade }
           const { kept: _, replaced: __, ...planned } = planInstallation(found, order, view.jobs())
           const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)

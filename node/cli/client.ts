@@ -2,12 +2,13 @@
  * A client of the HTTP API. It uses `node:http` because `fetch` gives up on a body in which nothing comes for five
  * minutes, and the logs of a quiet service are such a body.
  */
-import { localAccessTo } from '../identity/local-token.ts'
+
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
+import { localAccessTo } from '../identity/local-token.ts'
 import { CommandFailure, Refusal, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
@@ -93,7 +94,8 @@ export class Client {
   /** Reads why the agent has refused a request. */
   async refusalIn(answer: IncomingMessage): Promise<CommandFailure> {
     const text = await readAll(answer)
-    if (answer.statusCode === 401)
+    // The agent says by itself whether an access token has expired or was revoked.
+    if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
       return new CommandFailure(this.givenToken === undefined ? tokenNeeded : tokenRefused)
     return failureOf(answer.statusCode ?? 0, text)
   }
@@ -174,6 +176,11 @@ export class Client {
 const brokeOff = 'the connection to the agent broke off before the copy was complete'
 
 function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
+  if (/CERT|SIGNATURE/.test(error.code ?? ''))
+    return new Unreachable(
+      `the certificate of ${api.origin} is not trusted: ${error.message}. ` +
+        'Put what `starling authority` prints on a node into a file, and name that in NODE_EXTRA_CA_CERTS',
+    )
   // Codes that begin with HPE_ are those of the HTTP parser.
   const isOther = error.code?.startsWith('HPE_')
   const other = 'what listens there does not speak HTTP (is it the port for other agents?)'

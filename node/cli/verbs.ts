@@ -43,6 +43,11 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },
+  {
+    verbs: ['token', 'tokens', 'whoami'],
+    load: async () => (await import('./access/tokens.ts')).addTokens,
+  },
+  { verbs: ['audit', 'authority'], load: async () => (await import('./access/audit.ts')).addAudit },
   { verbs: ['push'], load: async () => (await import('./artifacts/push.ts')).addPush },
   {
     verbs: ['artifacts', 'artifact'],

@@ -1,9 +1,11 @@
 /** Variables: texts that the `env` and `files` of tasks name. Everybody who may read jobs may read them. */
+
 import { list, object } from '../../protocol/base/schema.ts'
 import type { ClusterView, VariableView } from '../../protocol/contract/view.ts'
 import { variablesOf } from '../../protocol/placement/job/documents.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { variableChangesSchema } from '../../protocol/records/variable.ts'
+import { viewFor } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
 import { nodeNames } from '../api/find.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from '../api/shapes.ts'
@@ -52,8 +54,8 @@ export function variableRoutes(backend: Backend): Route[] {
       summary: 'All variables, by name, with their values and the jobs that name them',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(variableShape) } },
-      handle({ query }) {
-        const view = backend.view()
+      handle({ query, request }) {
+        const view = viewFor(backend, request)
         const { folder } = query
         const isWanted = ({ name }: VariableView) => folder === undefined || isWithin(folder, name)
         const selected = view.variables().filter(isWanted)
@@ -65,8 +67,8 @@ export function variableRoutes(backend: Backend): Route[] {
       path: '/v1/variables/:name',
       summary: 'One variable',
       answers: { 200: { shape: variableShape }, 404: problem },
-      handle({ params }) {
-        const view = backend.view()
+      handle({ params, request }) {
+        const view = viewFor(backend, request)
         const variable = view.variable(params.name!)
         if (variable !== undefined) return presentIn(view)(variable)
         throw new RequestProblem('not-found', `no variable ${params.name}`)

@@ -1,83 +1,45 @@
 /**
- * Decides which requests are allowed:
- * - On a loopback address, everybody on this machine may use the API, but web pages in a browser may not. A foreign
- *   Host header means DNS rebinding, and a write with a foreign Origin is a cross-site request. A WebSocket counts as a
- *   write, because browsers let every page open one and read what comes.
- * - On any other address, requests need a bearer token, which no browser sends by itself. So do those that our own
- *   proxy passes on, on whatever address, because they may come from anywhere.
- * - With the token of a task one may read what is meant for tasks, and nothing else, on a loopback address, too.
- * - Streams from other agents are not checked here. The cluster's network has authenticated them, and the other agent
- *   has checked the client.
+ * Reads from a request where it comes from and which token it has. What follows from that is decided in node/access/.
+ *
+ * Web pages in a browser must not use an API that asks for no token. On a loopback address a foreign Host header means
+ * DNS rebinding, and a write with a foreign Origin is a cross-site request. A WebSocket counts as a write, because
+ * browsers let every page open one and read what comes.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { isProxied } from '../base/proxied.ts'
-import { taskNamedBy } from '../identity/task-token.ts'
 import { RequestProblem } from './problem.ts'
 
-export interface Gate {
-  /** Any of them will do. Undefined if no token is needed. */
-  readonly tokens: readonly string[] | undefined
-  /** The name or address that the server listens on. */
-  readonly host: string
-  /** Whether this is the token of a task that runs. */
-  isOfTask(token: string): boolean
+interface Ends {
+  readonly remoteAddress?: string | undefined
+  readonly localAddress?: string | undefined
 }
 
-/** What a route says of who may use it. */
-export interface Access {
-  /** It needs no token. */
-  readonly open?: boolean
-  /** Tasks may read it. */
-  readonly forTasks?: boolean
-}
+type Asked = Pick<IncomingMessage, 'method' | 'headers'> & { readonly socket?: Ends }
 
-type Asked = Pick<IncomingMessage, 'method' | 'headers'> & {
-  readonly socket?: { readonly remoteAddress?: string | undefined }
-}
-
-/** Returns undefined if the request is allowed. */
-export function refusal(
-  request: Asked,
-  gate: Gate,
-  { open = false, forTasks = false }: Access,
-): RequestProblem | undefined {
+/** Returns undefined unless another web site has sent the request. `host` is what the server listens on. */
+export function siteRefusal(request: Asked, host: string): RequestProblem | undefined {
   const { headers, method } = request
   const isPassedOn = isProxied(request.socket?.remoteAddress)
-  if (!isPassedOn && isLoopback(gate.host) && !isOwnName(headers.host, gate.host))
+  if (!isPassedOn && isLoopback(host) && !isOwnName(headers.host, host))
     return new RequestProblem('cross-site', `the Host header names another site: ${headers.host}`)
   if (
-    !isRead(method, headers) &&
-    isForeign(headers.origin, headers.host, headers['sec-fetch-site'])
+    isRead(method, headers) ||
+    !isForeign(headers.origin, headers.host, headers['sec-fetch-site'])
   )
-    return new RequestProblem(
-      'cross-site',
-      `not from a page of ${headers.origin ?? 'another site'}`,
-    )
-  if (open) return undefined
-  if (isFromTask(headers, gate)) {
-    if (forTasks && isRead(method, headers)) return undefined
-    return new RequestProblem('forbidden', 'a task may only read services, jobs and nodes')
-  }
-  // The token of a task that has ended must not open more than it did before.
-  const isOfEndedTask = taskNamedBy(tokenIn(headers) ?? '') !== undefined
-  if (gate.tokens === undefined && !isPassedOn && !isOfEndedTask) return undefined
-  if (holdsToken(headers, gate.tokens ?? [])) return undefined
-  return new RequestProblem(
-    'unauthorized',
-    'send "Authorization: Bearer <token>"; `starling token` prints the token on a node, and a task has its own in ' +
-      '$STARLING_TOKEN',
-    { headers: { 'www-authenticate': 'Bearer realm="starling"' } },
-  )
+    return undefined
+  return new RequestProblem('cross-site', `not from a page of ${headers.origin ?? 'another site'}`)
 }
 
-export function isFromTask(headers: IncomingMessage['headers'], gate: Gate): boolean {
-  const token = tokenIn(headers)
-  return token !== undefined && gate.isOfTask(token)
+export function isFromThisMachine({ remoteAddress = '', localAddress }: Ends): boolean {
+  return isLoopback(remoteAddress.replace(/^::ffff:/, '')) || remoteAddress === localAddress
 }
 
-function isRead(method: string | undefined, { upgrade }: IncomingMessage['headers']): boolean {
+export function isRead(
+  method: string | undefined,
+  { upgrade }: IncomingMessage['headers'],
+): boolean {
   return (method === 'GET' && upgrade === undefined) || method === 'HEAD'
 }
 
@@ -112,12 +74,7 @@ export function isForeign(
   return new URL(origin).host !== host?.toLowerCase()
 }
 
-function holdsToken(headers: IncomingMessage['headers'], tokens: readonly string[]): boolean {
-  const given = tokenIn(headers)
-  return given !== undefined && tokens.some((token) => isSameToken(given, token))
-}
-
-function tokenIn(headers: IncomingMessage['headers']): string | undefined {
+export function tokenIn(headers: IncomingMessage['headers']): string | undefined {
   const [, bearer] = /^Bearer +(\S+) *$/i.exec(headers.authorization ?? '') ?? []
   return bearer ?? tokenInProtocols(headers['sec-websocket-protocol'])
 }

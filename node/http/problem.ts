@@ -22,6 +22,7 @@ export type ApiProblemCode =
   | 'unsupported-media-type'
   | 'upgrade-required'
   | 'request-timeout'
+  | 'too-many-requests'
   | 'unreachable'
   | 'timed-out'
   | 'not-ready'
@@ -52,6 +53,7 @@ export const problems: { readonly [code in ApiProblemCode]: Meaning } = {
   'unsupported-media-type': { status: 415, title: 'The content type is not supported' },
   invalid: { status: 422, title: 'The content is not valid' },
   'upgrade-required': { status: 426, title: 'A WebSocket is needed' },
+  'too-many-requests': { status: 429, title: 'The client asks too often', retryAfterSeconds: 1 },
   internal: { status: 500, title: 'The agent failed' },
   unreachable: { status: 502, title: 'Another agent cannot be reached' },
   'too-few-copies': { status: 503, title: 'The write reached too few nodes' },

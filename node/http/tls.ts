@@ -6,11 +6,19 @@ import type { Server } from 'node:http'
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { SecureContext } from 'node:tls'
+import type { GivenCertificate } from './given-certificate.ts'
 
 /** A key and its chain of certificates, in PEM. */
 export interface Credentials {
   readonly key: string
   readonly cert: string
+}
+
+interface TlsOptions {
+  readonly firstByteMs: number
+  /** It is shown to clients that ask for a name or an address which it has. All others get `credentials`. */
+  readonly given?: Pick<GivenCertificate, 'contextFor' | 'contextAt'> | undefined
+  onError(error: unknown): void
 }
 
 /** No method of HTTP begins with this byte. */
@@ -24,7 +32,7 @@ const handshakeRecord = 0x16
 export function acceptTls(
   server: Server,
   credentials: () => Promise<Credentials>,
-  { firstByteMs, onError }: { firstByteMs: number; onError(error: unknown): void },
+  { firstByteMs, onError, given }: TlsOptions,
 ): () => void {
   const [listener] = server.listeners('connection') as ((socket: Duplex) => void)[]
   const serve = (socket: Duplex) => listener!.call(server, socket)
@@ -35,9 +43,14 @@ export function acceptTls(
     context ??= credentials()
       .then(createSecureContext)
       .catch((error) => void onError(error))
-    const secureContext = await context
-    if (!secureContext || socket.destroyed) return void socket.destroy()
-    serve(new TLSSocket(socket, { isServer: true, secureContext, ALPNProtocols: ['http/1.1'] }))
+    const own = await context
+    if (!own || socket.destroyed) return void socket.destroy()
+    const secured = new TLSSocket(socket, {
+      ...{ isServer: true, ALPNProtocols: ['http/1.1'] },
+      secureContext: given?.contextAt(socket.localAddress ?? '') ?? own,
+      ...(given && { SNICallback: (name, done) => done(null, given.contextFor(name) ?? own) }),
+    })
+    serve(secured)
   }
   server.off('connection', listener!)
   server.on('connection', async (socket: Duplex) => {

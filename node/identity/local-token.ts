@@ -6,9 +6,9 @@
  * listen at its port. What he gets there ended with that agent.
  */
 import { randomBytes } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { type Infer, list, object, text } from '../../protocol/base/schema.ts'
 import { readNote, writeNote } from '../base/note-file.ts'
 
@@ -46,11 +46,22 @@ export function hostsOf(url: string): string[] {
 }
 
 /** Returns the notes of the agents of this machine that this user can read, with that of STARLING_DATA first. */
-export function localAccesses(): LocalAccess[] {
+function localAccesses(): LocalAccess[] {
   const directories = [process.env.STARLING_DATA || [], join(homedir(), '.starling'), installed]
   return directories.flat().flatMap((each) => readNote(join(each, noteName), noteSchema) ?? [])
 }
 
 export function localAccessTo(api: URL): LocalAccess | undefined {
   return localAccesses().find(({ hosts }) => hosts.includes(api.host))
+}
+
+export function defaultKeyFile(data = process.env.STARLING_DATA): string {
+  return join(data ?? join(homedir(), '.starling'), 'cluster.key')
+}
+
+/** Root finds the key of an installed agent without naming it. */
+export function findKeyFile({ key, data }: { key?: string; data?: string }): string {
+  const [named, usual] = [key ?? process.env.STARLING_KEY, defaultKeyFile(data)]
+  if (named !== undefined || data !== undefined || existsSync(usual)) return resolve(named ?? usual)
+  return localAccesses()[0]?.keyFile ?? resolve(usual)
 }

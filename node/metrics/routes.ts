@@ -2,12 +2,17 @@
  * The figures of all agents, through any one of them. So a Prometheus that runs as a task needs to reach only the API
  * of its own node, with the token of its task, even if the other agents listen on their loopback.
  */
+import { text as readText } from 'node:stream/consumers'
+import type { MemberId } from '../../protocol/base/id.ts'
+import { callerOf } from '../access/caller.ts'
+import { visibleMetrics } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
 import { findNode } from '../api/find.ts'
-import { forward } from '../api/proxy.ts'
+import { answerTimeoutMs, ask, forward } from '../api/proxy.ts'
 import { targetGroupsShape } from '../api/services/prometheus.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
+import { signalOf } from '../http/stream.ts'
 
 const problem = { shape: problemShape }
 
@@ -38,10 +43,16 @@ export function metricsRoutes(backend: Backend): Route[] {
       answers: { 200: { mediaType: 'text/plain' }, 404: problem, 502: problem },
       async handle({ params, request, reply }) {
         const member = findNode(backend.view(), params.id!).id
-        if (member !== backend.self) return forward(backend, member, request, reply)
+        const [caller, isOwn] = [callerOf(request), member === backend.self]
+        if (!isOwn && caller.folders === null) return forward(backend, member, request, reply)
+        const all = await (isOwn ? backend.metrics() : metricsOf(backend, member, signalOf(reply)))
         reply.type('text/plain; version=0.0.4; charset=utf-8')
-        return await backend.metrics()
+        return visibleMetrics(caller, all)
       },
     }),
   ]
+}
+
+async function metricsOf(backend: Backend, member: MemberId, signal: AbortSignal): Promise<string> {
+  return await readText(await ask(backend, member, '/metrics', signal, answerTimeoutMs))
 }

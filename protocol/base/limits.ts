@@ -40,6 +40,12 @@ export const limits = {
   joinTokenUses: 1000,
   /** Join tokens count for a day after their end, too: 1,024 × 400 B = 400 KiB. */
   joinTokens: 1024,
+  /** Access tokens count for a day after their end, too: 4,096 × 400 B = 1.6 MiB. */
+  accessTokens: 4096,
+  /** So the admin of one folder cannot use them all up. */
+  tokensPerToken: 256,
+  /** The grant of a token has to fit into a header: 32 × 128 B = 4 KiB. */
+  foldersPerToken: 32,
   /** A key has 256 characters, of which 9 say that it is that of a document. */
   documentNameLength: 247,
   /** The value of a shared key, and seven that it replaced or won against. */

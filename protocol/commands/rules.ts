@@ -1,4 +1,5 @@
 /** The rules of all commands. A new resource has a file with its own, which is named here. */
+import { accessTokenRules } from './access-token.ts'
 import { allocationRules } from './allocation.ts'
 import { batchRules } from './batch.ts'
 import type { CommandOf, CommandType, Facts, Outcome, Rule, Rules } from './command.ts'
@@ -17,6 +18,7 @@ const rules: Rules<CommandType> = {
   ...batchRules,
   ...nodeRules,
   ...joinTokenRules,
+  ...accessTokenRules,
   ...allocationRules,
   ...secretRules,
   ...variableRules,

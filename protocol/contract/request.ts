@@ -1,6 +1,8 @@
 /** What a local client asks of the core, and what it is answered. Reads do not come here: they use the view. */
+
 import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import type { Issue } from '../base/schema.ts'
+import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Sealed } from '../records/secret.ts'
 
@@ -46,6 +48,16 @@ export type Command =
       readonly member: MemberId
       readonly name: string
     })
+  /** `digest` and `parent` are as in records/access-token.ts. */
+  | (Write & {
+      readonly type: 'create-access-token'
+      readonly id: string
+      readonly digest: string
+      readonly grant: Grant
+      readonly parent: string | null
+      readonly ttlMs: Millis
+    })
+  | (Write & { readonly type: 'revoke-access-token'; readonly id: string })
   /** All of it is written, or nothing. Each step is decided by what was there before any of them. */
   | (Write & {
       readonly type: 'write-together'

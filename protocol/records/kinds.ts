@@ -7,6 +7,7 @@
  * because it would ask for something that cannot be done. Records of unknown kinds, from later versions, are passed on,
  * too.
  */
+
 import type { JobId, MemberId, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import {
@@ -18,6 +19,7 @@ import {
   text,
   withDefault,
 } from '../base/schema.ts'
+import { accessTokenSchema } from './access-token.ts'
 import { allocationSchema, moveAllocationTimes } from './allocation.ts'
 import {
   endSchema,
@@ -151,6 +153,8 @@ export const kinds = {
   joinToken: recordKind('join-token/<token>', { writer: 'people', body: joinTokenSchema }),
   /** The member has got the cluster's key for the token. */
   admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
+  /** Whoever has the secret whose digest is in this has a role. Like a join token, it must not be confidential. */
+  accessToken: recordKind('access-token/<token>', { writer: 'people', body: accessTokenSchema }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

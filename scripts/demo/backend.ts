@@ -56,8 +56,8 @@ export class DemoBackend implements Backend {
     return this.#speaksFor.getStore() ?? this.#cluster.real.id
   }
 
-  isOfTask(): boolean {
-    return false
+  jobOfTask(): undefined {
+    return undefined
   }
 
   view(): ClusterView {

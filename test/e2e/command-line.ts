@@ -20,7 +20,7 @@ export function simulated(words: string): Promise<Ended> {
   return run(words, {})
 }
 
-async function run(words: string, given: object, input = ''): Promise<Ended> {
+export async function run(words: string, given: object, input = ''): Promise<Ended> {
   const { PATH, DOCKER_HOST } = process.env
   const env = { PATH, DOCKER_HOST, ...given }
   const child = spawn(program, words.split(' '), { env })

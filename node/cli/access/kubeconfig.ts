@@ -1,13 +1,14 @@
 /** `kubeconfig`: what kubectl, helm and the libraries of Kubernetes need to talk to the cluster. */
-import { apiToken } from '../../identity/cluster-key.ts'
-import { readKeyring } from '../../identity/keyring.ts'
-import { localAccessTo } from '../../identity/local-token.ts'
-import type { Client } from '../client.ts'
+
 import { lookup } from 'node:dns/promises'
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import type { ApiAccess } from '../../api/cluster/access.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
+import { apiToken } from '../../identity/cluster-key.ts'
+import { readKeyring } from '../../identity/keyring.ts'
+import { localAccessTo } from '../../identity/local-token.ts'
+import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 

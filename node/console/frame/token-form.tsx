@@ -13,7 +13,7 @@ export function TokenForm() {
   }
   return (
     <div class="token">
-      <Opening more="Whoever has the cluster's key can print it. This tab keeps it until you close it.">
+      <Opening more="An admin can make one for you, or root on a node. This tab keeps it until you close it.">
         {token() === undefined
           ? 'This agent asks for a token.'
           : 'This agent does not accept that token.'}
@@ -31,7 +31,7 @@ export function TokenForm() {
           Go on
         </button>
       </form>
-      <pre class="cmd">starling token --key cluster.key</pre>
+      <pre class="cmd">sudo starling token --role operate</pre>
     </div>
   )
 }

@@ -2,7 +2,9 @@
  * Puts the Kubernetes API on the port of the agent's own, behind the same guards. This is the only file of the door
  * that every agent loads. The rest is loaded with the first request.
  */
+
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Need } from '../../access/needs.ts'
 import type { Backend } from '../../api/backend.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { withCode } from './objects/refusals.ts'
@@ -12,6 +14,8 @@ import type { Door } from './server/door.ts'
 const paths = ['/version', '/version/', '/api', '/api/*', '/apis', '/apis/*', '/openapi/*']
 /** Kubernetes has the same limit: an object of 1 MiB, with base64 and its last applied configuration. */
 const bodyLimit = 3 * 1024 * 1024
+/** Every token gets this far. What it may do with which object is decided in server/authorize.ts. */
+const need: Need = { role: 'read', subject: 'own' }
 /** By then an agent that has started has compared its records with those of the others. */
 const settledMs = 15_000
 
@@ -33,8 +37,20 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       if (!reply.sent) reply.code(code).type('application/json').send(JSON.stringify(status))
     })
     for (const url of paths) {
-      app.route({ method: 'GET', url, handler, exposeHeadRoute: false, config: { endless: true } })
-      app.route({ method: ['POST', 'PUT', 'PATCH', 'DELETE'], url, handler, bodyLimit })
+      app.route({
+        method: 'GET',
+        url,
+        handler,
+        exposeHeadRoute: false,
+        config: { need, endless: true },
+      })
+      app.route({
+        method: ['POST', 'PUT', 'PATCH', 'DELETE'],
+        url,
+        handler,
+        bodyLimit,
+        config: { need },
+      })
     }
     // What this agent wrote before a restart may still have to be joined with what others wrote at the same time.
     const hasWritten = () =>

@@ -6,10 +6,12 @@
  * instances, and be waited for, cancelled and kept like any batch. It is named after a token of the client, because no
  * two halves of a cluster could agree on the next number. Whoever repeats the request, anywhere, names the same run.
  */
+
 import { fingerprint } from '../../base/hash.ts'
 import type { JobId } from '../../base/id.ts'
 import type { Infer, Issue } from '../../base/schema.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import { folderOf, isWithin } from '../../records/job/job-id.ts'
 import { type givenSchema, parameterVariable } from '../../records/job/parameters.ts'
 import {
   fillInSome,
@@ -18,6 +20,7 @@ import {
   type OwnValues,
 } from '../../records/job/placeholder.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import { secretsOf, variablesOf } from './documents.ts'
 
 export type Given = Infer<typeof givenSchema>
 
@@ -32,7 +35,8 @@ export function runIdOf(job: JobId, token: string): JobId {
 const noParameters: NonNullable<JobSpec['parameters']> = { payload: 'forbidden' }
 
 /** Returns what is wrong with the request. */
-export function dispatchIssues(spec: JobSpec, { parameters = {}, payload }: Given): Issue[] {
+export function dispatchIssues(spec: JobSpec, given: Given): Issue[] {
+  const { parameters = {}, payload } = given
   const {
     required = [],
     optional = [],
@@ -57,7 +61,19 @@ export function dispatchIssues(spec: JobSpec, { parameters = {}, payload }: Give
   }
   if (payload === undefined && wanted === 'required') complain('payload', 'is required')
   if (payload !== undefined && wanted === 'forbidden') complain('payload', 'is not allowed')
+  for (const name of foreignDocuments(spec, given))
+    complain('parameters', `must not name ${name}, which is not in the folder of the job`)
   return issues
+}
+
+/** A value can be a placeholder, or complete one. Whoever may dispatch in one folder must not read another that way. */
+function foreignDocuments(spec: JobSpec, given: Given): string[] {
+  const folder = folderOf(spec.id)
+  if (folder === '') return []
+  const run = runOf(spec, spec.id, given)
+  return [secretsOf, variablesOf].flatMap((namesOf) =>
+    namesOf(run).filter((name) => !isWithin(folder, name) && !namesOf(spec).includes(name)),
+  )
 }
 
 export function runOf(spec: JobSpec, id: JobId, { parameters = {}, payload }: Given): JobSpec {

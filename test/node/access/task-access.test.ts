@@ -1,12 +1,12 @@
 /** What a task gets so that it can ask an agent, and for how long its token is good. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { TaskAccess } from '../../../node/access/task-access.ts'
 import { newClusterKey } from '../../../node/identity/cluster-key.ts'
 import type { TaskStart } from '../../../node/runtime/runtime.ts'
-import { TaskAccess } from '../../../node/access/task-access.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
-import { task } from '../protocol/worlds/machine.ts'
+import { task } from '../../protocol/worlds/machine.ts'
 
 const access = suite('access of tasks to the API')
 const process = task({})
@@ -28,7 +28,7 @@ function accessWith({
 }) {
   const allocation = (id: string) => {
     const state = states[id]
-    return state && ({ state } as AllocationView)
+    return state && ({ state, body: { job: 'web' } } as AllocationView)
   }
   const view = () => ({ allocation })
   return new TaskAccess({ keys, view, api: () => api, apiAddress: () => apiAddress })
@@ -58,7 +58,7 @@ access('a token is good while its task runs, on every node', () => {
   const keys = [newClusterKey()]
   const token = accessWith({ keys }).variablesOf(start()).STARLING_TOKEN!
   const isGood = (given: Parameters<typeof accessWith>[0], said = token) =>
-    accessWith({ keys, ...given }).isOfTask(said)
+    accessWith({ keys, ...given }).jobOfTask(said) !== undefined
   assert.ok(isGood({}))
   assert.ok(isGood({ keys: [newClusterKey(), ...keys] }), 'after a new key is in use')
   assert.not(isGood({ keys: [newClusterKey()] }), 'of another cluster')

@@ -35,7 +35,7 @@ export class MemoryBackend implements Backend {
   readonly sealer = new Sealer(newKeyring())
   tokens: readonly string[] | undefined
   /** The only token of a task. */
-  readonly taskToken = 'task'
+  readonly taskToken = `task:web.0.00000000:a:${'t'.repeat(32)}`
   isReady = true
   url = 'http://127.0.0.1:4600'
   currentTroubles: readonly string[] = []
@@ -47,8 +47,8 @@ export class MemoryBackend implements Backend {
     this.self = memberNamed(name)
   }
 
-  isOfTask(token: string): boolean {
-    return token === this.taskToken
+  jobOfTask(token: string): string | undefined {
+    return token === this.taskToken ? 'web' : undefined
   }
 
   view(): ClusterView {

@@ -9,10 +9,11 @@ import { type Running, startApi, webJob } from './fixture.ts'
 
 const tasks = suite('tasks as clients')
 let api: Running
-const asTask = { authorization: 'Bearer task' }
+let asTask: { authorization: string }
 
 tasks.before(async () => {
   api = await startApi()
+  asTask = { authorization: `Bearer ${api.backend.taskToken}` }
   const env = { PASSWORD: 'hunter2', KEY: { secret: 'shop/key' } }
   const process = { command: ['serve'] }
   const ports = [{ name: 'http' }]

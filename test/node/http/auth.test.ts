@@ -1,6 +1,10 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { hostName, isForeign, isLoopback, isSameToken, refusal } from '../../../node/http/auth.ts'
+import { Gate } from '../../../node/access/gate.ts'
+import { hostName, isForeign, isLoopback, isSameToken } from '../../../node/http/auth.ts'
+import { statusAt } from '../access/asking.ts'
+import { MemoryBackend } from '../api/memory-backend.ts'
+import { MemoryCluster } from '../api/memory-cluster.ts'
 
 const auth = suite('auth')
 
@@ -94,8 +98,13 @@ const cases: Case[] = [
 
 auth('opens and keeps shut', () => {
   for (const { host, tokens, method = 'GET', open = false, headers, expected } of cases) {
-    const found = refusal({ method, headers }, { tokens, host, isOfTask: () => false }, { open })
-    assert.is(found?.status ?? 200, expected, JSON.stringify({ host, tokens, method, headers }))
+    const backend = Object.assign(new MemoryBackend(new MemoryCluster(['n1']), 'n1'), { tokens })
+    const gate = Object.assign(new Gate(backend), { host })
+    assert.is(
+      statusAt(gate, { method, headers, open }),
+      expected,
+      JSON.stringify({ host, tokens, method, headers }),
+    )
   }
 })
 

@@ -8,7 +8,7 @@ import { namespaces } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
 export const noRights =
-  'it neither grants nor restricts anything yet: whoever has the token may do everything'
+  'it neither grants nor restricts anything yet: `starling token --role ROLE --folder NAMESPACE` does'
 
 const stored = storedKind('v1', 'ServiceAccount', 'serviceaccounts', noRights)
 

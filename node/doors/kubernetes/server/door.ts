@@ -1,4 +1,5 @@
 /** The Kubernetes API of one agent: finds who answers a request. */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Backend } from '../../../api/backend.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
@@ -8,6 +9,7 @@ import type { OnError } from '../mount.ts'
 import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
 import { createOpenApi } from '../schema/openapi.ts'
 import { Store } from '../store/store.ts'
+import { authorize } from './authorize.ts'
 import { type Asked, type Call, isSet, type Place, placeOf } from './call.ts'
 import { Chores } from './chores.ts'
 import { deleteOne, deleteSelected } from './delete.ts'
@@ -84,8 +86,10 @@ export class Door {
       each.plural === place.plural &&
       !(each.isGlobal && place.namespace !== undefined)
     const extension = extensions.find(isThere)
-    if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     const resource = resources.find(isThere)
+    const kind = extension ?? resource
+    if (kind !== undefined) authorize(asked, kind.isGlobal ?? false)
+    if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
     const handle = () => byMethod(request, this.#handlersOf(call))(call)

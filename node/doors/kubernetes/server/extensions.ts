@@ -3,11 +3,13 @@
  * Discovery lists this table.
  */
 
+import { type Caller, callerOf } from '../../../access/caller.ts'
 import type { Fields } from '../objects/object.ts'
 import { forbidden, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import { type Asked, bodyOf, objectIn } from './call.ts'
 import { metrics } from './metrics.ts'
+import { accessReview, rulesReview } from './reviews.ts'
 
 export interface Extension {
   readonly apiVersion: string
@@ -20,12 +22,20 @@ export interface Extension {
   readonly handlers: { readonly [method: string]: (asked: Asked) => unknown }
 }
 
-/** Whoever gets as far as asking may do everything, because the API knows only one kind of token for people. */
-function review(apiVersion: string, kind: string, status: Fields): Extension {
+function review(
+  apiVersion: string,
+  kind: string,
+  statusOf: (caller: Caller, spec: Fields) => Fields,
+): Extension {
   const POST = (asked: Asked) => {
     const { object } = checkFields({ apiVersion, kind }, bodyOf(asked), 'Ignore')
     asked.reply.code(201)
-    return { ...object, apiVersion, kind, status }
+    return {
+      ...object,
+      apiVersion,
+      kind,
+      status: statusOf(callerOf(asked.request), (object as Fields).spec ?? {}),
+    }
   }
   return {
     apiVersion,
@@ -61,19 +71,13 @@ const noCustomKinds =
 const noWebhooks =
   'Starling calls no webhooks before a write. Leave it out if the workloads may run without it'
 
-const all = ['*']
-
 export const extensions: readonly Extension[] = [
   ...metrics,
-  review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', { allowed: true }),
-  review('authorization.k8s.io/v1', 'SelfSubjectRulesReview', {
-    resourceRules: [{ verbs: all, apiGroups: all, resources: all }],
-    nonResourceRules: [{ verbs: all, nonResourceURLs: all }],
-    incomplete: false,
-  }),
-  review('authentication.k8s.io/v1', 'SelfSubjectReview', {
-    userInfo: { username: 'starling', groups: ['system:authenticated'] },
-  }),
+  review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', accessReview),
+  review('authorization.k8s.io/v1', 'SelfSubjectRulesReview', rulesReview),
+  review('authentication.k8s.io/v1', 'SelfSubjectReview', ({ kind, name }) => ({
+    userInfo: { username: kind === 'token' ? name : 'starling', groups: ['system:authenticated'] },
+  })),
   {
     ...refused('apiextensions.k8s.io/v1', 'CustomResourceDefinition', noCustomKinds),
     shortNames: ['crd', 'crds'],

@@ -2,8 +2,10 @@
  * Remembers for a moment what a list or a bookmark has shown. A watch that begins there at this agent then tells
  * exactly what has changed. This is only a cache: without it the watch is told more than it needs.
  */
+
 import { randomInt } from 'node:crypto'
 import { type Stamp, stampsPerMs } from '../../../../protocol/base/id.ts'
+import { callerOf } from '../../../access/caller.ts'
 import type { State } from '../store/state.ts'
 import type { Call } from './call.ts'
 import type { Objects } from './read.ts'
@@ -48,7 +50,9 @@ export class Listings {
   }
 }
 
-function keyOf({ resource, namespace, name, query }: Call, version: Stamp): string {
+function keyOf({ resource, namespace, name, query, request }: Call, version: Stamp): string {
   const selectors = [query.get('labelSelector') ?? '', query.get('fieldSelector') ?? '']
-  return JSON.stringify([version, resource.apiVersion, resource.plural, namespace, name, selectors])
+  // A token with folders must not be given what another one has listed.
+  const scope = [callerOf(request).folders, namespace, name]
+  return JSON.stringify([version, resource.apiVersion, resource.plural, scope, selectors])
 }

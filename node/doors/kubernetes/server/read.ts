@@ -1,10 +1,13 @@
 /** Finds objects, and gives them their `resourceVersion`: the stamp of the newest record that they are made of. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { callerOf } from '../../../access/caller.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { type KubeObject, keyOf, type Named, namedBy, withMetadata } from '../objects/object.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
 import type { Scope, State } from '../store/state.ts'
+import { seesNamespace } from './authorize.ts'
 import type { Call } from './call.ts'
 
 /** The map is sorted by its keys, which `keyOf` makes. */
@@ -49,10 +52,16 @@ export interface Selection {
 }
 
 /** Throws 400 for a selector that cannot be read. */
-export function selectionOf({ resource, namespace, name, query }: Call): Selection {
+export function selectionOf({ resource, namespace, name, query, request }: Call): Selection {
+  const caller = callerOf(request)
+  const isVisible = (each: Named) =>
+    resource.kind === 'Namespace'
+      ? seesNamespace(caller, each.name)
+      : resource.isGlobal || seesNamespace(caller, each.namespace)
   const byLabels = parseLabelSelector(query.get('labelSelector') ?? '')
   const byFields = parseFieldSelector(query.get('fieldSelector') ?? '', resource.fields ?? [])
   const mayHave = (metadata: Named) =>
+    isVisible(metadata) &&
     (name ?? metadata.name) === metadata.name &&
     (namespace ?? metadata.namespace) === metadata.namespace &&
     byFields({ metadata }, 'metadata.')

@@ -3,11 +3,14 @@
  * makes the writes one after the other, so a `resourceVersion` and a name protect against clients of all agents. If the
  * steward cannot be reached, the agent that was asked writes by itself.
  */
+
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type MemberId, stampAt } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { callerOf, grantHeader, isConfined } from '../../../access/caller.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import { carersOf } from '../../../artifacts/peers.ts'
 import { withCode } from '../objects/refusals.ts'
@@ -15,6 +18,7 @@ import type { Call } from './call.ts'
 
 /** The steward drops a request that reaches it after this time of the cluster, as when it was frozen. */
 const deadlineHeader = 'x-starling-deadline'
+const grantDeadlineHeader = 'x-starling-grant-deadline'
 /** The steward tells the keys and stamps of what it has written, so that the client reads its own write. */
 const writtenHeader = 'x-starling-written'
 const passedHeaders = ['content-type', 'accept', 'user-agent']
@@ -53,7 +57,7 @@ async function ask({ backend, request }: Call, steward: MemberId) {
     ...Object.fromEntries(
       Object.entries(request.headers).filter(([name]) => passedHeaders.includes(name)),
     ),
-    [deadlineHeader]: String(Math.floor(backend.view().time() + answerMs)),
+    ...termsOf(callerOf(request), String(Math.floor(backend.view().time() + answerMs))),
   }
   const sent = {
     method: request.method,
@@ -79,9 +83,20 @@ async function ask({ backend, request }: Call, steward: MemberId) {
   }
 }
 
+/**
+ * The steward checks the jobs that come of a write. One of an earlier release would not, so it is given a deadline that
+ * has passed, and declines.
+ */
+function termsOf(caller: Grant, deadline: string): { [header: string]: string } {
+  if (!isConfined(caller)) return { [deadlineHeader]: deadline }
+  const { name, role, folders, hostAccess } = caller
+  const grant = JSON.stringify({ name, role, folders, hostAccess })
+  return { [deadlineHeader]: '0', [grantDeadlineHeader]: deadline, [grantHeader]: grant }
+}
+
 async function asSteward({ backend, request, reply }: Call, write: () => unknown) {
   const began = backend.view().time()
-  if (began > Number(request.headers[deadlineHeader]))
+  if (began > Number(request.headers[grantDeadlineHeader] ?? request.headers[deadlineHeader]))
     throw withCode(503, 'this write has waited too long')
   const answer = await write()
   const own = [...backend.view().records()].filter(

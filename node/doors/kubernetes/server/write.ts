@@ -1,4 +1,5 @@
 /** Creates, replaces and patches objects. All of that ends in `save`, which decides by one state what is written. */
+
 import { randomInt, randomUUID } from 'node:crypto'
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { hasNamespace, namespaces } from '../kinds/namespaces.ts'
@@ -16,6 +17,7 @@ import { checkFields } from '../schema/check.ts'
 import { isEqual, type Json } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
+import { authorize, authorizeWrite } from './authorize.ts'
 import { bodyOf, type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
 import { commit } from './commit.ts'
 import { find, shown, versionOf } from './read.ts'
@@ -85,6 +87,8 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
   const { resource, store, namespace } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
+  // The name of a new object was not in the path.
+  authorize(call, resource.isGlobal ?? false)
   return store.inTurn(namespace, async () => {
     const state = store.state()
     const held = find(state, call)
@@ -97,6 +101,7 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
       : isFinalized(object, held)
         ? resource.remove!(state, held!, { isForced: false })
         : resource.write!(state, object, held)
+    if (!isSame) authorizeWrite(call, state, object, plan)
     const later = await commit(call, object.metadata.name, plan, isDryRun(call))
     warn(call, [...warnings, ...(plan.warnings ?? []), ...later])
     if (held === undefined) call.reply.code(201)

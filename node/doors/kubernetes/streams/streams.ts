@@ -2,7 +2,10 @@
  * The subresources of a pod that only its own node can answer. Any other agent passes the request on as it is, and then
  * the bytes of both sides.
  */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { callerOf } from '../../../access/caller.ts'
+import { requireEntryAllowed } from '../../../access/job-reach.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { findAllocation } from '../../../api/find.ts'
 import { explain } from '../../../api/logs.ts'
@@ -32,7 +35,9 @@ const timeoutMs = 30_000
 /** Takes over the reply. Before that it may reject with a StatusError or a RequestProblem. */
 export async function answerStream(name: StreamName, asked: StreamRequest): Promise<FastifyReply> {
   const { backend, request, reply, pod, ref } = asked
-  const { member } = findAllocation(backend.view(), ref.allocation)
+  const allocation = findAllocation(backend.view(), ref.allocation)
+  const { member } = allocation
+  if (name !== 'log') requireEntryAllowed(callerOf(request), backend.view(), allocation)
   if (member !== backend.self) {
     const pass = wantsUpgrade(request) ? forwardUpgrade : forward
     return await pass(backend, member, request, reply, { timeoutMs })

@@ -1,0 +1,104 @@
+/**
+ * The audit log: who has asked this agent for which change, and with what result. It is one line of JSON for each
+ * request, in the data directory. A full file becomes the older one, and the one before that is gone.
+ */
+import { appendFileSync, renameSync, statSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setImmediate as breathe } from 'node:timers/promises'
+import { accessLimits } from '../base/limits.ts'
+
+export interface AuditEntry {
+  /** Unix time in milliseconds at which the request came. */
+  readonly at: number
+  /** The name of the token. */
+  readonly who: string
+  /** The id of the access token, or the allocation of the task. */
+  readonly id?: string | undefined
+  /** The address of the client. */
+  readonly from: string
+  readonly method: string
+  /** With its query. A body is never noted, since it may have a secret in it. */
+  readonly path: string
+  /** The jobs, secrets and variables that it was about. */
+  readonly names: readonly string[]
+  /** 101 for a shell that was asked for, and 0 if the client left before the answer. The change may have been made. */
+  readonly status: number
+}
+
+const pathLength = 512
+const namesKept = 8
+const nameLength = 160
+/** Other requests are served after so many lines have been read, which takes a few milliseconds. */
+const linesAtOnce = 2000
+
+export class AuditLog {
+  readonly #file: string
+  readonly #onError: (error: unknown) => void
+  readonly #fileBytes: number
+  #bytes: number | undefined
+  #isFailing = false
+
+  /** `onError` is told when the disk begins to refuse entries. Requests go on without them. */
+  constructor(
+    directory: string,
+    onError: (error: unknown) => void,
+    fileBytes: number = accessLimits.auditFileBytes,
+  ) {
+    this.#file = join(directory, 'audit.log')
+    this.#onError = onError
+    this.#fileBytes = fileBytes
+  }
+
+  add(entry: AuditEntry): void {
+    const names = entry.names.slice(0, namesKept).map((name) => name.slice(0, nameLength))
+    const line = `${JSON.stringify({ ...entry, path: entry.path.slice(0, pathLength), names })}\n`
+    try {
+      // A write that has failed may have left half a line.
+      this.#append(this.#isFailing ? `\n${line}` : line)
+      this.#isFailing = false
+    } catch (error) {
+      if (!this.#isFailing) this.#onError(error)
+      this.#isFailing = true
+      this.#bytes = undefined
+    }
+  }
+
+  #append(line: string): void {
+    this.#bytes ??= statSync(this.#file, { throwIfNoEntry: false })?.size ?? 0
+    if (this.#bytes >= this.#fileBytes) {
+      renameSync(this.#file, `${this.#file}.1`)
+      this.#bytes = 0
+    }
+    appendFileSync(this.#file, line, { mode: 0o600 })
+    this.#bytes += Buffer.byteLength(line)
+  }
+
+  /** Resolves with the last `count` entries that are wanted, the oldest first. */
+  async read(isWanted: (entry: AuditEntry) => boolean, count: number): Promise<AuditEntry[]> {
+    const found: AuditEntry[] = []
+    for (const file of [this.#file, `${this.#file}.1`]) {
+      if (found.length >= count) break
+      const lines = (await readFile(file, 'utf8').catch(emptyIfMissing)).split('\n')
+      for (let i = lines.length - 1; i >= 0 && found.length < count; i--) {
+        const entry = parse(lines[i]!)
+        if (entry !== undefined && isWanted(entry)) found.push(entry)
+        if (i % linesAtOnce === 0) await breathe()
+      }
+    }
+    return found.reverse()
+  }
+}
+
+function emptyIfMissing(error: NodeJS.ErrnoException): string {
+  if (error.code === 'ENOENT') return ''
+  throw error
+}
+
+function parse(line: string): AuditEntry | undefined {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * Every request passes this gate before its route sees it. The gate asks, in this order: does it come from another web
+ * site, whose token is it, has the token asked too often, does its role allow the route, and is what the request is
+ * about in its folders. README.md has the rules.
+ */
+
+import type { IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { check } from '../../protocol/base/schema.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { grantSchema } from '../../protocol/records/access-token.ts'
+import { accessLimits } from '../base/limits.ts'
+import { forwardedHeader, isProxied } from '../base/proxied.ts'
+import { writeForTask } from '../http/answer-for-task.ts'
+import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '../http/auth.ts'
+import { RequestProblem } from '../http/problem.ts'
+import { wantsUpgrade } from '../http/upgrade.ts'
+import { findAccessToken, isMeantAsAccessToken } from './access-tokens.ts'
+import type { AuditLog } from './audit-log.ts'
+import {
+  type Caller,
+  callerOf,
+  everything,
+  grantHeader,
+  requireRole,
+  requireWholeCluster,
+  setCaller,
+} from './caller.ts'
+import { identify, isMeantToLimit, type TokenSources, unauthorized } from './identify.ts'
+import { allRights, type Need } from './needs.ts'
+import { OpenRequests } from './open-requests.ts'
+import { Buckets, Guesses } from './rates.ts'
+import { type Asked, namesOf, requireSubject } from './subjects.ts'
+
+/** What a route says of who may use it. */
+export interface Access {
+  /** It needs no token. */
+  readonly open?: boolean
+  /** Tasks may read it. */
+  readonly forTasks?: boolean
+  /** Without it only admins of the whole cluster get in. */
+  readonly need?: Need | undefined
+  /** Without it, all but reads are. */
+  readonly isAudited?: boolean | undefined
+}
+
+export interface GateOptions {
+  readonly audit?: Pick<AuditLog, 'add'> | undefined
+  /** Who has to use TLS from another machine: access tokens with `auto`, and all but tasks with `required`. */
+  readonly tls?: 'auto' | 'required' | 'optional' | undefined
+}
+
+type Sources = Omit<TokenSources, 'view'> & { view(): ClusterView }
+
+/** A shell may stay open for days, so its entry does not wait for its end. */
+const shellNotedAfterMs = 1000
+
+/** What each request under way is about, for its entry in the audit log. */
+const subjects = new WeakMap<IncomingMessage, readonly string[]>()
+
+/** A door says with this what a request is about. */
+export function noteSubjects({ raw }: FastifyRequest, names: readonly string[]): void {
+  subjects.set(raw, names)
+}
+
+export class Gate {
+  /** The name or address that the server listens on. */
+  host = 'localhost'
+  readonly #sources: Sources
+  readonly #options: GateOptions
+  readonly #guesses = new Guesses()
+  readonly #requests = new Buckets(accessLimits.requests)
+  readonly #entries = new Buckets(accessLimits.auditedRequests)
+  readonly #guessEntries = new Buckets(accessLimits.auditedGuesses)
+  readonly #open: OpenRequests
+
+  constructor(sources: Sources, options: GateOptions = {}) {
+    this.#sources = sources
+    this.#options = options
+    this.#open = new OpenRequests((id) => findAccessToken(sources.view(), id)?.state === 'valid')
+  }
+
+  /** The cluster's network has authenticated the other agent, which has checked and noted its own client. */
+  admitAgent(request: FastifyRequest): void {
+    const named = request.headers[grantHeader]
+    const grant = named === undefined ? { name: '', ...everything } : readGrant(String(named))
+    setCaller(request, { ...grant, kind: 'agent' })
+  }
+
+  /** Decides by the head of a request, before its body is read. Throws a problem. */
+  admit(request: FastifyRequest, reply: FastifyReply): void {
+    const access = request.routeOptions.config as Access
+    const foreign = siteRefusal(request.raw, this.host)
+    if (foreign !== undefined) throw foreign
+    if (access.open) return
+    const caller = this.#authenticate(request)
+    setCaller(request, caller)
+    const isAudited = access.isAudited ?? !isRead(request.method, request.headers)
+    if (caller.kind !== 'owner') this.#limit(caller, request, reply, isAudited)
+    this.#audit(caller, request, reply, isAudited)
+    this.#requireTls(caller, request.raw.socket)
+    if (caller.kind === 'task') admitTask(request, reply, access)
+    if (request.is404) return
+    const { role, subject } = access.need ?? allRights
+    requireRole(caller, role)
+    if (subject === 'cluster') requireWholeCluster(caller)
+  }
+
+  /** Decides by what the request is about, once its body is read. Throws a problem. */
+  admitSubject(request: FastifyRequest): void {
+    const { open, need, isAudited } = request.routeOptions.config as Access
+    if (open || need === undefined) return
+    const [asked, view] = [request as Asked, this.#sources.view()]
+    if (isAudited) noteSubjects(request, namesOf(need.subject, asked, view))
+    requireSubject(callerOf(request), need.subject, asked, view)
+  }
+
+  close(): void {
+    this.#open.close()
+  }
+
+  #authenticate(request: FastifyRequest): Caller {
+    const { headers, socket } = request.raw
+    const token = tokenIn(headers)
+    // What our own proxy passes on may come from anywhere.
+    const isFree = this.#sources.tokens === undefined && !isProxied(socket.remoteAddress)
+    const isTaken = token !== undefined && (!isFree || isMeantToLimit(token))
+    if (isFree && !isTaken) return { kind: 'owner', name: 'no token', ...everything }
+    const caller = token === undefined ? undefined : this.#identify(token, request)
+    if (caller !== undefined) return caller
+    if (token !== undefined && isMeantAsAccessToken(token))
+      throw unauthorized(
+        'this cluster has no such token; an admin can make one with `starling token`',
+      )
+    throw unauthorized(
+      'send "Authorization: Bearer <token>"; `starling token` prints the token on a node, and a task has its own in ' +
+        '$STARLING_TOKEN',
+    )
+  }
+
+  #identify(token: string, request: FastifyRequest): Caller | undefined {
+    const [from, now] = [addressOf(request), performance.now()]
+    if (this.#guesses.isOneTooMany(from, token, now) && !this.#isNeverLockedOut(token)) {
+      const detail = `too many wrong tokens have come from ${from}: try again in a second`
+      throw new RequestProblem('too-many-requests', detail)
+    }
+    const caller = identify(token, this.#sources)
+    const isFailure = this.#guesses.note(from, token, caller !== undefined, now)
+    // Strangers must not be able to push the entries of others out of the log.
+    if (isFailure && this.#guessEntries.take('', now))
+      this.#options.audit?.add({ ...headOf(request), who: 'wrong token', names: [], status: 401 })
+    return caller
+  }
+
+  /** All tasks of a node share one address, and so do root and the other users of its machine. */
+  #isNeverLockedOut(token: string): boolean {
+    const { localToken } = this.#sources
+    const isLocal = localToken !== undefined && isSameToken(token, localToken)
+    return isLocal || this.#sources.jobOfTask(token) !== undefined
+  }
+
+  #limit({ kind, id }: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {
+    // Routes tell another agent more than they tell a client.
+    delete request.raw.headers[forwardedHeader]
+    const now = performance.now()
+    if (!this.#requests.take(id!, now)) throw tooOften('requests', accessLimits.requests)
+    if (isAudited && !this.#entries.take(id!, now))
+      throw tooOften('writes', accessLimits.auditedRequests)
+    if (kind === 'token') this.#open.add(id!, reply.raw)
+  }
+
+  /** A read that is refused is noted, too, as far as the rate for writes allows. */
+  #audit({ name, id }: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {
+    const { audit } = this.#options
+    if (audit === undefined || (!isAudited && id === undefined)) return
+    const { raw: response } = reply
+    const head = { ...headOf(request), who: name, id }
+    const add = (status: number) =>
+      audit.add({ ...head, names: subjects.get(request.raw) ?? [], status })
+    const isShell = isAudited && wantsUpgrade(request)
+    const end = () => {
+      clearTimeout(timer)
+      response.off('close', end)
+      const status = response.headersSent ? response.statusCode : isShell ? 101 : 0
+      if (isAudited || (status === 403 && this.#entries.take(id!, performance.now()))) add(status)
+    }
+    const timer = isShell ? setTimeout(end, shellNotedAfterMs) : undefined
+    response.once('close', end)
+  }
+
+  #requireTls({ kind }: Caller, socket: Socket): void {
+    const { tls = 'auto' } = this.#options
+    const isAskedFor = tls === 'required' ? kind !== 'task' : tls === 'auto' && kind === 'token'
+    if (!isAskedFor || 'encrypted' in socket || isFromThisMachine(socket)) return
+    throw new RequestProblem(
+      'forbidden',
+      'everybody on the network could read this token: write https:// in the address of the agent. ' +
+        '`starling authority` prints whom to trust',
+    )
+  }
+}
+
+function admitTask(request: FastifyRequest, reply: FastifyReply, { forTasks }: Access): void {
+  // With a serializer of its own, an answer gets no type by itself.
+  reply.type('application/json; charset=utf-8').serializer(writeForTask)
+  if (forTasks && isRead(request.method, request.headers)) return
+  throw new RequestProblem('forbidden', 'a task may only read services, jobs and nodes')
+}
+
+function readGrant(text: string) {
+  const checked = check(grantSchema, JSON.parse(text))
+  if (checked.ok) return checked.value
+  throw new RequestProblem('forbidden', 'this agent cannot read the grant of that token')
+}
+
+function addressOf(request: FastifyRequest): string {
+  return request.raw.socket.remoteAddress ?? ''
+}
+
+function headOf(request: FastifyRequest) {
+  return { at: Date.now(), from: addressOf(request), method: request.method, path: request.url }
+}
+
+function tooOften(what: string, { perSecond }: { readonly perSecond: number }): RequestProblem {
+  const detail = `a token may send ${perSecond} ${what} a second to one agent: try again in a second`
+  return new RequestProblem('too-many-requests', detail)
+}

@@ -1,0 +1,63 @@
+/** Finds out whose token a request has. */
+import type { JobId } from '../../protocol/base/id.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { folderOf } from '../../protocol/records/job/job-id.ts'
+import { isSameToken } from '../http/auth.ts'
+import { RequestProblem } from '../http/problem.ts'
+import { taskNamedBy } from '../identity/task-token.ts'
+import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
+import { type Caller, everything } from './caller.ts'
+
+export interface TokenSources {
+  /** The tokens of the cluster's keys. Undefined if programs of this machine need no token. */
+  readonly tokens: readonly string[] | undefined
+  /** See identity/local-token.ts. */
+  readonly localToken?: string | undefined
+  /** Returns the job of the task that has this token, or undefined if no such task runs. */
+  jobOfTask(token: string): JobId | undefined
+  view(): Pick<ClusterView, 'record' | 'time'>
+}
+
+/** Returns undefined for a token that nobody has. Throws a problem for one that was right and has ended. */
+export function identify(token: string, sources: TokenSources): Caller | undefined {
+  if (sources.localToken !== undefined && isSameToken(token, sources.localToken))
+    return { kind: 'owner', name: 'local token', ...everything }
+  if (sources.tokens?.some((each) => isSameToken(token, each)))
+    return { kind: 'owner', name: 'cluster token', ...everything }
+  return isMeantAsAccessToken(token) ? holderOf(token, sources) : taskOf(token, sources)
+}
+
+/**
+ * Where no token is needed, any other text is passed over, since kubectl has to send one. But a token that allows
+ * little must not allow everything once it has ended.
+ */
+export function isMeantToLimit(token: string): boolean {
+  return isMeantAsAccessToken(token) || taskNamedBy(token) !== undefined
+}
+
+function holderOf(token: string, sources: TokenSources): Caller | undefined {
+  const view = sources.view()
+  // The time is 0 until the agent has read its journal, and no token would have expired by then.
+  if (view.time() === 0) throw new RequestProblem('not-ready', 'the agent is starting')
+  const id = idIn(token)
+  const known = id === undefined ? undefined : findAccessToken(view, id)
+  if (known === undefined || !isSameToken(digestOf(token), known.digest)) return undefined
+  const { name, role, folders, hostAccess, state } = known
+  if (state === 'valid') return { kind: 'token', id: known.id, name, role, folders, hostAccess }
+  const ending = state === 'revoked' ? 'was revoked' : 'has expired'
+  throw unauthorized(`the token ${id} ${ending}; an admin can make another with \`starling token\``)
+}
+
+/** A task sees the folder of its job. Only a token for the whole cluster can submit a job that is in no folder. */
+function taskOf(token: string, sources: TokenSources): Caller | undefined {
+  const job = sources.jobOfTask(token)
+  if (job === undefined) return undefined
+  const folders = folderOf(job) === '' ? null : [folderOf(job)]
+  const id = taskNamedBy(token)!.allocation
+  return { kind: 'task', id, name: `task of ${job}`, role: 'read', folders, hostAccess: false }
+}
+
+export function unauthorized(detail: string): RequestProblem {
+  const headers = { 'www-authenticate': 'Bearer realm="starling"' }
+  return new RequestProblem('unauthorized', detail, { headers })
+}

@@ -1,0 +1,106 @@
+/**
+ * What a job reaches besides itself: things with a name, which are in some folder, and its node. Whoever reaches a node
+ * can read the cluster's key there, so folders would mean nothing without a limit on both.
+ */
+import type { Issue } from '../../protocol/base/schema.ts'
+import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
+import { secretsOf, variablesOf } from '../../protocol/placement/job/documents.ts'
+import type { Grant } from '../../protocol/records/access-token.ts'
+import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { bundlesOf } from '../../protocol/records/job/mount.ts'
+import { RequestProblem } from '../http/problem.ts'
+import { covers, foldersText, forbidden, requireCovered } from './caller.ts'
+
+/** The engine gives all but the last of these to every container. */
+const usualCapabilities = (
+  'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID ' +
+  'SYS_CHROOT IPC_LOCK'
+).split(' ')
+
+/** Other drivers have the engine open sockets and files as root. */
+const localLogDrivers = ['json-file', 'local', 'none']
+
+/** The fields of a container by which it reaches its node. */
+const hostFields: { readonly [field: string]: (docker: DockerSpec) => boolean } = {
+  network: ({ network }) => network === 'host',
+  mounts: ({ mounts }) => mounts.some(({ source }) => source.includes('/')),
+  // The engine takes over the names in such a file, so it could replace the image that another job runs.
+  archive: ({ archive }) => archive !== undefined,
+  devices: ({ devices = [] }) => devices.length > 0,
+  'capabilities.add': ({ capabilities }) =>
+    (capabilities?.add ?? []).some((name) => !usualCapabilities.includes(name)),
+  'logs.driver': ({ logs }) => !localLogDrivers.includes(logs?.driver ?? 'json-file'),
+}
+
+/** Returns the paths of the fields by which the job reaches its nodes. */
+export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
+  return tasks.flatMap(({ docker }, i) => {
+    if (docker === undefined) return [`tasks[${i}].process`]
+    const used = Object.keys(hostFields).filter((field) => hostFields[field]!(docker))
+    return used.map((field) => `tasks[${i}].docker.${field}`)
+  })
+}
+
+/** The volume `shop_data` of a Docker engine is in the folder `shop`, since Compose names its volumes that way. */
+export function nameOfEngineVolume(volume: string): string {
+  return volume.includes('/') ? '' : volume.replace('_', '/')
+}
+
+/** `name` is what has to be in a folder of the token, and `what` is how a refusal calls it. */
+function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] {
+  const containers = spec.tasks.flatMap(({ docker }) => docker ?? [])
+  const bundles = containers.flatMap(bundlesOf)
+  const bundled = (kind: string) => bundles.flatMap((each) => (each.kind === kind ? each.name : []))
+  const logins = containers.flatMap(({ logins = [] }) => logins)
+  const all = (path: string, kind: string, names: readonly string[]) =>
+    [...new Set(names)].map((name) => ({ path, what: `the ${kind} ${name}`, name }))
+  const volumes = containers
+    .flatMap(({ mounts }) => mounts.map(({ source }) => source))
+    .filter((source) => !source.includes('/'))
+  return [
+    ...all('tasks', 'secret', [...secretsOf(spec), ...bundled('secret'), ...logins]),
+    ...all('tasks', 'variable', [...variablesOf(spec), ...bundled('var')]),
+    ...all(spec.needs ? 'needs' : spec.after ? 'after' : 'schedule', 'job', awaitedBy(spec)),
+    ...all('tasks', "engine's volume", volumes).map((each) => ({
+      ...each,
+      name: nameOfEngineVolume(each.name),
+    })),
+  ]
+}
+
+/** Throws a problem that names each field which the grant does not allow. */
+export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
+  requireCovered(grant, spec.id)
+  const foreign = namedBy(spec).filter(({ name }) => !covers(grant, name))
+  const issues: Issue[] = [
+    ...foreign.map(({ path, what }) => ({
+      path,
+      message: `may not name ${what}, because the token is for ${foldersText(grant)}`,
+    })),
+    ...(grant.hostAccess ? [] : hostFieldsOf(spec)).map((path) => ({
+      path,
+      message: 'reaches the node itself, which needs a token that was made with --host-access',
+    })),
+  ].slice(0, 32)
+  const [first] = issues
+  if (first === undefined) return
+  const detail = `the token does not allow this job: ${first.path} ${first.message}`
+  throw new RequestProblem('forbidden', detail, { issues })
+}
+
+/** A shell in an instance that reaches its node reaches it as well, whoever has submitted the job. */
+export function requireEntryAllowed(
+  grant: Grant,
+  view: Pick<ClusterView, 'job' | 'history'>,
+  { body, isCurrent }: AllocationView,
+): void {
+  if (grant.hostAccess) return
+  const written = view
+    .history(body.job)
+    .find(({ field, version, value }) => field === 'spec' && version === body.version && value)
+  const spec = isCurrent ? view.job(body.job)?.activeSpec : (written?.value as JobSpec | undefined)
+  if (spec !== undefined && hostFieldsOf(spec).length === 0) return
+  throw forbidden(`${body.id} may reach its node, so this needs a token with --host-access`)
+}

@@ -1,0 +1,181 @@
+/** These routes make, list and revoke access tokens. A token itself is told only once, to whoever makes it. */
+import { limits } from '../../../protocol/base/limits.ts'
+import {
+  boolean,
+  type Infer,
+  list,
+  literal,
+  object,
+  optional,
+  refine,
+  text,
+  withDefault,
+} from '../../../protocol/base/schema.ts'
+import {
+  accessRoles,
+  accessTokenStates,
+  type Grant,
+  grantFields,
+} from '../../../protocol/records/access-token.ts'
+import { duration, durationMs } from '../../../protocol/records/job/duration.ts'
+import { idProblem, newIdProblem } from '../../../protocol/records/job/job-id.ts'
+import {
+  allAccessTokens,
+  findAccessToken,
+  type KnownToken,
+  newAccessToken,
+} from '../../access/access-tokens.ts'
+import {
+  type Caller,
+  callerOf,
+  covers,
+  forbidden,
+  requireCovered,
+  requireWholeCluster,
+} from '../../access/caller.ts'
+import { checkBody } from '../../http/body.ts'
+import { listOf, page } from '../../http/page.ts'
+import { copies, paging } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import type { Backend } from '../backend.ts'
+import { anyText, toWritten, whole, writtenShape } from '../shapes.ts'
+
+const ttlMax = '8760h'
+
+const ttlSchema = refine(duration, (ttl, path, complain) => {
+  if (durationMs(ttl) < 1000 || durationMs(ttl) > durationMs(ttlMax))
+    complain(path, `must be from 1s to ${ttlMax}`)
+})
+
+const folderSchema = refine(
+  text({ min: 1, max: limits.jobIdLength - 2 }),
+  (name, path, complain) => {
+    if (idProblem(`${name}/a`) ?? newIdProblem(`${name}/a`))
+      complain(path, 'must be a folder, such as shop or shop/eu')
+  },
+)
+
+const wishSchema = object({
+  role: literal(...accessRoles),
+  /** Without them the token is for the whole cluster. */
+  folders: optional(list(folderSchema, limits.foldersPerToken, 1)),
+  name: optional(text({ min: 1, max: 128, pattern: /^[ -~]*$/, hint: 'must be ASCII' })),
+  ttl: withDefault(ttlSchema, '720h'),
+  hostAccess: withDefault(boolean(), false),
+})
+
+const listedFields = {
+  id: anyText,
+  ...grantFields,
+  state: literal(...accessTokenStates),
+  expiresAt: whole,
+  /** The token with which it was made, and with which it ends. */
+  parent: optional(anyText),
+}
+const listedSchema = object(listedFields)
+const newSchema = object({ ...listedFields, token: anyText })
+const callerSchema = object({ ...grantFields, id: optional(anyText) })
+
+export type ListedToken = Infer<typeof listedSchema>
+export type NewToken = Infer<typeof newSchema>
+export type ShownCaller = Infer<typeof callerSchema>
+
+type Source = Pick<Backend, 'view' | 'request'>
+
+const problem = { shape: problemShape }
+
+export function tokenRoutes(backend: Source): Route[] {
+  return [
+    createRoute(backend),
+    route({
+      method: 'GET',
+      path: '/v1/tokens',
+      summary: 'All access tokens, by id. Those that have ended are kept for a day at least',
+      query: paging,
+      answers: { 200: { shape: listOf({ name: 'Token', schema: listedSchema }) } },
+      handle({ query, request }) {
+        const own = allAccessTokens(backend.view()).filter((each) =>
+          isUnder(callerOf(request), each),
+        )
+        return page(own, ({ id }) => [id], query, toListed)
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/tokens/:id',
+      summary: 'Revoke an access token, and those that were made with it',
+      query: copies,
+      answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
+      async handle({ params, query, request }) {
+        const known = findAccessToken(backend.view(), params.id!)
+        if (known === undefined || !isUnder(callerOf(request), known))
+          throw new RequestProblem('not-found', `no token ${params.id}`)
+        const target = { id: known.id, copies: query.w ?? null }
+        return toWritten(await backend.request({ type: 'revoke-access-token', ...target }))
+      },
+    }),
+    route({
+      method: 'GET',
+      path: '/v1/whoami',
+      summary: 'What the token of this request allows',
+      answers: { 200: { shape: { name: 'Caller', schema: callerSchema } } },
+      handle({ request }): ShownCaller {
+        const { id, name, role, folders, hostAccess } = callerOf(request)
+        return { ...(id !== undefined && { id }), name, role, folders, hostAccess }
+      },
+    }),
+  ]
+}
+
+function createRoute(backend: Source): Route {
+  return route({
+    method: 'POST',
+    path: '/v1/tokens',
+    summary:
+      'Make a token with a role, for some folders or the whole cluster. It is told only here',
+    query: copies,
+    body: { name: 'TokenWish', schema: wishSchema },
+    answers: {
+      201: { shape: { name: 'NewToken', schema: newSchema } },
+      ...{ 400: problem, 403: problem, 415: problem, 422: problem, 503: problem, 507: problem },
+    },
+    async handle({ query, body, request, reply }): Promise<NewToken> {
+      const { role, folders = null, ttl, ...wish } = checkBody('token', wishSchema, body ?? {})
+      // An admin of the whole cluster can let machines join, so nothing would keep him from the nodes.
+      const hostAccess = wish.hostAccess || (role === 'admin' && folders === null)
+      const grant = { name: wish.name ?? role, role, folders, hostAccess }
+      const caller = callerOf(request)
+      requireGivable(caller, grant)
+      const { id, token, digest } = newAccessToken()
+      const parent = caller.kind === 'token' ? caller.id! : null
+      const fields = { id, digest, grant, parent, ttlMs: durationMs(ttl), copies: query.w ?? null }
+      toWritten(await backend.request({ type: 'create-access-token', ...fields }))
+      reply.code(201)
+      return { ...toListed(findAccessToken(backend.view(), id)!), token }
+    },
+  })
+}
+
+/** Nobody gives more than he has. A token makes no admins, so a token has at most one other above it. */
+function requireGivable(caller: Caller, { role, folders, hostAccess }: Grant): void {
+  if (folders === null) requireWholeCluster(caller)
+  for (const folder of folders ?? []) requireCovered(caller, `${folder}/`)
+  if (role === 'admin' && caller.kind === 'token')
+    throw new RequestProblem(
+      'forbidden',
+      "only the cluster's own token makes admins: run this on a node, as root or as the user of its agent",
+    )
+  if (hostAccess && !caller.hostAccess)
+    throw forbidden('the token has no --host-access, so it cannot give that to another')
+}
+
+/** Whether all folders of the token are among those of the caller. */
+function isUnder(caller: Grant, { folders }: Grant): boolean {
+  return folders?.every((folder) => covers(caller, `${folder}/`)) ?? caller.folders === null
+}
+
+function toListed(token: KnownToken): ListedToken {
+  const { id, name, role, folders, hostAccess, state, expiresAt, parent } = token
+  return { id, name, role, folders, hostAccess, state, expiresAt, ...(parent && { parent }) }
+}

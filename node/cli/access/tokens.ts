@@ -1,0 +1,125 @@
+/** `token` prints the cluster's token or makes one with a role, `tokens` lists and revokes those, `whoami` explains. */
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { accessRoles } from '../../../protocol/records/access-token.ts'
+import type { ListedToken, NewToken, ShownCaller } from '../../api/access/tokens.ts'
+import type { Written } from '../../api/shapes.ts'
+import { AgentError } from '../../base/errors.ts'
+import { apiToken } from '../../identity/cluster-key.ts'
+import { readKeyring } from '../../identity/keyring.ts'
+import { findKeyFile } from '../../identity/local-token.ts'
+import { Client } from '../client.ts'
+import { type CommonOptions, clientOf, collect, print, printJson, reading } from '../command.ts'
+import { table, zonedTime } from '../text/table.ts'
+
+const path = '/v1/tokens'
+
+interface TokenOptions extends CommonOptions {
+  role?: string
+  folder?: string[]
+  ttl?: string
+  name?: string
+  hostAccess?: boolean
+  key?: string
+  data?: string
+}
+
+const roleHelp = `
+Without --role it prints the cluster's own token, which allows everything and needs the key file.
+
+  read      sees jobs, instances, logs, events and variables
+  submit    also runs, changes and stops jobs, sets secrets and variables, and deletes volumes
+  operate   also has exec, cp and the contents of volumes; for the whole cluster also drain and cordon
+  admin     also makes and revokes tokens; for the whole cluster it may do everything`
+
+export function addTokens(program: Command): void {
+  reading(program, 'token', "Make a token with a role, or print the cluster's own")
+    .addOption(new Option('--role <role>', 'what it allows').choices(accessRoles))
+    .option('--folder <folder>', 'only there; may be repeated (default: everywhere)', collect)
+    .option('--ttl <time>', 'how long it works, such as 8h or 90d (default: 30d)')
+    .option('--name <name>', 'who has it, for the list and the audit log')
+    .option(
+      '--host-access',
+      'its jobs may be processes, and use paths, devices and the network of nodes',
+    )
+    .option('--key <FILE>', "the cluster's key (default: cluster.key in the data directory)")
+    .option('--data <DIR>', 'data directory of an agent (default: ~/.starling)')
+    .addHelpText('after', roleHelp)
+    .action((options: TokenOptions, command: Command) =>
+      options.role === undefined ? printOwn(options) : create(clientOf(options, command), options),
+    )
+  reading(program, 'tokens', 'List the tokens that have a role, or revoke one')
+    .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
+    .argument('[id]', 'the token to revoke: its id, or the whole token')
+    .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      return action === 'ls' ? show(client, options) : revoke(client, id, options)
+    })
+  reading(program, 'whoami', 'Say what your token allows').action(
+    async (options: CommonOptions, command: Command) => {
+      const caller = await clientOf(options, command).get<ShownCaller>('/v1/whoami')
+      if (options.json) printJson(caller)
+      else print(`${caller.name}: ${grantText(caller)}\n`)
+    },
+  )
+}
+
+async function printOwn(options: TokenOptions): Promise<void> {
+  // Whoever asks for a token with limits must never get the one without any.
+  if ((options.folder ?? options.ttl ?? options.name ?? options.hostAccess) !== undefined)
+    throw new InvalidArgumentError(`add --role with one of ${accessRoles.join(', ')}`)
+  const token = await clusterToken(options)
+  print(`${options.json ? JSON.stringify({ token }) : token}\n`)
+}
+
+async function clusterToken(options: TokenOptions): Promise<string> {
+  const file = findKeyFile(options)
+  const found = await readKeyring(file)
+  if (found === undefined)
+    throw new AgentError('key-missing', `there is no key file ${file}; name it with --key`)
+  return apiToken(found.keys[0])
+}
+
+/** Only the token goes to standard output, so that a script can pass it on. */
+async function create(asked: Client, options: TokenOptions): Promise<void> {
+  const { role, name, hostAccess, key, data } = options
+  const client = (key ?? data) ? new Client(asked.api, await clusterToken(options)) : asked
+  const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
+  const ttl = options.ttl?.replace(/^([0-9]+)d$/, (_, days) => `${24 * Number(days)}h`)
+  const body = { role, folders, name, ttl, hostAccess }
+  const made = (await client.ask({ method: 'POST', path, body })).body as NewToken
+  if (options.json) return printJson(made)
+  print(`${made.token}\n`)
+  process.stderr.write(
+    `The token has the role ${grantText(made)}, until ${zonedTime(made.expiresAt)}. It is not shown again. ` +
+      `\`starling tokens revoke ${made.id}\` ends it.\n`,
+  )
+}
+
+function foldersText({ folders }: ShownCaller): string {
+  return folders?.map((folder) => `${folder}/`).join(', ') ?? 'all folders'
+}
+
+function grantText(grant: ShownCaller): string {
+  return `${grant.role} in ${foldersText(grant)}${grant.hostAccess ? ', with host access' : ''}`
+}
+
+async function show(client: Client, { json }: CommonOptions): Promise<void> {
+  const items = await client.list<ListedToken>(path, {})
+  if (json) return printJson({ items })
+  if (items.length === 0) return print('no tokens; `starling token --role ROLE` makes one\n')
+  const rows = items.map((each) => [
+    ...[each.id, each.name, each.role, foldersText(each), each.hostAccess ? 'yes' : 'no'],
+    ...[each.state, zonedTime(each.expiresAt)],
+  ])
+  print(table(['TOKEN', 'NAME', 'ROLE', 'FOLDERS', 'HOST', 'STATE', 'UNTIL'], rows))
+}
+
+async function revoke(client: Client, given: string | undefined, { json }: CommonOptions) {
+  if (given === undefined) throw new InvalidArgumentError('write `starling tokens revoke ID`')
+  // The id is the second part of a whole token.
+  const id = given.split('_')[1] ?? given
+  const { body } = await client.ask({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}` })
+  if (json) return printJson(body)
+  const { copies } = body as Written
+  print(`token ${id} revoked, known to ${copies === 1 ? 'one node only' : `${copies} nodes`}\n`)
+}
