@@ -1,9 +1,11 @@
 /** Gives the HTTP API access to the agent. */
 
+import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { AuditLog } from './access/audit-log.ts'
+import { hostsOf, noteLocalAccess } from './access/local-token.ts'
 import type { TaskAccess } from './access/task-access.ts'
 import { adviceRoutes } from './advice/routes.ts'
 import { auditRoute } from './api/access/audit.ts'
@@ -28,7 +30,6 @@ import { isLoopback } from './http/auth.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { Keyring } from './identity/keyring.ts'
-import { hostsOf, newLocalToken, noteLocalAccess } from './identity/local-token.ts'
 import { joinTokenRoutes } from './join/routes.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
@@ -68,7 +69,7 @@ export interface BackendParts {
 export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const { settings } = parts
   const isOpen = settings.auth === 'auto' && isLoopback(settings.api.host)
-  const localToken = isOpen ? undefined : newLocalToken()
+  const localToken = isOpen ? undefined : randomBytes(24).toString('base64url')
   const backend = createBackend(parts, localToken)
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),

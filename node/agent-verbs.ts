@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
+import { defaultKeyFile } from './access/local-token.ts'
 import { AgentError } from './base/errors.ts'
 import { version } from './base/version.ts'
 import { newKeyring, writeKeyring } from './identity/keyring.ts'
-import { defaultKeyFile } from './identity/local-token.ts'
 import { addKeyringVerb } from './keyring-verb.ts'
 import { type Flags, type SettingName, settingTable, variableOf } from './settings.ts'
 

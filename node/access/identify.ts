@@ -11,7 +11,7 @@ import { type Caller, everything } from './caller.ts'
 export interface TokenSources {
   /** The tokens of the cluster's keys. Undefined if programs of this machine need no token. */
   readonly tokens: readonly string[] | undefined
-  /** See identity/local-token.ts. */
+  /** See local-token.ts. */
   readonly localToken?: string | undefined
   /** Returns the job of the task that has this token, or undefined if no such task runs. */
   jobOfTask(token: string): JobId | undefined

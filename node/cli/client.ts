@@ -6,9 +6,9 @@
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
+import { localAccessTo } from '../access/local-token.ts'
 import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
-import { localAccessTo } from '../identity/local-token.ts'
 import { CommandFailure, Refusal, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'

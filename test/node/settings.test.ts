@@ -38,6 +38,9 @@ settings('with nothing given, the defaults', () => {
   assert.equal(readSettings({}, {}), {
     data: join(homedir(), '.starling'),
     api: { host: '127.0.0.1', port: 4600 },
+    auth: 'auto',
+    tls: 'auto',
+    certificate: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,
     join: [],

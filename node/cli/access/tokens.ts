@@ -1,12 +1,12 @@
 /** `token` prints the cluster's token or makes one with a role, `tokens` lists and revokes those, `whoami` explains. */
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { accessRoles } from '../../../protocol/records/access-token.ts'
+import { findKeyFile } from '../../access/local-token.ts'
 import type { ListedToken, NewToken, ShownCaller } from '../../api/access/tokens.ts'
 import type { Written } from '../../api/shapes.ts'
 import { AgentError } from '../../base/errors.ts'
 import { apiToken } from '../../identity/cluster-key.ts'
 import { readKeyring } from '../../identity/keyring.ts'
-import { findKeyFile } from '../../identity/local-token.ts'
 import { Client } from '../client.ts'
 import { type CommonOptions, clientOf, collect, print, printJson, reading } from '../command.ts'
 import { table, zonedTime } from '../text/table.ts'

@@ -42,7 +42,7 @@ verbs('a verb that asks an agent loads nothing of the agent', async () => {
   const words = ['--no-warnings', '--import', hook, `${root}/node/main.ts`, 'jobs']
   const { stdout } = spawn(process.execPath, [...words, '--api', '127.0.0.1:1'])
   const loaded = (await text(stdout)).trim().split('\n')
-  assert.ok(loaded.length > 10 && loaded.length < 60, `${loaded.length} modules`)
+  assert.ok(loaded.length > 10 && loaded.length < 70, `${loaded.length} modules`)
   assert.equal(
     loaded.filter((url) => /libp2p|yaml|fastify|identity/.test(url)),
     [],

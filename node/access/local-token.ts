@@ -5,7 +5,6 @@
  * The command line does not send the cluster's token instead: while the agent is down, any user of the machine can
  * listen at its port. What he gets there ended with that agent.
  */
-import { randomBytes } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -27,10 +26,6 @@ export type LocalAccess = Infer<typeof noteSchema>
 const noteName = 'local-token.json'
 /** The data directory of an installed agent. */
 const installed = '/var/lib/starling'
-
-export function newLocalToken(): string {
-  return randomBytes(24).toString('base64url')
-}
 
 /** With undefined it takes away what an earlier agent has noted. */
 export function noteLocalAccess(data: string, access: LocalAccess | undefined): void {
