@@ -6,9 +6,11 @@ import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { AuditLog } from './access/audit-log.ts'
 import { hostsOf, noteLocalAccess } from './access/local-token.ts'
+import { readLoginSettings } from './access/login/rules.ts'
 import type { TaskAccess } from './access/task-access.ts'
 import { adviceRoutes } from './advice/routes.ts'
 import { auditRoute } from './api/access/audit.ts'
+import { loginRoutes } from './api/access/login.ts'
 import { tokenRoutes } from './api/access/tokens.ts'
 import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
@@ -91,6 +93,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...joinTokenRoutes(backend, parts.keyring),
     ...tokenRoutes(backend),
     auditRoute(backend, audit),
+    ...loginRoutes(backend, audit, settings.oidc ? readLoginSettings(settings.oidc) : undefined),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')

@@ -40,6 +40,8 @@ export interface Settings {
   readonly tls: 'auto' | 'required' | 'optional'
   /** The files of the operator's own certificate for the API. */
   readonly certificate: { readonly cert: string; readonly key: string } | undefined
+  /** The file that says how people log in (access/login/rules.ts). */
+  readonly oidc: string | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -113,6 +115,11 @@ export const settingTable = {
     fallback: "one from the cluster's authority",
   },
   'tls-key': { value: 'FILE', help: 'the key of that certificate', fallback: 'none' },
+  oidc: {
+    value: 'FILE',
+    help: 'a provider of OpenID Connect, and the roles of its people',
+    fallback: 'none',
+  },
   listen: {
     value: 'HOST:PORT',
     help: 'address for other agents; 0.0.0.0:4601 for several machines',
@@ -254,6 +261,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     auth: oneOf(given('auth'), ['auto', 'always'], 'auto'),
     tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
+    oidc: text('oidc'),
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),

@@ -18,7 +18,7 @@ function packagesOf(lockFile) {
 function isInstalled() {
   const there = packagesOf('node_modules/.package-lock.json')
   return Object.entries(packagesOf('package-lock.json')).every(([path, { version, optional }]) =>
-    there[path] ? there[path].version === version : path === '' || optional,
+    there[path] ? there[path].version === version && existsSync(path) : path === '' || optional,
   )
 }
 

@@ -2,13 +2,18 @@
  * Makes and reads access tokens. A token is `stl_ID_SECRET`: the id finds its record, and the secret has 192 random
  * bits. Scanners for secrets can know it by its beginning.
  */
+
 import { createHash, randomBytes } from 'node:crypto'
+import { limits } from '../../protocol/base/limits.ts'
+import { refine, text } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import {
   type AccessTokenBody,
   type AccessTokenState,
   accessTokenState,
 } from '../../protocol/records/access-token.ts'
+import { duration, durationMs } from '../../protocol/records/job/duration.ts'
+import { idProblem, newIdProblem } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 
 export interface KnownToken extends AccessTokenBody {
@@ -20,6 +25,21 @@ type View = Pick<ClusterView, 'record' | 'time'>
 
 const prefix = 'stl_'
 const form = /^stl_([0-9a-f]{12})_[0-9a-f]{48}$/
+
+const ttlMax = '8760h'
+
+export const ttlSchema = refine(duration, (ttl, path, complain) => {
+  if (durationMs(ttl) < 1000 || durationMs(ttl) > durationMs(ttlMax))
+    complain(path, `must be from 1s to ${ttlMax}`)
+})
+
+export const folderSchema = refine(
+  text({ min: 1, max: limits.jobIdLength - 2 }),
+  (name, path, complain) => {
+    if (idProblem(`${name}/a`) ?? newIdProblem(`${name}/a`))
+      complain(path, 'must be a folder, such as shop or shop/eu')
+  },
+)
 
 export function newAccessToken(): { id: string; token: string; digest: string } {
   const id = randomBytes(6).toString('hex')

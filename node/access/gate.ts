@@ -37,6 +37,7 @@ import { type Asked, namesOf, requireSubject } from './subjects.ts'
 export interface Access {
   /** It needs no token. */
   readonly open?: boolean
+  readonly isLogin?: boolean | undefined
   /** Tasks may read it. */
   readonly forTasks?: boolean
   /** Without it only admins of the whole cluster get in. */
@@ -73,6 +74,7 @@ export class Gate {
   readonly #requests = new Buckets(accessLimits.requests)
   readonly #entries = new Buckets(accessLimits.auditedRequests)
   readonly #guessEntries = new Buckets(accessLimits.auditedGuesses)
+  readonly #logins = new Buckets(accessLimits.logins)
   readonly #open: OpenRequests
 
   constructor(sources: Sources, options: GateOptions = {}) {
@@ -93,6 +95,7 @@ export class Gate {
     const access = request.routeOptions.config as Access
     const foreign = siteRefusal(request.raw, this.host)
     if (foreign !== undefined) throw foreign
+    if (access.isLogin) this.#admitLogin(request)
     if (access.open) return
     const caller = this.#authenticate(request)
     setCaller(request, caller)
@@ -118,6 +121,13 @@ export class Gate {
 
   close(): void {
     this.#open.close()
+  }
+
+  #admitLogin(request: FastifyRequest): void {
+    this.#requireTls({ kind: 'token' }, request.raw.socket)
+    if (this.#logins.take(addressOf(request), performance.now())) return
+    const detail = `too many logins come from ${addressOf(request)}: try again in a second`
+    throw new RequestProblem('too-many-requests', detail)
   }
 
   #authenticate(request: FastifyRequest): Caller {
@@ -189,13 +199,13 @@ export class Gate {
     response.once('close', end)
   }
 
-  #requireTls({ kind }: Caller, socket: Socket): void {
+  #requireTls({ kind }: Pick<Caller, 'kind'>, socket: Socket): void {
     const { tls = 'auto' } = this.#options
     const isAskedFor = tls === 'required' ? kind !== 'task' : tls === 'auto' && kind === 'token'
     if (!isAskedFor || 'encrypted' in socket || isFromThisMachine(socket)) return
     throw new RequestProblem(
       'forbidden',
-      'everybody on the network could read this token: write https:// in the address of the agent. ' +
+      'everybody on the network could read the token: write https:// in the address of the agent. ' +
         '`starling authority` prints whom to trust',
     )
   }
@@ -218,7 +228,8 @@ function addressOf(request: FastifyRequest): string {
   return request.raw.socket.remoteAddress ?? ''
 }
 
-function headOf(request: FastifyRequest) {
+/** Returns what each entry of the audit log says of its request. */
+export function headOf(request: FastifyRequest) {
   return { at: Date.now(), from: addressOf(request), method: request.method, path: request.url }
 }
 

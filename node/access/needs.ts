@@ -45,6 +45,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/nodes/:id/watchers',
       'GET /v1/nodes/http_sd',
       'GET /v1/packages',
+      'GET /v1/settings',
       'GET /v1/whoami',
     ],
     own: [
@@ -86,7 +87,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/allocations/:id/stats',
     ],
     spec: ['POST /v1/plan', 'POST /v1/jobs/:id/plan'],
-    cluster: ['GET /v1/settings', 'POST /v1/what-if'],
+    cluster: ['POST /v1/what-if'],
   },
   submit: {
     // A job can have any node get any of these files and images as well.

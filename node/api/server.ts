@@ -295,7 +295,13 @@ function register(app: FastifyInstance, of: Route): void {
     body,
   } = of
   const need = needOf(of.method, of.path)
-  const access = { open, forTasks, need, isAudited: need && isAudited(of.method, of.path, need) }
+  const access = {
+    open,
+    isLogin: of.isLogin,
+    forTasks,
+    need,
+    isAudited: need && isAudited(of.method, of.path, need),
+  }
   app.route({
     method: of.method,
     url: of.path,

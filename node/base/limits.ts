@@ -127,6 +127,10 @@ export const accessLimits = {
   guesses: { perSecond: 1, burst: 20 },
   /** Those of all addresses together that get an entry: 8,640 a day. */
   auditedGuesses: { perSecond: 0.1, burst: 60 },
+  /** Steps of logins from one address. Each is a request to the provider, and a command line asks every 5 s. */
+  logins: { perSecond: 2, burst: 60 },
+  /** Tokens of one person that have not ended. Each tab of the console has its own. */
+  loginsPerPerson: 50,
   /** Addresses and tokens of which each of these rates knows: 10,000 × 200 B = 2 MiB. */
   clientsRemembered: 10_000,
   /** There are two files. So the last 16 MiB / 200 B = 80,000 entries are kept at least, or 8,000 of the longest. */

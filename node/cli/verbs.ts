@@ -44,7 +44,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./access/join.ts')).addJoin,
   },
   {
-    verbs: ['token', 'tokens', 'whoami'],
+    verbs: ['token', 'tokens', 'login', 'whoami'],
     load: async () => (await import('./access/tokens.ts')).addTokens,
   },
   { verbs: ['audit', 'authority'], load: async () => (await import('./access/audit.ts')).addAudit },

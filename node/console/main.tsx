@@ -5,8 +5,14 @@ import './looks/frame.css'
 import './looks/parts.css'
 import { render } from 'preact'
 import { followEvents } from './data/events.ts'
+import { finishLogin, isBackFromLogin } from './data/login.ts'
 import './data/theme.ts'
 import { App } from './frame/app.tsx'
 
-void followEvents()
-render(<App />, document.body)
+function start(): void {
+  void followEvents()
+  render(<App />, document.body)
+}
+
+if (isBackFromLogin()) void finishLogin().then(start)
+else start()

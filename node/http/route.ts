@@ -47,6 +47,8 @@ export interface RouteOf<P extends ParametersOf> {
   readonly answers: { readonly [status: number]: Answer }
   /** The route needs no token. */
   readonly open?: boolean
+  /** It is open, and a step on the way to a token. So it is limited for each address, and needs TLS as tokens do. */
+  readonly isLogin?: boolean
   /** Tasks may read it with their own tokens. They get the answer without any environment. */
   readonly forTasks?: boolean
   /** The answer may take for ever, so there is no HEAD request, and an agent that ends does not wait for it. */

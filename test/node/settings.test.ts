@@ -41,6 +41,7 @@ settings('with nothing given, the defaults', () => {
     auth: 'auto',
     tls: 'auto',
     certificate: undefined,
+    oidc: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,
     join: [],

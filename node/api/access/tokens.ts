@@ -7,7 +7,6 @@ import {
   literal,
   object,
   optional,
-  refine,
   text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
@@ -17,13 +16,14 @@ import {
   type Grant,
   grantFields,
 } from '../../../protocol/records/access-token.ts'
-import { duration, durationMs } from '../../../protocol/records/job/duration.ts'
-import { idProblem, newIdProblem } from '../../../protocol/records/job/job-id.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
 import {
   allAccessTokens,
   findAccessToken,
+  folderSchema,
   type KnownToken,
   newAccessToken,
+  ttlSchema,
 } from '../../access/access-tokens.ts'
 import {
   type Caller,
@@ -40,21 +40,6 @@ import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { Backend } from '../backend.ts'
 import { anyText, toWritten, whole, writtenShape } from '../shapes.ts'
-
-const ttlMax = '8760h'
-
-const ttlSchema = refine(duration, (ttl, path, complain) => {
-  if (durationMs(ttl) < 1000 || durationMs(ttl) > durationMs(ttlMax))
-    complain(path, `must be from 1s to ${ttlMax}`)
-})
-
-const folderSchema = refine(
-  text({ min: 1, max: limits.jobIdLength - 2 }),
-  (name, path, complain) => {
-    if (idProblem(`${name}/a`) ?? newIdProblem(`${name}/a`))
-      complain(path, 'must be a folder, such as shop or shop/eu')
-  },
-)
 
 const wishSchema = object({
   role: literal(...accessRoles),
@@ -75,6 +60,7 @@ const listedFields = {
 }
 const listedSchema = object(listedFields)
 const newSchema = object({ ...listedFields, token: anyText })
+export const newTokenShape = { name: 'NewToken', schema: newSchema }
 const callerSchema = object({ ...grantFields, id: optional(anyText) })
 
 export type ListedToken = Infer<typeof listedSchema>
@@ -137,24 +123,36 @@ function createRoute(backend: Source): Route {
     query: copies,
     body: { name: 'TokenWish', schema: wishSchema },
     answers: {
-      201: { shape: { name: 'NewToken', schema: newSchema } },
+      201: { shape: newTokenShape },
       ...{ 400: problem, 403: problem, 415: problem, 422: problem, 503: problem, 507: problem },
     },
     async handle({ query, body, request, reply }): Promise<NewToken> {
       const { role, folders = null, ttl, ...wish } = checkBody('token', wishSchema, body ?? {})
-      // An admin of the whole cluster can let machines join, so nothing would keep him from the nodes.
-      const hostAccess = wish.hostAccess || (role === 'admin' && folders === null)
-      const grant = { name: wish.name ?? role, role, folders, hostAccess }
+      const grant = { name: wish.name ?? role, role, folders, hostAccess: wish.hostAccess }
       const caller = callerOf(request)
       requireGivable(caller, grant)
-      const { id, token, digest } = newAccessToken()
       const parent = caller.kind === 'token' ? caller.id! : null
-      const fields = { id, digest, grant, parent, ttlMs: durationMs(ttl), copies: query.w ?? null }
-      toWritten(await backend.request({ type: 'create-access-token', ...fields }))
+      const made = await issueToken(backend, grant, { ttl, parent, copies: query.w ?? null })
       reply.code(201)
-      return { ...toListed(findAccessToken(backend.view(), id)!), token }
+      return made
     },
   })
+}
+
+interface Terms {
+  readonly ttl: string
+  readonly parent: string | null
+  readonly copies: number | null
+}
+
+export async function issueToken(backend: Source, wanted: Grant, terms: Terms): Promise<NewToken> {
+  // An admin of the whole cluster can let machines join, so nothing would keep him from the nodes.
+  const hostAccess = wanted.hostAccess || (wanted.role === 'admin' && wanted.folders === null)
+  const { id, token, digest } = newAccessToken()
+  const { ttl, ...rest } = terms
+  const fields = { id, digest, grant: { ...wanted, hostAccess }, ttlMs: durationMs(ttl), ...rest }
+  toWritten(await backend.request({ type: 'create-access-token', ...fields }))
+  return { ...toListed(findAccessToken(backend.view(), id)!), token }
 }
 
 /** Nobody gives more than he has. A token makes no admins, so a token has at most one other above it. */

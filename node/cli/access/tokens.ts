@@ -1,10 +1,13 @@
-/** `token` prints the cluster's token or makes one with a role, `tokens` lists and revokes those, `whoami` explains. */
+/** `token` and `login` give a token, `tokens` lists and revokes them, and `whoami` says what one allows. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { accessRoles } from '../../../protocol/records/access-token.ts'
 import { findKeyFile } from '../../access/local-token.ts'
+import type { DeviceLogin, Waiting } from '../../api/access/login.ts'
 import type { ListedToken, NewToken, ShownCaller } from '../../api/access/tokens.ts'
 import type { Written } from '../../api/shapes.ts'
 import { AgentError } from '../../base/errors.ts'
+import { printable } from '../../base/printable.ts'
 import { apiToken } from '../../identity/cluster-key.ts'
 import { readKeyring } from '../../identity/keyring.ts'
 import { Client } from '../client.ts'
@@ -54,6 +57,9 @@ export function addTokens(program: Command): void {
       const client = clientOf(options, command)
       return action === 'ls' ? show(client, options) : revoke(client, id, options)
     })
+  reading(program, 'login', 'Log in with a browser, and print a token for STARLING_TOKEN')
+    .addOption(new Option('--role <role>', 'less than your highest one').choices(accessRoles))
+    .action((options: TokenOptions, command: Command) => logIn(clientOf(options, command), options))
   reading(program, 'whoami', 'Say what your token allows').action(
     async (options: CommonOptions, command: Command) => {
       const caller = await clientOf(options, command).get<ShownCaller>('/v1/whoami')
@@ -79,15 +85,35 @@ async function clusterToken(options: TokenOptions): Promise<string> {
   return apiToken(found.keys[0])
 }
 
-/** Only the token goes to standard output, so that a script can pass it on. */
 async function create(asked: Client, options: TokenOptions): Promise<void> {
   const { role, name, hostAccess, key, data } = options
   const client = (key ?? data) ? new Client(asked.api, await clusterToken(options)) : asked
   const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
   const ttl = options.ttl?.replace(/^([0-9]+)d$/, (_, days) => `${24 * Number(days)}h`)
   const body = { role, folders, name, ttl, hostAccess }
-  const made = (await client.ask({ method: 'POST', path, body })).body as NewToken
-  if (options.json) return printJson(made)
+  printNew((await client.ask({ method: 'POST', path, body })).body as NewToken, options)
+}
+
+/** RFC 8628 asks for this much more patience after each `slow_down`. */
+const slowerMs = 5000
+
+/** It asks until the provider says yes or no. The provider also ends a login that nobody answers. */
+async function logIn(client: Client, { role, json }: TokenOptions): Promise<void> {
+  const begun = await client.ask({ method: 'POST', path: '/v1/login/device' })
+  let { url, userCode, deviceCode, everyMs } = begun.body as DeviceLogin
+  process.stderr.write(`${printable(`Open ${url} and confirm the code ${userCode}`)}\n`)
+  for (;;) {
+    await sleep(everyMs)
+    const poll = { path: '/v1/login/device/token', body: { deviceCode, role } }
+    const said = (await client.ask({ method: 'POST', ...poll })).body as NewToken | Waiting
+    if (!('waiting' in said)) return printNew(said, { json })
+    if (said.waiting === 'slow_down') everyMs += slowerMs
+  }
+}
+
+/** Only the token goes to standard output, so that a script can pass it on. */
+function printNew(made: NewToken, { json }: { json?: boolean | undefined }): void {
+  if (json) return printJson(made)
   print(`${made.token}\n`)
   process.stderr.write(
     `The token has the role ${grantText(made)}, until ${zonedTime(made.expiresAt)}. It is not shown again. ` +

@@ -1,7 +1,9 @@
 /** Asks for the token, where the API wants one. It is kept for this tab, and never put into the address or a cookie. */
-import { useState } from 'preact/hooks'
-import { setToken, token } from '../data/client.ts'
+import { useEffect, useState } from 'preact/hooks'
+import type { LoginOffer } from '../../api/access/login.ts'
+import { ask, setToken, token } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
+import { beginLogin, loginFailure } from '../data/login.ts'
 import { Opening } from '../parts/section.tsx'
 
 export function TokenForm() {
@@ -18,6 +20,7 @@ export function TokenForm() {
           ? 'This agent asks for a token.'
           : 'This agent does not accept that token.'}
       </Opening>
+      <Login />
       <form onSubmit={submit}>
         <input
           type="password"
@@ -33,5 +36,29 @@ export function TokenForm() {
       </form>
       <pre class="cmd">sudo starling token --role operate</pre>
     </div>
+  )
+}
+
+/** It is shown only if the agent has a provider of OpenID Connect. */
+function Login() {
+  const [issuer, setIssuer] = useState<string | null>(null)
+  useEffect(() => {
+    ask<LoginOffer>('/v1/login').then(
+      (offer) => setIssuer(offer.issuer),
+      () => setIssuer(null),
+    )
+  }, [])
+  if (issuer === null) return null
+  return (
+    <>
+      <button type="button" class="btn main" onClick={beginLogin}>
+        Log in at {new URL(issuer).host}
+      </button>
+      {loginFailure.value && (
+        <small class="failing" role="alert">
+          {loginFailure.value}
+        </small>
+      )}
+    </>
   )
 }

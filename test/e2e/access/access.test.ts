@@ -15,6 +15,7 @@ let teams: Teams
 let tokens: Tokens
 /** All routes that need a token, as in `GET /v1/jobs/:id`. */
 let routes: string[]
+let openRoutes: string[]
 
 const idOf = (token: string) => token.split('_')[1]!
 const needFor = (route: string) => needOf(...(route.split(' ') as [string, string]))
@@ -31,11 +32,14 @@ access.before(async () => {
   await teams.token('read', 'bank')
   await teams.must(`DELETE /v1/tokens/${idOf(tokens.revoked)}?w=2`)
   const { paths } = (await teams.must('GET /openapi.json')).json
-  routes = Object.keys(paths).flatMap((path) =>
-    Object.keys(paths[path])
-      .filter((method) => paths[path][method].security === undefined)
-      .map((method) => `${method.toUpperCase()} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
-  )
+  const select = (isOpen: boolean) =>
+    Object.keys(paths).flatMap((path) =>
+      Object.keys(paths[path])
+        .filter((method) => 'security' in paths[path][method] === isOpen)
+        .map((method) => `${method.toUpperCase()} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
+    )
+  routes = select(false)
+  openRoutes = select(true)
 })
 
 access.after(() => teams.cluster.stop())
@@ -53,6 +57,11 @@ access(
     )
   },
 )
+
+access('only health, the schema of jobs and the login need no token', () => {
+  const others = openRoutes.filter((route) => !route.includes(' /v1/login'))
+  assert.equal(others.sort(), ['GET /healthz', 'GET /readyz', 'GET /v1/job-schema.json'])
+})
 
 access('a team does its own work, through both agents', async () => {
   const { shop, plain, reader } = tokens
@@ -156,7 +165,7 @@ access('no list, stream or figure tells a team or its tasks of the other', async
     }
   }
   // The owner does see the bank, so the search works.
-  assert.ok(telling.length >= 24, telling.join('\n'))
+  assert.ok(telling.length >= 20, telling.join('\n'))
   for (const line of ['GET /v1/jobs', 'GET /v1/usage', 'GET /v1/artifacts', 'GET /api/v1/secrets'])
     assert.match((await teams.ask(tokens.shop, line)).text, 'shop', line)
 })

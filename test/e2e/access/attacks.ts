@@ -58,6 +58,7 @@ function ofStrangers({ owner, shop: team, bank }: Teams, { shop, reader, revoked
     ['a cross-site form', owner, submit, { headers: { 'sec-fetch-site': 'cross-site' } }, 403, 'cross-site'],
     ['a cross-site WebSocket', owner, jobs, { headers: { ...shell, origin } }, 403, 'cross-site'],
     ['DNS rebinding', owner, jobs, { headers: { host: 'evil.example' } }, 403, 'cross-site'],
+    ['a login where there is none', undefined, 'POST /v1/login/device', {}, 404, 'has no login'],
     ['a body of 2 MiB', shop, submit, { body: 'x'.repeat(2 ** 21) }, 413, 'too-large'],
   ]
 }

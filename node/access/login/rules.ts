@@ -1,0 +1,115 @@
+/** The file of `--oidc`: which provider of OpenID Connect people log in with, and what each of them may do then. */
+import { readFileSync } from 'node:fs'
+import { parse } from 'yaml'
+import { limits } from '../../../protocol/base/limits.ts'
+import {
+  boolean,
+  check,
+  type Infer,
+  list,
+  literal,
+  object,
+  optional,
+  refine,
+  text,
+  withDefault,
+} from '../../../protocol/base/schema.ts'
+import { type AccessRole, accessRoles, type Grant } from '../../../protocol/records/access-token.ts'
+import { AgentError } from '../../base/errors.ts'
+import { hostName, isLoopback } from '../../http/auth.ts'
+import { RequestProblem } from '../../http/problem.ts'
+import { folderSchema, ttlSchema } from '../access-tokens.ts'
+import { hasRole } from '../caller.ts'
+
+const short = text({ min: 1, max: 1024 })
+
+const issuerSchema = refine(short, (issuer, path, complain) => {
+  const { protocol = '', host = '' } = URL.parse(issuer) ?? {}
+  if (protocol !== 'https:' && !(protocol === 'http:' && isLoopback(hostName(host))))
+    complain(path, 'must be a URL that begins with https://')
+})
+
+const ruleSchema = refine(
+  object({
+    group: optional(short),
+    user: optional(short),
+    role: literal(...accessRoles),
+    /** Without them the rule is for the whole cluster. */
+    folders: optional(list(folderSchema, limits.foldersPerToken, 1)),
+    hostAccess: withDefault(boolean(), false),
+  }),
+  ({ group, user }, path, complain) => {
+    if ((group === undefined) === (user === undefined))
+      complain(path, 'must have exactly one of group and user')
+  },
+)
+
+export const loginSchema = object({
+  issuer: issuerSchema,
+  clientId: short,
+  clientSecret: optional(short),
+  scopes: withDefault(list(short, 16), ['email']),
+  userClaim: withDefault(short, 'email'),
+  groupsClaim: withDefault(short, 'groups'),
+  ttl: withDefault(ttlSchema, '8h'),
+  rules: list(ruleSchema, 1000, 1),
+})
+
+export type LoginSettings = Infer<typeof loginSchema>
+export type Claims = { readonly [name: string]: unknown }
+
+/** Throws an AgentError that names what is wrong. */
+export function readLoginSettings(file: string): LoginSettings {
+  const refuse = (why: string) => new AgentError('setting-invalid', `--oidc ${file}: ${why}`)
+  let content: unknown
+  try {
+    content = parse(readFileSync(file, 'utf8'))
+  } catch (error) {
+    // The other lines would show the text of the file, which may have the secret in it.
+    throw refuse((error as Error).message.split('\n')[0]!)
+  }
+  const checked = check(loginSchema, content)
+  if (checked.ok) return checked.value
+  throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
+}
+
+/**
+ * Returns what the person with these claims gets: the wanted role, or else his highest, wherever a rule gives him that
+ * much. Throws a problem if no rule does.
+ */
+export function grantFor(settings: LoginSettings, claims: Claims, wanted?: AccessRole): Grant {
+  const user = userIn(settings, claims)
+  const groups = [claims[settings.groupsClaim]].flat()
+  const own = settings.rules.filter((rule) =>
+    rule.group === undefined ? rule.user === user : groups.includes(rule.group),
+  )
+  const role = wanted ?? accessRoles.findLast((each) => own.some((rule) => rule.role === each))
+  const rules = own.filter((rule) => role !== undefined && hasRole(rule, role))
+  if (role === undefined || rules.length === 0)
+    throw new RequestProblem(
+      'forbidden',
+      `no rule gives ${user} ${wanted ? `the role ${wanted}` : 'a role'}: the operator can add one to --oidc`,
+    )
+  const isEverywhere = rules.some(({ folders }) => folders === undefined)
+  const folders = isEverywhere ? null : [...new Set(rules.flatMap((rule) => rule.folders!))]
+  // Host access reaches beyond all folders, so it does not matter which of the rules gives it.
+  const hostAccess = rules.some((rule) => rule.hostAccess)
+  // The name goes into headers and tables.
+  return { name: user.replace(/[^ -~]/g, '?').slice(0, 128), role, folders, hostAccess }
+}
+
+/** At some providers everybody can enter any address, so one counts only if the provider has not denied checking it. */
+function userIn({ userClaim }: LoginSettings, claims: Claims): string {
+  const user = claims[userClaim]
+  if (typeof user !== 'string' || user === '')
+    throw new RequestProblem(
+      'forbidden',
+      `the provider's ID token has no ${userClaim}: the operator has to change scopes or userClaim in --oidc`,
+    )
+  if (userClaim === 'email' && String(claims.email_verified ?? true) !== 'true')
+    throw new RequestProblem(
+      'forbidden',
+      `the provider has not verified ${user}: do that there first`,
+    )
+  return user
+}

@@ -1,0 +1,166 @@
+/** These routes give an access token to whoever logs in at the provider of OpenID Connect. They need no token. */
+import type { FastifyRequest } from 'fastify'
+import {
+  type Infer,
+  literal,
+  nullable,
+  object,
+  optional,
+  text,
+} from '../../../protocol/base/schema.ts'
+import { type AccessRole, accessRoles } from '../../../protocol/records/access-token.ts'
+import { allAccessTokens } from '../../access/access-tokens.ts'
+import type { AuditLog } from '../../access/audit-log.ts'
+import { headOf } from '../../access/gate.ts'
+import type { Provider } from '../../access/login/provider.ts'
+import { type Claims, grantFor, type LoginSettings } from '../../access/login/rules.ts'
+import { accessLimits } from '../../base/limits.ts'
+import { checkBody } from '../../http/body.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import type { Backend } from '../backend.ts'
+import { anyText, whole } from '../shapes.ts'
+import { issueToken, type NewToken, newTokenShape } from './tokens.ts'
+
+const given = text({ min: 1, max: 8192 })
+const checks = { state: given, nonce: given, verifier: given }
+const role = optional(literal(...accessRoles))
+
+const offerSchema = object({ issuer: nullable(anyText) })
+const pageSchema = object({ page: given })
+const departureSchema = object({ url: anyText, ...checks })
+const returnSchema = object({ url: given, ...checks, role })
+const deviceSchema = object({
+  url: anyText,
+  userCode: anyText,
+  deviceCode: anyText,
+  everyMs: whole,
+})
+const pollSchema = object({ deviceCode: given, role })
+const waitingSchema = object({ waiting: literal('authorization_pending', 'slow_down') })
+
+export type LoginOffer = Infer<typeof offerSchema>
+export type Departure = Infer<typeof departureSchema>
+export type DeviceLogin = Infer<typeof deviceSchema>
+export type Waiting = Infer<typeof waitingSchema>
+
+type Source = Pick<Backend, 'view' | 'request'>
+
+class Logins {
+  readonly #backend: Source
+  readonly #audit: AuditLog
+  readonly #settings: LoginSettings | undefined
+  #provider: Promise<Provider> | undefined
+
+  constructor(backend: Source, audit: AuditLog, settings: LoginSettings | undefined) {
+    this.#backend = backend
+    this.#audit = audit
+    this.#settings = settings
+  }
+
+  /** The library is loaded with the first login. */
+  provider(): Promise<Provider> {
+    const settings = this.#settings
+    if (settings === undefined)
+      throw new RequestProblem(
+        'not-found',
+        'this agent has no login: its operator can add one with --oidc',
+      )
+    this.#provider ??= import('../../access/login/provider.ts').then(
+      ({ Provider }) => new Provider(settings),
+    )
+    return this.#provider
+  }
+
+  async admit(request: FastifyRequest, claims: Claims, wanted?: AccessRole): Promise<NewToken> {
+    const grant = grantFor(this.#settings!, claims, wanted)
+    const own = allAccessTokens(this.#backend.view()).filter(({ name }) => name === grant.name)
+    if (own.filter(({ state }) => state === 'valid').length >= accessLimits.loginsPerPerson)
+      throw new RequestProblem(
+        'forbidden',
+        `${grant.name} has ${accessLimits.loginsPerPerson} tokens: use one of them, or have an admin revoke some`,
+      )
+    const terms = { ttl: this.#settings!.ttl, parent: null, copies: null }
+    const made = await issueToken(this.#backend, grant, terms)
+    this.#audit.add({ ...headOf(request), who: made.name, id: made.id, names: [], status: 200 })
+    return made
+  }
+}
+
+const problem = { shape: problemShape }
+const problems = { 403: problem, 404: problem, 422: problem, 429: problem, 502: problem }
+const common = { method: 'POST', open: true, isLogin: true } as const
+
+export function loginRoutes(backend: Source, audit: AuditLog, settings?: LoginSettings): Route[] {
+  const logins = new Logins(backend, audit, settings)
+  const offer = route({
+    method: 'GET',
+    path: '/v1/login',
+    summary: 'The provider of OpenID Connect at which people log in, or null',
+    open: true,
+    answers: { 200: { shape: { name: 'LoginOffer', schema: offerSchema } } },
+    handle: (): LoginOffer => ({ issuer: settings?.issuer ?? null }),
+  })
+  return [offer, ...browserRoutes(logins), ...deviceRoutes(logins)]
+}
+
+function browserRoutes(logins: Logins): Route[] {
+  return [
+    route({
+      ...common,
+      path: '/v1/login/browser',
+      summary:
+        'Begin a login: where the browser has to go, and what the page has to keep meanwhile',
+      body: { name: 'LoginPage', schema: pageSchema },
+      answers: { 200: { shape: { name: 'LoginDeparture', schema: departureSchema } }, ...problems },
+      async handle({ body }): Promise<Departure> {
+        return (await logins.provider()).beginInBrowser(checkBody('login', pageSchema, body).page)
+      },
+    }),
+    route({
+      ...common,
+      path: '/v1/login/browser/token',
+      summary: 'Finish a login with the address at which the browser has come back',
+      body: { name: 'LoginReturn', schema: returnSchema },
+      answers: { 200: { shape: newTokenShape }, ...problems },
+      async handle({ body, request }) {
+        const { url, role, ...kept } = checkBody('login', returnSchema, body)
+        return logins.admit(
+          request,
+          await (await logins.provider()).finishInBrowser(url, kept),
+          role,
+        )
+      },
+    }),
+  ]
+}
+
+function deviceRoutes(logins: Logins): Route[] {
+  return [
+    route({
+      ...common,
+      path: '/v1/login/device',
+      summary: 'Begin a login of a command line: where the person has to enter which code',
+      answers: { 200: { shape: { name: 'DeviceLogin', schema: deviceSchema } }, ...problems },
+      handle: async (): Promise<DeviceLogin> => (await logins.provider()).beginAsDevice(),
+    }),
+    route({
+      ...common,
+      path: '/v1/login/device/token',
+      summary: 'Finish that login. The answer is 202 as long as the person has not confirmed it',
+      body: { name: 'DevicePoll', schema: pollSchema },
+      answers: {
+        200: { shape: newTokenShape },
+        202: { shape: { name: 'LoginWaiting', schema: waitingSchema } },
+        ...problems,
+      },
+      async handle({ body, request, reply }): Promise<NewToken | Waiting> {
+        const { deviceCode, role } = checkBody('login', pollSchema, body)
+        const said = await (await logins.provider()).finishAsDevice(deviceCode)
+        if (typeof said !== 'string') return logins.admit(request, said, role)
+        reply.code(202)
+        return { waiting: said }
+      },
+    }),
+  ]
+}
