@@ -85,9 +85,15 @@ export class Client {
 
   /** Resolves as soon as the answer begins. Rejects with a CommandFailure where the answer is a problem. */
   async open(ask: Ask): Promise<IncomingMessage> {
+    const sent = this.token
     const answer = await this.#send(ask)
     const status = answer.statusCode ?? 0
     if (status >= 200 && status < 300) return answer
+    // An agent has started since the local token was read, as it does in an upgrade.
+    if (status === 401 && this.token !== sent && ask.archive === undefined) {
+      answer.resume()
+      return await this.open(ask)
+    }
     throw await this.refusalIn(answer)
   }
 
