@@ -42,6 +42,8 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
+import { upgradeRoutes } from './upgrade/routes.ts'
+import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 import { transferRoutes } from './volumes/routes.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
@@ -58,11 +60,13 @@ export interface BackendParts {
   readonly runtimes: Runtimes
   readonly artifacts: TaskArtifacts
   readonly transfers: VolumeTransfers
+  readonly upgrader: Pick<Upgrader, 'unreadableJobs'>
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
   readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges'>
   view(): ClusterView
+  readonly begun: Promise<void>
   ready(): boolean
   api(): string
   peerPort(): number | undefined
@@ -94,6 +98,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...tokenRoutes(backend),
     auditRoute(backend, audit),
     ...loginRoutes(backend, audit, settings.oidc ? readLoginSettings(settings.oidc) : undefined),
+    ...upgradeRoutes(backend, parts.upgrader.unreadableJobs),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
@@ -103,7 +108,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
   const access = { audit, tls: settings.tls, certificate }
-  return createApi(backend, { onError, onListening, credentials, routes, doors, ...access })
+  const { begun } = parts
+  return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
 }
 
 /** An agent whose disk is full has to start all the same. */
@@ -156,6 +162,7 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
         ...network.refused(),
         ...parts.secrets.troubles(),
         ...parts.names.otherRanges,
+        ...parts.upgrader.unreadableJobs.troubles(),
         clockTrouble(clockAheadMs) ?? [],
       ].flat()
     },

@@ -85,6 +85,7 @@ export class Agent {
   readonly #metrics: Metrics
   readonly #usage: UsageSampler
   readonly #stopped = Promise.withResolvers<void>()
+  readonly #begun = Promise.withResolvers<void>()
   #core: Core | undefined
   #api: Api | undefined
   #apiUrl = ''
@@ -140,10 +141,9 @@ export class Agent {
     const links = { network: this.#network, names: this.#names }
     const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.view() })
     const running = { ...links, runtimes: this.#runtimes, artifacts }
-    const adapters = {
-      ...{ ...running, secrets: this.#secrets },
-      ...createDiskParts(shared, { ...running, view: () => this.view() }),
-    }
+    const own = { view: () => this.view(), isReady: () => this.#isReady, api: () => this.#apiUrl }
+    const around = { ...running, ...own, onChanged: () => this.#reporter.update() }
+    const adapters = { ...running, secrets: this.#secrets, ...createDiskParts(shared, around) }
     this.#adapters = adapters
     this.#performer = this.#createPerformer()
     this.#claim = new IdentityClaim({
@@ -304,6 +304,7 @@ export class Agent {
         if (event.type !== 'persisted' || this.#isReady) return
         this.#isReady = true
         queueMicrotask(() => this.#metrics.begin())
+        this.#begun.resolve()
       },
       onEffects: (effects) => this.#recorder.onStepped(effects),
       onBug: (error) => this.crash(error),
@@ -371,6 +372,7 @@ export class Agent {
       metrics: this.#metrics,
       usage: this.#usage,
       view: () => this.view(),
+      begun: this.#begun.promise,
       ready: () => this.#isReady && !this.#isLeaving,
       api: () => reachableUrl(settings, this.#apiUrl),
       peerPort: () => Number(joinedAt(settings, this.peerAddresses).split(':').at(-1)),

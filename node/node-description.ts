@@ -82,6 +82,7 @@ export interface Offer {
   readonly policy: NodeBody['policy']
   readonly troubles: readonly string[]
   readonly keys: readonly string[]
+  readonly installation?: NodeBody['installation']
 }
 
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
@@ -99,6 +100,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
     version,
+    ...(offer.installation && { installation: offer.installation }),
     awayUntil: null,
   }
 }

@@ -31,6 +31,7 @@ import {
   unsupported,
 } from '../http/error-response.ts'
 import type { GivenCertificate } from '../http/given-certificate.ts'
+import { holdUntil } from '../http/hold.ts'
 import { describeApi } from '../http/openapi.ts'
 import { readQuery } from '../http/parameter.ts'
 import { refuseUnknownPreconditions } from '../http/preconditions.ts'
@@ -74,6 +75,8 @@ export interface ApiOptions extends GateOptions {
   credentials?: () => Promise<Credentials>
   /** The operator's own, for the names that it has. */
   certificate?: GivenCertificate | undefined
+  /** Resolves when the agent has read its records. Until then it would answer as if the cluster were empty. */
+  begun?: Promise<void>
   /** Further routes. */
   routes?: readonly Route[]
   /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
@@ -128,6 +131,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
     done()
   })
+  if (options.begun !== undefined) holdUntil(app, options.begun)
   for (const each of routes) register(app, each)
   for (const door of options.doors ?? []) app.register(door)
   serveConsole(app, () => agents.list(Date.now()))

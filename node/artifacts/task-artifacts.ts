@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs'
 import type { FetchFiles } from '../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../protocol/records/job/artifact.ts'
+import { filesOfUpgrade } from '../../protocol/upgrade/progress.ts'
 import { artifactLimits } from '../base/limits.ts'
 import { FilesFailure } from '../files/failure.ts'
 import { filesNeededBy } from '../job-file/needed-files.ts'
@@ -43,11 +44,10 @@ export class TaskArtifacts {
     this.#cluster = cluster
     this.#view = () => links.view()
     const jobs = () => links.view().jobs()
-    const archives = () =>
-      links
-        .view()
-        .volumes()
-        .flatMap((volume) => volume.archives)
+    const archives = () => {
+      const view = links.view()
+      return [...view.volumes().flatMap((volume) => volume.archives), ...filesOfUpgrade(view)]
+    }
     this.#care = new ArtifactCare({ store, cluster, artifacts: this.artifacts, jobs, archives })
   }
 
@@ -89,8 +89,9 @@ export class TaskArtifacts {
   }
 
   /** Resolves with the path of the file once this node has it. */
-  async fetch(sha256: string): Promise<string> {
-    return (await this.#get({ sha256, destination: 'archive' }).catch(refuse)).path
+  async fetch(sha256: string, source?: string, signal?: AbortSignal): Promise<string> {
+    const wanted = { sha256, ...(source && { source }), destination: 'archive', unpack: false }
+    return (await this.#get(wanted, signal).catch(refuse)).path
   }
 
   /** What the runtime has to wait for. */
@@ -136,12 +137,12 @@ export class TaskArtifacts {
     return { path, sha256 }
   }
 
-  async #get(artifact: ArtifactSpec): Promise<NodeFile> {
+  async #get(artifact: ArtifactSpec, signal?: AbortSignal): Promise<NodeFile> {
     const { sha256, source } = artifact
-    await this.artifacts.obtain({ sha256, source }).catch(async (error) => {
+    await this.artifacts.obtain({ sha256, source }, signal).catch(async (error) => {
       if (!(error instanceof FilesFailure && error.code === 'disk-full')) throw error
       await this.#care.tidy()
-      await this.artifacts.obtain({ sha256, source })
+      await this.artifacts.obtain({ sha256, source }, signal)
     })
     const place = placeOf(artifact)
     if (isUnpacked(artifact)) return { path: await this.#store.tree(sha256), place }

@@ -179,7 +179,7 @@ export class Client {
   }
 }
 
-const brokeOff = 'the connection to the agent broke off before the copy was complete'
+const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'
 
 function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
   if (/CERT|SIGNATURE/.test(error.code ?? ''))
@@ -207,6 +207,8 @@ function failureOf(status: number, text: string): CommandFailure {
       wrong.map(({ path, message }) => `${optionOf(path)} ${message}`).join('; '),
     )
   const detail = problem.detail ?? problem.title ?? `status ${status}`
+  // Whoever waits for something goes on waiting while an agent starts.
+  if (detail.startsWith('the agent is starting')) return new Unreachable(detail)
   return new Refusal(detail, fields, detail.startsWith('no route ') ? [olderAgent] : [])
 }
 

@@ -48,6 +48,7 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./access/tokens.ts')).addTokens,
   },
   { verbs: ['audit', 'authority'], load: async () => (await import('./access/audit.ts')).addAudit },
+  { verbs: ['upgrade'], load: async () => (await import('./upgrade/upgrade.ts')).addUpgrade },
   { verbs: ['push'], load: async () => (await import('./artifacts/push.ts')).addPush },
   {
     verbs: ['artifacts', 'artifact'],
@@ -83,7 +84,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },
   {
     verbs: ['backup', 'restore'],
-    load: async () => (await import('./stored/backup.ts')).addBackup,
+    load: async () => (await import('./backup/verbs.ts')).addBackup,
   },
   { verbs: ['snapshot'], load: async () => (await import('./snapshot.ts')).addSnapshot },
 ]

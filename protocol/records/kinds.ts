@@ -39,6 +39,7 @@ import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
+import { upgradeSchema } from './upgrade.ts'
 import { variableSchema } from './variable.ts'
 import { moveVolumeTimes, volumeSchema } from './volume.ts'
 import { votersSchema } from './voters.ts'
@@ -155,6 +156,8 @@ export const kinds = {
   admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
   /** Whoever has the secret whose digest is in this has a role. Like a join token, it must not be confidential. */
   accessToken: recordKind('access-token/<token>', { writer: 'people', body: accessTokenSchema }),
+  /** Somebody wants all agents to have this version. There is one such record. */
+  upgrade: recordKind('upgrade/<cluster>', { writer: 'people', body: upgradeSchema }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

@@ -6,6 +6,8 @@ import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { type Theme, theme, themes } from '../data/theme.ts'
 import { Opening, Section } from '../parts/section.tsx'
+import { AddMachines } from './join.tsx'
+import { Upgrade } from './upgrade.tsx'
 import './settings.css'
 
 const settings = live(() => ask<{ items: ShownSetting[] }>('/v1/settings'), { everyMs: 60_000 })
@@ -32,6 +34,8 @@ export function SettingsPage() {
             </dd>
           </dl>
         </Section>
+        <AddMachines />
+        <Upgrade />
         <Section title="This agent">
           <dl class="settings">
             {shown.map(({ name, value, help }) => (
