@@ -1,7 +1,17 @@
 /** Gives the HTTP API access to the agent. */
+
+import { randomBytes } from 'node:crypto'
+import { join, resolve } from 'node:path'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
+import { AuditLog } from './access/audit-log.ts'
+import { hostsOf, noteLocalAccess } from './access/local-token.ts'
+import { readLoginSettings } from './access/login/rules.ts'
+import type { TaskAccess } from './access/task-access.ts'
 import { adviceRoutes } from './advice/routes.ts'
+import { auditRoute } from './api/access/audit.ts'
+import { loginRoutes } from './api/access/login.ts'
+import { tokenRoutes } from './api/access/tokens.ts'
 import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
 import { engineRoutes } from './api/engine/routes.ts'
@@ -19,6 +29,7 @@ import { variableRoutes } from './documents/routes.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
+import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { joinTokenRoutes } from './join/routes.ts'
@@ -31,7 +42,6 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
-import type { TaskAccess } from './task-access.ts'
 import { upgradeRoutes } from './upgrade/routes.ts'
 import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
@@ -42,7 +52,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 export interface BackendParts {
   readonly self: MemberId
   readonly keyring: Keyring
-  readonly taskAccess: Pick<TaskAccess, 'isOfTask'>
+  readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
   readonly driver: Driver
@@ -63,7 +73,13 @@ export interface BackendParts {
 }
 
 export function createAgentApi(parts: BackendParts, logger: Logger): Api {
-  const backend = createBackend(parts)
+  const { settings } = parts
+  const isOpen = settings.auth === 'auto' && isLoopback(settings.api.host)
+  const localToken = isOpen ? undefined : randomBytes(24).toString('base64url')
+  const backend = createBackend(parts, localToken)
+  const audit = new AuditLog(settings.data, (err) =>
+    logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
+  )
   const routes = [
     ...adviceRoutes(backend),
     ...whatIfRoutes(backend),
@@ -79,22 +95,42 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     settingsRoute(parts.settings),
     accessRoute(backend, parts.keyring),
     ...joinTokenRoutes(backend, parts.keyring),
+    ...tokenRoutes(backend),
+    auditRoute(backend, audit),
+    ...loginRoutes(backend, audit, settings.oidc ? readLoginSettings(settings.oidc) : undefined),
     ...upgradeRoutes(backend, parts.upgrader.unreadableJobs),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
   const doors = [kubernetesDoor(backend, onError)]
-  return createApi(backend, { onError, credentials, routes, doors, begun: parts.begun })
+  const onListening = (url: string) => noteToken(settings, localToken, url, logger)
+  const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
+  const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
+  const access = { audit, tls: settings.tls, certificate }
+  const { begun } = parts
+  return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
 }
 
-function createBackend(parts: BackendParts): Backend {
+/** An agent whose disk is full has to start all the same. */
+function noteToken(settings: Settings, token: string | undefined, url: string, logger: Logger) {
+  const keyFile = resolve(settings.key ?? join(settings.data, 'cluster.key'))
+  try {
+    const access = token === undefined ? undefined : { token, hosts: hostsOf(url), keyFile }
+    noteLocalAccess(settings.data, access)
+  } catch (error) {
+    logger.warn({ err: error }, 'commands on this machine need the token of `starling token`')
+  }
+}
+
+function createBackend(parts: BackendParts, localToken: string | undefined): Backend {
   const { driver, network, runtimes, notifications, metrics } = parts
   return {
     self: parts.self,
     version,
-    tokens: isLoopback(parts.settings.api.host) ? undefined : parts.keyring.keys.map(apiToken),
-    isOfTask: (token) => parts.taskAccess.isOfTask(token),
+    tokens: localToken === undefined ? undefined : parts.keyring.keys.map(apiToken),
+    localToken,
+    jobOfTask: (token) => parts.taskAccess.jobOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,
     sealer: parts.secrets.sealer,

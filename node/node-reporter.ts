@@ -79,6 +79,7 @@ export class NodeReporter {
       addresses: network.addresses(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),
+      policy: runtimes.policy?.told,
       troubles: troubles.slice(0, troublesMax),
       keys: secrets.sealer.accepted,
       installation: upgrader.installation(),

@@ -9,14 +9,15 @@ import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
+import type { Policy } from '../protocol/records/policy.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
+import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import {
   address,
   amount,
   defaultPort,
-  directories,
   type Given,
   invalid,
   joinAddresses,
@@ -33,6 +34,14 @@ export interface Settings {
   /** The data directory. */
   readonly data: string
   readonly api: HostPort
+  /** With `auto` the API asks for a token unless it listens on loopback. */
+  readonly auth: 'auto' | 'always'
+  /** Who has to use TLS from another machine: access tokens with `auto`, and all but tasks with `required`. */
+  readonly tls: 'auto' | 'required' | 'optional'
+  /** The files of the operator's own certificate for the API. */
+  readonly certificate: { readonly cert: string; readonly key: string } | undefined
+  /** The file that says how people log in (access/login/rules.ts). */
+  readonly oidc: string | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -53,8 +62,8 @@ export interface Settings {
   readonly labels: { readonly [key: string]: string }
   /** The metadata service of this cloud is asked about the machine. */
   readonly cloud: CloudName | 'auto' | 'none'
-  /** Containers may mount these and what is in them. If undefined, they may mount all. */
-  readonly hostPaths: readonly string[] | undefined
+  /** What jobs may do on this node. */
+  readonly policy: Policy
   /** How long an image that this node has brought stays unused, such as `72h`. */
   readonly keepImages: string
   /** MiB. With less room on the engine's disk, unused images and stopped containers go early. */
@@ -92,6 +101,27 @@ interface Setting {
 export const settingTable = {
   data: { value: 'DIR', help: 'where the agent keeps everything', fallback: '~/.starling' },
   api: { value: 'HOST:PORT', help: 'address of the HTTP API', fallback: '127.0.0.1:4600' },
+  auth: {
+    value: 'auto|always',
+    help: 'when the API asks for a token',
+    fallback: 'auto: unless it listens on loopback',
+  },
+  tls: {
+    value: 'auto|required|optional',
+    help: 'whether clients on other machines have to use TLS',
+    fallback: 'auto: those whose token has a role',
+  },
+  'tls-cert': {
+    value: 'FILE',
+    help: 'a certificate for the API, with its chain',
+    fallback: "one from the cluster's authority",
+  },
+  'tls-key': { value: 'FILE', help: 'the key of that certificate', fallback: 'none' },
+  oidc: {
+    value: 'FILE',
+    help: 'a provider of OpenID Connect, and the roles of its people',
+    fallback: 'none',
+  },
   listen: {
     value: 'HOST:PORT',
     help: 'address for other agents; 0.0.0.0:4601 for several machines',
@@ -123,11 +153,7 @@ export const settingTable = {
     help: 'take labels from this cloud, and drain a spot machine before its end',
     fallback: 'none',
   },
-  'host-paths': {
-    value: 'DIR,…',
-    help: 'directories and devices that containers may use',
-    fallback: 'all',
-  },
+  ...policySettings,
   'keep-images': { value: 'TIME', help: 'how long unused images of tasks stay', fallback: '72h' },
   'engine-free': {
     value: 'MIB',
@@ -228,11 +254,21 @@ function textOf(value: unknown): string {
     .join(',')
 }
 
+function certificateOf(cert: string | undefined, key: string | undefined): Settings['certificate'] {
+  if (cert !== undefined && key !== undefined) return { cert: resolve(cert), key: resolve(key) }
+  if ((cert ?? key) === undefined) return undefined
+  throw invalid('--tls-cert and --tls-key belong together: give both, or neither')
+}
+
 function settle(given: (name: SettingName) => Given | undefined, protocol: unknown): Settings {
   const text = (name: SettingName) => given(name)?.text
   return {
     data: resolve(text('data') ?? join(homedir(), '.starling')),
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
+    auth: oneOf(given('auth'), ['auto', 'always'], 'auto'),
+    tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
+    certificate: certificateOf(text('tls-cert'), text('tls-key')),
+    oidc: text('oidc'),
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),
@@ -244,7 +280,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     memory: amount(given('memory'), 16_777_216),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
-    hostPaths: directories(given('host-paths')),
+    policy: readPolicy(given),
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:
       amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),

@@ -130,8 +130,7 @@ $(journalctl --lines 6 --output cat --identifier starling)"
 }
 
 print_hints() {
-  grep -q '^api:' $config || echo 'Every user of this machine can submit jobs. With --api 0.0.0.0:4600 they need a token.'
-  ! grep -q '^api:' $config || echo 'As root, "starling token --data /var/lib/starling" prints the token of the API.'
+  echo 'Root can use the command starling as it is. Other users and the console need a token: see "starling token --help".'
   has ip || echo 'Install iproute2 (iproute on Red Hat), or services have no addresses on this machine.'
   has dockerd || echo 'Install Docker if this machine is to run containers.'
   grep -q '^listen:' $config || { echo 'Other machines cannot reach this one. For a cluster add --listen 0.0.0.0:4601.' && return; }
@@ -193,6 +192,7 @@ while [ $# -gt 0 ]; do
     --unprivileged) unprivileged=yes && shift && continue ;;
     --no-start) no_start=yes && shift && continue ;;
     --downgrade) downgrade=yes && shift && continue ;;
+    --auth) fail 'the unit sets --auth always; STARLING_AUTH in /etc/starling/agent.env changes that' ;;
     --data) fail 'the data directory is /var/lib/starling; to use another disk, mount it there' ;;
     --config | --on-stop) fail "the unit sets $1: the settings are in $config, and tasks go on when the agent stops" ;;
     --uninstall) fail '--uninstall takes no other options' ;;

@@ -2,9 +2,11 @@
  * A client of the HTTP API. It uses `node:http` because `fetch` gives up on a body in which nothing comes for five
  * minutes, and the logs of a quiet service are such a body.
  */
+
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
+import { localAccessTo } from '../access/local-token.ts'
 import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
 import { CommandFailure, Refusal, Unreachable } from './failure.ts'
@@ -45,11 +47,17 @@ interface ProblemBody {
 
 export class Client {
   readonly api: URL
-  readonly token: string | undefined
+  /** The token that the user has given. */
+  readonly givenToken: string | undefined
 
   constructor(api: URL, token: string | undefined) {
     this.api = api
-    this.token = token
+    this.givenToken = token
+  }
+
+  /** The local token is read for each request, because an agent that is restarted has another one. */
+  get token(): string | undefined {
+    return this.givenToken ?? localAccessTo(this.api)?.token
   }
 
   async get<T>(path: string, query: Query = {}): Promise<T> {
@@ -77,17 +85,24 @@ export class Client {
 
   /** Resolves as soon as the answer begins. Rejects with a CommandFailure where the answer is a problem. */
   async open(ask: Ask): Promise<IncomingMessage> {
+    const sent = this.token
     const answer = await this.#send(ask)
     const status = answer.statusCode ?? 0
     if (status >= 200 && status < 300) return answer
+    // An agent has started since the local token was read, as it does in an upgrade.
+    if (status === 401 && this.token !== sent && ask.archive === undefined) {
+      answer.resume()
+      return await this.open(ask)
+    }
     throw await this.refusalIn(answer)
   }
 
   /** Reads why the agent has refused a request. */
   async refusalIn(answer: IncomingMessage): Promise<CommandFailure> {
     const text = await readAll(answer)
-    if (answer.statusCode === 401)
-      return new CommandFailure(this.token === undefined ? tokenNeeded : tokenRefused)
+    // The agent says by itself whether an access token has expired or was revoked.
+    if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
+      return new CommandFailure(this.givenToken === undefined ? tokenNeeded : tokenRefused)
     return failureOf(answer.statusCode ?? 0, text)
   }
 
@@ -113,7 +128,8 @@ export class Client {
   }
 
   #authorization(): { authorization?: string } {
-    return this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }
+    const { token } = this
+    return token === undefined ? {} : { authorization: `Bearer ${token}` }
   }
 
   #send({
@@ -166,6 +182,11 @@ export class Client {
 const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'
 
 function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
+  if (/CERT|SIGNATURE/.test(error.code ?? ''))
+    return new Unreachable(
+      `the certificate of ${api.origin} is not trusted: ${error.message}. ` +
+        'Put what `starling authority` prints on a node into a file, and name that in NODE_EXTRA_CA_CERTS',
+    )
   // Codes that begin with HPE_ are those of the HTTP parser.
   const isOther = error.code?.startsWith('HPE_')
   const other = 'what listens there does not speak HTTP (is it the port for other agents?)'
@@ -205,7 +226,8 @@ function optionOf(parameter: string): string {
 const optionNames: { readonly [parameter: string]: string } = { w: 'copies' }
 
 const tokenNeeded =
-  'the agent asks for a token: `starling token` prints it on a node; give it with --token or STARLING_TOKEN'
+  'the agent asks for a token: `starling token` prints it on a node; give it with --token or STARLING_TOKEN. ' +
+  'On the node itself, `sudo starling` needs none'
 
 const tokenRefused =
   'the agent does not accept this token: `starling token` prints the present one on a node. ' +
