@@ -27,6 +27,7 @@ import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
 import { findGpus } from './runtime/machine.ts'
 import { NodePolicy } from './runtime/policy/node-policy.ts'
+import { describePolicy } from './runtime/policy/settings.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
@@ -58,12 +59,12 @@ export interface Adapters {
 }
 
 export function createRuntimes(
-  { settings, directory, driver }: AdapterInit,
+  { settings, directory, driver, logger }: AdapterInit,
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
   hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound'> & { onEnded(ref: TaskRef): void },
 ): Runtimes {
   const { runtime, data: dataDir, advertise } = settings
-  const policy = createPolicy(settings)
+  const policy = createPolicy(settings, logger)
   const onExit: ExitListener = (ref, exit) => {
     policy.forget(ref)
     hooks.onEnded(ref)
@@ -96,10 +97,11 @@ export function createRuntimes(
   })
 }
 
-function createPolicy({ name, policy, data, key }: Settings): NodePolicy {
+function createPolicy({ name, policy, data, key }: Settings, logger: Logger): NodePolicy {
   const [, socket] = /^unix:\/\/(.+)/.exec(process.env.DOCKER_HOST ?? '') ?? []
-  const own = [data, key, socket].filter((path) => path !== undefined)
-  return new NodePolicy({ node: name, policy, own })
+  logger.info(`the policy of this node: ${describePolicy(policy)}`)
+  const warn = (text: string) => logger.warn(text)
+  return new NodePolicy({ node: name, policy, own: { data, key, socket }, warn })
 }
 
 export function createDiskParts(

@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
+import { isIsolating } from '../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../protocol/records/policy.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import type { JoinToken } from './join/token.ts'
@@ -255,10 +256,12 @@ function certificateOf(cert: string | undefined, key: string | undefined): Setti
 
 function settle(given: (name: SettingName) => Given | undefined, protocol: unknown): Settings {
   const text = (name: SettingName) => given(name)?.text
+  const [auth, policy] = [oneOf(given('auth'), ['auto', 'always'], 'auto'), readPolicy(given)]
   return {
     data: resolve(text('data') ?? join(homedir(), '.starling')),
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
-    auth: oneOf(given('auth'), ['auto', 'always'], 'auto'),
+    // An isolated process shares the loopback, where an open API would let it do all that it is kept from.
+    auth: isIsolating(policy) ? 'always' : auth,
     tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),
@@ -273,7 +276,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     memory: amount(given('memory'), 16_777_216),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
-    policy: readPolicy(given),
+    policy,
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:
       amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),

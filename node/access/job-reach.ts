@@ -26,7 +26,7 @@ const localLogDrivers = ['json-file', 'local', 'none']
 const hostFields: { readonly [field: string]: (docker: DockerSpec) => boolean } = {
   network: ({ network }) => network === 'host',
   mounts: ({ mounts }) => mounts.some(({ source }) => source.includes('/')),
-  // The engine takes over the names in such a file, so it could replace the image that another job runs.
+  // An older agent lets the engine take over the names in such a file, which could replace the image of another job.
   archive: ({ archive }) => archive !== undefined,
   devices: ({ devices = [] }) => devices.length > 0,
   'capabilities.add': ({ capabilities }) =>

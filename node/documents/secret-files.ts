@@ -10,7 +10,17 @@
  * Rejected: a file system of our own for each task. Only root can make one, and it would outlive a killed agent.
  */
 import { lstatSync, mkdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs'
-import { chmod, chown, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import {
+  chmod,
+  chown,
+  mkdir,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { requireUser, type User } from '../runtime/command.ts'
@@ -52,7 +62,9 @@ export class SecretFiles {
       const draft = `${source}.new`
       await rm(draft, { force: true })
       await writeFile(draft, text, { flag: 'wx', mode: 0o600 })
-      if (user !== undefined) await chown(draft, user.uid, user.gid)
+      // The runtime gives the files of an isolated task to its user, who has to read the next ones, too.
+      const owner = (await stat(source).catch(() => undefined)) ?? user
+      if (owner !== undefined) await chown(draft, owner.uid, owner.gid)
       await chmod(draft, task.docker === undefined || user !== undefined ? 0o400 : 0o444)
       await rename(draft, source)
       links.push({ path, source })

@@ -3,6 +3,7 @@
  * `exec` does. Archives are also parsed here, and not in the memory of the agent. They go through the standard input or
  * output, and the last line of the standard error is a report.
  */
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { createReadStream, createWriteStream, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -41,6 +42,7 @@ function become({ uid, gid }: Owner): void {
 }
 
 async function perform(): Promise<void> {
+  if (task.within) process.chdir(task.within.directory)
   if (task.do === 'pack') await pipeline(packFiles(task.path, leaveOut), process.stdout)
   else if (task.do === 'unpack') {
     await unpackFiles(process.stdin, { target: task.path, as: task.as, leaveOut })
@@ -66,6 +68,8 @@ async function readdressAll(directory: string, name: string | null, owner: Owner
   await pipeline(createReadStream('', { fd, start: 0, autoClose: false }), process.stdout)
 }
 
+const [mounting, ...words] = task.within?.mounting ?? []
+if (mounting !== undefined) execFileSync(mounting, words, { stdio: 'ignore' })
 if (task.user !== null) become(task.user)
 const failure = await perform().then(
   () => undefined,

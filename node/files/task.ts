@@ -6,6 +6,8 @@ import type { Unpacking } from './unpack.ts'
 export type FilesTask = {
   /** The process takes the rights of this user. With null it keeps those of the agent. */
   readonly user: Owner | null
+  /** For an isolated task: a command that makes its mounts, and the directory to begin in after that. */
+  readonly within?: { readonly mounting: readonly string[]; readonly directory: string }
 } & (
   | { readonly do: 'pack'; readonly path: string }
   | { readonly do: 'unpack'; readonly path: string; readonly as: Unpacking['as'] }

@@ -3,7 +3,6 @@ import { spawn } from 'node:child_process'
 import type { Cgroup } from './cgroup.ts'
 import { withoutOurFiles } from './clean-start.ts'
 import type { User } from './command.ts'
-import { withOwnResolver } from './own-resolver.ts'
 import { type ExecResult, RuntimeFailure } from './runtime.ts'
 import { kill } from './task-processes.ts'
 
@@ -12,19 +11,20 @@ export const outputBytesMax = 65_536
 /** How long the pipes are read after the command has ended, as its children may hold them open. */
 const drainMs = 100
 
-export interface Execution {
+export interface Invocation {
   readonly command: readonly string[]
   readonly env: { readonly [name: string]: string }
   readonly directory: string
-  readonly user: User | null
-  readonly resolverFile?: string | undefined
+  readonly user: User | undefined
+}
+
+export interface Execution extends Invocation {
   readonly cgroup: Cgroup
   readonly timeoutMs: number
 }
 
 export function execute(execution: Execution): Promise<ExecResult> {
-  const { env, directory, cgroup, timeoutMs } = execution
-  const { command, user } = withOwnResolver(execution.command, execution)
+  const { command, env, directory, user, cgroup, timeoutMs } = execution
   const [program, ...rest] = withoutOurFiles(command)
   const child = spawn(program, rest, {
     cwd: directory,

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { pack } from 'tar-stream'
 import type { FilesReport, FilesTask } from '../files/task.ts'
 import { withoutOurFiles } from './clean-start.ts'
+import { defaultPath } from './command.ts'
 import { RuntimeFailure, type TaskExit, type TaskRef, type TextFile, taskKey } from './runtime.ts'
 
 export interface CopyFrom {
@@ -63,15 +64,23 @@ export interface FilesProcess {
   readonly report: Promise<FilesReport>
 }
 
-/** Starts a process that packs or unpacks in this directory. */
-export function startFiles(task: FilesTask, cwd: string): FilesProcess {
+/** Starts a process that packs or unpacks in this directory. `through` is a command that starts it. */
+export function startFiles(
+  task: FilesTask,
+  cwd: string,
+  through: readonly string[] = [],
+): FilesProcess {
   const words = [process.execPath, '--no-warnings', ...heap, program, JSON.stringify(task)]
-  const [first, ...rest] = withoutOurFiles(words)
+  const [first, ...rest] = withoutOurFiles([...through, ...words])
   const { NODE_COMPILE_CACHE } = process.env
   const child = spawn(first, rest, {
     cwd,
     // With io_uring, Node.js would go on with the rights that it had at its start.
-    env: { UV_USE_IO_URING: '0', ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }) },
+    env: {
+      UV_USE_IO_URING: '0',
+      PATH: defaultPath,
+      ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }),
+    },
     stdio: ['pipe', 'pipe', 'pipe'],
   })
   const { stdin, stdout, stderr } = child

@@ -7,6 +7,7 @@
  *   log-times                when they were written, see process/log/
  *   state.json               what a later agent needs to adopt the task
  *   resolv.conf              its /etc/resolv.conf, if it has one of its own
+ *   tmp/ passwd group        its /tmp and its files of users, if it is isolated
  *   exit                     its exit code in a line, written by the wrapper once it has ended
  * ```
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
@@ -15,6 +16,7 @@
 import { readFileSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { agentUser, type Wish } from '../../protocol/placement/fit/policy/rules.ts'
 import type { User } from './command.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
@@ -28,6 +30,9 @@ export interface TaskPaths {
   readonly state: string
   readonly exit: string
   readonly resolver: string
+  readonly tmp: string
+  readonly passwd: string
+  readonly group: string
 }
 
 export interface TaskRecord extends TaskRef {
@@ -47,6 +52,8 @@ export interface TaskRecord extends TaskRef {
   readonly userName?: string
   /** Its own /etc/resolv.conf. Left out if it has that of the machine. */
   readonly resolverFile?: string
+  /** What an isolated task sees (isolation/mounts.ts). Left out for a plain one. */
+  readonly mounts?: readonly string[]
   /** Both are missing in files of older agents. */
   readonly stopSignal?: NodeJS.Signals
   readonly stopSignalTo?: 'main' | 'all'
@@ -56,8 +63,11 @@ export interface TaskRecord extends TaskRef {
   readonly startedAt: number
 }
 
-export function userNamedIn({ userName, user }: TaskRecord): string | undefined {
-  return userName ?? (user ? `${user.uid}:${user.gid}` : undefined)
+/** What a task that runs has, in the terms of a policy. */
+export function wishesIn({ userName, user, mounts }: TaskRecord): Wish[] {
+  const value = userName ?? (user ? `${user.uid}:${user.gid}` : agentUser)
+  if (mounts !== undefined) return [{ rule: 'process', value }]
+  return (['process', 'plain-process', 'process-user'] as const).map((rule) => ({ rule, value }))
 }
 
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
@@ -71,7 +81,10 @@ export function allocationDirectory(dataDir: string, allocation: string): string
 export function taskPaths(dataDir: string, ref: TaskRef): TaskPaths {
   if (!safeName.test(ref.task))
     throw new RuntimeFailure('name-refused', `${ref.task} cannot name a directory`, true)
-  const root = join(allocationDirectory(dataDir, ref.allocation), ref.task)
+  return taskPathsIn(join(allocationDirectory(dataDir, ref.allocation), ref.task))
+}
+
+export function taskPathsIn(root: string): TaskPaths {
   return {
     work: join(root, 'work'),
     stdout: join(root, 'stdout.log'),
@@ -80,6 +93,9 @@ export function taskPaths(dataDir: string, ref: TaskRef): TaskPaths {
     state: join(root, 'state.json'),
     exit: join(root, 'exit'),
     resolver: join(root, 'resolv.conf'),
+    tmp: join(root, 'tmp'),
+    passwd: join(root, 'passwd'),
+    group: join(root, 'group'),
   }
 }
 

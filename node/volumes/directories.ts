@@ -20,6 +20,7 @@ import type { TaskVolume } from '../../protocol/contract/effect.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { requireUser } from '../runtime/command.ts'
+import { removeIfIsolated } from '../runtime/isolation/own-files.ts'
 import { RuntimeFailure, type VolumeMount } from '../runtime/runtime.ts'
 import { unpackInto } from './archive.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
@@ -194,6 +195,7 @@ async function isThere(path: string): Promise<boolean> {
 
 async function removeAll(directory: string): Promise<void> {
   await requireNoMounts(contentOf(directory))
+  await removeIfIsolated(contentOf(directory))
   // A copy that is under way may add a file meanwhile.
   await rm(directory, { recursive: true, force: true, maxRetries: 3 })
 }

@@ -96,6 +96,10 @@ settings('lists, pairs and addresses', () => {
   assert.equal(read.ports, [30_000, 30_010])
 })
 
+settings('a node that isolates processes leaves them no open API', () => {
+  assert.is(readSettings({ processes: 'isolated', auth: 'auto' }, {}).auth, 'always')
+})
+
 settings('knobs of the protocol come from the file alone', () => {
   withFile('protocol: { probeIntervalMs: 200 }\n', (config) => {
     const read = readSettings({ config }, {})

@@ -7,9 +7,11 @@ import { pathOf } from '../../../protocol/placement/fit/policy/paths.ts'
 import {
   describeForbidden,
   forbiddenBy,
+  isIsolating,
   type Wish,
 } from '../../../protocol/placement/fit/policy/rules.ts'
 import { entriesOf, type Policy } from '../../../protocol/records/policy.ts'
+import { Isolation } from '../isolation/isolation.ts'
 import { RuntimeFailure, type TaskRef, taskKey } from '../runtime.ts'
 import { guardedPaths, realPathOf } from './guarded-paths.ts'
 
@@ -17,30 +19,51 @@ export interface NodePolicyInit {
   /** The name of the node. @default 'this node' */
   readonly node?: string
   readonly policy?: Policy
+  /** Writes into the log of the agent. */
+  readonly warn?: (text: string) => void
   /** The paths that give away this agent: its data directory, its key, and the socket of its engine. */
-  readonly own?: readonly string[]
+  readonly own?: {
+    readonly data: string
+    readonly key?: string | undefined
+    readonly socket?: string | undefined
+  }
 }
 
 /** A node has room for eight troubles in its record, and other parts of the agent need some of them. */
 const warningsMax = 3
 
 export class NodePolicy {
+  /** Undefined unless processes are to be isolated. */
+  readonly isolation: Isolation | undefined
   readonly #node: string
+  readonly #warn: NodePolicyInit['warn']
   readonly #own: readonly string[]
   #policy: Policy
+  #trouble: string | undefined
   /** The running tasks that could not start here now, by `taskKey`, each with the reason. */
   readonly #tolerated = new Map<string, string>()
 
-  constructor({ node = 'this node', policy = {}, own = [] }: NodePolicyInit = {}) {
+  constructor({ node = 'this node', policy = {}, own, warn }: NodePolicyInit = {}) {
     this.#node = node
+    this.#warn = warn
     this.#policy = policy
-    this.#own = own
+    this.#own = Object.values(own ?? {}).filter((path) => path !== undefined)
+    this.isolation = isIsolating(policy)
+      ? new Isolation(own!.data, own!.key === undefined ? [] : [own!.key])
+      : undefined
   }
 
   /** Must be called before the node describes itself. */
   async open(): Promise<void> {
     if (this.#policy['host-paths'] !== undefined)
       this.#policy = { ...this.#policy, guarded: await guardedPaths(this.#own) }
+    const obstacle = await this.isolation?.whyNot()
+    if (obstacle === undefined) return
+    // To run them plain instead would be the opposite of what the operator has asked for.
+    this.#policy = { ...this.#policy, processes: [] }
+    this.#trouble =
+      `processes cannot be isolated here, so none start: ${obstacle}. Isolation needs an agent of root that may ` +
+      'mount, and util-linux; with --processes plain they run without it'
   }
 
   /** What the node tells others, so that they send it no job that it would refuse. */
@@ -84,7 +107,9 @@ export class NodePolicy {
   /** Judges a task that an earlier agent has started. */
   async adopt(ref: TaskRef, wishes: readonly Wish[]): Promise<void> {
     const refusal = await this.#refusalOf(wishes, [])
-    if (refusal !== undefined) this.#tolerated.set(taskKey(ref), refusal)
+    if (refusal === undefined) return
+    this.#tolerated.set(taskKey(ref), refusal)
+    this.#warn?.(`the task ${taskKey(ref)} goes on, but could not start here again: ${refusal}`)
   }
 
   /** The task has ended. */
@@ -100,16 +125,19 @@ export class NodePolicy {
     throw new RuntimeFailure('policy-refused', message, true)
   }
 
-  /** Returns a warning for each reason for which running tasks could not start again. */
+  /** Says if the machine cannot isolate, and each reason for which running tasks could not start again. */
   warnings(): string[] {
     const groups = [...Map.groupBy(this.#tolerated, ([, refusal]) => refusal)]
     const warnings = groups.slice(0, warningsMax).map(([refusal, tasks]) => {
-      const who = tasks.length === 1 ? 'goes' : `and ${tasks.length - 1} more go`
-      return `the task ${tasks[0]![0]} ${who} on, but could not start here again: ${refusal}`
+      // Everybody can read the troubles of a node, so they name no job.
+      const who = tasks.length === 1 ? 'a task goes' : `${tasks.length} tasks go`
+      return `${who} on, but could not start here again (the log says which): ${refusal}`
     })
     const left = groups.slice(warningsMax).flatMap(([, tasks]) => tasks).length
     const more = `${left} more of the running tasks could not start here again, by other rules of the policy`
-    return [...warnings, ...(left > 0 ? [more] : [])].map((text) => text.slice(0, 4096))
+    return [this.#trouble ?? [], warnings, left > 0 ? more : []]
+      .flat()
+      .map((text) => text.slice(0, 4096))
   }
 }
 

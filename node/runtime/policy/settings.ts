@@ -36,6 +36,11 @@ export const policySettings = {
     fallback: 'none',
     entry: names,
   },
+  'unsafe-sub-paths': {
+    ...allowOrDeny,
+    help: 'a subPath that a task could swap for a link to the machine',
+    fallback: 'deny',
+  },
   'host-network': {
     ...allowOrDeny,
     help: "containers in the machine's network",
@@ -78,10 +83,10 @@ export const policySettings = {
     entry: [/^\d{1,10}(-\d{1,10})?$/, 'numbers or ranges such as 1000-1999'],
   },
   processes: {
-    value: 'plain|none',
-    help: 'whether tasks may be processes of the machine',
+    value: 'plain|isolated|none',
+    help: 'how tasks run that are processes of the machine',
     fallback: 'plain',
-    words: { plain: ['plain'], none: [] },
+    words: { plain: ['plain'], isolated: ['isolated'], none: [] },
   },
   'process-users': {
     value: 'USER,…',

@@ -28,9 +28,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { withoutOurFiles } from '../clean-start.ts'
-import type { User } from '../command.ts'
-import { withOwnResolver } from '../own-resolver.ts'
 import { RuntimeFailure } from '../runtime.ts'
+import { invocationOf, type Surroundings } from './invocation.ts'
 import type { ReadyShell } from './spare-shell.ts'
 
 const wrapperScript = `trap : HUP INT QUIT PIPE ALRM TERM USR1 USR2
@@ -49,12 +48,8 @@ exit $code`
 /** A shell starts within milliseconds, but not on a machine that swaps. */
 const gateTimeoutMs = 20_000
 
-export interface Launch {
+export interface Launch extends Surroundings {
   readonly command: readonly string[]
-  readonly env: { readonly [name: string]: string }
-  readonly directory: string
-  readonly user: User | undefined
-  readonly resolverFile: string | undefined
   /** The caller opens them, and closes them afterwards. */
   readonly files: { readonly [of in 'stdout' | 'stderr' | 'exit']: OpenFile }
   /** It becomes the wrapper. Without one, a new process does. */
@@ -101,10 +96,10 @@ export async function launch(options: Launch): Promise<Launched> {
 }
 
 function startWrapper(options: Launch): ChildProcess {
-  const { env, directory, files, shell } = options
+  const { files, shell } = options
   const { stdout, stderr, exit } = files
   const wrapped = ['/bin/sh', '-c', wrapperScript, 'starling', ...options.command]
-  const { command, user } = withOwnResolver(wrapped, options)
+  const { command, env, directory, user } = invocationOf(wrapped, options)
   if (shell !== undefined) {
     const paths = { stdout: stdout.path, stderr: stderr.path, exit: exit.path }
     shell.become({ command, env, directory, ...paths })

@@ -7,7 +7,7 @@ import { readdir, rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
-import { wishesOfProcess, wishesOfTask } from '../../../protocol/placement/fit/policy/wishes.ts'
+import { wishesOfTask } from '../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../files/task.ts'
 import { groupName } from '../cgroup.ts'
 import { Cgroups, detectCgroups, type Limits } from '../cgroups.ts'
@@ -15,6 +15,7 @@ import { defaultPath, requireProgram } from '../command.ts'
 import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
+import { removeIsolatedWork } from '../isolation/own-files.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
 import { isRunning, readBootId } from '../process-identity.ts'
 import {
@@ -39,10 +40,11 @@ import {
   readRecords,
   type TaskRecord,
   taskPaths,
-  userNamedIn,
+  wishesIn,
 } from '../task-directory.ts'
 import { kill } from '../task-processes.ts'
 import { copyFrom, copyTo } from './files.ts'
+import { invocationOf } from './invocation.ts'
 import { readLines } from './log/read.ts'
 import { TaskLogs } from './log/task-logs.ts'
 import { converse } from './session.ts'
@@ -149,6 +151,7 @@ class LocalProcesses implements ProcessRuntime {
       bootId: this.#bootId,
       cgroups: this.#cgroups,
       spareShell: this.#spareShell,
+      isolation: this.#policy.isolation,
     })
     const started = this.#remember(record, 'started')
     started.watchChild(wrapper)
@@ -232,7 +235,7 @@ class LocalProcesses implements ProcessRuntime {
     await Promise.all(records.map((record) => this.#adopt(record)))
     await this.#sweepGroups()
     for (const { record } of this.#tasks.values())
-      await this.#policy.adopt(record, wishesOfProcess(userNamedIn(record)))
+      await this.#policy.adopt(record, wishesIn(record))
     const running = [...this.#tasks.values()].map(({ record }) => ({
       allocation: record.allocation,
       task: record.task,
@@ -263,6 +266,8 @@ class LocalProcesses implements ProcessRuntime {
     const tasks = await readdir(directory).catch(() => [])
     await Promise.all(tasks.map((task) => this.stop({ allocation, task }, 0)))
     for (const task of tasks) this.#ended.delete(taskKey({ allocation, task }))
+    for (const task of tasks)
+      await removeIsolatedWork(taskPaths(this.#dataDir, { allocation, task }))
     await rm(directory, { recursive: true, force: true, maxRetries: 3 })
   }
 
@@ -303,11 +308,10 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    const task = await this.#running(ref)
-    const { env, directory, user, resolverFile } = task.record
+    const { record, cgroup } = await this.#running(ref)
+    const { env, directory } = record
     await requireProgram(command[0] ?? '', env.PATH ?? defaultPath, directory)
-    const { cgroup } = task
-    return await execute({ ...{ command, env, directory, user, resolverFile }, cgroup, timeoutMs })
+    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

@@ -16,16 +16,13 @@ import type { TerminalSize } from '../../base/terminal-size.ts'
 import type { Cgroup } from '../cgroup.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { defaultPath, requireProgram, type User } from '../command.ts'
-import { withOwnResolver } from '../own-resolver.ts'
 import { readProcess } from '../process-identity.ts'
 import { RuntimeFailure } from '../runtime.ts'
 import { endSession, type Session, sessionMarker } from '../session.ts'
+import { invocationOf, type Surroundings } from './invocation.ts'
 
-export interface Surroundings {
-  readonly env: { readonly [name: string]: string }
-  readonly directory: string
+interface Beside extends Surroundings {
   readonly user: User | null
-  readonly resolverFile?: string | undefined
   readonly cgroup: Cgroup
 }
 
@@ -38,17 +35,20 @@ exec "$@"`
 const terminalScript = `${guard}SHELL=/bin/sh exec script -qefc "$1" /dev/null`
 
 /** Resolves with the exit code once nothing of the command runs any more, and all of its output is written. */
-export async function converse(session: Session, beside: Surroundings): Promise<number> {
+export async function converse(session: Session, beside: Beside): Promise<number> {
   const { env, directory, cgroup } = beside
   const path = env.PATH ?? defaultPath
   await requireProgram(session.command[0]!, path, directory)
   if (session.terminal) await requireTerminal(path, directory)
   const marker = sessionMarker()
-  const { command, user } = withOwnResolver(['/bin/sh', '-c', ...scriptOf(session, env)], beside)
+  const { command, user, ...place } = invocationOf(['/bin/sh', '-c', ...scriptOf(session, env)], {
+    ...beside,
+    env: { ...(session.terminal && { TERM: 'xterm' }), ...env, ...marker },
+  })
   const [program, ...rest] = withoutOurFiles(command)
   const child = spawn(program, rest, {
-    cwd: directory,
-    env: { ...(session.terminal && { TERM: 'xterm' }), ...env, ...marker },
+    cwd: place.directory,
+    env: { ...place.env },
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),

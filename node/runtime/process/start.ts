@@ -1,6 +1,6 @@
 /** Starts a task as a process. Everything that can fail is checked before anything runs. */
 import type { ChildProcess } from 'node:child_process'
-import { chown, mkdir, open, rm, writeFile } from 'node:fs/promises'
+import { lchown, mkdir, open, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import type { FilesFailure } from '../../files/failure.ts'
 import { shareFiles } from '../../files/share.ts'
@@ -14,12 +14,14 @@ import {
   requireUser,
   type User,
 } from '../command.ts'
-import { resolverText } from '../own-resolver.ts'
+import type { Isolation } from '../isolation/isolation.ts'
+import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { secretVariablesOf, tokenVariable } from '../secret-variables.ts'
 import { type TaskPaths, type TaskRecord, writeRecord } from '../task-directory.ts'
 import { kill, markers } from '../task-processes.ts'
+import { resolverText } from './invocation.ts'
 import { type Launch, type Launched, launch } from './launch.ts'
 import { canSet, type ReadyShell, type SpareShell } from './spare-shell.ts'
 import { writeTexts } from './text-files.ts'
@@ -32,6 +34,8 @@ export interface StartSettings {
   readonly bootId: string
   readonly cgroups: Cgroups
   readonly spareShell: SpareShell
+  /** Undefined if processes are plain. */
+  readonly isolation: Isolation | undefined
 }
 
 interface Prepared {
@@ -40,6 +44,7 @@ interface Prepared {
   readonly directory: string
   readonly user: User | undefined
   readonly resolverFile: string | undefined
+  readonly mounts: readonly string[] | undefined
 }
 
 export interface Started {
@@ -51,7 +56,7 @@ export interface Started {
 
 /** The control group is made at the same time as the rest, as most of a start is waiting for the system. */
 export async function startProcess(task: TaskStart, settings: StartSettings): Promise<Started> {
-  const shell = canUseSpare(task) ? settings.spareShell.take() : undefined
+  const shell = !settings.isolation && canUseSpare(task) ? settings.spareShell.take() : undefined
   const cgroup = limitedGroup(task, settings.cgroups, shell)
   cgroup.catch(() => undefined)
   try {
@@ -76,7 +81,7 @@ function canUseSpare({ spec, env }: TaskStart): boolean {
 
 async function prepare(
   task: TaskStart,
-  { paths, dataDir }: Pick<StartSettings, 'paths' | 'dataDir'>,
+  { paths, dataDir, isolation }: StartSettings,
 ): Promise<Prepared> {
   const spec = task.spec.process
   if (!spec) throw new RuntimeFailure('not-a-process', `${task.task} is no process`, true)
@@ -95,29 +100,35 @@ async function prepare(
   }
   const { command } = spec
   const directory = resolve(paths.work, spec.directory ?? '.')
-  const user = spec.user === undefined ? undefined : await requireUser(spec.user)
+  const user =
+    isolation?.userOf(task.job) ??
+    (spec.user === undefined ? undefined : await requireUser(spec.user))
+  await (isolation ? isolation.clear(paths) : removeIsolatedWork(paths))
   // Most programs are on the machine. One that is not may come with the files of the task.
   const isProgramThere = requireProgram(command[0]!, env.PATH, directory).then(
     () => true,
     () => false,
   )
-  const [, volumes = []] = await Promise.all([
+  const [, mounted = []] = await Promise.all([
     prepareFiles(paths, user, task.payload),
     task.volumes,
   ])
-  const own = [paths.work, ...volumes.map(({ source }) => source)]
-  const closed = user && (await openWay(dataDir, own, user))
+  const volumes = mounted.map(({ source }) => source)
+  const closed = user && !isolation && (await openWay(dataDir, [paths.work, ...volumes], user))
   if (closed && volumes.length > 0) throw unreachable(spec.user!, closed)
+  if (user) for (const volume of volumes) await handOver(volume, user)
   for (const { path, place } of (await task.files) ?? [])
     await shareFiles(path, { directory: paths.work, place }, user).catch(refuseFiles)
-  const texts = [...(task.texts ?? []), ...((await task.links) ?? [])]
-  await writeTexts(texts, paths.work, user).catch(refuseFiles)
+  const links = (await task.links) ?? []
+  await writeTexts([...(task.texts ?? []), ...links], paths.work, user).catch(refuseFiles)
   if (directory !== paths.work) await requireDirectory(directory)
   if (!(await isProgramThere)) await requireProgram(command[0]!, env.PATH, directory)
   const resolver = await task.resolver
   const resolverFile = resolver && paths.resolver
   if (resolverFile) await writeFile(resolverFile, resolverText(resolver))
-  return { command, env, directory, user, resolverFile }
+  const secretFiles = links.map(({ source }) => source)
+  const mounts = await isolation?.prepare(user!, { paths, volumes, secretFiles, resolverFile })
+  return { command, env, directory, user, resolverFile, mounts }
 }
 
 async function prepareFiles(
@@ -128,9 +139,13 @@ async function prepareFiles(
   try {
     const made = await mkdir(paths.work, { recursive: true, mode: 0o700 })
     const file = join(paths.work, payloadName)
-    if (payload !== undefined) await writeFile(file, payload, { mode: 0o600 })
+    if (payload !== undefined) {
+      // An earlier run may have left a link in its place.
+      await rm(file, { force: true })
+      await writeFile(file, payload, { flag: 'wx', mode: 0o600 })
+    }
     const own = payload === undefined ? [paths.work] : [paths.work, file]
-    if (user) await Promise.all(own.map((path) => chown(path, user.uid, user.gid)))
+    if (user) await Promise.all(own.map((path) => lchown(path, user.uid, user.gid)))
     // The files are made anew, so that an earlier wrapper that still runs cannot write into them.
     const isFirstStart = made !== undefined && made !== paths.work
     if (!isFirstStart)
@@ -184,6 +199,8 @@ async function launchTask(
   joined.catch(() => undefined)
   try {
     const pids = { wrapper: wrapper.pid, command: await launched.commandPid }
+    // The shell that tells the pid has the task's variables, so the job could make it name any process.
+    if (readProcess(pids.command)?.session !== wrapper.pid) throw new Error('its shell has ended')
     const cgroup = await making
     const record = { ...recordOf(task, prepared, cgroup, pids), bootId }
     const allJoined = joined.then(() => cgroup.join(pids.command))
@@ -204,7 +221,7 @@ async function launchTask(
 
 function recordOf(
   task: TaskStart,
-  { env, directory, user, resolverFile }: Prepared,
+  { env, directory, user, resolverFile, mounts }: Prepared,
   cgroup: Cgroup,
   pids: { readonly wrapper: number; readonly command: number },
 ): Omit<TaskRecord, 'bootId'> {
@@ -222,6 +239,7 @@ function recordOf(
     user: user ?? null,
     ...(task.spec.process?.user !== undefined && { userName: task.spec.process.user }),
     ...(resolverFile && { resolverFile }),
+    ...(mounts && { mounts }),
     stopSignal: task.spec.stopSignal ?? 'SIGTERM',
     stopSignalTo: task.spec.stopSignalTo ?? 'main',
     memory: task.spec.resources.memory,
@@ -239,6 +257,9 @@ async function launchWithFiles(
     throw failure('directory-failed', 'its logs could not be opened', error)
   })
   try {
+    // A program that writes to /dev/stdout opens the file anew.
+    const owner = prepared.mounts && prepared.user
+    if (owner) await Promise.all(handles.slice(0, 2).map((log) => log.chown(owner.uid, owner.gid)))
     const [stdout, stderr, exit] = handles.map(({ fd }) => fd) as [number, number, number]
     const files = {
       stdout: { path: paths.stdout, fd: stdout },

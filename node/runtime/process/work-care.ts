@@ -9,6 +9,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type AllocationBody, isEnded } from '../../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../../protocol/records/job/job-id.ts'
 import { Chore } from '../../base/chore.ts'
+import { removeIsolatedWork } from '../isolation/own-files.ts'
 import { taskPaths } from '../task-directory.ts'
 
 const lookMs = 60_000
@@ -35,11 +36,11 @@ export class WorkCare extends Chore {
   }
 
   async #remove({ id: allocation, tasks }: AllocationBody): Promise<void> {
-    for (const { name: task } of tasks)
-      await rm(taskPaths(this.#dataDir, { allocation, task }).work, {
-        recursive: true,
-        force: true,
-      })
+    for (const { name: task } of tasks) {
+      const paths = taskPaths(this.#dataDir, { allocation, task })
+      await removeIsolatedWork(paths)
+      await rm(paths.work, { recursive: true, force: true })
+    }
   }
 }
 

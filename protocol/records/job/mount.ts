@@ -48,7 +48,8 @@ export const volumeMountSchema = object({
   target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
   subPath: described(
     'A path within the volume, which the container sees in place of the whole. It is made as a directory if it is ' +
-      'missing, and it must not lead through a link.',
+      'missing, and it must not lead through a link. If a task may write above it meanwhile, the node needs ' +
+      '`--unsafe-sub-paths allow`.',
     optional(innerPath),
     'db',
   ),

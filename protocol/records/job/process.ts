@@ -17,7 +17,8 @@ export const processSchema = part({
   ),
   user: described(
     'The user of the node as whom the program runs. If it is left out, it is the user of the agent. ' +
-      '`unprivileged` is `nobody` where that would be root, for programs that refuse to run as root.',
+      '`unprivileged` is `nobody` where that would be root, for programs that refuse to run as root. A node with ' +
+      '`--processes isolated` gives each folder a user of its own, and takes no other name here.',
     optional(text({ min: 1, max: 64 })),
     'www-data',
   ),

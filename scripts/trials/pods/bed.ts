@@ -57,7 +57,7 @@ export class Bed implements Kubectl {
     ...{
       agents: machines,
       runtime: 'docker',
-      flags: ['--names', 'auto', '--host-paths', tmpdir()],
+      flags: ['--names', 'auto', '--host-paths', tmpdir(), '--unsafe-sub-paths', 'allow'],
     },
   })
   readonly directory = this.cluster.directory

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { NodePolicy } from '../../../node/runtime/policy/node-policy.ts'
 import { createProcessRuntime, type ProcessRuntime } from '../../../node/runtime/process/process.ts'
 import type {
   LogLine,
@@ -15,6 +16,7 @@ import type {
 import { check } from '../../../protocol/base/schema.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { Policy } from '../../../protocol/records/policy.ts'
 
 /** As a user would write it; the defaults are the schema's. */
 export function taskSpec(task: object): TaskSpec {
@@ -90,7 +92,12 @@ export interface TestProcesses {
 let beds = 0
 
 export function testProcesses(
-  options: { limits?: 'auto' | 'none'; logBytesMax?: number; logFiles?: number } = {},
+  options: {
+    limits?: 'auto' | 'none'
+    logBytesMax?: number
+    logFiles?: number
+    policy?: Policy
+  } = {},
 ): TestProcesses {
   const dataDir = mkdtempSync(join(tmpdir(), 'starling-process-'))
   const nodeId = `t${process.pid}${beds++}`
@@ -98,6 +105,7 @@ export function testProcesses(
   const open = (): ProcessRuntime =>
     createProcessRuntime({
       ...options,
+      policy: new NodePolicy({ policy: options.policy ?? {}, own: { data: dataDir } }),
       dataDir,
       nodeId,
       onExit: (ref, exit) => told.push({ ref, exit }),

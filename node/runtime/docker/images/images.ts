@@ -16,6 +16,7 @@ import { factsOf } from './facts.ts'
 import { idleProgram } from './idle-program.ts'
 import { type Login, storedLogin } from './login.ts'
 import { nameOfFile, withTag } from './name.ts'
+import { requireNameless } from './nameless.ts'
 import { Pull } from './pull.ts'
 
 /** 10 GB at 20 MB/s. */
@@ -80,6 +81,7 @@ export class Images {
   /** Resolves with the name of the image that is in the file. The names that people use stay as they are. */
   load({ path, sha256 }: NodeImage): Promise<string> {
     return this.#provide(nameOfFile(sha256), async (name) => {
+      await requireNameless(path)
       const loading = this.#docker.loadImage(createReadStream(path)).then(text)
       const said = await ask('image-missing', loading, loadTimeoutMs)
       const [, loaded] = /Loaded image(?: ID)?: ([^\s"\\]+)/.exec(said) ?? []

@@ -18,6 +18,7 @@ export type RuleName =
   | 'host-path'
   | 'device'
   | 'shared-volume'
+  | 'sub-path'
   | 'host-network'
   | 'capability'
   | 'host-capability'
@@ -84,6 +85,12 @@ const rules: { readonly [name in RuleName]: Rule } = {
     allows: isListed,
     say: ({ value }) => `the Docker volume ${value}, which another folder has made`,
   },
+  'sub-path': {
+    setting: 'unsafe-sub-paths',
+    allows: never,
+    say: ({ value }) => `the subPath ${value} while a task may write into a directory above it`,
+    remedy: () => 'allow',
+  },
   'host-network': {
     setting: 'host-network',
     allows: never,
@@ -136,7 +143,7 @@ const rules: { readonly [name in RuleName]: Rule } = {
     setting: 'processes',
     allows: (entries) => entries.length > 0,
     say: () => 'processes',
-    remedy: () => 'isolated or plain',
+    remedy: () => 'plain, or isolated if its machine can do that',
   },
   'plain-process': {
     setting: 'processes',

@@ -5,6 +5,7 @@ import type { JobSpec } from '../../../records/job/job.ts'
 import type { TaskSpec } from '../../../records/job/task.ts'
 import { isPinned, pushed } from './images.ts'
 import { agentUser, type RuleName, type Wish } from './rules.ts'
+import { swappableSubPaths } from './sub-paths.ts'
 
 /** The fields of a container that a policy looks at. A node also reads them from containers that run already. */
 export type Reach = Pick<
@@ -20,16 +21,17 @@ interface PathAsked {
   readonly readOnly: boolean
 }
 
-export const wishesOfJob = remembered((spec: JobSpec): readonly Wish[] =>
-  spec.tasks.flatMap(wishesOfTask),
-)
+export const wishesOfJob = remembered((spec: JobSpec): readonly Wish[] => [
+  ...spec.tasks.flatMap(wishesOfTask),
+  ...swappableSubPaths(spec.tasks).map((value): Wish => ({ rule: 'sub-path', value })),
+])
 
 export function wishesOfTask({ docker, process }: TaskSpec): Wish[] {
   return docker === undefined ? wishesOfProcess(process?.user) : wishesOfContainer(docker)
 }
 
 /** An isolated process has the user of its folder, so only a plain one can have another. */
-export function wishesOfProcess(user: string | undefined): Wish[] {
+function wishesOfProcess(user: string | undefined): Wish[] {
   const isAnyUser = user === undefined || user === 'unprivileged'
   return [
     { rule: isAnyUser ? 'process' : 'plain-process', value: user ?? agentUser },

@@ -1,9 +1,13 @@
 /** The parts of a node's policy that need an engine. They are a part of payload.test.ts, and share its engine. */
-import { text } from 'node:stream/consumers'
+import { writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { buffer, text } from 'node:stream/consumers'
+import { gzipSync } from 'node:zlib'
 import * as assert from 'uvu/assert'
 import type { TaskStart } from '../../../../node/runtime/runtime.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
-import { containerStart, docker, failureOf, testDocker, withAgent } from './containers.ts'
+import { containerStart, docker, engine, failureOf, testDocker, withAgent } from './containers.ts'
+import { image } from './engine.ts'
 
 const mounting = (job: string, source: string): TaskStart => {
   const wishes = { mounts: [{ source, target: '/m', readOnly: true }] }
@@ -22,6 +26,21 @@ testDocker(
     const foreign = await failureOf(runtime.start(mounting('blog/a', 'uploads')))
     assert.match(foreign.message, /another folder.*--shared-volumes uploads$/)
     await another({ 'shared-volumes': ['upl*'] }).runtime.start(mounting('blog/a', 'uploads'))
+  }),
+)
+
+testDocker(
+  'a pushed file cannot take the name of an image',
+  withAgent(async ({ runtime }) => {
+    const path = join(dirname(engine.socketPath), 'named.tar')
+    const named = await buffer(await docker().getImage(image).get())
+    for (const content of [named, gzipSync(named, { level: 1 })]) {
+      writeFileSync(path, content)
+      const start = containerStart({ allocation: 'named', args: ['true'] })
+      const file = Promise.resolve({ path, sha256: 'b'.repeat(64) })
+      const { message } = await failureOf(runtime.start({ ...start, image: file }))
+      assert.match(message, content === named ? 'name of another image' : 'no plain tar archive')
+    }
   }),
 )
 
@@ -48,7 +67,7 @@ testDocker(
       const runtimes = new Runtimes({ runtimes: [runtime], dataDir: '/', policy })
       const [found] = await runtimes.open()
       assert.equal([found?.running, found?.containerId], [true, containerId])
-      assert.match(runtimes.troubles().join(), /old\/main goes on.*--host-paths default,\/usr:ro/)
+      assert.match(runtimes.troubles().join(), /^a task goes on.*--host-paths default,\/usr:ro/)
       assert.is((await runtimes.start(start)).containerId, containerId)
       assert.is((await runtimes.exec(start, ['true'], 60_000)).exitCode, 0)
       const entries = [

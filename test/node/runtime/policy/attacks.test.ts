@@ -141,6 +141,7 @@ const table: [what: string, job: Conversion, settings: Flags, outcome: RegExp][]
   ['another user there', docker({ user: '1000:0' }), { 'container-users': '1-65535' }, allowed],
   ['a process', asUser(), {}, allowed],
   ['a process where none may run', asUser(), { processes: 'none' }, /^policy processes/],
+  ['root where processes are isolated', asUser('root'), { processes: 'isolated' }, /^policy processes: .*plain/],
   ["a process as the agent's user", asUser(), { 'process-users': 'nobody' }, /--process-users nobody,agent$/],
   ['a process in the group of root', asUser('1000:0'), { 'process-users': '1000' }, /^policy process-users/],
 ]
@@ -150,7 +151,7 @@ async function outcomeOf(conversion: Conversion, flags: Flags): Promise<string> 
   if (refused) return `door: ${refused.path}: ${refused.text}`
   const job = check(jobSchema, JSON.parse(JSON.stringify(conversion.jobs[0]!.job)))
   if (!job.ok) return `invalid: ${JSON.stringify(job.issues)}`
-  const own = [dataDir, socketPath]
+  const own = { data: dataDir, socket: socketPath }
   const policy = new NodePolicy({ node: 'n1', policy: readSettings(flags, {}).policy, own })
   await policy.open()
   const shared = { nodeId: 'n1', onExit() {}, policy }

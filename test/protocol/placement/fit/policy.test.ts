@@ -62,6 +62,40 @@ policies('a node declines what a steward should not have asked, whatever its rec
   assert.match(machine.place().reason ?? '', /^policy host-network: n1 /)
 })
 
+policies('a node takes no subPath that a task could swap for a link', () => {
+  const sees = (...paths: object[]) => ({
+    docker: {
+      image: 'x',
+      volumes: paths.map((each, i) => ({ name: 'v', target: `/${i}`, ...each })),
+    },
+  })
+  const inner = { subPath: 'a/b' }
+  const rows: [tasks: object[], isRefused: boolean][] = [
+    [[sees(inner, { subPath: 'a/c' })], false],
+    [[sees(inner, {})], true],
+    [[sees(inner, { readOnly: true })], false],
+    [[sees(inner), sees({ subPath: './a/' })], true],
+    [[sees(inner), { docker: { image: 'x' }, role: 'sidecar' }], true],
+    [[{ ...sees({}), role: 'init' }, sees(inner)], false],
+    [
+      [
+        { ...sees(inner), role: 'sidecar', startsFirst: true },
+        { ...sees({}), role: 'init' },
+        sees(inner),
+      ],
+      true,
+    ],
+  ]
+  for (const [written, isRefused] of rows) {
+    const tasks = written.map((each, i) => ({ name: `t${i}`, ...each }))
+    const machine = new Machine({ node: node(offering({})) })
+    machine.putJob(spec({ tasks, volumes: [{ name: 'v', size: 1 }] }))
+    machine.start()
+    const { reason } = machine.place()
+    assert.is(reason?.split(':')[0], isRefused ? 'policy unsafe-sub-paths' : undefined)
+  }
+})
+
 for (const type of ['service', 'system'])
   policies(`a ${type} job goes on when the next agent has a stricter policy`, () => {
     const before = new Machine({ node: node(offering()) })
