@@ -12,7 +12,6 @@ import type { Chore } from './base/chore.ts'
 import type { Logger } from './base/logger.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
-import { apiToken } from './identity/cluster-key.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
@@ -108,7 +107,7 @@ function createPolicy({ name, policy, data, key }: Settings, logger: Logger): No
 }
 
 export function createDiskParts(
-  { settings, directory, driver, logger }: AdapterInit,
+  { settings, driver, logger }: AdapterInit,
   around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> &
     Pick<UpgraderInit, 'view' | 'isReady' | 'api' | 'onChanged'>,
 ): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'diskChores'> {
@@ -119,7 +118,6 @@ export function createDiskParts(
   const init = { ...around, ...directories, self: network.self, tell }
   const upgrader = new Upgrader({
     ...{ ...around, data: settings.data, isAllowed: settings.upgrades === 'auto', logger },
-    token: apiToken(directory.keyring.keys[0]),
     fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })
   const diskChores = [

@@ -34,7 +34,6 @@ export interface UpgraderInit {
   /** This is false if the operator keeps the node out of upgrades. */
   readonly isAllowed: boolean
   readonly logger: Logger
-  readonly token: string
   view(): ClusterView
   /** There is no view before this is true. */
   isReady(): boolean
@@ -138,7 +137,7 @@ export class Upgrader extends Chore {
   }
 
   #handOver({ id, version: wanted, canary, startMs, watchMs }: UpgradeBody, home: string): void {
-    const { data, token, logger } = this.#init
+    const { data, logger } = this.#init
     const view = this.#init.view()
     const [first, ...rest] = withoutOurFiles([process.execPath, '--no-warnings', program])
     const env = { PATH: process.env.PATH ?? defaultPath }
@@ -149,7 +148,7 @@ export class Upgrader extends Chore {
     const trial = { watchdog: watchdog.pid ?? 0, from: ownHome, to: home }
     const note = { attempt: { id, state: 'trying' }, trial }
     const brief: Brief = {
-      ...{ id, version: wanted, home, data, token, api: this.#init.api(), startMs },
+      ...{ id, version: wanted, home, data, api: this.#init.api(), startMs },
       watchMs: canary === view.self ? watchMs : Math.min(watchMs, laterWatchMs),
       steady: steadyAllocations(view),
     }

@@ -23,7 +23,6 @@ export interface Brief {
   readonly home: string
   readonly data: string
   readonly api: string
-  readonly token: string
   /** These are the ids of the allocations that have to go on. */
   readonly steady: readonly string[]
   readonly startMs: number
@@ -34,7 +33,9 @@ const lookMs = 1000
 const startLookMs = 200
 
 const brief = (await json(process.stdin)) as Brief
-const client = new Client(new URL(brief.api), brief.token)
+// Any user can listen at the port while no agent does. So only the token is sent that each agent notes for itself.
+process.env.STARLING_DATA = brief.data
+const client = new Client(new URL(brief.api), undefined)
 const say = (text: string) => process.stderr.write(`upgrade to ${brief.version}: ${text}\n`)
 process.stderr.on('error', () => undefined)
 const note = await attempt()
