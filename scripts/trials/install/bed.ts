@@ -38,7 +38,7 @@ const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,curl,python3'
 const systems = {
   debian: `--include=${packages},busybox bookworm draft.tar`,
   ubuntu:
-    `--include=${packages},busybox-static --keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg ` +
+    `--include=${packages},apt,busybox-static --keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg ` +
     `noble draft.tar 'deb http://archive.ubuntu.com/ubuntu noble main'`,
 }
 

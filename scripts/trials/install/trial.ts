@@ -1,4 +1,6 @@
 /** Makes a release, and installs its files as an operator would. `stories.sh` has what happens in the machines. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { startEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { root } from '../../cluster/checkout.ts'
@@ -32,18 +34,27 @@ const parts: { readonly [name: string]: () => void | Promise<void> } = {
   image: () => inDirectory(tryImage),
   arm64: () => inDirectory(tryArm),
   ansible: () => withMachines(2, tryAnsible),
-  reboot: () => inDirectory(tryReboot),
 }
 
 export async function tryInstall(): Promise<boolean> {
   prepare()
   const only = new RegExp(process.env.ONLY ?? '')
-  for (const [name, part] of Object.entries(parts)) {
-    if (!only.test(name)) continue
-    await part()
-    process.stdout.write(`ok   all of ${name}\n`)
+  const attempt = async (name: string, part: () => void | Promise<void>) => {
+    if (!only.test(name)) return true
+    try {
+      await part()
+      process.stdout.write(`ok   all of ${name}\n`)
+      return true
+    } catch (error) {
+      process.stdout.write(`FAIL ${name}: ${(error as Error).message}\n`)
+      return false
+    }
   }
-  return true
+  // The emulator takes as long as all other parts together, so it runs beside them.
+  const virtual = attempt('reboot', () => inDirectory(tryReboot))
+  const outcomes: boolean[] = []
+  for (const [name, part] of Object.entries(parts)) outcomes.push(await attempt(name, part))
+  return (await virtual) && outcomes.every(Boolean)
 }
 
 function lint(directory: string): void {
@@ -135,8 +146,9 @@ function tryAnsible(directory: string): void {
   shell(script, directory)
 }
 
-function tryReboot(directory: string): void {
+async function tryReboot(directory: string): Promise<void> {
   const machine = freshRoot(directory, 'virtual')
-  shell(`${machineScript} virtual ${machine} ${files} | tee log`, directory)
+  const script = `${machineScript} virtual ${machine} ${files} | tee log | sed -u 's/^/virtual: /'`
+  await once(spawn('bash', ['-c', script], { cwd: directory, stdio: 'inherit' }), 'exit')
   shell(`grep -q 'the story has ended' log`, directory)
 }
