@@ -163,6 +163,13 @@ install_all() {
   fi
 }
 
+# `rm --one-file-system` would enter a bind mount from the same disk, and delete what is not ours.
+erase() {
+  ! grep -qF " $1/" /proc/self/mounts ||
+    fail "the program is removed, but $1 stays, because something is mounted in it. Unmount that, and run this again."
+  rm -rf --one-file-system "$1" 2>/dev/null || echo "$1 itself is still there, as when a disk is mounted at it." >&2
+}
+
 uninstall() {
   if has dpkg && dpkg --status starling >/dev/null 2>&1; then dpkg --purge starling; fi
   if has rpm && rpm --quiet --query starling; then rpm --erase starling; fi
@@ -172,9 +179,9 @@ uninstall() {
     [ "$(readlink $link)" != $current/bin/starling ] || rm $link
   done
   if [ -e $unit.d/unprivileged.conf ]; then userdel starling; fi
-  rm -rf --one-file-system $unit $unit.d /opt/starling /etc/starling /var/lib/starling ||
-    echo 'What is mounted at or in /var/lib/starling is still there.' >&2
+  rm -rf $unit $unit.d
   if has_systemd; then systemctl daemon-reload; fi
+  for directory in /opt/starling /etc/starling /var/lib/starling; do erase $directory; done
   echo 'Starling is removed.'
 }
 

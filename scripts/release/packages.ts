@@ -70,7 +70,11 @@ export function writeLinuxPackage(target: Target, format: 'deb' | 'rpm'): void {
 function packageScripts(target: Target, service: string) {
   const script = (name: string, text: string) => save(target, name, `#!/bin/sh\nset -e\n${text}\n`)
   // A disk that is mounted at the data directory is emptied, and the directory itself cannot be removed then.
-  const purge = 'rm -rf --one-file-system /etc/starling /var/lib/starling || true'
+  // A directory with a mount in it stays as it is, because `rm` would enter a bind mount from the same disk.
+  const purge = `for directory in /etc/starling /var/lib/starling; do
+  if grep -qsF " $directory/" /proc/self/mounts; then echo "$directory stays, because something is mounted in it." >&2
+  else rm -rf --one-file-system $directory || true; fi
+done`
   return {
     postinstall: script('postinstall', `${service} use`),
     preremove: script('preremove', `case $1 in remove | 0) ${service} retire ;; esac`),

@@ -103,6 +103,11 @@ story_deb() {
   check 'that script has changed the setting' prints 'rack=b +0.0.2' starling nodes
   unnoticed 'a downgrade' sh 0.0.1/install.sh --downgrade
   check 'the old version runs' agent_version 0.0.1
+  echo 'lisen: x' >>/etc/starling/agent.yaml
+  mkdir foreign /var/lib/starling/foreign && touch foreign/file && mount --bind foreign /var/lib/starling/foreign
+  check 'a mount keeps the data from being deleted' refuses 'is mounted in it' sh 0.0.1/install.sh --uninstall
+  check 'what is mounted is whole' test -e foreign/file
+  umount /var/lib/starling/foreign
   uninstall
 }
 
