@@ -13,6 +13,8 @@ services:
     cap_add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE]
     security_opt: ["apparmor=unconfined", "label=disable"]
     environment:
+      # Commands in the container find the agent's token there, too.
+      - STARLING_DATA=${STARLING_DATA:-/var/lib/starling}
       - STARLING_LISTEN
       - STARLING_ADVERTISE
       - STARLING_JOIN
@@ -23,4 +25,3 @@ services:
       # The engine mounts volumes and files with secrets from these two, so they need the same paths on both sides.
       - ${STARLING_DATA:-/var/lib/starling}:${STARLING_DATA:-/var/lib/starling}:rshared
       - /dev/shm:/dev/shm
-    command: [agent, --data, "${STARLING_DATA:-/var/lib/starling}"]
