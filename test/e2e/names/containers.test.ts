@@ -22,7 +22,8 @@ names.before(async () => {
   writeFileSync('/proc/sys/net/ipv4/ip_forward', '1')
   const [program, ...rest] = strictFirewall
   if (hasNft) spawnSync(program!, rest)
-  cluster = await LocalCluster.start({ agents: 1, runtime: 'auto', flags: ['--names', 'auto'] })
+  const flags = ['--names', 'auto', '--host-network', 'allow']
+  cluster = await LocalCluster.start({ agents: 1, runtime: 'auto', flags })
 })
 
 names.after(async () => {
