@@ -35,9 +35,9 @@ export interface Settings {
   /** The data directory. */
   readonly data: string
   readonly api: HostPort
-  /** With `auto` the API asks for a token unless it listens on loopback. */
+  /** The API asks for a token unless this is `auto` and it listens on loopback. */
   readonly auth: 'auto' | 'always'
-  /** Who has to use TLS from another machine: access tokens with `auto`, and all but tasks with `required`. */
+  /** From another machine, `auto` demands TLS of access tokens, and `required` demands it of all but tasks. */
   readonly tls: 'auto' | 'required' | 'optional'
   /** The files of the operator's own certificate for the API. */
   readonly certificate: { readonly cert: string; readonly key: string } | undefined

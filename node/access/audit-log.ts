@@ -18,7 +18,7 @@ export interface AuditEntry {
   /** The address of the client. */
   readonly from: string
   readonly method: string
-  /** With its query. A body is never noted, since it may have a secret in it. */
+  /** The path includes its query. A body is never noted, since it may have a secret in it. */
   readonly path: string
   /** The jobs, secrets and variables that it was about. */
   readonly names: readonly string[]

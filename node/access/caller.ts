@@ -1,4 +1,4 @@
-/** Who has sent a request, and what follows from that. The gate finds it out, and routes and doors ask here. */
+/** The gate notes here who has sent a request, and routes and doors ask here what that caller may do. */
 import type { IncomingMessage } from 'node:http'
 import { invariant } from '../../protocol/base/invariant.ts'
 import { type AccessRole, accessRoles, type Grant } from '../../protocol/records/access-token.ts'

@@ -48,7 +48,7 @@ export interface Access {
 
 export interface GateOptions {
   readonly audit?: Pick<AuditLog, 'add'> | undefined
-  /** Who has to use TLS from another machine: access tokens with `auto`, and all but tasks with `required`. */
+  /** From another machine, `auto` demands TLS of access tokens, and `required` demands it of all but tasks. */
   readonly tls?: 'auto' | 'required' | 'optional' | undefined
 }
 

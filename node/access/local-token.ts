@@ -27,7 +27,7 @@ const noteName = 'local-token.json'
 /** The data directory of an installed agent. */
 const installed = '/var/lib/starling'
 
-/** With undefined it takes away what an earlier agent has noted. */
+/** The note of an earlier agent is removed if `access` is undefined. */
 export function noteLocalAccess(data: string, access: LocalAccess | undefined): void {
   if (access === undefined) rmSync(join(data, noteName), { force: true })
   else writeNote(join(data, noteName), access)

@@ -4,6 +4,7 @@ import type { LabelChanges } from '../../protocol/records/node.ts'
 import type { Watcher } from '../api/cluster/watchers.ts'
 import type { Node } from '../api/nodes.ts'
 import type { Volume } from '../api/volumes.ts'
+import { named } from '../base/named.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
@@ -11,7 +12,7 @@ import { pathOf } from './names.ts'
 import { stateCell } from './text/colour.ts'
 import { showKeys } from './text/keys.ts'
 import { clockTime, cores, memory, table } from './text/table.ts'
-import { addWaiting, named, type WaitOptions, waitUntilDrained } from './wait.ts'
+import { addWaiting, type WaitOptions, waitUntilDrained } from './wait.ts'
 
 export function addNodes(program: Command): void {
   reading(program, 'nodes', 'List the nodes, with what is taken of what they have')

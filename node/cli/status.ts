@@ -9,6 +9,7 @@ import type { Cluster } from '../api/cluster.ts'
 import type { Deployment } from '../api/deployments.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
+import { named } from '../base/named.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
@@ -26,7 +27,6 @@ import {
 } from './text/failures.ts'
 import { followed, showRuns } from './text/runs.ts'
 import { type Cell, duration, table, zonedTime } from './text/table.ts'
-import { named } from './wait.ts'
 
 interface Status {
   readonly job: Job

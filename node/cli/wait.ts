@@ -6,6 +6,7 @@ import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Node } from '../api/nodes.ts'
 import type { Volume } from '../api/volumes.ts'
+import { named } from '../base/named.ts'
 import type { Client } from './client.ts'
 import { CommandFailure, Unreachable } from './failure.ts'
 import { pathOf } from './names.ts'
@@ -89,14 +90,6 @@ export async function waitUntilDrained(
       `\`starling drain ${node} --deadline 1m\` stops it after a minute`,
     ])
   })
-}
-
-/** So many are named. */
-const namedMax = 5
-
-export function named(jobs: readonly string[]): string {
-  const rest = jobs.length > namedMax ? ` and ${jobs.length - namedMax} more` : ''
-  return `${jobs.slice(0, namedMax).join(', ')}${rest}`
 }
 
 interface Look {

@@ -20,6 +20,7 @@ import {
   upgradeStates,
 } from '../../protocol/upgrade/progress.ts'
 import { anyText, memberId, whole } from '../api/shapes.ts'
+import { named } from '../base/named.ts'
 
 const nodeSchema = object({
   id: memberId,
@@ -110,14 +111,6 @@ function isSilent(step: Step, { state }: UpgradeNode): boolean {
   return state === 'down' && (step === 'trying' || step === 'done')
 }
 
-/** So many nodes are named in one sentence. */
-const namedMax = 5
-
-function named(nodes: readonly ShownNode[]): string {
-  const names = nodes.slice(0, namedMax).map(({ name }) => name)
-  return names.join(', ') + (nodes.length > namedMax ? ` and ${nodes.length - namedMax} more` : '')
-}
-
 function summaryOf(version: string, { state, missed }: Progress, nodes: ShownNode[]): string {
   const at = (...wanted: Step[]) => nodes.filter(({ step }) => wanted.includes(step!))
   const count = `${version} runs on ${at('done').length} of ${nodes.length} nodes`
@@ -130,7 +123,9 @@ function summaryOf(version: string, { state, missed }: Progress, nodes: ShownNod
     [state === 'running' ? away : [], 'waits for the return of'],
     [state === 'running' ? [] : at('waiting', 'down', 'manual', 'skipped'), 'is not on'],
   ]
-  const said = parts.flatMap(([some, words]) => (some.length ? `it ${words} ${named(some)}` : []))
+  const said = parts.flatMap(([some, words]) =>
+    some.length ? `it ${words} ${named(some.map(({ name }) => name))}` : [],
+  )
   const ending = state === 'cancelled' || state === 'expired' ? [`the upgrade is ${state}`] : []
   return [count, ...ending, ...said].join('; ')
 }

@@ -45,8 +45,8 @@ export interface UpgraderInit {
 }
 
 const lookMs = 1000
-/** After the canary a node is watched for this long at most. So thirty nodes take less than ten minutes. */
-export const laterWatchMs = 10_000
+/** After the canary a node is watched for this long at most. */
+const laterWatchMs = 10_000
 
 const program = fileURLToPath(new URL('./watchdog.ts', import.meta.url))
 
@@ -172,14 +172,7 @@ export class Upgrader extends Chore {
     const isNew = ownHome === trial.to
     if (isNew && isCurrent(trial.to)) return this.#conclude({ attempt: { id, state: 'well' } })
     // The old agent will find the same note, and tell of the failure.
-    if (
-      isNew &&
-      (await service(trial.from, ['back']).then(
-        (said) => said === '',
-        () => false,
-      ))
-    )
-      return
+    if (isNew && (await goesBack(trial.from))) return
     const reason = 'the machine was restarted or the watchdog was killed during the trial'
     this.#conclude(failed(id, `${reason}; the node runs ${version}`))
   }
@@ -203,6 +196,11 @@ export class Upgrader extends Chore {
     this.#note = note
     this.#init.onChanged()
   }
+}
+
+/** The script prints nothing if it has restarted the agent with the version before. */
+async function goesBack(home: string): Promise<boolean> {
+  return (await service(home, ['back']).catch(() => undefined)) === ''
 }
 
 /** The usual advice about a file is meant for those of jobs. */
