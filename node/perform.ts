@@ -24,7 +24,7 @@ import {
   type TaskVolume,
   type WatchChecks,
 } from '../protocol/contract/effect.ts'
-import type { EffectFailed, Event } from '../protocol/contract/event.ts'
+import type { Event } from '../protocol/contract/event.ts'
 import type { Reply } from '../protocol/contract/request.ts'
 import { namedServices } from '../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../protocol/records/job/task.ts'
@@ -34,6 +34,7 @@ import { after } from './base/timer.ts'
 import { variablesFrom } from './documents/bundles.ts'
 import { secretsIn, type TaskFiles } from './documents/task-files.ts'
 import type { Network } from './network/network.ts'
+import { failed, withoutValues } from './runtime/effect-failure.ts'
 import { type PlacedTask, runnableTask, taskStart, withVariables } from './runtime/environment.ts'
 import type { Guards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
@@ -41,7 +42,6 @@ import { startTask, stopTask } from './runtime/hooks/run.ts'
 import type { PortTable } from './runtime/ports.ts'
 import { type Runtime, RuntimeFailure } from './runtime/runtime.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
-import { hideSecrets } from './runtime/secret-variables.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { asksForPeers } from './services/peers.ts'
 import { type ServicePlaces, serviceVariables } from './services/service-variables.ts'
@@ -76,7 +76,7 @@ export interface World {
   readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
   readonly volumes: VolumeDirectories
   readonly guards: Pick<Guards, 'extend' | 'guardFor' | 'remove'>
-  readonly taskFiles: Omit<TaskFiles, 'forget' | 'keepOnly' | 'secretsOf' | 'look' | 'stop'>
+  readonly taskFiles: Omit<TaskFiles, 'keepOnly' | 'secretsOf' | 'look' | 'stop'>
   readonly transfers: Pick<VolumeTransfers, 'send'>
   /** Where the tasks of a job find their DNS resolver, if they have one of their own. */
   resolverFor(job: JobId): Promise<string | undefined>
@@ -255,7 +255,16 @@ export class Performer {
     )
   }
 
-  async #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
+  /** After a failure no end of the task comes to remove its secrets. If it may run after all, its stop does that. */
+  #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
+    return this.#launch(effect, mayBegin).catch((error) => {
+      const ref = { allocation: effect.allocation, task: effect.task.name }
+      if (error instanceof RuntimeFailure && error.definite) this.#world.taskFiles.forget(ref)
+      throw error
+    })
+  }
+
+  async #launch(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
     const { id, allocation, groupPorts } = effect
     const placed = this.#world.taskFiles.complete(this.#placed(effect))
     const start = taskStart(placed)
@@ -285,7 +294,9 @@ export class Performer {
       links,
       mayBegin,
       ...more,
-    }).catch((error) => {
+    }).catch(async (error) => {
+      // The files may still be on their way, and would come after their removal.
+      await links.catch(() => undefined)
       throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
     })
     return { type: 'task-started', id, allocation, task: start.task, pid, containerId }
@@ -318,6 +329,7 @@ export class Performer {
     }
     const ref = { allocation, task }
     const { exitCode } = await stopTask(this.#world.runtimes, ref, graceMs, command)
+    this.#world.taskFiles.forget(ref)
     return { type: 'task-stopped', id, allocation, task, exitCode }
   }
 }
@@ -325,21 +337,4 @@ export class Performer {
 function needsOnlyDirectory({ task, volumes = [] }: StartTask): boolean {
   const { process, artifacts = [], files = [] } = task
   return process !== undefined && volumes.length + artifacts.length + files.length === 0
-}
-
-/** An error is logged and becomes part of a record, whatever the engine or the system has written into it. */
-function withoutValues(error: Error, secrets: { readonly [variable: string]: string }): Error {
-  const secretVariables = Object.keys(secrets)
-  const message = hideSecrets(error.message, { env: secrets, secretVariables })
-  if (message === error.message) return error
-  const { code, definite } = error instanceof RuntimeFailure ? error : unexpected
-  return new RuntimeFailure(code, message, definite)
-}
-
-const unexpected = { code: 'unexpected', definite: false }
-
-function failed(id: EffectId, error: unknown): EffectFailed {
-  const { code, definite } = error instanceof RuntimeFailure ? error : unexpected
-  const detail = (error instanceof Error ? error.message : String(error)).slice(0, 1000)
-  return { type: 'effect-failed', id, code, detail, definite }
 }

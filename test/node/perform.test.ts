@@ -1,8 +1,9 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { TaskFiles } from '../../node/documents/task-files.ts'
 import { Performer } from '../../node/perform.ts'
 import { createGuards } from '../../node/runtime/guard/guards.ts'
 import { CheckMonitor } from '../../node/runtime/health.ts'
@@ -11,10 +12,12 @@ import { createProcessRuntime } from '../../node/runtime/process/process.ts'
 import { openJournal } from '../../node/storage/journal.ts'
 import { StoreFailure } from '../../node/storage/store.ts'
 import { VolumeDirectories } from '../../node/volumes/directories.ts'
+import type { Effect } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { sparseMesh } from '../../protocol/membership/gossip-mesh.ts'
 import { until } from '../../scripts/cluster/cluster.ts'
 import { type PerformerUnderTest, performerContract, taskOf } from '../contract.ts'
+import { taskSpec } from './runtime/fixture.ts'
 
 const performers = suite('performer')
 
@@ -105,15 +108,12 @@ async function create(): Promise<Subject> {
     volumes: new VolumeDirectories(folder, { fetch: async () => 'none' }),
     transfers: { send: async () => undefined },
     node: { name: 'n1', host: '127.0.0.1' },
-    taskFiles: {
-      loginsOf: () => [],
-      mountsOf: () => [],
-      complete: (placed) => placed,
-      prepare: async () => [],
-      watch: () => undefined,
-      unwatch: () => undefined,
-      remove: async () => undefined,
-    },
+    taskFiles: new TaskFiles({
+      ...{ node: `perform${process.pid}`, dataDir: folder, runtimes },
+      view: () => ({ secret: () => undefined, variable: () => undefined }),
+      secrets: { valueOf: () => 'hunter2', open: () => 'hunter2', renewed: (_, sealed) => sealed },
+      warn: (text) => bugs.push(text),
+    }),
     artifacts: { prepare: () => ({}), cancel: () => undefined, fetchFor: async () => undefined },
     tell: (event) => told.push(event),
     taskAccess: { variablesOf: () => ({}) },
@@ -220,6 +220,28 @@ performers('the reason why a task cannot be started tells no secret', () =>
     await settle()
     const [event] = told
     assert.is(event?.type === 'effect-failed' && event.detail, 'there is no program /nowhere/***')
+  }),
+)
+
+performers('a file with a secret is gone after a start that has failed, and after a stop', () =>
+  withSubject(async ({ performAll, told }) => {
+    const files = [{ path: 'password', text: '{starling.secret.db}' }]
+    const withSecret = (command: string[]) => taskSpec({ process: { command }, files })
+    const leftAfter = async (effect: Effect, answer: Event['type']) => {
+      const before = told.length
+      performAll([effect])
+      await until(() => told.length > before, 'it is answered', 20_000, 5)
+      assert.is(told.at(-1)!.type, answer)
+      return globSync(`/dev/shm/starling-*${process.pid}/*/files/*`).length
+    }
+    const missing = withSecret(['/nowhere/at-all'])
+    assert.is(await leftAfter({ ...start, id: 1, task: missing }, 'effect-failed'), 0)
+    assert.is(
+      await leftAfter({ ...start, id: 2, task: withSecret(['sleep', '60']) }, 'task-started'),
+      1,
+    )
+    const stop = { type: 'stop-task', allocation: start.allocation, task: 'main' } as const
+    assert.is(await leftAfter({ ...stop, id: 3, delayMs: 0, graceMs: 0 }, 'task-stopped'), 0)
   }),
 )
 
