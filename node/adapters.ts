@@ -27,12 +27,11 @@ import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
 import { findGpus } from './runtime/machine.ts'
 import { NodePolicy } from './runtime/policy/node-policy.ts'
-import { describePolicy } from './runtime/policy/settings.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
-import type { Settings } from './settings.ts'
+import { isApiOpen, type Settings } from './settings.ts'
 import { Upgrader, type UpgraderInit } from './upgrade/upgrader.ts'
 import { VolumeCopies } from './volumes/copies.ts'
 import { VolumeDirectories } from './volumes/directories.ts'
@@ -99,11 +98,15 @@ export function createRuntimes(
   })
 }
 
-function createPolicy({ name, policy, data, key }: Settings, logger: Logger): NodePolicy {
+function createPolicy(settings: Settings, logger: Logger): NodePolicy {
+  const { name, policy, data, key, runtime } = settings
   const [, socket] = /^unix:\/\/(.+)/.exec(process.env.DOCKER_HOST ?? '') ?? []
-  logger.info(`the policy of this node: ${describePolicy(policy)}`)
-  const warn = (text: string) => logger.warn(text)
-  return new NodePolicy({ node: name, policy, own: { data, key, socket }, warn })
+  const api = isApiOpen(settings) ? 'open' : 'closed'
+  return new NodePolicy({
+    ...{ node: name, policy, own: { data, key, socket } },
+    api: runtime === 'docker' ? undefined : api,
+    log: (level, text) => logger[level](text),
+  })
 }
 
 export function createDiskParts(

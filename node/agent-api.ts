@@ -28,7 +28,6 @@ import { packageRoutes } from './catalog/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
-import { isLoopback } from './http/auth.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { Keyring } from './identity/keyring.ts'
@@ -40,7 +39,7 @@ import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
-import type { Settings } from './settings.ts'
+import { isApiOpen, type Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
 import { upgradeRoutes } from './upgrade/routes.ts'
 import type { Upgrader } from './upgrade/upgrader.ts'
@@ -74,8 +73,7 @@ export interface BackendParts {
 
 export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const { settings } = parts
-  const isOpen = settings.auth === 'auto' && isLoopback(settings.api.host)
-  const localToken = isOpen ? undefined : randomBytes(24).toString('base64url')
+  const localToken = isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url')
   const backend = createBackend(parts, localToken)
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),

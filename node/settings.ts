@@ -12,6 +12,7 @@ import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
 import { isIsolating } from '../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../protocol/records/policy.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
+import { isLoopback } from './http/auth.ts'
 import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
@@ -85,6 +86,11 @@ export interface Settings {
   readonly record: string | undefined
   /** The configuration of the protocol, which can only be changed in the settings file. */
   readonly protocol: Config
+}
+
+/** Whether programs of this machine need no token. */
+export function isApiOpen({ auth, api }: Settings): boolean {
+  return auth === 'auto' && isLoopback(api.host)
 }
 
 const logLevels = ['error', 'warn', 'info', 'debug', 'trace'] as const

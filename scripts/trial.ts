@@ -11,6 +11,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
 const trials = {
@@ -20,6 +21,7 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   data: tryData,
   image: tryImage,
+  signatures: trySignatures,
   join: tryJoin,
   install: tryInstall,
   upgrade: tryUpgrade,
@@ -41,6 +43,8 @@ cassandra, hdfs: the same with these.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
 image: an image that one machine has built runs on five, none of which reaches a registry.
+signatures: a node with --image-keys gets images that cosign has signed in both of its formats, and forged ones, from a
+  real registry. It needs root, docker, docker-registry and micromamba, and keeps cosign in .starling/clients/.
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.

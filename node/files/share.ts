@@ -82,7 +82,8 @@ async function shareInside(from: string, to: string, owner: Owner | undefined): 
 async function shareOne(from: string, to: string, owner: Owner | undefined): Promise<void> {
   try {
     const found = await lstat(from)
-    if (found.size >= sharedBytes && (await isLinked(from, to))) return
+    const isShared = found.size >= sharedBytes && (owner === undefined || isForAll(found.mode))
+    if (isShared && (await isLinked(from, to))) return
     if (found.isSymbolicLink()) await symlink(await readlink(from), to)
     else {
       await copyFile(from, to, constants.COPYFILE_EXCL)
@@ -93,6 +94,11 @@ async function shareOne(from: string, to: string, owner: Owner | undefined): Pro
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw failureOf(error, to)
   }
+}
+
+/** A link keeps the owner of the file, so a task of another user needs a copy of one that only its owner may use. */
+function isForAll(mode: number): boolean {
+  return ((mode >> 6) & ~mode & 0o5) === 0
 }
 
 /** Some file systems know no hard links, and the others have a limit for each file. */

@@ -17,6 +17,7 @@ import { readFileSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { agentUser, type Wish } from '../../protocol/placement/fit/policy/rules.ts'
+import { canBeIsolated } from '../../protocol/placement/fit/policy/wishes.ts'
 import type { User } from './command.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
@@ -68,6 +69,11 @@ export function wishesIn({ userName, user, mounts }: TaskRecord): Wish[] {
   const value = userName ?? (user ? `${user.uid}:${user.gid}` : agentUser)
   if (mounts !== undefined) return [{ rule: 'process', value }]
   return (['process', 'plain-process', 'process-user'] as const).map((rule) => ({ rule, value }))
+}
+
+/** Older agents have noted only the number of the user. For `unprivileged` that is the one of `nobody`. */
+export function takesAnyUser({ userName, user }: TaskRecord): boolean {
+  return userName === undefined ? !user || user.uid === 65534 : canBeIsolated(userName)
 }
 
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/

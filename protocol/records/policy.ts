@@ -28,7 +28,9 @@ export const usualPolicy = {
   'log-drivers': ['json-file', 'local', 'none', 'journald', 'syslog', 'fluentd', 'gelf'],
   images: [all],
   'unpinned-images': [all],
+  'image-keys': [`${all}=none`],
   'container-users': [all],
+  // A node that isolates by default tells `isolated`, as if somebody had set that.
   processes: ['plain'],
   'process-users': [all],
 } satisfies { readonly [setting: string]: readonly string[] }
@@ -37,9 +39,12 @@ export type PolicySetting = keyof typeof usualPolicy
 
 /**
  * It has only the settings that somebody has set, so most nodes tell `{}`. `guarded` are the paths that give away the
- * machine, such as the socket of its engine. It is left out if `host-paths` is.
+ * machine, such as the socket of its engine. It is left out if `host-paths` is. `unisolated` has the reason why
+ * processes are plain, if nobody has asked for that.
  */
-export type Policy = { readonly [name in PolicySetting | 'guarded']?: readonly string[] }
+export type Policy = {
+  readonly [name in PolicySetting | 'guarded' | 'unisolated']?: readonly string[]
+}
 
 /** Each list has so many entries. All of them together take at most an eighth of the 64 KiB of the node's record. */
 export const policyLimits = { entries: 64, bytes: 8192 } as const

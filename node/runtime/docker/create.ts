@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
+import type { Wish } from '../../../protocol/placement/fit/policy/rules.ts'
 import { archiveOfTexts } from '../files.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
@@ -15,8 +16,9 @@ import { fillFromImage } from './engine/volumes.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
 import type { Images } from './images/images.ts'
+import { Signatures } from './images/signatures.ts'
 import { putNodeFiles } from './node-files.ts'
-import { requirePermission, requireUser } from './permission.ts'
+import { requirePermission, requireUser, wishesOfFound } from './permission.ts'
 import { resolverFor } from './resolver.ts'
 
 /** Where a container finds the files that are kept elsewhere. */
@@ -32,11 +34,17 @@ interface Parts {
   readonly networks: GroupNetworks
 }
 
+/** `signed` is the digest to run in place of the name in the job. */
+interface Given extends Attachments {
+  readonly signed: string | undefined
+}
+
 export class ContainerCreator {
   readonly #docker: Docker
   readonly #settings: ContainerSettings
   readonly #images: Images
   readonly #networks: GroupNetworks
+  readonly #signatures: Signatures
   readonly #directory: string
   readonly #policy: NodePolicy
 
@@ -52,6 +60,12 @@ export class ContainerCreator {
     this.#settings = settings
     this.#images = images
     this.#networks = networks
+    this.#signatures = new Signatures(docker, policy, images.dataDir)
+  }
+
+  /** Resolves with what a container has that an earlier agent has made, in the terms of a policy. */
+  async wishesOf(found: Docker.ContainerInspectInfo): Promise<Wish[]> {
+    return wishesOfFound(found, this.#directory, await this.#signatures.askedAs(found.Config.Image))
   }
 
   /**
@@ -64,9 +78,11 @@ export class ContainerCreator {
     signal: AbortSignal,
   ): Promise<string> {
     await requirePermission(this.#docker, this.#policy, task)
+    const kept = had && !isSpent(had, task) ? had.Config.Image : undefined
+    const signed = await unlessCancelled(this.#signatures.pin(task, kept), signal)
     // The directories that it mounts are written anew for each start.
     await task.volumes
-    const attached = { gpus: await task.gpus, group: await this.#networks.open(task) }
+    const attached = { gpus: await task.gpus, group: await this.#networks.open(task), signed }
     const id =
       had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
     await requireUser(this.#docker, this.#policy, id)
@@ -82,18 +98,18 @@ export class ContainerCreator {
   }
 
   /** It also finds the container that an earlier attempt has made. */
-  async #create(task: TaskStart, attached: Attachments, signal: AbortSignal): Promise<string> {
+  async #create(task: TaskStart, attached: Given, signal: AbortSignal): Promise<string> {
     const [resolver, volumes] = [await resolverFor(task, this.#docker), await task.volumes]
     const file = task.image && (await task.image)
     const loaded = file && (await unlessCancelled(this.#images.load(file), signal))
     const [link] = (await task.links) ?? []
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
     const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
-    const given = { ...attached, resolver, volumes: mounts, image: loaded }
+    const given = { ...attached, resolver, volumes: mounts, image: loaded ?? attached.signed }
     const options = containerOptions(task, this.#settings, given)
     const { pull } = task.spec.docker!
     if ((pull === 'always' || pull === 'possible') && file === undefined)
-      await unlessCancelled(this.#images.pull(task), signal).catch(
+      await unlessCancelled(this.#images.pull(task, attached.signed), signal).catch(
         async (failure: RuntimeFailure) => {
           const mayGoOn = pull === 'possible' && failure.code === 'image-missing'
           if (!mayGoOn || !(await inspectImage(this.#docker, options.Image!))) throw failure
@@ -105,7 +121,7 @@ export class ContainerCreator {
         return (await this.#reuse(task, attached)) ?? (await create())
       if (statusOf(failure.cause) !== 404) throw failure
       if (pull === 'never') throw missingImage(options.Image!)
-      await unlessCancelled(this.#images.pull(task), signal)
+      await unlessCancelled(this.#images.pull(task, attached.signed), signal)
       return await ask('create-failed', create())
     })
     await this.#fillVolumes(task, options.Image!, volumes ?? [])
@@ -161,7 +177,7 @@ export class ContainerCreator {
   }
 
   /** Resolves with undefined if the container that was there has made way. */
-  async #reuse(task: TaskStart, attached: Attachments): Promise<{ id: string } | undefined> {
+  async #reuse(task: TaskStart, attached: Given): Promise<{ id: string } | undefined> {
     const name = containerName(task)
     const found = await inspect(this.#docker, name)
     if (!found || readLabels(found.Config.Labels)?.node !== this.#settings.node)
@@ -184,13 +200,13 @@ function isSpent({ State }: Docker.ContainerInspectInfo, { spec }: TaskStart): b
   return spec.docker!.fresh === true && State.Status !== 'created'
 }
 
-/** Whether a container was made with the secrets, the GPUs and the network that the task has now. */
+/** Whether a container was made with the signed image, the secrets, the GPUs and the network that the task has now. */
 function isUpToDate(
   found: Docker.ContainerInspectInfo,
   task: TaskStart,
-  { gpus, group }: Attachments,
+  { gpus, group, signed }: Given,
 ): boolean {
-  if (isSpent(found, task)) return false
+  if (isSpent(found, task) || (signed !== undefined && found.Config.Image !== signed)) return false
   const [{ Config, HostConfig }, { env, spec, fromBundles = [] }] = [found, task]
   const names = [...secretVariablesOf(spec), ...fromBundles]
   const secrets = Object.fromEntries(names.map((name) => [name, env[name]]))

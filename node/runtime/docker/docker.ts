@@ -60,7 +60,6 @@ import { healthCommandOf } from './health-command.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readTaskLogs } from './logs.ts'
-import { wishesOfFound } from './permission.ts'
 import { reachInto } from './reach.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
@@ -123,7 +122,7 @@ class DockerRuntime implements Runtime {
     }
     this.#directory = resolve(options.directory ?? tmpdir())
     this.#known = new KnownContainers(this.#docker, options.nodeId, options.onExit)
-    this.#images = new Images(this.#docker, options.directory && `${this.#directory}/images.json`)
+    this.#images = new Images(this.#docker, options.directory && this.#directory)
     this.#networks = new GroupNetworks(this.#docker, this.#settings, this.#images, this.#known)
     const parts = { directory: this.#directory, images: this.#images, networks: this.#networks }
     this.#policy = options.policy ?? new NodePolicy()
@@ -265,7 +264,7 @@ class DockerRuntime implements Runtime {
 
   async #describe(known: KnownContainer): Promise<ObservedTask> {
     const found = known.exit ? undefined : await inspect(this.#docker, known.id)
-    if (found) await this.#policy.adopt(known.ref, wishesOfFound(found, this.#directory))
+    if (found) await this.#policy.adopt(known.ref, await this.#creator.wishesOf(found))
     return {
       ...known.ref,
       running: known.exit === undefined,

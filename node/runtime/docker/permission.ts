@@ -64,18 +64,23 @@ export async function requireUser(docker: Docker, policy: NodePolicy, id: string
   await policy.require([{ rule: 'container-user', value }])
 }
 
-/** What a container has that an earlier agent has made. It leaves out the mounts that agents add by themselves. */
+/**
+ * What a container has that an earlier agent has made. It leaves out the mounts that agents add by themselves. If the
+ * node has verified its image, `signed` is the name of that in its job.
+ */
 export function wishesOfFound(
   { Config, HostConfig, Mounts }: Docker.ContainerInspectInfo,
   dataDir: string,
+  signed: string | undefined,
 ): Wish[] {
   const isOurs = (path: string) =>
     isInside(`${dataDir}/volumes`, path) || path.startsWith('/dev/shm/starling-')
   const binds = Mounts.filter(({ Type, Source }) => Type === 'bind' && !isOurs(Source))
   const devices: Docker.DeviceMapping[] = HostConfig.Devices ?? []
   const added: string[] = HostConfig.CapAdd ?? []
-  return wishesOfContainer({
-    image: isNameOfFile(Config.Image) ? pushed : Config.Image,
+  const image = isNameOfFile(Config.Image) ? pushed : (signed ?? Config.Image)
+  const wishes = wishesOfContainer({
+    image,
     network: HostConfig.NetworkMode === 'host' ? 'host' : 'bridge',
     user: Config.User || '0',
     mounts: binds.map(({ Source, RW }) => ({ source: Source, readOnly: !RW })),
@@ -91,4 +96,5 @@ export function wishesOfFound(
       options: HostConfig.LogConfig?.Config,
     },
   })
+  return signed === undefined ? [...wishes, { rule: 'unverified-image', value: image }] : wishes
 }

@@ -16,6 +16,8 @@ import { removeTrees, runAsRoot } from './own-files.ts'
 /** Postgres and Hadoop do not start as a user that has no name. */
 const userName = 'starling-task'
 
+const workedName = 'isolation-works'
+
 const noNewPrivileges = ['setpriv', '--no-new-privs']
 
 export function becoming({ uid, gid }: User): string[] {
@@ -60,6 +62,11 @@ export class Isolation {
     )
   }
 
+  /** Whether an agent with this data directory has been able to isolate before. */
+  hasWorked(): boolean {
+    return existsSync(join(this.#dataDir, workedName))
+  }
+
   async #try(): Promise<void> {
     if (process.getuid?.() !== 0) throw new Error('the agent is not root')
     const root = join(this.#dataDir, 'isolation-trial')
@@ -69,6 +76,7 @@ export class Isolation {
     await runAsRoot(isolated(mounts, user, ['nsenter', '--version'])).finally(() =>
       removeTrees(root),
     )
+    if (!this.hasWorked()) await writeFile(join(this.#dataDir, workedName), '')
   }
 
   userOf(job: string): User {

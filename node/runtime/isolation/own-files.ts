@@ -41,14 +41,16 @@ export async function removeIsolatedWork({ work, tmp }: TaskPaths): Promise<void
 
 /**
  * Gives a volume to the user of a task, if it comes from a node or a time with another user for it. What belongs to a
- * user that a job has named, such as that of a container beside the task, stays as it is.
+ * user that a job has named stays as it is. A volume that is open to all was made for a container, so the files of
+ * other users in it stay, too.
  */
 export async function handOver(volume: string, { uid, gid }: User): Promise<void> {
-  const owner = await ownerOf(volume)
+  const { uid: owner, mode = 0 } = (await lstat(volume).catch(() => undefined)) ?? {}
   if (owner === undefined || owner === uid) return
   const wasPlain = async () =>
     owner === 0 || owner === (await requireUser('unprivileged').catch(() => undefined))?.uid
+  const only = mode & 0o002 ? [`--from=+${owner}`] : []
   // The top comes last, so the next start goes on with what an interruption has left.
   if (isFolderUser(owner) || (isFolderUser(uid) && (await wasPlain())))
-    await runAsRoot(['chown', '-R', '-h', '-P', `+${uid}:+${gid}`, '--', volume])
+    await runAsRoot(['chown', '-R', '-h', '-P', ...only, `+${uid}:+${gid}`, '--', volume])
 }

@@ -3,6 +3,7 @@
  * others write can widen it. It never stops a task: one that an earlier agent has started goes on, with a warning.
  */
 import { stat } from 'node:fs/promises'
+import { keysFor } from '../../../protocol/placement/fit/policy/image-keys.ts'
 import { pathOf } from '../../../protocol/placement/fit/policy/paths.ts'
 import {
   describeForbidden,
@@ -10,17 +11,23 @@ import {
   isIsolating,
   type Wish,
 } from '../../../protocol/placement/fit/policy/rules.ts'
-import { entriesOf, type Policy } from '../../../protocol/records/policy.ts'
+import { entriesOf, type Policy, usual } from '../../../protocol/records/policy.ts'
 import { Isolation } from '../isolation/isolation.ts'
 import { RuntimeFailure, type TaskRef, taskKey } from '../runtime.ts'
 import { guardedPaths, realPathOf } from './guarded-paths.ts'
+import { describePolicy } from './settings.ts'
 
 export interface NodePolicyInit {
   /** The name of the node. @default 'this node' */
   readonly node?: string
   readonly policy?: Policy
   /** Writes into the log of the agent. */
-  readonly warn?: (text: string) => void
+  readonly log?: (level: 'info' | 'warn', text: string) => void
+  /**
+   * Whether the API asks programs of this machine for a token. Left out if the agent runs no processes, and then the
+   * policy stays as it is given.
+   */
+  readonly api?: 'open' | 'closed' | undefined
   /** The paths that give away this agent: its data directory, its key, and the socket of its engine. */
   readonly own?: {
     readonly data: string
@@ -32,38 +39,63 @@ export interface NodePolicyInit {
 /** A node has room for eight troubles in its record, and other parts of the agent need some of them. */
 const warningsMax = 3
 
+/** An isolated process could submit a job through that API, or fetch the cluster's key with a join token. */
+const apiIsOpen = 'the API asks programs of this machine for no token (--auth always changes that)'
+
 export class NodePolicy {
-  /** Undefined unless processes are to be isolated. */
-  readonly isolation: Isolation | undefined
+  #isolation: Isolation | undefined
+  /** Nobody has said how processes are to run. */
+  readonly #isAuto: boolean
   readonly #node: string
-  readonly #warn: NodePolicyInit['warn']
+  readonly #log: NodePolicyInit['log']
   readonly #own: readonly string[]
   #policy: Policy
   #trouble: string | undefined
   /** The running tasks that could not start here now, by `taskKey`, each with the reason. */
   readonly #tolerated = new Map<string, string>()
+  /** The running processes that will be isolated from their next start on, by `taskKey`. */
+  readonly #stillPlain = new Set<string>()
 
-  constructor({ node = 'this node', policy = {}, own, warn }: NodePolicyInit = {}) {
+  constructor({ node = 'this node', policy = {}, own, log, api }: NodePolicyInit = {}) {
     this.#node = node
-    this.#warn = warn
+    this.#log = log
     this.#policy = policy
     this.#own = Object.values(own ?? {}).filter((path) => path !== undefined)
-    this.isolation = isIsolating(policy)
-      ? new Isolation(own!.data, own!.key === undefined ? [] : [own!.key])
-      : undefined
+    this.#isAuto = api !== undefined && (policy.processes ?? [usual]).includes(usual)
+    if (this.#isAuto && api === 'open') this.#policy = { ...policy, unisolated: [apiIsOpen] }
+    else if (this.#isAuto || isIsolating(policy))
+      this.#isolation = new Isolation(own!.data, own!.key === undefined ? [] : [own!.key])
+  }
+
+  /** Undefined unless processes are isolated. It is known after `open`. */
+  get isolation(): Isolation | undefined {
+    return this.#isolation
   }
 
   /** Must be called before the node describes itself. */
   async open(): Promise<void> {
     if (this.#policy['host-paths'] !== undefined)
       this.#policy = { ...this.#policy, guarded: await guardedPaths(this.#own) }
-    const obstacle = await this.isolation?.whyNot()
-    if (obstacle === undefined) return
-    // To run them plain instead would be the opposite of what the operator has asked for.
-    this.#policy = { ...this.#policy, processes: [] }
+    if (this.#isolation !== undefined)
+      this.#policy = { ...this.#policy, ...(await this.#tryIsolation(this.#isolation)) }
+    this.#log?.('info', `the policy of this node: ${describePolicy(this.#policy)}`)
+  }
+
+  async #tryIsolation(isolation: Isolation): Promise<Policy> {
+    const obstacle = (await isolation.whyNot())?.slice(0, 500)
+    if (obstacle === undefined) return { processes: ['isolated'] }
+    const needs = 'Isolation needs an agent of root that may mount, and util-linux'
+    // A node that has isolated before does not fall back, or a task could make itself root by filling the disk.
+    if (this.#isAuto && !isolation.hasWorked()) {
+      this.#isolation = undefined
+      const text = `processes cannot be isolated here, so they can read the cluster's key: ${obstacle}. ${needs}`
+      this.#log?.('warn', `${text}; with --processes none this node takes only containers`)
+      return { unisolated: [`this machine cannot do it: ${obstacle}`] }
+    }
     this.#trouble =
-      `processes cannot be isolated here, so none start: ${obstacle}. Isolation needs an agent of root that may ` +
-      'mount, and util-linux; with --processes plain they run without it'
+      `processes cannot be isolated here, so none start: ${obstacle}. ${needs}; ` +
+      'with --processes plain they run without it'
+    return { processes: [] }
   }
 
   /** What the node tells others, so that they send it no job that it would refuse. */
@@ -75,6 +107,16 @@ export class NodePolicy {
   async require(wishes: readonly Wish[], guarded: readonly string[] = []): Promise<void> {
     const refusal = await this.#refusalOf(wishes, guarded)
     if (refusal !== undefined) throw new RuntimeFailure('policy-refused', refusal, true)
+  }
+
+  /** Returns the files of the keys of which one must have signed the image. */
+  keysFor(image: string): string[] {
+    return keysFor(entriesOf(this.#policy, 'image-keys'), image) ?? []
+  }
+
+  describeUnsigned(image: string, why: string): string {
+    const keys = this.keysFor(image).join(' or ')
+    return `policy image-keys: ${this.#node} runs ${image} only if cosign has signed it with the key ${keys}: ${why}`
   }
 
   async #refusalOf(wishes: readonly Wish[], guarded: readonly string[]) {
@@ -104,17 +146,23 @@ export class NodePolicy {
     }
   }
 
-  /** Judges a task that an earlier agent has started. */
-  async adopt(ref: TaskRef, wishes: readonly Wish[]): Promise<void> {
-    const refusal = await this.#refusalOf(wishes, [])
+  /** Judges a task that an earlier agent has started. `willBeIsolated` says that its job names no user. */
+  async adopt(ref: TaskRef, wishes: readonly Wish[], willBeIsolated = false): Promise<void> {
+    const [key, refusal] = [taskKey(ref), await this.#refusalOf(wishes, [])]
     if (refusal === undefined) return
-    this.#tolerated.set(taskKey(ref), refusal)
-    this.#warn?.(`the task ${taskKey(ref)} goes on, but could not start here again: ${refusal}`)
+    // An upgrade alone must not lock people out of their databases, so these may still be entered.
+    if (willBeIsolated && this.#isAuto && isIsolating(this.#policy)) {
+      this.#stillPlain.add(key)
+      return this.#log?.('warn', `the task ${key} goes on without isolation until its next start`)
+    }
+    this.#tolerated.set(key, refusal)
+    this.#log?.('warn', `the task ${key} goes on, but could not start here again: ${refusal}`)
   }
 
   /** The task has ended. */
   forget(ref: TaskRef): void {
     this.#tolerated.delete(taskKey(ref))
+    this.#stillPlain.delete(taskKey(ref))
   }
 
   /** Throws if the task is only tolerated. Whoever entered it would have what the policy forbids. */
@@ -135,7 +183,15 @@ export class NodePolicy {
     })
     const left = groups.slice(warningsMax).flatMap(([, tasks]) => tasks).length
     const more = `${left} more of the running tasks could not start here again, by other rules of the policy`
-    return [this.#trouble ?? [], warnings, left > 0 ? more : []]
+    const plain =
+      `processes are isolated here, except ${this.#stillPlain.size} from before (the log says which); ` +
+      '`starling restart JOB` isolates them'
+    return [
+      this.#trouble ?? [],
+      this.#stillPlain.size > 0 ? plain : [],
+      warnings,
+      left > 0 ? more : [],
+    ]
       .flat()
       .map((text) => text.slice(0, 4096))
   }

@@ -15,6 +15,8 @@ interface Setting {
   readonly fallback: string
   /** The form of an entry of the list, and the same in words. */
   readonly entry?: readonly [RegExp, string]
+  /** The entry for which `all` stands, if that is another one. */
+  readonly whole?: string
   /** A setting with these is one of the words, and no list. */
   readonly words?: { readonly [word: string]: readonly string[] }
 }
@@ -76,6 +78,17 @@ export const policySettings = {
     fallback: all,
     entry: images,
   },
+  'image-keys': {
+    value: 'PATTERN=FILE|none,…',
+    help: 'public keys of cosign that must have signed images; other images do not run',
+    fallback: 'all=none',
+    // A job could get around a pattern with a tag by naming the digest.
+    entry: [
+      /^([\w.*:-]+\/)?[\w.*/-]+=(none|\/.+)$/,
+      'patterns without a tag, each with the absolute path of a key, such as shop/*=/etc/starling/shop.pub',
+    ],
+    whole: 'all=none',
+  },
   'container-users': {
     value: 'UID[-UID],…',
     help: 'users that containers may run as',
@@ -83,15 +96,15 @@ export const policySettings = {
     entry: [/^\d{1,10}(-\d{1,10})?$/, 'numbers or ranges such as 1000-1999'],
   },
   processes: {
-    value: 'plain|isolated|none',
+    value: 'auto|isolated|plain|none',
     help: 'how tasks run that are processes of the machine',
-    fallback: 'plain',
-    words: { plain: ['plain'], isolated: ['isolated'], none: [] },
+    fallback: 'auto: isolated if the API asks for a token and the machine can',
+    words: { auto: [usual], plain: ['plain'], isolated: ['isolated'], none: [] },
   },
   'process-users': {
     value: 'USER,…',
     help: "users that plain processes may run as; `agent` is the agent's own",
-    fallback: all,
+    fallback: 'all, or none on a node that isolates',
     entry: [/^[\w.-]+$/, 'names, numbers or ranges such as 1000-1999'],
   },
 } satisfies { readonly [name in PolicySetting]: Setting }
@@ -119,7 +132,10 @@ export function readPolicy(given: (name: PolicySetting) => Given | undefined): P
   throw invalid(`the lists of the policy may take ${policyLimits.bytes} bytes in all: use patterns`)
 }
 
-function entriesIn({ text, from }: Given, { words, entry }: Setting): readonly string[] {
+function entriesIn(
+  { text, from }: Given,
+  { words, entry, whole = all }: Setting,
+): readonly string[] {
   if (words !== undefined) {
     if (Object.hasOwn(words, text)) return words[text]!
     throw invalid(`${from}: one of ${Object.keys(words).join(', ')} is expected, not ${text}`)
@@ -129,7 +145,8 @@ function entriesIn({ text, from }: Given, { words, entry }: Setting): readonly s
   const wrong = entries.find((each) => each !== all && each !== usual && !form.test(each))
   if (wrong !== undefined)
     throw invalid(`${from}: ${expected}, \`all\` or \`none\` are expected, not ${wrong}`)
-  if (entries.length <= policyLimits.entries) return entries
+  if (entries.length <= policyLimits.entries)
+    return entries.map((each) => (each === all ? whole : each))
   throw invalid(`${from}: a list may have ${policyLimits.entries} entries, and no more`)
 }
 
@@ -148,7 +165,8 @@ export function describePolicy(policy: Policy | undefined): string {
   const set = settings.filter(([name]) => policy[name] !== undefined)
   const flags = set.map(([name]) => `--${name} ${showPolicySetting(policy, name)}`)
   const isPlain = entriesOf(policy, 'processes').includes('plain')
-  const processes = isPlain ? ['processes are not isolated'] : []
+  const why = (policy.unisolated ?? []).map((reason) => `, because ${reason}`).join('')
+  const processes = isPlain ? [`processes are not isolated${why}`] : []
   return [...(flags.length > 0 ? flags : ['the usual one']), ...processes].join('; ')
 }
 

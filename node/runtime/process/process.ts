@@ -39,6 +39,7 @@ import {
   readRecord,
   readRecords,
   type TaskRecord,
+  takesAnyUser,
   taskPaths,
   wishesIn,
 } from '../task-directory.ts'
@@ -235,7 +236,7 @@ class LocalProcesses implements ProcessRuntime {
     await Promise.all(records.map((record) => this.#adopt(record)))
     await this.#sweepGroups()
     for (const { record } of this.#tasks.values())
-      await this.#policy.adopt(record, wishesIn(record))
+      await this.#policy.adopt(record, wishesIn(record), takesAnyUser(record))
     const running = [...this.#tasks.values()].map(({ record }) => ({
       allocation: record.allocation,
       task: record.task,

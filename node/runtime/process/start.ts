@@ -2,6 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { lchown, mkdir, open, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { canBeIsolated } from '../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesFailure } from '../../files/failure.ts'
 import { shareFiles } from '../../files/share.ts'
 import { openWay } from '../../files/way-in.ts'
@@ -34,7 +35,7 @@ export interface StartSettings {
   readonly bootId: string
   readonly cgroups: Cgroups
   readonly spareShell: SpareShell
-  /** Undefined if processes are plain. */
+  /** Undefined if all processes of the node are plain. */
   readonly isolation: Isolation | undefined
 }
 
@@ -79,12 +80,11 @@ function canUseSpare({ spec, env }: TaskStart): boolean {
   return spec.process?.user === undefined && hasRoom && canSet(Object.keys(env))
 }
 
-async function prepare(
-  task: TaskStart,
-  { paths, dataDir, isolation }: StartSettings,
-): Promise<Prepared> {
+async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepared> {
+  const { paths, dataDir } = settings
   const spec = task.spec.process
   if (!spec) throw new RuntimeFailure('not-a-process', `${task.task} is no process`, true)
+  const isolation = canBeIsolated(spec.user) ? settings.isolation : undefined
   const PATH = process.env.PATH ?? defaultPath
   // Another user may have no other way to it than the working directory.
   const payload = spec.user === undefined ? join(paths.work, payloadName) : payloadName
@@ -116,7 +116,8 @@ async function prepare(
   const volumes = mounted.map(({ source }) => source)
   const closed = user && !isolation && (await openWay(dataDir, [paths.work, ...volumes], user))
   if (closed && volumes.length > 0) throw unreachable(spec.user!, closed)
-  if (user) for (const volume of volumes) await handOver(volume, user)
+  const owner = ownerOfVolumes(user, settings)
+  if (owner) for (const volume of volumes) await handOver(volume, owner)
   for (const { path, place } of (await task.files) ?? [])
     await shareFiles(path, { directory: paths.work, place }, user).catch(refuseFiles)
   const links = (await task.links) ?? []
@@ -129,6 +130,15 @@ async function prepare(
   const secretFiles = links.map(({ source }) => source)
   const mounts = await isolation?.prepare(user!, { paths, volumes, secretFiles, resolverFile })
   return { command, env, directory, user, resolverFile, mounts }
+}
+
+/**
+ * Root can use any volume, and leaves it to the isolated tasks beside it. Where there are none it takes the volume
+ * back, so that what it writes is handed over with the rest if the node isolates again.
+ */
+function ownerOfVolumes(user: User | undefined, { isolation }: StartSettings): User | undefined {
+  if ((user?.uid ?? process.getuid!()) !== 0) return user
+  return isolation ? undefined : { uid: 0, gid: 0 }
 }
 
 async function prepareFiles(

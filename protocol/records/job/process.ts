@@ -16,9 +16,10 @@ export const processSchema = part({
     '/srv/web',
   ),
   user: described(
-    'The user of the node as whom the program runs. If it is left out, it is the user of the agent. ' +
-      '`unprivileged` is `nobody` where that would be root, for programs that refuse to run as root. A node with ' +
-      '`--processes isolated` gives each folder a user of its own, and takes no other name here.',
+    'The user of the node as whom the program runs. A node that isolates processes, as an installed one does, gives ' +
+      'each folder a user of its own, and takes only the names of its `--process-users` here. On other nodes the ' +
+      'default is the user of the agent. `unprivileged` is for programs that refuse to run as root: it is the user ' +
+      'of the folder, or `nobody` in place of root.',
     optional(text({ min: 1, max: 64 })),
     'www-data',
   ),

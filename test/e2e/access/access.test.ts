@@ -63,6 +63,14 @@ access('only health, the schema of jobs and the login need no token', () => {
   assert.equal(others.sort(), ['GET /healthz', 'GET /readyz', 'GET /v1/job-schema.json'])
 })
 
+access('agents that ask for tokens isolate processes without being told to', async () => {
+  const { items } = (await teams.must('GET /v1/nodes')).json
+  for (const { policy } of items)
+    if (/^this machine cannot/.test(policy.unisolated))
+      console.info(`skipped: ${policy.unisolated}`)
+    else assert.equal(policy, { processes: ['isolated'] })
+})
+
 access('a team does its own work, through both agents', async () => {
   const { shop, plain, reader } = tokens
   const labels = { app: 'idle' }

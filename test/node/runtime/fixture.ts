@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { NodePolicy } from '../../../node/runtime/policy/node-policy.ts'
+import { NodePolicy, type NodePolicyInit } from '../../../node/runtime/policy/node-policy.ts'
 import { createProcessRuntime, type ProcessRuntime } from '../../../node/runtime/process/process.ts'
 import type {
   LogLine,
@@ -86,6 +86,8 @@ export interface TestProcesses {
   readonly told: Told[]
   /** A new agent on the same folder. */
   reopen(): Promise<ProcessRuntime>
+  /** The same with another policy, which is opened as an agent does it. */
+  reopenWith(init: NodePolicyInit): Promise<NodePolicy>
   clean(): Promise<void>
 }
 
@@ -102,10 +104,11 @@ export function testProcesses(
   const dataDir = mkdtempSync(join(tmpdir(), 'starling-process-'))
   const nodeId = `t${process.pid}${beds++}`
   const told: Told[] = []
-  const open = (): ProcessRuntime =>
+  const policyOf = (init: NodePolicyInit) => new NodePolicy({ ...init, own: { data: dataDir } })
+  const open = (policy = policyOf({ policy: options.policy ?? {} })): ProcessRuntime =>
     createProcessRuntime({
       ...options,
-      policy: new NodePolicy({ policy: options.policy ?? {}, own: { data: dataDir } }),
+      policy,
       dataDir,
       nodeId,
       onExit: (ref, exit) => told.push({ ref, exit }),
@@ -118,6 +121,14 @@ export function testProcesses(
       await bed.runtime.close()
       bed.runtime = open()
       return bed.runtime
+    },
+    async reopenWith(init: NodePolicyInit) {
+      await bed.runtime.close()
+      const policy = policyOf(init)
+      await policy.open()
+      bed.runtime = open(policy)
+      await bed.runtime.observe()
+      return policy
     },
     async clean() {
       for (const { allocation } of await bed.runtime.observe()) await bed.runtime.remove(allocation)

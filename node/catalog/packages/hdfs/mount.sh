@@ -7,7 +7,6 @@ fail() { echo "$*" >&2; exit 1; }
 mounted() { findmnt --noheadings --output SOURCE --mountpoint "$MOUNT" | tail -n 1; }
 isUp() { [ "$(mounted)" = "$DEVICE" ] && stat "$MOUNT" > /dev/null 2>&1; }
 
-[ "$(id -u)" = 0 ] || fail 'only agents that are root can mount HDFS: take the option back, by --upgrade --set mount='
 [ -e /dev/fuse ] || fail 'this machine has no /dev/fuse: run `modprobe fuse` on it'
 
 # A task may have mounts of its own, which nobody else would see. So this goes on with those of the agent that began it.

@@ -228,7 +228,7 @@ jobs:
           # Connections to the address of a service end when a machine dies. rclone itself would wait for 15 minutes.
           - { path: name, text: "{starling.service.{package.base}}", onChange: nothing }
           - { path: start.sh, text: "{package.mounting}" }
-        process: { command: [sh, start.sh] }
+        process: { user: root, command: [sh, start.sh] }
         env: { MOUNT: "{package.mount}", DEVICE: "hdfs:{package.name}" }
         resources: { cpu: 100, memory: 256 }
         checks:

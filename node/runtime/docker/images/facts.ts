@@ -2,10 +2,7 @@
 import type Docker from 'dockerode'
 import type { ImageFacts } from '../../runtime.ts'
 import { connectDocker, inspectImage } from '../engine/engine.ts'
-import { withTag } from './name.ts'
-
-/** The name becomes a part of the path of a request, and must not lead to another one. */
-const imageName = /^(?!.*\.\.)\w[\w.:/@-]*$/
+import { imageName, withTag } from './name.ts'
 
 /** Resolves with undefined if the engine does not have the image. */
 export async function factsOf(docker: Docker, name: string): Promise<ImageFacts | undefined> {

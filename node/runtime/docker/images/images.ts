@@ -14,7 +14,7 @@ import { ask, inspectImage } from '../engine/engine.ts'
 import { BroughtImages } from './brought.ts'
 import { factsOf } from './facts.ts'
 import { idleProgram } from './idle-program.ts'
-import { type Login, storedLogin } from './login.ts'
+import { givenLogin, type Login, storedLogin } from './login.ts'
 import { nameOfFile, withTag } from './name.ts'
 import { requireNameless } from './nameless.ts'
 import { Pull } from './pull.ts'
@@ -32,19 +32,21 @@ interface SharedPull {
 
 export class Images {
   readonly brought: BroughtImages
+  /** Where notes about images are kept for the next agent. */
+  readonly dataDir: string | undefined
   readonly #docker: Docker
   /** One after the other, since two files can have an image of the same name. */
   #loading: Promise<unknown> = Promise.resolve()
   readonly #pulling = new Map<string, SharedPull>()
 
-  /** `file` lists the images that were brought. */
-  constructor(docker: Docker, file: string | undefined) {
+  constructor(docker: Docker, dataDir: string | undefined) {
+    this.dataDir = dataDir
     this.#docker = docker
-    this.brought = new BroughtImages(docker, file)
+    this.brought = new BroughtImages(docker, dataDir && `${dataDir}/images.json`)
   }
 
-  pull(task: TaskStart): Promise<void> {
-    const { jobs, done } = this.#share(withTag(task.spec.docker!.image), loginOf(task), task.logins)
+  pull(task: TaskStart, image = task.spec.docker!.image): Promise<void> {
+    const { jobs, done } = this.#share(withTag(image), givenLogin(task), task.logins)
     jobs.add(task.job)
     return done
   }
@@ -118,15 +120,5 @@ export class Images {
 
   close(): void {
     for (const { pull } of this.#pulling.values()) pull.cancel('the agent has stopped')
-  }
-}
-
-function loginOf({ spec, registryPassword }: TaskStart): Login | undefined {
-  const { user, password } = spec.docker?.credentials ?? {}
-  if (password === undefined) return undefined
-  return {
-    // A secret that comes from a file or from `echo` ends with a newline.
-    auth: { username: user, password: registryPassword?.replace(/\r?\n$/, '') },
-    advice: `check the name, the user ${user} and the secret ${password.secret}`,
   }
 }

@@ -8,6 +8,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type Docker from 'dockerode'
 import { withoutOurFiles } from '../../clean-start.ts'
+import type { TaskStart } from '../../runtime.ts'
 import { ask } from '../engine/engine.ts'
 import { registryOf } from './name.ts'
 
@@ -27,6 +28,17 @@ interface Config {
 const helperTimeoutMs = 30_000
 const howToLogIn =
   'write docker.credentials in the task, or run `docker login` as the user of the agent'
+
+/** Returns the login that the job has in `docker.credentials`. */
+export function givenLogin({ spec, registryPassword }: TaskStart): Login | undefined {
+  const { user, password } = spec.docker?.credentials ?? {}
+  if (password === undefined) return undefined
+  return {
+    // A secret that comes from a file or from `echo` ends with a newline.
+    auth: { username: user, password: registryPassword?.replace(/\r?\n$/, '') },
+    advice: `check the name, the user ${user} and the secret ${password.secret}`,
+  }
+}
 
 /**
  * `given` are such files that the task has brought, which come first. Never rejects, since a public image can be pulled

@@ -11,6 +11,7 @@ import {
   usualPolicy,
 } from '../../../records/policy.ts'
 import { matchesGlob } from './glob.ts'
+import { keysFor } from './image-keys.ts'
 import { matchesImage, pushed } from './images.ts'
 import { exposedBy, mayMount, mayUseDevice, type PathWish, readOnlyMark } from './paths.ts'
 
@@ -27,6 +28,8 @@ export type RuleName =
   | 'log-driver'
   | 'image'
   | 'unpinned-image'
+  | 'image-key'
+  | 'unverified-image'
   | 'container-user'
   | 'process'
   | 'plain-process'
@@ -129,6 +132,24 @@ const rules: { readonly [name in RuleName]: Rule } = {
     allows: isListedImage,
     say: ({ value }) => `the image ${value} without a digest`,
   },
+  'image-key': {
+    setting: 'image-keys',
+    allows: (entries, { value }) => keysFor(entries, value) !== undefined,
+    say: ({ value }) =>
+      value === pushed
+        ? 'images that were pushed, which have no signature'
+        : `the image ${value}, for which it has no key`,
+    remedy: ({ value }) =>
+      value === pushed
+        ? `with ${pushed}=none as its first entry`
+        : 'with PATTERN=FILE for it, or PATTERN=none if it needs no signature',
+  },
+  'unverified-image': {
+    setting: 'image-keys',
+    allows: (entries, { value }) => keysFor(entries, value)?.length === 0,
+    say: ({ value }) => `the image ${value} before it has verified its signature`,
+    remedy: () => 'with a key that has signed it',
+  },
   'container-user': {
     setting: 'container-users',
     // An image can give any name to root, so only numbers count.
@@ -147,15 +168,17 @@ const rules: { readonly [name in RuleName]: Rule } = {
   },
   'plain-process': {
     setting: 'processes',
-    allows: (entries) => entries.includes('plain'),
+    allows: (entries, wish, policy) =>
+      entries.includes('plain') || (isIsolating(policy) && isUser(namedUsers(policy), wish)),
     say: ({ value }) => `a process that is not isolated, with ${userInWords(value)}`,
-    remedy: () => 'plain',
+    remedy: ({ value }, policy) => {
+      const users = [...namedUsers(policy), value.replace(':', ',')].join(',')
+      return isIsolating(policy) ? `plain, or --process-users ${users}` : 'plain'
+    },
   },
   'process-user': {
     setting: 'process-users',
-    allows: (entries, { value }, policy) =>
-      isIsolating(policy) ||
-      value.split(':').every((part) => entries.includes(part) || isInRange(entries, part)),
+    allows: (entries, wish, policy) => isIsolating(policy) || isUser(entries, wish),
     say: ({ value }) => `a process with ${userInWords(value)}`,
     remedy: ({ value }, policy) => listWith(policy, 'process-users', value.replace(':', ',')),
   },
@@ -163,6 +186,16 @@ const rules: { readonly [name in RuleName]: Rule } = {
 
 export function isIsolating(policy: Policy): boolean {
   return entriesOf(policy, 'processes').includes('isolated')
+}
+
+/** On a node that isolates, jobs may ask only for the users that its operator has written down. */
+function namedUsers(policy: Policy): readonly string[] {
+  return policy['process-users'] ?? []
+}
+
+function isUser(entries: readonly string[], { value }: Wish): boolean {
+  const isAllowed = (part: string) => entries.includes(part) || isInRange(entries, part)
+  return entries.includes(all) || value.split(':').every(isAllowed)
 }
 
 function userInWords(user: string): string {

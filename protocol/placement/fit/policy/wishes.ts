@@ -31,10 +31,13 @@ export function wishesOfTask({ docker, process }: TaskSpec): Wish[] {
 }
 
 /** An isolated process has the user of its folder, so only a plain one can have another. */
+export function canBeIsolated(user: string | undefined): boolean {
+  return user === undefined || user === 'unprivileged'
+}
+
 function wishesOfProcess(user: string | undefined): Wish[] {
-  const isAnyUser = user === undefined || user === 'unprivileged'
   return [
-    { rule: isAnyUser ? 'process' : 'plain-process', value: user ?? agentUser },
+    { rule: canBeIsolated(user) ? 'process' : 'plain-process', value: user ?? agentUser },
     { rule: 'process-user', value: user ?? agentUser },
   ]
 }
@@ -62,6 +65,7 @@ export function wishesOfContainer(docker: Reach): Wish[] {
     ...each('host-path', pathsOfLogs(docker)),
     ...each('image', [image]),
     ...each('unpinned-image', isPinned(image) ? [] : [image]),
+    ...each('image-key', [image]),
     // Only the node learns the user of the image.
     ...each('container-user', docker.user === undefined ? [] : [docker.user]),
   ]
