@@ -101,11 +101,12 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, parts.keyring)
-  const doors = [kubernetesDoor(backend, onError)]
+  const { serve, admitAccounts } = kubernetesDoor(backend, onError)
+  const doors = [serve]
   const onListening = (url: string) => noteToken(settings, localToken, url, logger)
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = { audit, tls: settings.tls, certificate }
+  const access = { audit, tls: settings.tls, certificate, admitAccounts }
   const { begun } = parts
   return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
 }
@@ -128,6 +129,9 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
     version,
     tokens: localToken === undefined ? undefined : parts.keyring.keys.map(apiToken),
     localToken,
+    get keys() {
+      return parts.keyring.keys
+    },
     jobOfTask: (token) => parts.taskAccess.jobOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,

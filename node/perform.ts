@@ -64,7 +64,7 @@ export interface World {
   readonly node: { readonly name: string; readonly host: string }
   readonly secrets: Pick<Secrets, 'variablesOf' | 'loginOf'>
   /** Its variables let a task ask the API about the cluster. */
-  readonly taskAccess: Pick<TaskAccess, 'variablesOf'>
+  readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
   servicesNear(job: JobId): ServicePlaces
   slotAddress(job: JobId, slot: number): string | undefined
@@ -269,11 +269,12 @@ export class Performer {
     const placed = this.#world.taskFiles.complete(this.#placed(effect))
     const start = taskStart(placed)
     const access = this.#world.taskAccess.variablesOf(start)
+    const cluster = this.#world.taskAccess.clusterVariablesOf(start)
     const secrets = this.#world.secrets.variablesOf(effect.task, placed.documents)
     const login = this.#world.secrets.loginOf(effect.task)
     const services = serviceVariables(this.#world.servicesNear(start.job))
     const bundles = variablesFrom(effect.task.docker?.envFrom ?? [], placed.bundles ?? {})
-    const whole = withVariables(start, { services, access, bundles, secrets })
+    const whole = withVariables(start, { services, access, cluster, bundles, secrets })
     const directories = this.#world.taskFiles.mountsOf(placed)
     const logins = this.#world.taskFiles.loginsOf(placed)
     // The runtime has to hear of the start at once, because a stop may follow.

@@ -8,6 +8,7 @@ import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryInstall } from './trials/install/trial.ts'
 import { tryJoin } from './trials/join/trial.ts'
+import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
@@ -31,6 +32,7 @@ const trials = {
   together: tryTogether,
   pods: tryPods,
   kubectl: tryKubectl,
+  rbac: tryRbac,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -64,6 +66,8 @@ pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, pro
   on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
 kubectl: a real kubectl works with five agents and a Docker engine, and goes on when its agent is killed. It needs
   root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
+rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
+  kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

@@ -4,15 +4,19 @@ import { invariant } from '../../protocol/base/invariant.ts'
 import { type AccessRole, accessRoles, type Grant } from '../../protocol/records/access-token.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { RequestProblem } from '../http/problem.ts'
+import type { AccountClaims } from '../identity/account-token.ts'
 
 export interface Caller extends Grant {
   /**
    * `owner`: whoever has the cluster's token or the local one, or needs none. `token`: an access token. `agent`:
-   * another agent, which asks for itself or for a client whose grant it names.
+   * another agent, which asks for itself or for a client whose grant it names. `account`: a service account of
+   * Kubernetes.
    */
-  readonly kind: 'owner' | 'token' | 'task' | 'agent'
-  /** The id of the access token, or that of the task's allocation. */
+  readonly kind: 'owner' | 'token' | 'task' | 'agent' | 'account'
+  /** The id of the access token, or that of the task's allocation. An account has that of its maker, or its own name. */
   readonly id?: string
+  /** What the token of an account says. */
+  readonly claims?: AccountClaims
 }
 
 /** The grant that allows everything. */
@@ -45,6 +49,20 @@ export function hasRole({ role }: Pick<Grant, 'role'>, needed: AccessRole): bool
 /** Whether there is a job that the caller may not submit, whatever its role. */
 export function isConfined({ folders, hostAccess }: Grant): boolean {
   return folders !== null || !hostAccess
+}
+
+export function isAlmighty(grant: Grant): boolean {
+  return grant.role === 'admin' && !isConfined(grant)
+}
+
+/** Kubernetes keeps the names that begin with `system:` for its own users and groups, such as service accounts. */
+export function isReserved(subject: string): boolean {
+  return subject.startsWith('system:')
+}
+
+/** Returns only the fields of a grant. */
+export function grantOf({ name, role, folders, hostAccess, user, groups }: Grant): Grant {
+  return { name, role, folders, hostAccess, ...(user && { user }), ...(groups && { groups }) }
 }
 
 /** `name` is that of a job, a secret, a variable or a service. `shop/` stands for the folder itself. */

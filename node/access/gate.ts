@@ -10,28 +10,38 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { check } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { grantSchema } from '../../protocol/records/access-token.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { accessLimits } from '../base/limits.ts'
 import { forwardedHeader, isProxied } from '../base/proxied.ts'
 import { writeForTask } from '../http/answer-for-task.ts'
 import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '../http/auth.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { wantsUpgrade } from '../http/upgrade.ts'
-import { findAccessToken, isMeantAsAccessToken } from './access-tokens.ts'
+import { accountsOf } from '../identity/account-bundle.ts'
+import { claimsIn } from '../identity/account-token.ts'
+import { isMeantAsAccessToken } from './access-tokens.ts'
 import type { AuditLog } from './audit-log.ts'
 import {
   type Caller,
   callerOf,
   everything,
   grantHeader,
+  isAlmighty,
   requireRole,
   requireWholeCluster,
   setCaller,
 } from './caller.ts'
-import { identify, isMeantToLimit, type TokenSources, unauthorized } from './identify.ts'
+import {
+  identify,
+  isMeantToLimit,
+  isStillValid,
+  type TokenSources,
+  unauthorized,
+} from './identify.ts'
 import { allRights, type Need } from './needs.ts'
 import { OpenRequests } from './open-requests.ts'
 import { Buckets, Guesses } from './rates.ts'
-import { type Asked, namesOf, requireSubject } from './subjects.ts'
+import { type Asked, jobOf, namesOf, requireSubject } from './subjects.ts'
 
 /** What a route says of who may use it. */
 export interface Access {
@@ -48,7 +58,9 @@ export interface Access {
 
 export interface GateOptions {
   readonly audit?: Pick<AuditLog, 'add'> | undefined
-  /** From another machine, `auto` demands TLS of access tokens, and `required` demands it of all but tasks. */
+  /** Rejects unless the caller may act as the service accounts of this job. */
+  readonly admitAccounts?: ((caller: Caller, job: JobSpec) => Promise<void>) | undefined
+  /** From another machine, `auto` demands TLS of all but owners and tasks, and `required` also of owners. */
   readonly tls?: 'auto' | 'required' | 'optional' | undefined
 }
 
@@ -80,7 +92,7 @@ export class Gate {
   constructor(sources: Sources, options: GateOptions = {}) {
     this.#sources = sources
     this.#options = options
-    this.#open = new OpenRequests((id) => findAccessToken(sources.view(), id)?.state === 'valid')
+    this.#open = new OpenRequests((caller) => isStillValid(caller, sources))
   }
 
   /** The cluster's network has authenticated the other agent, which has checked and noted its own client. */
@@ -110,13 +122,17 @@ export class Gate {
     if (subject === 'cluster') requireWholeCluster(caller)
   }
 
-  /** Decides by what the request is about, once its body is read. Throws a problem. */
-  admitSubject(request: FastifyRequest): void {
+  /** Decides by what the request is about, once its body is read. Rejects with a problem. */
+  async admitSubject(request: FastifyRequest): Promise<void> {
     const { open, need, isAudited } = request.routeOptions.config as Access
     if (open || need === undefined) return
     const [asked, view] = [request as Asked, this.#sources.view()]
     if (isAudited) noteSubjects(request, namesOf(need.subject, asked, view))
-    requireSubject(callerOf(request), need.subject, asked, view)
+    const caller = callerOf(request)
+    requireSubject(caller, need.subject, asked, view)
+    const job = isAlmighty(caller) ? undefined : jobOf(need.subject, asked, view)
+    if (job !== undefined && accountsOf(job.id, job.tasks).length > 0)
+      await this.#options.admitAccounts?.(caller, job)
   }
 
   close(): void {
@@ -165,19 +181,20 @@ export class Gate {
 
   /** All tasks of a node share one address, and so do root and the other users of its machine. */
   #isNeverLockedOut(token: string): boolean {
-    const { localToken } = this.#sources
+    const { localToken, keys = [] } = this.#sources
     const isLocal = localToken !== undefined && isSameToken(token, localToken)
-    return isLocal || this.#sources.jobOfTask(token) !== undefined
+    return isLocal || (claimsIn(token, keys) ?? this.#sources.jobOfTask(token)) !== undefined
   }
 
-  #limit({ kind, id }: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {
+  #limit(caller: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {
+    const { kind, id } = caller
     // Routes tell another agent more than they tell a client.
     delete request.raw.headers[forwardedHeader]
     const now = performance.now()
     if (!this.#requests.take(id!, now)) throw tooOften('requests', accessLimits.requests)
     if (isAudited && !this.#entries.take(id!, now))
       throw tooOften('writes', accessLimits.auditedRequests)
-    if (kind === 'token') this.#open.add(id!, reply.raw)
+    if (kind !== 'task') this.#open.add(caller, reply.raw)
   }
 
   /** A read that is refused is noted, too, as far as the rate for writes allows. */
@@ -201,7 +218,8 @@ export class Gate {
 
   #requireTls({ kind }: Pick<Caller, 'kind'>, socket: Socket): void {
     const { tls = 'auto' } = this.#options
-    const isAskedFor = tls === 'required' ? kind !== 'task' : tls === 'auto' && kind === 'token'
+    const isAskedFor =
+      kind !== 'task' && (tls === 'required' || (tls === 'auto' && kind !== 'owner'))
     if (!isAskedFor || 'encrypted' in socket || isFromThisMachine(socket)) return
     throw new RequestProblem(
       'forbidden',

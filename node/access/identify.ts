@@ -1,21 +1,30 @@
 /** Finds out whose token a request has. */
 import type { JobId } from '../../protocol/base/id.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isEnded } from '../../protocol/records/allocation.ts'
 import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { isSameToken } from '../http/auth.ts'
 import { RequestProblem } from '../http/problem.ts'
+import {
+  type AccountClaims,
+  claimsIn,
+  isMeantAsAccountToken,
+  userOfAccount,
+} from '../identity/account-token.ts'
 import { taskNamedBy } from '../identity/task-token.ts'
 import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
-import { type Caller, everything } from './caller.ts'
+import { type Caller, everything, grantOf } from './caller.ts'
 
 export interface TokenSources {
   /** The tokens of the cluster's keys. Undefined if programs of this machine need no token. */
   readonly tokens: readonly string[] | undefined
   /** See local-token.ts. */
   readonly localToken?: string | undefined
+  /** The keys of the cluster, first the one in use. They sign the tokens of service accounts. */
+  readonly keys?: readonly Uint8Array[]
   /** Returns the job of the task that has this token, or undefined if no such task runs. */
   jobOfTask(token: string): JobId | undefined
-  view(): Pick<ClusterView, 'record' | 'time'>
+  view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
 }
 
 /** Returns undefined for a token that nobody has. Throws a problem for one that was right and has ended. */
@@ -24,6 +33,7 @@ export function identify(token: string, sources: TokenSources): Caller | undefin
     return { kind: 'owner', name: 'local token', ...everything }
   if (sources.tokens?.some((each) => isSameToken(token, each)))
     return { kind: 'owner', name: 'cluster token', ...everything }
+  if (isMeantAsAccountToken(token)) return accountOf(token, sources)
   return isMeantAsAccessToken(token) ? holderOf(token, sources) : taskOf(token, sources)
 }
 
@@ -32,20 +42,58 @@ export function identify(token: string, sources: TokenSources): Caller | undefin
  * little must not allow everything once it has ended.
  */
 export function isMeantToLimit(token: string): boolean {
-  return isMeantAsAccessToken(token) || taskNamedBy(token) !== undefined
+  return (
+    isMeantAsAccessToken(token) || isMeantAsAccountToken(token) || taskNamedBy(token) !== undefined
+  )
 }
 
 function holderOf(token: string, sources: TokenSources): Caller | undefined {
-  const view = sources.view()
-  // The time is 0 until the agent has read its journal, and no token would have expired by then.
-  if (view.time() === 0) throw new RequestProblem('not-ready', 'the agent is starting')
+  const view = startedView(sources)
   const id = idIn(token)
   const known = id === undefined ? undefined : findAccessToken(view, id)
   if (known === undefined || !isSameToken(digestOf(token), known.digest)) return undefined
-  const { name, role, folders, hostAccess, state } = known
-  if (state === 'valid') return { kind: 'token', id: known.id, name, role, folders, hostAccess }
+  const { state } = known
+  if (state === 'valid') return { kind: 'token', id: known.id, ...grantOf(known) }
   const ending = state === 'revoked' ? 'was revoked' : 'has expired'
   throw unauthorized(`the token ${id} ${ending}; an admin can make another with \`starling token\``)
+}
+
+/** The time is 0 until the agent has read its journal, and no token would have expired by then. */
+function startedView(sources: TokenSources): ReturnType<TokenSources['view']> {
+  const view = sources.view()
+  if (view.time() === 0) throw new RequestProblem('not-ready', 'the agent is starting')
+  return view
+}
+
+/** An account has no role, and never reaches a node. */
+function accountOf(token: string, sources: TokenSources): Caller | undefined {
+  const claims = claimsIn(token, sources.keys ?? [])
+  if (claims === undefined) return undefined
+  const user = userOfAccount(claims)
+  const ending = endingOf(claims, startedView(sources))
+  if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
+  const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
+  const id = claims.parent ?? claims.allocation ?? user
+  return { ...grant, kind: 'account', id, folders: claims.folders ?? null, claims }
+}
+
+function endingOf(
+  claims: AccountClaims,
+  view: ReturnType<TokenSources['view']>,
+): string | undefined {
+  const { expiresAt = Infinity, parent, allocation } = claims
+  if (view.time() >= expiresAt) return 'has expired; `kubectl create token` makes another'
+  if (parent !== undefined && findAccessToken(view, parent)?.state !== 'valid')
+    return `has ended with the token ${parent}, with which it was made`
+  const state =
+    allocation === undefined ? 'running' : (view.allocation(allocation)?.state ?? 'lost')
+  return state === 'lost' || isEnded(state) ? 'has ended with its pod' : undefined
+}
+
+/** Whether the token with which the caller has got in has not ended since. */
+export function isStillValid({ id, claims }: Caller, sources: TokenSources): boolean {
+  if (claims !== undefined) return endingOf(claims, sources.view()) === undefined
+  return findAccessToken(sources.view(), id!)?.state === 'valid'
 }
 
 /** A task sees the folder of its job. Only a token for the whole cluster can submit a job that is in no folder. */

@@ -9,6 +9,7 @@ import type { Grant } from '../../protocol/records/access-token.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../protocol/records/job/mount.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { covers, foldersText, forbidden, requireCovered } from './caller.ts'
@@ -90,17 +91,34 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
   throw new RequestProblem('forbidden', detail, { issues })
 }
 
-/** A shell in an instance that reaches its node reaches it as well, whoever has submitted the job. */
-export function requireEntryAllowed(
-  grant: Grant,
-  view: Pick<ClusterView, 'job' | 'history'>,
-  { body, isCurrent }: AllocationView,
-): void {
-  if (grant.hostAccess) return
+/** A binding of Kubernetes is for one namespace, whichever folders the token has. Throws a problem. */
+export function requireOwnFolder(spec: JobSpec): void {
+  const foreign = namedBy(spec).find(({ name }) => folderOf(name) !== folderOf(spec.id))
+  if (foreign === undefined) return
+  const detail = `the job may not name ${foreign.what}, which is not in the namespace of the binding`
+  throw new RequestProblem('forbidden', detail)
+}
+
+type Versions = Pick<ClusterView, 'job' | 'history'>
+
+/** Returns the version of the job that the instance runs, or undefined if that is no longer kept. */
+export function specOf(view: Versions, { body, isCurrent }: AllocationView): JobSpec | undefined {
+  if (isCurrent) return view.job(body.job)?.activeSpec
   const written = view
     .history(body.job)
     .find(({ field, version, value }) => field === 'spec' && version === body.version && value)
-  const spec = isCurrent ? view.job(body.job)?.activeSpec : (written?.value as JobSpec | undefined)
+  return written?.value as JobSpec | undefined
+}
+
+/** A shell in an instance that reaches its node reaches it as well, whoever has submitted the job. */
+export function requireEntryAllowed(
+  grant: Grant,
+  view: Versions,
+  allocation: AllocationView,
+): void {
+  if (grant.hostAccess) return
+  const spec = specOf(view, allocation)
   if (spec !== undefined && hostFieldsOf(spec).length === 0) return
-  throw forbidden(`${body.id} may reach its node, so this needs a token with --host-access`)
+  const { id } = allocation.body
+  throw forbidden(`${id} may reach its node, so this needs a token with --host-access`)
 }

@@ -33,11 +33,11 @@ export interface Need {
 }
 
 const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: string[] } } = {
+  none: { shared: ['GET /v1/cluster/access', 'GET /v1/whoami'] },
   read: {
     shared: [
       'GET /openapi.json',
       'GET /v1/cluster',
-      'GET /v1/cluster/access',
       'GET /v1/cluster/agents',
       'GET /v1/nodes',
       'GET /v1/nodes/:id',
@@ -46,7 +46,6 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/nodes/http_sd',
       'GET /v1/packages',
       'GET /v1/settings',
-      'GET /v1/whoami',
     ],
     own: [
       'GET /metrics',
@@ -167,6 +166,6 @@ export function needOf(method: string, path: string): Need | undefined {
 
 /** The audit log also has the reads that hand out data: shells, files, volumes, and the whole state. */
 export function isAudited(method: string, path: string, { role }: Need): boolean {
-  if (role === 'read') return false
+  if (role === 'none' || role === 'read') return false
   return method !== 'GET' || role === 'operate' || /^\/v1\/(backup|snapshot)$/.test(path)
 }

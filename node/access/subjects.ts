@@ -3,9 +3,10 @@ import { check } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { isConfined, requireCovered } from './caller.ts'
-import { nameOfEngineVolume, requireEntryAllowed, requireJobAllowed } from './job-reach.ts'
+import { nameOfEngineVolume, requireEntryAllowed, requireJobAllowed, specOf } from './job-reach.ts'
 import type { Subject } from './needs.ts'
 
 export interface Asked {
@@ -55,8 +56,22 @@ function absent(subject: Subject, { params }: Asked): RequestProblem {
   return new RequestProblem('not-found', `no ${kind} ${params.id}`)
 }
 
-function requireSpec(grant: Grant, { params: { id }, body }: Asked): void {
-  const checked = check(submittedJobSchema, { ...(id !== undefined && { id }), ...fieldsOf(body) })
+/** Returns the job that the request submits or enters. */
+export function jobOf(subject: Subject, asked: Asked, view: ClusterView): JobSpec | undefined {
+  if (subject === 'spec') {
+    const checked = checkSpec(asked)
+    return checked.ok ? checked.value : undefined
+  }
+  const entered = subject === 'inside' ? view.allocation(asked.params.id!) : undefined
+  return entered && (specOf(view, entered) ?? view.job(entered.body.job)?.spec)
+}
+
+function checkSpec({ params: { id }, body }: Asked) {
+  return check(submittedJobSchema, { ...(id !== undefined && { id }), ...fieldsOf(body) })
+}
+
+function requireSpec(grant: Grant, asked: Asked): void {
+  const checked = checkSpec(asked)
   if (!checked.ok)
     throw new RequestProblem('invalid', 'the job is not valid', { issues: checked.issues })
   requireJobAllowed(grant, checked.value)

@@ -7,6 +7,7 @@ import type { JobId } from '../../protocol/base/id.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
+import { accountsOf } from '../identity/account-bundle.ts'
 import { taskNamedBy, taskToken } from '../identity/task-token.ts'
 import type { TaskStart } from '../runtime/runtime.ts'
 import { tokenVariable } from '../runtime/secret-variables.ts'
@@ -33,6 +34,15 @@ export class TaskAccess {
     const url = this.#urlFor(task)
     if (url === undefined) return {}
     return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.keys[0]!, task) }
+  }
+
+  /** Where clients of Kubernetes look for its API. Only a task with a service account is told. */
+  clusterVariablesOf(task: TaskStart): { readonly [variable: string]: string } {
+    const url = accountsOf(task.job, [task.spec]).length > 0 ? this.#urlFor(task) : undefined
+    if (url === undefined) return {}
+    const port = new URL(url).port || '443'
+    const ports = { KUBERNETES_SERVICE_PORT: port, KUBERNETES_SERVICE_PORT_HTTPS: port }
+    return { KUBERNETES_SERVICE_HOST: hostIn(url), ...ports }
   }
 
   /** Returns the job of the task that has this token, or undefined if there is none or it has ended. */

@@ -123,10 +123,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
     else gate.admit(request, reply)
     done()
   })
-  app.addHook('preHandler', (request, _reply, done) => {
-    gate.admitSubject(request)
-    done()
-  })
+  app.addHook('preHandler', (request) => gate.admitSubject(request))
   app.addHook('onRequest', (request, reply, done) => {
     if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
     done()

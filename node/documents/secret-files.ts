@@ -87,7 +87,7 @@ export class SecretFiles {
   async note(ref: TaskRef, digests: Digests): Promise<void> {
     const own = this.#directoryOf(ref)
     this.#noted.set(own, digests)
-    if (!this.#isInMemory()) return
+    if (!this.isInMemory()) return
     this.#makeRoot()
     await mkdir(own, { recursive: true, mode: 0o711 })
     await writeFile(join(own, 'digests'), JSON.stringify(digests), { mode: 0o600 })
@@ -125,11 +125,10 @@ export class SecretFiles {
   }
 
   #requireMemory(): void {
-    if (!this.#isInMemory())
-      throw new RuntimeFailure('memory-missing', noMemory(this.#memory), true)
+    if (!this.isInMemory()) throw new RuntimeFailure('memory-missing', noMemory(this.#memory), true)
   }
 
-  #isInMemory(): boolean {
+  isInMemory(): boolean {
     try {
       return statfsSync(this.#memory).type === tmpfs
     } catch {

@@ -13,8 +13,14 @@ import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { variableNotSet } from '../../protocol/placement/job/documents.ts'
 import { type FileSpec, followsChanges } from '../../protocol/records/job/file.ts'
-import { bundlesOf, hasLiveDirectories, mountedTexts } from '../../protocol/records/job/mount.ts'
+import {
+  bundlesOf,
+  type DirectorySpec,
+  hasLiveDirectories,
+  mountedTexts,
+} from '../../protocol/records/job/mount.ts'
 import { documentsIn, type OwnValues } from '../../protocol/records/job/placeholder.ts'
+import { accountIn } from '../identity/account-bundle.ts'
 import { type PlacedTask, textsOf } from '../runtime/environment.ts'
 import {
   type FileLink,
@@ -39,7 +45,7 @@ const settleMs = 10_000
 
 export interface TaskFilesInit {
   readonly view: () => Pick<ClusterView, 'variable' | 'secret'>
-  readonly secrets: Pick<Secrets, 'valueOf' | 'open' | 'renewed'>
+  readonly secrets: Pick<Secrets, 'valueOf' | 'open' | 'renewed' | 'accountOf'>
   readonly runtimes: Pick<Runtime, 'signal' | 'writeTexts'>
   /** Tells the agents of a machine apart. */
   readonly node: string
@@ -87,7 +93,13 @@ export class TaskFiles {
     for (const { kind, name } of named)
       documents[`${kind}.${name}`] ??=
         kind === 'secret' ? this.#init.secrets.valueOf(name) : this.#variable(name)
-    return { ...placed, documents, bundles: readBundles(docker, this.#read) }
+    const read: ReadDocument = (document) => {
+      const account = document.kind === 'secret' && accountIn(document.name, placed.job)
+      return account
+        ? this.#init.secrets.accountOf(account, placed.allocation)
+        : this.#read(document)
+    }
+    return { ...placed, documents, bundles: readBundles(docker, read) }
   }
 
   readonly #read: ReadDocument = ({ kind, name }) => {
@@ -102,7 +114,12 @@ export class TaskFiles {
 
   /** Writes the `directories` of a container that is about to start, and returns what it mounts. */
   mountsOf(placed: PlacedTask): VolumeMount[] {
-    if (placed.task.docker?.directories === undefined) return []
+    const { directories } = placed.task.docker ?? {}
+    if (directories === undefined) return []
+    // Every pod asks for a token, and few need one. So a node without memory for it starts them all the same.
+    const isToken = ({ files }: DirectorySpec) =>
+      files.every(({ secret }) => secret !== undefined && accountIn(secret, placed.job))
+    if (directories.every(isToken) && !this.#secretFiles.isInMemory()) return []
     this.#secretFiles.makeRoomForDirectories(refOf(placed))
     return prepareDirectories(this.#secretFiles.placeOfDirectories(refOf(placed)), placed)
   }

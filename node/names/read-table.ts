@@ -55,7 +55,11 @@ function apiAt({ hostname, port }: URL, node: string, address: string): NamedSer
   const host = ['0.0.0.0', '[::]'].includes(hostname) ? '127.0.0.1' : hostname
   const instance = { node, host: host.replace(/^\[|\]$/g, ''), port: Number(port) }
   // A kubeconfig names the agents' own port, so that it also works where the name leads to their machines.
-  return { name: 'api', address, ports: { 80: [instance], [instance.port]: [instance] } }
+  return {
+    name: 'api',
+    address,
+    ports: { 80: [instance], 443: [instance], [instance.port]: [instance] },
+  }
 }
 
 /** Nothing if it has no address. */

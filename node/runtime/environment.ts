@@ -130,6 +130,8 @@ type Variables = TaskStart['env']
 export interface MoreVariables {
   readonly services: Variables
   readonly access: Variables
+  /** Where the API of Kubernetes is. */
+  readonly cluster?: Variables
   readonly bundles: Variables
   readonly secrets: Variables
 }
@@ -142,6 +144,7 @@ export function withVariables(start: TaskStart, more: MoreVariables): TaskStart 
   const others = {
     ...(!withoutEnv.includes('services') && more.services),
     ...(!withoutEnv.includes('token') && more.access),
+    ...more.cluster,
     ...Object.fromEntries(Object.entries(start.env).filter((each) => !isWritten(each))),
     ...{ ...more.bundles, ...more.secrets },
   }

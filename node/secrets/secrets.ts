@@ -2,19 +2,25 @@
  * The secrets of the cluster, as this agent uses them. It opens them for the tasks that name them, at the moment when
  * these start. After a change of the cluster's key it seals them again, so that the old key can be dropped.
  */
-import type { MemberId } from '../../protocol/base/id.ts'
+import type { AllocationId, MemberId } from '../../protocol/base/id.ts'
+import { remembered } from '../../protocol/base/remembered.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView, SecretView } from '../../protocol/contract/view.ts'
 import { secretNotSet } from '../../protocol/placement/job/documents.ts'
 import type { OwnValues } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Sealed } from '../../protocol/records/secret.ts'
+import { type Account, accountToken } from '../identity/account-token.ts'
+import { authorityCertificate } from '../identity/authority.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'
 import { Sealer, sealedAs } from './sealer.ts'
 
 /** Somebody who replaces the key looks whether all seals are renewed. */
 const tendIntervalMs = 5000
+
+/** The files of each pod are computed again whenever something happens in the cluster. */
+const authorityOf = remembered(authorityCertificate)
 
 export interface SecretsInit {
   readonly keyring: Keyring
@@ -50,6 +56,13 @@ export class Secrets {
           : [[variable, known[`secret.${value.secret}`] ?? this.valueOf(value.secret)]],
       ),
     )
+  }
+
+  /** Returns the value of the secret that stands for a service account (../identity/account-bundle.ts). */
+  accountOf(account: Account, allocation: AllocationId): string {
+    const [key] = this.#init.keyring.keys
+    const token = accountToken(key, { ...account, allocation })
+    return JSON.stringify({ token, 'ca.crt': authorityOf(key), namespace: account.namespace })
   }
 
   /** The password with which the image of the task is pulled. Throws a RuntimeFailure if it cannot be opened. */

@@ -17,9 +17,13 @@ import {
 } from '../base/schema.ts'
 import { jobIdSchema } from './job/job-id.ts'
 
-/** Each role may do all that the ones before it may. */
-export const accessRoles = ['read', 'submit', 'operate', 'admin'] as const
+/** Each role may do all that the ones before it may. `none` has only what the bindings of Kubernetes give. */
+export const accessRoles = ['none', 'read', 'submit', 'operate', 'admin'] as const
 export type AccessRole = (typeof accessRoles)[number]
+
+/** Names go into the header of a request between agents: 64 groups of 128 characters are half of its 16 KiB. */
+export const groupsPerToken = 64
+export const subjectName = text({ min: 1, max: 128, pattern: /^[ -~]*$/, hint: 'must be ASCII' })
 
 export const grantFields = {
   /** Says who has the token. The audit log shows it. */
@@ -29,6 +33,9 @@ export const grantFields = {
   folders: nullable(list(jobIdSchema, limits.foldersPerToken, 1)),
   /** Whether its jobs may be processes, and use the paths, devices and network of their nodes. */
   hostAccess: boolean(),
+  /** Whom the bindings of Kubernetes take it for. Unlike `name`, these come only from who may speak for everybody. */
+  user: optional(text({ min: 1, max: 512, pattern: /^[ -~]*$/, hint: 'must be ASCII' })),
+  groups: optional(list(subjectName, groupsPerToken)),
 }
 
 export const grantSchema = object(grantFields, { keepUnknown: true })

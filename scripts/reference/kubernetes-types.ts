@@ -15,7 +15,7 @@ const kinds = {
   v1: `ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod PodTemplate
     ReplicationController ResourceQuota Secret Service ServiceAccount DeleteOptions`,
   'apps/v1': 'ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet',
-  'authentication.k8s.io/v1': 'SelfSubjectReview',
+  'authentication.k8s.io/v1': 'SelfSubjectReview TokenRequest',
   'authorization.k8s.io/v1': 'SelfSubjectAccessReview SelfSubjectRulesReview',
   'autoscaling/v1': 'HorizontalPodAutoscaler Scale',
   'autoscaling/v2': 'HorizontalPodAutoscaler',

@@ -14,12 +14,18 @@ import {
   text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
-import { type AccessRole, accessRoles, type Grant } from '../../../protocol/records/access-token.ts'
+import {
+  type AccessRole,
+  accessRoles,
+  type Grant,
+  groupsPerToken,
+  subjectName,
+} from '../../../protocol/records/access-token.ts'
 import { AgentError } from '../../base/errors.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { folderSchema, ttlSchema } from '../access-tokens.ts'
-import { hasRole } from '../caller.ts'
+import { hasRole, isReserved } from '../caller.ts'
 
 const short = text({ min: 1, max: 1024 })
 
@@ -95,7 +101,19 @@ export function grantFor(settings: LoginSettings, claims: Claims, wanted?: Acces
   // Host access reaches beyond all folders, so it does not matter which of the rules gives it.
   const hostAccess = rules.some((rule) => rule.hostAccess)
   // The name goes into headers and tables.
-  return { name: user.replace(/[^ -~]/g, '?').slice(0, 128), role, folders, hostAccess }
+  const grant = { name: user.replace(/[^ -~]/g, '?').slice(0, 128), role, folders, hostAccess }
+  // Whoever asks for a lower role must not get the higher one back by a binding.
+  return wanted === undefined || wanted === 'none'
+    ? { ...grant, ...identityOf(user, groups) }
+    : grant
+}
+
+/** A name that would have to be changed or cut might become that of somebody else, so it is left out. */
+function identityOf(user: string, claimed: readonly unknown[]): Pick<Grant, 'user' | 'groups'> {
+  const isUsable = (name: unknown): name is string =>
+    check(subjectName, name).ok && !isReserved(name as string)
+  const groups = claimed.filter(isUsable).slice(0, groupsPerToken)
+  return { ...(isUsable(user) && { user }), ...(groups.length > 0 && { groups }) }
 }
 
 /** At some providers everybody can enter any address, so one counts only if the provider has not denied checking it. */

@@ -7,7 +7,6 @@ import {
   literal,
   object,
   optional,
-  text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
 import {
@@ -15,6 +14,8 @@ import {
   accessTokenStates,
   type Grant,
   grantFields,
+  groupsPerToken,
+  subjectName,
 } from '../../../protocol/records/access-token.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import {
@@ -30,6 +31,9 @@ import {
   callerOf,
   covers,
   forbidden,
+  grantOf,
+  isAlmighty,
+  isReserved,
   requireCovered,
   requireWholeCluster,
 } from '../../access/caller.ts'
@@ -45,7 +49,9 @@ const wishSchema = object({
   role: literal(...accessRoles),
   /** Without them the token is for the whole cluster. */
   folders: optional(list(folderSchema, limits.foldersPerToken, 1)),
-  name: optional(text({ min: 1, max: 128, pattern: /^[ -~]*$/, hint: 'must be ASCII' })),
+  name: optional(subjectName),
+  /** For the bindings of Kubernetes. */
+  groups: optional(list(subjectName, groupsPerToken, 1)),
   ttl: withDefault(ttlSchema, '720h'),
   hostAccess: withDefault(boolean(), false),
 })
@@ -107,8 +113,8 @@ export function tokenRoutes(backend: Source): Route[] {
       summary: 'What the token of this request allows',
       answers: { 200: { shape: { name: 'Caller', schema: callerSchema } } },
       handle({ request }): ShownCaller {
-        const { id, name, role, folders, hostAccess } = callerOf(request)
-        return { ...(id !== undefined && { id }), name, role, folders, hostAccess }
+        const caller = callerOf(request)
+        return { ...(caller.id !== undefined && { id: caller.id }), ...grantOf(caller) }
       },
     }),
   ]
@@ -132,7 +138,8 @@ function createRoute(backend: Source): Route {
       const caller = callerOf(request)
       requireGivable(caller, grant)
       const parent = caller.kind === 'token' ? caller.id! : null
-      const made = await issueToken(backend, grant, { ttl, parent, copies: query.w ?? null })
+      const terms = { ttl, parent, copies: query.w ?? null }
+      const made = await issueToken(backend, { ...grant, ...identityOf(caller, wish) }, terms)
       reply.code(201)
       return made
     },
@@ -168,12 +175,25 @@ function requireGivable(caller: Caller, { role, folders, hostAccess }: Grant): v
     throw forbidden('the token has no --host-access, so it cannot give that to another')
 }
 
+/** The admin of a folder can call a token anything. So its name is a user only if an admin of all has given it. */
+function identityOf(
+  caller: Caller,
+  { name, groups }: Partial<Grant>,
+): Pick<Grant, 'user' | 'groups'> {
+  const reserved = [name ?? '', ...(groups ?? [])].find(isReserved)
+  if (reserved !== undefined)
+    throw new RequestProblem('invalid', `${reserved} is a name of Kubernetes: leave out system:`)
+  if (isAlmighty(caller)) return { ...(name && { user: name }), ...(groups && { groups }) }
+  if (groups === undefined) return {}
+  throw forbidden('only an admin of the whole cluster puts a token into groups')
+}
+
 /** Whether all folders of the token are among those of the caller. */
 function isUnder(caller: Grant, { folders }: Grant): boolean {
   return folders?.every((folder) => covers(caller, `${folder}/`)) ?? caller.folders === null
 }
 
 function toListed(token: KnownToken): ListedToken {
-  const { id, name, role, folders, hostAccess, state, expiresAt, parent } = token
-  return { id, name, role, folders, hostAccess, state, expiresAt, ...(parent && { parent }) }
+  const { id, state, expiresAt, parent } = token
+  return { id, ...grantOf(token), state, expiresAt, ...(parent && { parent }) }
 }

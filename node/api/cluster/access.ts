@@ -2,14 +2,19 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { type Infer, integer, list, object, text } from '../../../protocol/base/schema.ts'
+import { rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { hostName } from '../../http/auth.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { Credentials } from '../../http/tls.ts'
+import { authorityCertificate, serverCredentials } from '../../identity/authority.ts'
 import type { Keyring } from '../../identity/keyring.ts'
 import type { Backend } from '../backend.ts'
 
 /** Every agent is certified for this name, so a client may go on with any of them. */
 const apiName = 'api.starling'
+const forPods = ['', '.default', '.default.svc', '.default.svc.cluster.local'].map(
+  (rest) => `kubernetes${rest}`,
+)
 /** A client tries one address after the other, and so many do not fail together. */
 const agentsTold = 32
 
@@ -36,8 +41,7 @@ export function accessRoute(backend: Source, { cluster, keys }: Keyring): Route 
     summary:
       'The authority that certifies the agents for TLS, their common name, and their addresses',
     answers: { 200: { shape: { name: 'Access', schema: accessSchema } } },
-    async handle(): Promise<ApiAccess> {
-      const { authorityCertificate } = await import('../../identity/authority.ts')
+    handle(): ApiAccess {
       const authority = authorityCertificate(keys[0])
       return { cluster, authority, name: apiName, api: backend.api(), agents: agentsOf(backend) }
     },
@@ -57,10 +61,10 @@ function agentsOf(backend: Source): ApiAccess['agents'] {
 
 /** Certifies this agent for the common name, and for the names and addresses that its machine has now. */
 export async function credentialsOf(backend: Source, { keys }: Keyring): Promise<Credentials> {
-  const { serverCredentials } = await import('../../identity/authority.ts')
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   const advertised = hostName(new URL(backend.api()).host)
-  const names = [apiName, 'localhost', advertised, hostname()]
+  const own = backend.view().node(backend.view().self)?.body
+  const names = [apiName, ...forPods, rangeOf(own ?? {}).api, 'localhost', advertised, hostname()]
   // Clients refuse a whole certificate for one name that is not ASCII.
   const hosts = [...names, ...addresses.map(({ address }) => address)].filter((host) =>
     /^[\w.:-]+$/.test(host),

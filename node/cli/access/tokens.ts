@@ -19,6 +19,7 @@ const path = '/v1/tokens'
 interface TokenOptions extends CommonOptions {
   role?: string
   folder?: string[]
+  group?: string[]
   ttl?: string
   name?: string
   hostAccess?: boolean
@@ -29,6 +30,7 @@ interface TokenOptions extends CommonOptions {
 const roleHelp = `
 Without --role it prints the cluster's own token, which allows everything and needs the key file.
 
+  none      may do only what the bindings of Kubernetes give to its --name and --group
   read      sees jobs, instances, logs, events and variables
   submit    also runs, changes and stops jobs, sets secrets and variables, and deletes volumes
   operate   also has exec, cp and the contents of volumes; for the whole cluster also drain and cordon
@@ -39,7 +41,8 @@ export function addTokens(program: Command): void {
     .addOption(new Option('--role <role>', 'what it allows').choices(accessRoles))
     .option('--folder <folder>', 'only there; may be repeated (default: everywhere)', collect)
     .option('--ttl <time>', 'how long it works, such as 8h or 90d (default: 30d)')
-    .option('--name <name>', 'who has it, for the list and the audit log')
+    .option('--name <name>', 'who has it, for the list, the audit log and bindings of Kubernetes')
+    .option('--group <group>', 'a group for bindings of Kubernetes; may be repeated', collect)
     .option(
       '--host-access',
       'its jobs may be processes, and use paths, devices and the network of nodes',
@@ -71,7 +74,10 @@ export function addTokens(program: Command): void {
 
 async function printOwn(options: TokenOptions): Promise<void> {
   // Whoever asks for a token with limits must never get the one without any.
-  if ((options.folder ?? options.ttl ?? options.name ?? options.hostAccess) !== undefined)
+  if (
+    (options.folder ?? options.group ?? options.ttl ?? options.name ?? options.hostAccess) !==
+    undefined
+  )
     throw new InvalidArgumentError(`add --role with one of ${accessRoles.join(', ')}`)
   const token = await clusterToken(options)
   print(`${options.json ? JSON.stringify({ token }) : token}\n`)
@@ -90,7 +96,7 @@ async function create(asked: Client, options: TokenOptions): Promise<void> {
   const client = (key ?? data) ? new Client(asked.api, await clusterToken(options)) : asked
   const folders = options.folder?.map((folder) => folder.replace(/\/$/, ''))
   const ttl = options.ttl?.replace(/^([0-9]+)d$/, (_, days) => `${24 * Number(days)}h`)
-  const body = { role, folders, name, ttl, hostAccess }
+  const body = { role, folders, name, ttl, hostAccess, groups: options.group }
   printNew((await client.ask({ method: 'POST', path, body })).body as NewToken, options)
 }
 

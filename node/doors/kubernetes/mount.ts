@@ -4,6 +4,8 @@
  */
 
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Grant } from '../../../protocol/records/access-token.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Need } from '../../access/needs.ts'
 import type { Backend } from '../../api/backend.ts'
 import { RequestProblem } from '../../http/problem.ts'
@@ -15,7 +17,7 @@ const paths = ['/version', '/version/', '/api', '/api/*', '/apis', '/apis/*', '/
 /** Kubernetes has the same limit: an object of 1 MiB, with base64 and its last applied configuration. */
 const bodyLimit = 3 * 1024 * 1024
 /** Every token gets this far. What it may do with which object is decided in server/authorize.ts. */
-const need: Need = { role: 'read', subject: 'own' }
+const need: Need = { role: 'none', subject: 'own' }
 /** By then an agent that has started has compared its records with those of the others. */
 const settledMs = 15_000
 
@@ -27,7 +29,9 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
     (door ??= import('./server/door.ts').then(({ Door }) => new Door(backend, onError)))
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     (await open()).answer(request, reply)
-  return async (app: FastifyInstance): Promise<void> => {
+  const admitAccounts = async (caller: Grant, job: JobSpec) =>
+    (await open()).admitAccounts(caller, job)
+  const serve = async (app: FastifyInstance): Promise<void> => {
     app.removeAllContentTypeParsers()
     app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
     app.setErrorHandler((error: FastifyError, request, reply) => {
@@ -68,6 +72,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       ;(await door)?.close()
     })
   }
+  return { serve, admitAccounts }
 }
 
 /** Returns undefined for a bug of ours. */

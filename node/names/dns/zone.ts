@@ -7,6 +7,7 @@
  * - `web.job.starling`, `0.web.job.starling`: the nodes on which a job and a slot run
  * - `n1.node.starling`: a node
  * - `api.starling`: the API, at an address that each node has for it; `_http._tcp.api.starling`: where agents have it
+ * - `kubernetes.service.starling`, and so `kubernetes.default.svc`: the same address, for clients in pods
  * - `cart-shop.marathon.starling`, `_cart-shop._tcp.marathon.starling`: the job `shop/cart` as Mesos-DNS calls it
  *
  * A label has no dot and no slash, so the folder `shop/eu` is `shop--eu`, and the node `a.b` is `a-b`.
@@ -110,6 +111,8 @@ export class Zone {
   #findService(path: readonly string[]): Records {
     const { labels, port, protocol } = splitPort(path)
     const service = this.#services().get(labels.join('.'))
+    if (service === undefined && path.join('.') === 'kubernetes')
+      return addressRecords([rangeIn(this.#table).api])
     if (service === undefined) return this.#findMember(path) ?? this.#above(path)
     if (port === undefined) return serviceRecords(service, this.#table)
     const ports = (protocol === '_udp' ? service.udpPorts : service.ports) ?? {}

@@ -25,7 +25,7 @@ function minorVersion(): number {
   return Number.parseInt(JSON.parse(stdout).clientVersion.minor, 10)
 }
 
-function judge(what: string, { code, text }: Outcome, prints: RegExp): boolean {
+export function judge(what: string, { code, text }: Outcome, prints: RegExp): boolean {
   const isGood = code === 0 && prints.test(text)
   const why = isGood
     ? ''
@@ -61,8 +61,17 @@ async function tellAll(bed: KubectlBed): Promise<boolean[]> {
         afterFailover,
       ),
     )
+  return [...results, judgeLogs(bed)]
+}
+
+export function judgeLogs({ cluster: { agents } }: KubectlBed): boolean {
   const bugs = agents.flatMap((agent) => agent.log().match(/^.*"a request failed".*$/gm) ?? [])
-  return [...results, judge('no request has met a bug', { code: 0, text: bugs.join('\n') }, /^$/)]
+  return judge('no request has met a bug', { code: 0, text: bugs.join('\n') }, /^$/)
+}
+
+export function tell(results: readonly boolean[]): void {
+  process.stdout.write(`${results.filter(Boolean).length} of ${results.length} passed\n`)
+  process.exitCode = results.every(Boolean) ? 0 : 1
 }
 
 async function runInside(): Promise<void> {
@@ -71,9 +80,7 @@ async function runInside(): Promise<void> {
   await makeImages(engine, images)
   const bed = await KubectlBed.start(kubectl, 5)
   try {
-    const results = await tellAll(bed)
-    process.stdout.write(`${results.filter(Boolean).length} of ${results.length} passed\n`)
-    process.exitCode = results.every(Boolean) ? 0 : 1
+    tell(await tellAll(bed))
   } finally {
     await bed.cluster.stop()
   }

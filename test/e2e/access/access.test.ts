@@ -8,6 +8,7 @@ import { needOf, needs } from '../../../node/access/needs.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
+import { bindingAttacks } from './bindings.ts'
 import { container, pod, Teams } from './teams.ts'
 
 const access = suite('e2e/access')
@@ -120,7 +121,11 @@ access('each attack has its outcome', async () => {
       .json.items[0].metadata.name
   const podOf = { shop: await podIn('shop'), bank: await podIn('bank') }
   const others: string[] = []
-  for (const [name, token, line, sent, status, said] of attacks(teams, tokens, podOf)) {
+  const all = [
+    ...attacks(teams, tokens, podOf),
+    ...(await bindingAttacks(teams, tokens, podOf.shop)),
+  ]
+  for (const [name, token, line, sent, status, said] of all) {
     const answer = await teams.ask(token, line, sent)
     if (answer.status !== status || !answer.text.includes(said))
       others.push(`${name}: ${answer.status} ${answer.text.slice(0, 300)}`)

@@ -97,9 +97,10 @@ api('a refusal says why, and what means nothing here is told', async () => {
   }
   assert.equal(namesIn(await done(a(), 'GET', deployments)), [])
   assert.match(
-    (await ask(a(), 'POST', `${core}/serviceaccounts`, named('robot'))).warnings,
-    /^299 - .*neither grants/,
+    (await ask(a(), 'POST', `${core}/resourcequotas`, named('small'))).warnings,
+    /^299 - .*limits nothing/,
   )
+  await done(a(), 'POST', `${core}/serviceaccounts`, named('robot'))
   assert.equal(namesIn(await done(a(), 'GET', `${core}/serviceaccounts`)), ['default', 'robot'])
 })
 

@@ -20,7 +20,7 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
   }
   const taskFiles = new TaskFiles({
     view: () => ({ secret: () => undefined, variable: () => ({ value }) as never }),
-    secrets: { valueOf: nothing, open: nothing, renewed: nothing },
+    secrets: { valueOf: nothing, open: nothing, renewed: nothing, accountOf: nothing },
     runtimes: {
       signal: async (_, signal) => void acts.push(signal),
       writeTexts: async (_, texts) =>

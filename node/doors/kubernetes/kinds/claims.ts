@@ -92,6 +92,7 @@ function write(state: State, object: KubeObject, held: HeldClaim | undefined): P
   return {
     documents: state.put(documentOf(plural, namedBy(object)), content),
     warnings: remarks.warnings.map(sentenceOf),
+    boundVolume: bound || undefined,
   }
 }
 

@@ -32,6 +32,8 @@ export interface Resource extends Naming {
   readonly isGlobal?: boolean
   /** Only clients that ask for discovery in its plain form are told of it, so that no chart chooses it. */
   readonly isOutdated?: boolean
+  /** An unknown field is always refused, because the object might allow more without it. */
+  readonly isStrict?: boolean
   readonly shortNames?: readonly string[]
   /** `kubectl get all` lists it. */
   readonly isInAll?: boolean

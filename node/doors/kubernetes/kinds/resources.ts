@@ -11,6 +11,7 @@ import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
 import type { Held, Resource } from './resource.ts'
 import { controllerRevisions, replicaSets } from './revisions.ts'
+import { rolesAndBindings } from './roles.ts'
 import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
@@ -39,7 +40,7 @@ export const currentResources: readonly Resource[] = [
     serviceAccounts,
   ],
   ...[daemonSets, deployments, replicaSets, statefulSets, controllerRevisions],
-  ...[autoscalers, cronJobs, jobs, budgets, endpointSlices, ...storedOnly],
+  ...[autoscalers, cronJobs, jobs, budgets, endpointSlices, ...rolesAndBindings, ...storedOnly],
 ]
 
 export const resources: readonly Resource[] = [

@@ -1,16 +1,10 @@
-/**
- * ServiceAccounts. They give no rights, but pods take the `imagePullSecrets` of theirs. Each namespace has the account
- * `default`, which scripts wait for and patch.
- */
+/** ServiceAccounts, as whom pods ask the API. Each namespace has the account `default`. */
 import { uidOf } from '../objects/object.ts'
 import { age } from './columns.ts'
 import { namespaces } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
 
-export const noRights =
-  'it neither grants nor restricts anything yet: `starling token --role ROLE --folder NAMESPACE` does'
-
-const stored = storedKind('v1', 'ServiceAccount', 'serviceaccounts', noRights)
+const stored = storedKind('v1', 'ServiceAccount', 'serviceaccounts')
 
 export const serviceAccounts: Resource = {
   ...stored,

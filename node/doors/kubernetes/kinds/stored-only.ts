@@ -2,16 +2,14 @@
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { age, listed } from './columns.ts'
-import { type Column, type Resource, storedKind, withStatus } from './resource.ts'
-import { noRights } from './service-accounts.ts'
+import { type Resource, storedKind, withStatus } from './resource.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
 const noLock =
   'it is no safe lock: agents that cannot reach each other may each give it to a holder'
 const noRoutes = 'it does nothing yet: no request is routed by it'
-const [rbac, networking] = ['rbac.authorization.k8s.io/v1', 'networking.k8s.io/v1']
-const role: Column = ['Role', ({ roleRef }) => `${roleRef?.kind}/${roleRef?.name}`]
+const networking = 'networking.k8s.io/v1'
 
 function kept(
   apiVersion: string,
@@ -46,10 +44,6 @@ const networkPolicies: Resource = {
 }
 
 export const storedOnly: readonly Resource[] = [
-  kept(rbac, 'Role', noRights),
-  kept(rbac, 'RoleBinding', noRights, { columns: [role, age] }),
-  kept(rbac, 'ClusterRole', noRights, { isGlobal: true }),
-  kept(rbac, 'ClusterRoleBinding', noRights, { isGlobal: true, columns: [role, age] }),
   ingresses,
   kept(networking, 'IngressClass', noRoutes, { isGlobal: true }),
   networkPolicies,

@@ -21,7 +21,14 @@ function specOf(object: Fields, defaults: Fields = {}): Fields {
   return fill(fill(object, { spec: {} }).spec, defaults)
 }
 
+function fillBinding({ roleRef = {}, subjects = [] }: KubeObject): void {
+  const others = subjects.filter(({ kind }: Fields) => kind !== 'ServiceAccount')
+  for (const each of [roleRef, ...others]) each.apiGroup ||= 'rbac.authorization.k8s.io'
+}
+
 const ofKinds: { readonly [kind: string]: (object: KubeObject) => void } = {
+  RoleBinding: fillBinding,
+  ClusterRoleBinding: fillBinding,
   Pod: (pod) => fillPod(specOf(pod)),
   Deployment(deployment) {
     const history = { revisionHistoryLimit: 10, progressDeadlineSeconds: 600 }

@@ -1,82 +1,76 @@
-/** Applies the roles of access tokens (node/access/) to Kubernetes, where a namespace is a folder. */
+/** Refuses the requests that the caller may not make. `rbac/README.md` has the rules. */
 import { check } from '../../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
-import type { AccessRole, Grant } from '../../../../protocol/records/access-token.ts'
-import {
-  callerOf,
-  covers,
-  foldersText,
-  hasRole,
-  isConfined,
-  requireCovered,
-} from '../../../access/caller.ts'
+import type { Grant } from '../../../../protocol/records/access-token.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { callerOf, isAlmighty, requireCovered } from '../../../access/caller.ts'
 import { noteSubjects } from '../../../access/gate.ts'
-import { requireJobAllowed } from '../../../access/job-reach.ts'
+import { requireJobAllowed, requireOwnFolder } from '../../../access/job-reach.ts'
+import { accountsOf } from '../../../identity/account-bundle.ts'
 import type { KubeObject } from '../objects/object.ts'
-import { withCode } from '../objects/refusals.ts'
+import { groupOf, withCode } from '../objects/refusals.ts'
+import { entries, isByRole, objectionTo } from '../rbac/decide.ts'
+import { type Wish, wishText } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { translate } from '../store/workloads.ts'
 import { folderOf, workloadKinds } from '../translate/names.ts'
-import { type Asked, type Call, objectIn } from './call.ts'
+import { type Asked, type Call, isSet, objectIn } from './call.ts'
+import { requireAccountHeld, requireHeld } from './escalation.ts'
 
-/** What somebody wants to do, as in a SelfSubjectAccessReview. */
-export interface Wish {
-  readonly isWrite: boolean
-  readonly plural: string
-  /** Whether the kind is in no namespace. */
-  readonly isGlobal: boolean
-  readonly namespace: string | undefined
-  readonly name: string | undefined
-  readonly subresource: string | undefined
+/** A shell needs `create` also where it begins with a GET, so that no rule for reading gives one. */
+function verbOf(asked: Asked): string {
+  const { request, name, subresource } = asked
+  if (entries.includes(subresource ?? '')) return 'create'
+  if (request.method === 'DELETE') return name === undefined ? 'deletecollection' : 'delete'
+  if (request.method !== 'GET') return { POST: 'create', PUT: 'update' }[request.method] ?? 'patch'
+  if (subresource === undefined && isSet(asked, 'watch')) return 'watch'
+  return name === undefined ? 'list' : 'get'
 }
 
-const entries = ['exec', 'attach', 'portforward']
-/** These kinds are in no namespace and tell nothing of any, so a token with folders may read them. */
-const shared = [
-  ...['nodes', 'storageclasses', 'priorityclasses', 'ingressclasses', 'customresourcedefinitions'],
-  ...['mutatingwebhookconfigurations', 'validatingwebhookconfigurations'],
-]
-
-/** Whoever may submit can have a job print a Secret anyway, and helm keeps its releases in them. */
-function roleFor({ isWrite, plural, isGlobal, subresource = '' }: Wish): AccessRole {
-  if (entries.includes(subresource)) return 'operate'
-  if (!isWrite) return plural === 'secrets' ? 'submit' : 'read'
-  if (plural === 'nodes') return 'operate'
-  return isGlobal && plural !== 'namespaces' ? 'admin' : 'submit'
+function wishOf(asked: Asked, isGlobal: boolean): Wish {
+  const { apiVersion, plural = '', subresource, query, request } = asked
+  // A client that may see one object only lists and watches it by its name.
+  const selector = request.method === 'GET' ? (query.get('fieldSelector') ?? '') : ''
+  const name = asked.name ?? /^metadata\.name==?([^,=\\]+)$/.exec(selector)?.[1]
+  const namespace = plural === 'namespaces' ? name : asked.namespace
+  const group = groupOf(apiVersion)
+  return { verb: verbOf(asked), group, plural, subresource, isGlobal, namespace, name }
 }
 
-export function seesNamespace(grant: Grant, namespace: string): boolean {
-  return covers(grant, `${folderOf(namespace)}/`)
-}
-
-/** Returns why the grant does not allow it, or undefined if it does. Lists of all namespaces are filtered instead. */
-export function objectionTo(grant: Grant, wish: Wish): string | undefined {
-  if (wish.plural.startsWith('selfsubject')) return undefined
-  const role = roleFor(wish)
-  if (!hasRole(grant, role)) return `it needs the role ${role}, and the token has ${grant.role}`
-  if (grant.folders === null) return undefined
-  const only = `the token is for ${foldersText(grant)}`
-  const namespace = wish.plural === 'namespaces' ? wish.name : wish.namespace
-  if (namespace !== undefined)
-    return seesNamespace(grant, namespace)
-      ? undefined
-      : `${only}, and not for the namespace ${namespace}: name another with --namespace`
-  // The name of a new namespace is in the body, and is checked when it is written.
-  if (wish.plural === 'namespaces') return undefined
-  const isAllowed = !wish.isWrite && (!wish.isGlobal || shared.includes(wish.plural))
-  return isAllowed ? undefined : `${only}, and this concerns the whole cluster`
+export function userNameOf({ user, name }: Grant): string {
+  return user ?? `starling:${name}`
 }
 
 /** Throws 403. */
-export function authorize(asked: Asked, isGlobal: boolean): void {
-  const { request, plural = '', name } = asked
-  const wish = { ...asked, plural, isGlobal, isWrite: request.method !== 'GET' }
+export function requireAllowed(state: State, grant: Grant, wish: Wish): void {
+  const objection = objectionTo(state, grant, wish)
+  if (objection === undefined) return
+  const what = wish.name === undefined ? wish.plural : `${wish.plural} "${wish.name}"`
+  const refusal = `User "${userNameOf(grant)}" cannot ${wishText(wish)}`
+  throw withCode(403, `${what} is forbidden: ${refusal}: ${objection}`)
+}
+
+/** Throws 403. */
+export function authorize(asked: Asked, isGlobal: boolean, state = asked.store.state()): void {
+  const { request, name } = asked
   noteSubject(asked, name ?? '')
-  const objection = objectionTo(callerOf(request), wish)
-  if (objection !== undefined) throw withCode(403, `${plural} is forbidden: ${objection}`)
+  requireAllowed(state, callerOf(request), wishOf(asked, isGlobal))
   if (name === undefined && request.method === 'POST')
     noteSubject(asked, String(objectIn(asked).metadata?.name ?? ''))
+}
+
+/** The name of a new object may not have been in the path, and a patch can create one, too. Throws 403. */
+export function authorizeCreation(call: Call, state: State): void {
+  const [caller, wish] = [callerOf(call.request), wishOf(call, call.resource.isGlobal ?? false)]
+  noteSubject(call, call.name!)
+  requireAllowed(state, caller, {
+    ...wish,
+    verb: 'create',
+    name: undefined,
+    namespace: call.namespace,
+  })
+  if (wish.plural === 'namespaces') requireCovered(caller, `${folderOf(call.name!)}/`)
 }
 
 function noteSubject({ request, plural, namespace = 'default' }: Asked, name: string): void {
@@ -91,28 +85,41 @@ function noteSubject({ request, plural, namespace = 'default' }: Asked, name: st
  */
 export function authorizeWrite(call: Call, state: State, object: KubeObject, plan: Plan): void {
   const caller = callerOf(call.request)
-  if (!isConfined(caller)) return
-  if (object.kind === 'PersistentVolumeClaim' && !caller.hostAccess && mayBindPath(object))
-    throw withCode(
-      403,
-      'spec.volumeName names a PersistentVolume, which is a path of a node: leave it out, or use a token that was ' +
-        'made with --host-access',
-    )
+  if (isAlmighty(caller)) return
+  requireHeld(state, caller, object)
+  if (!caller.hostAccess) requireNoPath(object, plan)
   const isWorkload = workloadKinds.includes(object.kind) && call.subresource !== 'scale'
   const whole = isWorkload ? translate(state, object, undefined, true).job : undefined
   const submitted = (plan.steps ?? []).flatMap((step) => ('spec' in step ? [step.spec] : []))
-  for (const spec of [...submitted, ...(whole ? [whole] : [])]) {
-    const checked = check(submittedJobSchema, spec)
-    if (checked.ok) requireJobAllowed(caller, checked.value)
-    else throw withCode(422, `its job is not valid: ${checked.issues.map(said).join('; ')}`)
+  const isByBinding = !isByRole(caller, wishOf(call, call.resource.isGlobal ?? false))
+  for (const spec of [...submitted, ...(whole ? [whole] : [])].map(validJob)) {
+    requireJobAllowed(caller, spec)
+    if (isByBinding) requireOwnFolder(spec)
+    requireAccountsHeld(state, caller, spec)
   }
   for (const { volume } of plan.gifts ?? []) requireCovered(caller, volume.job)
 }
 
-function said({ path, message }: { path: string; message: string }): string {
-  return `${path} ${message}`
+/** Throws 403 unless the caller may run this job, or enter it, as far as its service accounts are concerned. */
+export function requireAccountsHeld(state: State, grant: Grant, { id, tasks }: JobSpec): void {
+  for (const account of accountsOf(id, tasks)) requireAccountHeld(state, grant, account)
 }
 
-function mayBindPath({ spec }: KubeObject): boolean {
-  return Boolean(spec?.volumeName)
+function validJob(spec: unknown): JobSpec {
+  const checked = check(submittedJobSchema, spec)
+  if (checked.ok) return checked.value
+  const issues = checked.issues.map(({ path, message }) => `${path} ${message}`)
+  throw withCode(422, `its job is not valid: ${issues.join('; ')}`)
+}
+
+function requireNoPath({ kind, metadata }: KubeObject, { boundVolume }: Plan): void {
+  const needs = 'a token that was made with --host-access'
+  if (kind === 'PersistentVolume')
+    throw withCode(403, `the PersistentVolume ${metadata.name} is a path of a node: use ${needs}`)
+  if (boundVolume === undefined) return
+  throw withCode(
+    403,
+    `the claim would get the PersistentVolume ${boundVolume}, which is a path of a node: leave out spec.volumeName ` +
+      `and spec.storageClassName, or use ${needs}`,
+  )
 }

@@ -1,20 +1,25 @@
 /** The Kubernetes API of one agent: finds who answers a request. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Grant } from '../../../../protocol/records/access-token.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
 import type { OnError } from '../mount.ts'
 import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
 import { createOpenApi } from '../schema/openapi.ts'
+import { StatusError } from '../schema/status-error.ts'
 import { Store } from '../store/store.ts'
-import { authorize } from './authorize.ts'
+import { authorize, requireAccountsHeld } from './authorize.ts'
 import { type Asked, type Call, isSet, type Place, placeOf } from './call.ts'
 import { Chores } from './chores.ts'
 import { deleteOne, deleteSelected } from './delete.ts'
 import { groupList, resourceList } from './discovery.ts'
 import { extensions } from './extensions.ts'
+import { impersonate, requireSameAccount } from './impersonation.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
 import { throughSteward } from './steward.ts'
@@ -64,6 +69,15 @@ export class Door {
     this.#watches.close()
   }
 
+  /** This is for the agent's own API, where a job can name a service account as well. Throws a problem. */
+  admitAccounts(grant: Grant, job: JobSpec): void {
+    try {
+      requireAccountsHeld(this.#store.state(), grant, job)
+    } catch (error) {
+      throw error instanceof StatusError ? new RequestProblem('forbidden', error.message) : error
+    }
+  }
+
   /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */
   answer(request: FastifyRequest, reply: FastifyReply): unknown {
     const [path = '', ...rest] = request.url.split('?')
@@ -73,6 +87,9 @@ export class Door {
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#backend.ready())
       throw withCode(503, 'this agent is starting or leaving: try again, or ask another one')
+    const state = this.#store.state()
+    requireSameAccount(state, request)
+    impersonate(state, request)
     const asked: Asked = {
       ...place,
       request,
@@ -88,12 +105,14 @@ export class Door {
     const extension = extensions.find(isThere)
     const resource = resources.find(isThere)
     const kind = extension ?? resource
-    if (kind !== undefined) authorize(asked, kind.isGlobal ?? false)
+    if (kind !== undefined) authorize(asked, kind.isGlobal ?? false, state)
     if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
     const handle = () => byMethod(request, this.#handlersOf(call))(call)
-    const isWrite = request.method !== 'GET' && !wantsUpgrade(request)
+    // A token is only signed, and not written. It ends with its maker, of whom the steward is not told.
+    const isWrite =
+      request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
     return isWrite ? throughSteward(call, handle) : handle()
   }
 

@@ -7,9 +7,10 @@ import { type Caller, callerOf } from '../../../access/caller.ts'
 import type { Fields } from '../objects/object.ts'
 import { forbidden, notFound } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
+import type { State } from '../store/state.ts'
 import { type Asked, bodyOf, objectIn } from './call.ts'
 import { metrics } from './metrics.ts'
-import { accessReview, rulesReview } from './reviews.ts'
+import { accessReview, rulesReview, selfReview } from './reviews.ts'
 
 export interface Extension {
   readonly apiVersion: string
@@ -25,7 +26,7 @@ export interface Extension {
 function review(
   apiVersion: string,
   kind: string,
-  statusOf: (caller: Caller, spec: Fields) => Fields,
+  statusOf: (state: State, caller: Caller, spec: Fields) => Fields,
 ): Extension {
   const POST = (asked: Asked) => {
     const { object } = checkFields({ apiVersion, kind }, bodyOf(asked), 'Ignore')
@@ -34,7 +35,7 @@ function review(
       ...object,
       apiVersion,
       kind,
-      status: statusOf(callerOf(asked.request), (object as Fields).spec ?? {}),
+      status: statusOf(asked.store.state(), callerOf(asked.request), (object as Fields).spec ?? {}),
     }
   }
   return {
@@ -75,9 +76,7 @@ export const extensions: readonly Extension[] = [
   ...metrics,
   review('authorization.k8s.io/v1', 'SelfSubjectAccessReview', accessReview),
   review('authorization.k8s.io/v1', 'SelfSubjectRulesReview', rulesReview),
-  review('authentication.k8s.io/v1', 'SelfSubjectReview', ({ kind, name }) => ({
-    userInfo: { username: kind === 'token' ? name : 'starling', groups: ['system:authenticated'] },
-  })),
+  review('authentication.k8s.io/v1', 'SelfSubjectReview', selfReview),
   {
     ...refused('apiextensions.k8s.io/v1', 'CustomResourceDefinition', noCustomKinds),
     shortNames: ['crd', 'crds'],

@@ -6,8 +6,8 @@ import type { Held, Resource } from '../kinds/resource.ts'
 import { type KubeObject, keyOf, type Named, namedBy, withMetadata } from '../objects/object.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
+import { seesNamespace } from '../rbac/decide.ts'
 import type { Scope, State } from '../store/state.ts'
-import { seesNamespace } from './authorize.ts'
 import type { Call } from './call.ts'
 
 /** The map is sorted by its keys, which `keyOf` makes. */

@@ -1,42 +1,76 @@
-/** Answers `kubectl auth can-i` by the same rules by which requests are decided. */
+/** Answers `kubectl auth can-i` and `whoami` by the same rules by which requests are decided. */
 import type { Grant } from '../../../../protocol/records/access-token.ts'
-import { currentResources } from '../kinds/resources.ts'
 import type { Fields } from '../objects/object.ts'
-import { objectionTo } from './authorize.ts'
+import { groupsOf } from '../rbac/bindings.ts'
+import { boundRules, isByRole, objectionTo, seesNamespace } from '../rbac/decide.ts'
+import { type Rule, resourceOf, type Wish } from '../rbac/rules.ts'
+import type { State } from '../store/state.ts'
+import { userNameOf } from './authorize.ts'
+import { servedWishes, wishesIn } from './escalation.ts'
 
-const reads = ['get', 'list', 'watch']
-const writes = ['create', 'update', 'patch', 'delete', 'deletecollection']
+/** Every token may read these, and no binding opens another path. */
+const openUrls = [
+  '/api',
+  '/api/*',
+  '/apis',
+  '/apis/*',
+  '/healthz',
+  '/openapi/*',
+  '/readyz',
+  '/version',
+]
 
-export function accessReview(grant: Grant, { resourceAttributes: asked }: Fields): Fields {
-  if (asked === undefined) return { allowed: true }
-  const plural = asked.resource ?? '*'
-  const known = currentResources.find((each) => each.plural === plural)
-  // Whoever asks about all kinds also asks about those that only admins may write.
-  const isGlobal = known === undefined || known.isGlobal === true
-  const reason = objectionTo(grant, {
-    ...{ isWrite: !reads.includes(asked.verb), plural, isGlobal },
-    namespace: (!isGlobal && asked.namespace) || undefined,
-    ...{ name: asked.name || undefined, subresource: asked.subresource || undefined },
-  })
+export function accessReview(state: State, grant: Grant, spec: Fields): Fields {
+  if (spec.resourceAttributes === undefined) {
+    const { path = '', verb } = spec.nonResourceAttributes ?? {}
+    const isOpen = openUrls.includes(path.replace(/^(\/\w+\/).+/, '$1*')) && verb === 'get'
+    return { allowed: isOpen || isByRole(grant, { verb, group: '', plural: path, isGlobal: true }) }
+  }
+  const reason = objectionTo(state, grant, wishIn(spec.resourceAttributes))
   return reason === undefined ? { allowed: true } : { allowed: false, reason }
 }
 
-export function rulesReview(grant: Grant, { namespace }: Fields): Fields {
-  const may = (verb: string, name: string): boolean => {
-    const [resource, subresource] = name.split('/')
-    return accessReview(grant, { resourceAttributes: { verb, resource, subresource, namespace } })
-      .allowed
-  }
-  const all = may('create', '*')
-    ? ['*']
-    : [...currentResources.map(({ plural }) => plural), 'pods/log', 'pods/exec']
-  const rules = all.map((name) => ({
-    verbs: name === '*' ? ['*'] : [...reads, ...writes].filter((verb) => may(verb, name)),
-    ...{ apiGroups: ['*'], resources: [name] },
-  }))
+/** kubectl names its namespace also where it asks about a kind that is in none. */
+function wishIn({ verb = '*', group = '', resource: plural = '*', ...rest }: Fields): Wish {
+  const [name, subresource] = [rest.name || undefined, rest.subresource || undefined]
+  const isGlobal =
+    servedWishes().find((each) => each.plural === plural)?.isGlobal ?? !rest.namespace
+  const within = isGlobal ? undefined : rest.namespace || undefined
+  const namespace = plural === 'namespaces' ? name : within
+  return { verb, group, plural, subresource, isGlobal, namespace, name }
+}
+
+export function rulesReview(state: State, grant: Grant, { namespace }: Fields): Fields {
+  const bound = seesNamespace(grant, namespace ?? '') ? boundRules(state, grant, namespace) : []
   return {
-    resourceRules: rules.filter(({ verbs }) => verbs.length > 0),
-    nonResourceRules: [{ verbs: ['get'], nonResourceURLs: ['*'] }],
+    resourceRules: [
+      ...rulesOfRole(state, grant, namespace),
+      ...bound.filter(({ resources }) => resources !== undefined),
+    ],
+    nonResourceRules: [{ verbs: ['get'], nonResourceURLs: openUrls }],
     incomplete: false,
   }
+}
+
+/** Says with rules what the role of the token allows, and what everybody may do. */
+function rulesOfRole(state: State, grant: Grant, namespace: string): Rule[] {
+  const isAllowed = (wish: Wish) =>
+    wish.plural.startsWith('selfsubject') ||
+    (isByRole(grant, wish) && objectionTo(state, grant, wish) === undefined)
+  if (isAllowed({ verb: '*', group: '*', plural: '*', isGlobal: true }))
+    return [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]
+  const all = [...wishesIn(namespace), ...servedWishes().filter(({ isGlobal }) => isGlobal)]
+  const byResource = Map.groupBy(
+    all.filter(isAllowed),
+    (each) => `${each.group} ${resourceOf(each)}`,
+  )
+  return [...byResource.values()].map((wishes) => ({
+    verbs: [...new Set(wishes.map(({ verb }) => verb))],
+    ...{ apiGroups: [wishes[0]!.group], resources: [resourceOf(wishes[0]!)] },
+  }))
+}
+
+export function selfReview(_: State, grant: Grant): Fields {
+  const extra = { 'starling/role': [grant.role], 'starling/folders': grant.folders ?? ['*'] }
+  return { userInfo: { username: userNameOf(grant), groups: groupsOf(grant), extra } }
 }

@@ -10,7 +10,7 @@ import { type MemberId, stampAt } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { callerOf, grantHeader, isConfined } from '../../../access/caller.ts'
+import { callerOf, grantHeader, grantOf, isAlmighty } from '../../../access/caller.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import { carersOf } from '../../../artifacts/peers.ts'
 import { withCode } from '../objects/refusals.ts'
@@ -84,13 +84,12 @@ async function ask({ backend, request }: Call, steward: MemberId) {
 }
 
 /**
- * The steward checks the jobs that come of a write. One of an earlier release would not, so it is given a deadline that
- * has passed, and declines.
+ * The steward checks the jobs and the rights that come of a write. One of an earlier release would not, so it is given
+ * a deadline that has passed, and declines.
  */
 function termsOf(caller: Grant, deadline: string): { [header: string]: string } {
-  if (!isConfined(caller)) return { [deadlineHeader]: deadline }
-  const { name, role, folders, hostAccess } = caller
-  const grant = JSON.stringify({ name, role, folders, hostAccess })
+  if (isAlmighty(caller)) return { [deadlineHeader]: deadline }
+  const grant = JSON.stringify(grantOf(caller))
   return { [deadlineHeader]: '0', [grantDeadlineHeader]: deadline, [grantHeader]: grant }
 }
 

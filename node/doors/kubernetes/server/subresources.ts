@@ -1,4 +1,5 @@
 /** What is served below an object, such as `deployments/web/scale`. Discovery lists what stands in this table. */
+import { callerOf } from '../../../access/caller.ts'
 import { type HeldPod, justEnded } from '../kinds/pods.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
@@ -9,8 +10,10 @@ import type { Json } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { scalableKinds } from '../store/workloads.ts'
 import { answerStream, type StreamName } from '../streams/streams.ts'
+import { requireAccountsHeld } from './authorize.ts'
 import { bodyOf, type Call } from './call.ts'
 import { evict } from './delete.ts'
+import { createToken } from './impersonation.ts'
 import { presentOne } from './present.ts'
 import { find, findOrRefuse, shown } from './read.ts'
 import { change, isApply, typeOf } from './write.ts'
@@ -58,6 +61,12 @@ const subresources: readonly Subresource[] = [
     kind: { apiVersion: 'policy/v1', kind: 'Eviction' },
     handlers: { POST: evict },
   },
+  {
+    name: 'token',
+    of: ['ServiceAccount'],
+    kind: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' },
+    handlers: { POST: (call) => createToken(call) },
+  },
   { name: 'log', of: ['Pod'], handlers: { GET: stream } },
   ...['exec', 'attach', 'portforward'].map((name) => ({
     name,
@@ -83,7 +92,9 @@ async function stream(call: Call): Promise<unknown> {
   const container = subresource === 'portforward' ? first() : query.get('container')
   const held =
     subresource === 'log' ? (find(state, call) ?? justEnded(state, namespace!, pod)) : undefined
-  const ref = findContainer((held ?? findOrRefuse(state, call)) as HeldPod, container)
+  const found = (held ?? findOrRefuse(state, call)) as HeldPod
+  const ref = findContainer(found, container)
+  if (subresource !== 'log') requireAccountsHeld(state, callerOf(request), found.instance.job)
   await answerStream(subresource as StreamName, { backend, request, reply, pod, ref })
   return reply
 }

@@ -11,6 +11,7 @@ import type { Fields } from '../objects/object.ts'
 import { isEqual } from '../schema/json.ts'
 import { StatusError } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
+import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
 import type { Listings } from './listings.ts'
 import { presentOne } from './present.ts'
@@ -110,6 +111,8 @@ export class Watches {
   #update(watcher: Watcher, state: State): void {
     const isOver = state.now >= watcher.endsAt
     if (watcher.response.writableNeedDrain) return void (isOver && watcher.response.destroy())
+    // The binding by which it has begun may be gone.
+    authorize(watcher.call, watcher.call.resource.isGlobal ?? false, state)
     const present = watcher.selection.of(state)
     send(watcher, state, differences(watcher.known, present, state))
     watcher.known = present

@@ -17,7 +17,7 @@ import { checkFields } from '../schema/check.ts'
 import { isEqual, type Json } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
-import { authorize, authorizeWrite } from './authorize.ts'
+import { authorizeCreation, authorizeWrite } from './authorize.ts'
 import { bodyOf, type Call, isDryRun, isSet, objectIn, warn } from './call.ts'
 import { commit } from './commit.ts'
 import { find, shown, versionOf } from './read.ts'
@@ -87,11 +87,11 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
   const { resource, store, namespace } = call
   if (resource.write === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be written`)
-  // The name of a new object was not in the path.
-  authorize(call, resource.isGlobal ?? false)
   return store.inTurn(namespace, async () => {
     const state = store.state()
     const held = find(state, call)
+    if (call.request.method === 'POST' || (held === undefined && isApply(call)))
+      authorizeCreation(call, state)
     if (held === undefined && namespace !== undefined && !hasNamespace(state, namespace))
       throw notFound(namespaces, namespace)
     const { object, warnings } = admit(call, state, wanted(held && shown(held), state), held)
@@ -119,7 +119,8 @@ function isFinalized({ metadata }: KubeObject, held: Held | undefined): boolean 
 /** Returns the object as it is to be stored, or throws why it cannot be. */
 function admit(call: Call, state: State, given: Json, held: Held | undefined) {
   const { resource, query } = call
-  const checked = checkFields(resource, given, query.get('fieldValidation') ?? undefined)
+  const validation = resource.isStrict ? 'Strict' : (query.get('fieldValidation') ?? undefined)
+  const checked = checkFields(resource, given, validation)
   const wanted = checked.object as KubeObject
   requireIdentity(call, wanted)
   if (held !== undefined) requireVersion(call, state, held, wanted.metadata)

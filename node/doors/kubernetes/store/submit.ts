@@ -36,6 +36,8 @@ export interface Plan {
   /** What can be asked for only when the batch is written. */
   readonly after?: readonly Command[]
   readonly warnings?: readonly string[]
+  /** The PersistentVolume that a claim gets. */
+  readonly boundVolume?: string | undefined
   /** The volumes that a job has to get from others before the batch is written. */
   readonly gifts?: readonly { readonly volume: VolumeView; readonly job: string }[]
 }

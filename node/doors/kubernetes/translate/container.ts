@@ -1,10 +1,10 @@
 /** A container of a pod becomes a task of the same name. */
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
+import { loginsOf } from './account.ts'
 import { type DockerDraft, type TaskDraft, unlessEmpty } from './draft.ts'
 import { needsExpansion, readEnvironment } from './environment.ts'
 import type { Fields } from './fields.ts'
-import { jobIdOf } from './names.ts'
-import { nameOf, objectsOf, type Pod, readNetwork } from './pod.ts'
+import { type Pod, readNetwork } from './pod.ts'
 import type { PodPorts } from './ports.ts'
 import { readLifecycle, readProbes } from './probes.ts'
 import { readResources } from './resources.ts'
@@ -82,23 +82,6 @@ function readImage(container: Fields, pod: Pod): DockerDraft {
     ? container.oneOf('imagePullPolicy', 'Always', 'IfNotPresent', 'Never')
     : container.oneOf('imagePullPolicy', 'IfNotPresent', 'Always', 'Never')
   return { image, pull: pulls[policy], logins: unlessEmpty(loginsOf(pod)) }
-}
-
-/**
- * A pod without `imagePullSecrets` has those of its ServiceAccount. A change of the account must replace no pod, so it
- * counts only from the next template on.
- */
-function loginsOf(pod: Pod): string[] {
-  const { spec, namespace, hash, around } = pod
-  const namedIn = (object: Fields | undefined) =>
-    (object?.list('imagePullSecrets') ?? [])
-      .flatMap((each) => each.text('name') ?? [])
-      .map((name) => jobIdOf('Secret', namespace, name))
-  if (namedIn(spec).length > 0) return namedIn(spec)
-  const before = around.previous?.tasks[0]
-  if (before?.revision === hash) return [...(before.docker?.logins ?? [])]
-  const account = spec.text('serviceAccountName') ?? spec.text('serviceAccount') ?? 'default'
-  return namedIn(objectsOf(pod, 'ServiceAccount').find((each) => nameOf(each) === account))
 }
 
 /** Many programs would try to listen on Starling's `$HOST`, which is the address of the node. */

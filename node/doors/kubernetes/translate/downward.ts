@@ -1,5 +1,7 @@
 /** What a pod may be told about itself, by `fieldRef` and `resourceFieldRef`. The texts may have placeholders. */
+
 import { slotsWithAddress } from '../../../../protocol/records/job/service.ts'
+import { accountNameOf } from './account.ts'
 import type { Fields, Labels } from './fields.ts'
 import { containersOf, type Pod } from './pod.ts'
 import { amountOf, inUnits, limitOf, requestOf } from './resources.ts'
@@ -16,13 +18,12 @@ function fieldValue(reference: Fields, pod: Pod): string | undefined {
   const [, map, key] = /^metadata\.(labels|annotations)(?:\['(.*)'\])?$/.exec(path) ?? []
   if (map !== undefined) return fromMap(map === 'labels' ? pod.labels : pod.annotations, key)
   if (/^status\.podIPs?$/.test(path)) return addressOf(reference, pod)
-  const account = pod.spec.value.serviceAccountName
   const values = new Map([
     ['metadata.name', pod.podName],
     ['metadata.namespace', pod.namespace],
     ['metadata.uid', '{starling.allocation}'],
     ['spec.nodeName', '{starling.node}'],
-    ['spec.serviceAccountName', typeof account === 'string' ? account : 'default'],
+    ['spec.serviceAccountName', accountNameOf(pod)],
     ['status.hostIP', '{starling.host}'],
     ['status.hostIPs', '{starling.host}'],
   ])

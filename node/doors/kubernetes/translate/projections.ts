@@ -1,5 +1,7 @@
 /** The volumes whose files come from config maps, secrets and the pod itself. */
 import type { FileSource } from '../../../../protocol/records/job/mount.ts'
+import { accountAudience } from '../../../identity/account-token.ts'
+import { accountBundle } from './account.ts'
 import { downwardValue } from './downward.ts'
 import type { Draft } from './draft.ts'
 import type { Fields } from './fields.ts'
@@ -31,10 +33,8 @@ export function projectedFiles(volume: Fields, pod: Pod): File[] | undefined {
 /** `secretField` is where a secret has its name. */
 function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
   const { namespace, spec } = pod
-  source.ignore(
-    'serviceAccountToken',
-    'pods get no token for the API of Kubernetes, so the file is missing',
-  )
+  if (source.child('serviceAccountToken').isThere)
+    return tokenFile(source.child('serviceAccountToken'), pod)
   if (source.child('downwardAPI').isThere)
     return source
       .child('downwardAPI')
@@ -47,14 +47,31 @@ function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
   const isSecret = source.child('secret').isThere
   const reference = source.child(isSecret ? 'secret' : 'configMap')
   if (!reference.isThere) return []
-  const bundle = bundleNamed(reference, {
+  const named = bundleNamed(reference, {
     isSecret,
     namespace,
     field: isSecret ? secretField : 'name',
   })
+  // Kubernetes keeps this ConfigMap in each namespace.
+  const isAuthority = !isSecret && reference.text('name') === 'kube-root-ca.crt'
+  const bundle = isAuthority ? { ...accountBundle(pod), key: 'ca.crt' } : named
   const items = reference.list('items').map((item) => ({
     ...bundle,
     ...{ key: item.required('key'), as: item.required('path'), mode: item.integer('mode') },
   }))
   return items.length > 0 ? items : [bundle]
+}
+
+/** A token for another audience would be handed to that party, and ours opens the API to whoever has it. */
+function tokenFile(source: Fields, pod: Pod): File[] {
+  const as = source.required('path')
+  // The token ends with its pod.
+  source.accept('expirationSeconds')
+  if ((source.text('audience') || accountAudience) === accountAudience)
+    return [{ ...accountBundle(pod), key: 'token', as }]
+  source.warn(
+    'audience',
+    'is not possible: only this API can check a token, so the file is missing',
+  )
+  return []
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import type { FileSource } from '../../../../protocol/records/job/mount.ts'
 import { expand } from '../../../../protocol/records/job/placeholder.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
+import { tokenDirectories } from './account.ts'
 import { boundPath, claimedVolume, readClaim } from './claims.ts'
 import { type DockerDraft, type Draft, unlessEmpty } from './draft.ts'
 import type { Fields, Labels } from './fields.ts'
@@ -138,7 +139,7 @@ export function readMounts(
   const own = volumesOfJob(volumes).length > 0 ? found.volumes : undefined
   return {
     volumes: own,
-    directories: unlessEmpty(found.directories),
+    directories: unlessEmpty([...found.directories, ...tokenDirectories(container, pod)]),
     mounts: unlessEmpty(found.mounts),
   }
 }

@@ -22,6 +22,25 @@ function service(spec: object, name = 'web') {
 
 const http = { ports: [{ name: 'http', containerPort: 8080 }] }
 
+workloads('a pod has the token of its account, and gets no other while its template stays', () => {
+  const secretsOf = (given: Parameters<typeof jobOf>[0]) =>
+    jobOf(given).tasks[0]!.docker!.directories?.flatMap(({ files }) =>
+      files.map(({ secret }) => secret),
+    )
+  const shy = {
+    kind: 'ServiceAccount',
+    metadata: { name: 'default' },
+    automountServiceAccountToken: false,
+  }
+  assert.match(
+    String(secretsOf({ pod: { serviceAccountName: 'robot' } })),
+    /robot.kubernetes-account$/,
+  )
+  assert.is(secretsOf({ objects: [shy] }), undefined)
+  assert.ok(secretsOf({ objects: [shy], pod: { automountServiceAccountToken: true } }))
+  assert.is(secretsOf({ previous: jobOf({ objects: [shy] }) }), undefined)
+})
+
 workloads('a pod has the logins of its ServiceAccount, whose change replaces no pod', () => {
   const account = (name: string) => ({
     ...{ kind: 'ServiceAccount', metadata: { name: 'default' } },
