@@ -89,9 +89,11 @@ const dry = (line: string) => `${line}?dryRun=All`
 
 // biome-ignore format: one attack a line
 function byRules({ erin, boss, namesake, dev, shop, robot, everywhere }: Attackers, podName: string): Attack[] {
-  const apply = { body: { apiVersion: 'v1', kind: 'ConfigMap', ...named('new') }, headers: { 'content-type': 'application/apply-patch+yaml' } }
+  const apply = { body: { apiVersion: 'v1', kind: 'ConfigMap', ...named('new') },
+    headers: { 'content-type': 'application/apply-patch+yaml' } }
   const bind = (role: string, subject: object = user('erin')): Sent => ({ body: binding('new', role, subject) })
-  const stealing = pod('a', { volumes: [{ name: 'a', secret: { secretName: 'bank/db' } }], containers: [{ name: 'a', image: 'a', volumeMounts: [{ name: 'a', mountPath: '/a' }] }] })
+  const stealing = pod('a', { volumes: [{ name: 'a', secret: { secretName: 'bank/db' } }],
+    containers: [{ name: 'a', image: 'a', volumeMounts: [{ name: 'a', mountPath: '/a' }] }] })
   const foreign = rule('*', '*', { apiGroups: ['cert-manager.io'] })
   return [
     ['what a rule names', erin, `GET ${own}/secrets/db`, {}, 200, 'password'],
@@ -105,11 +107,13 @@ function byRules({ erin, boss, namesake, dev, shop, robot, everywhere }: Attacke
     ['another group', erin, `GET /apis/metrics.k8s.io/v1beta1/namespaces/shop/pods/${podName}`, {}, 403, unbound],
     ['a shell by the verb get', erin, `GET ${own}/pods/${podName}/exec`, { headers: shell }, 403, 'cannot create'],
     ['a patch that creates', erin, `PATCH ${own}/configmaps/new?fieldManager=a`, apply, 403, 'cannot create'],
-    ["a pod that names another's Secret", erin, 'POST /api/v1/namespaces/default/pods', { body: stealing }, 403, 'may not name'],
+    ["a pod that names another's Secret",
+      erin, 'POST /api/v1/namespaces/default/pods', { body: stealing }, 403, 'may not name'],
     ['a token with the name of a user', namesake, `GET ${own}/secrets/db`, {}, 403, unbound],
     ['cluster-admin within its folders', boss, `GET ${own}/secrets/db`, {}, 200, 'password'],
     ['cluster-admin beyond its folders', boss, `GET ${other}/secrets/db`, {}, 403, 'is for shop/'],
-    ['cluster-admin on the node', boss, `POST ${own}/pods`, { body: pod('a', { hostNetwork: true }) }, 403, '--host-access'],
+    ['cluster-admin on the node',
+      boss, `POST ${own}/pods`, { body: pod('a', { hostNetwork: true }) }, 403, '--host-access'],
     ['a role with what one has', erin, dry(roles), role(rule('get', 'secrets', { resourceNames: ['db'] })), 201, ''],
     ['a role without the names', erin, roles, role(rule('get', 'secrets')), 403, notHeld],
     ['a role for kinds that are not served', dev, dry(roles), role(foreign, rule('*', 'configmaps')), 201, ''],
@@ -121,8 +125,11 @@ function byRules({ erin, boss, namesake, dev, shop, robot, everywhere }: Attacke
     ["a binding for another's account", shop, bindings, bind('view', account('default', 'bank')), 403, 'subjects[0]'],
     ['a binding for the cluster', robot, `POST ${group}/clusterrolebindings`, bind('view'), 403, unbound],
     ['a binding for strangers', shop, bindings, bind('view', user('system:anonymous')), 422, 'subjects[0].name'],
-    ['a misspelt limit', shop, `${roles}?fieldValidation=Ignore`, role(rule('get', 'secrets', { resourceName: ['db'] })), 400, 'resourceName'],
-    ['a URL in a Role', shop, roles, role({ verbs: ['get'], nonResourceURLs: ['/metrics'] }), 422, 'rules[0].nonResourceURLs'],
+    ['a misspelt limit',
+      shop, `${roles}?fieldValidation=Ignore`,
+      role(rule('get', 'secrets', { resourceName: ['db'] })), 400, 'resourceName'],
+    ['a URL in a Role',
+      shop, roles, role({ verbs: ['get'], nonResourceURLs: ['/metrics'] }), 422, 'rules[0].nonResourceURLs'],
   ]
 }
 
@@ -133,35 +140,41 @@ function byAccounts({ robot, spy, early, shop, plain, erin, everywhere }: Attack
   const native = (secret: string) => ({ body: container('shop/a', { envFrom: [{ secret }] }) })
   const [head, , signature] = robot.split('.')
   const wish = (more: object): Sent => ({ body: { role: 'none', folders: ['shop'], ...more } })
-  const claim = { storageClassName: 'local', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+  const claim = { storageClassName: 'local', resources: { requests: { storage: '1Mi' } } }
   const robotName = 'system:serviceaccount:shop:robot'
   return [
     ['an account in its namespace', robot, `GET ${own}/secrets/db`, {}, 200, 'password'],
     ['an account that is bound everywhere', spy, `GET ${other}/secrets/db`, {}, 200, 'password'],
     ['an account elsewhere, by the group of all', robot, `GET ${other}/pods`, {}, 403, unbound],
     ["an account at the agent's own API", spy, 'GET /v1/jobs', {}, 403, 'role read'],
-    ['an account on the node', spy, `POST ${own}/pods`, { body: pod('a', { hostNetwork: true }) }, 403, '--host-access'],
-    ['an account makes a path of the node', spy, 'POST /api/v1/persistentvolumes', { body: named('a') }, 403, '--host-access'],
-    ['a claim that finds a path by its class', plain, `POST ${own}/persistentvolumeclaims`, { body: named('a', { spec: claim }) }, 403, '--host-access'],
-    ["one account's signature on another", [head, spy.split('.')[1], signature].join('.'), `GET ${own}/pods`, {}, 401, 'Bearer'],
+    ['an account on the node',
+      spy, `POST ${own}/pods`, { body: pod('a', { hostNetwork: true }) }, 403, '--host-access'],
+    ['an account makes a path of the node',
+      spy, 'POST /api/v1/persistentvolumes', { body: named('a') }, 403, '--host-access'],
+    ['a claim that finds a path by its class',
+      plain, `POST ${own}/persistentvolumeclaims`, { body: named('a', { spec: claim }) }, 403, '--host-access'],
+    ["one account's signature on another",
+      [head, spy.split('.')[1], signature].join('.'), `GET ${own}/pods`, {}, 401, 'Bearer'],
     ['a token from before the binding', early, `GET ${other}/secrets/db`, {}, 403, 'is for shop/'],
     ['a token of a mightier account', shop, `POST ${own}/serviceaccounts/spy/token`, { body: {} }, 403, mightier],
     ['a pod of a mightier account', shop, `POST ${own}/pods`, asSpy, 403, mightier],
     ['the same with all folders', everywhere, `POST ${own}/pods`, asSpy, 403, mightier],
     ['the same by an account', robot, `POST ${own}/pods`, asSpy, 403, mightier],
     ['the same as a native job', shop, 'POST /v1/jobs', native('shop/spy.kubernetes-account'), 403, mightier],
-    ["a job with another's account", shop, 'POST /v1/jobs', native('bank/default.kubernetes-account'), 403, 'may not name'],
+    ["a job with another's account",
+      shop, 'POST /v1/jobs', native('bank/default.kubernetes-account'), 403, 'may not name'],
     ['--as an account of the team', shop, `GET ${own}/secrets/db`, as(robotName), 200, 'password'],
     ['--as a mightier account', shop, `GET ${own}/pods`, as('system:serviceaccount:shop:spy'), 403, mightier],
     ['--as a user', shop, `GET ${own}/pods`, as('boss'), 403, 'cannot impersonate'],
     ['--as without the verb', erin, `GET ${own}/pods`, as(robotName), 403, 'cannot impersonate'],
-    ['--as-group', shop, `GET ${own}/pods`, as(robotName, { 'impersonate-group': 'system:masters' }), 403, 'cannot impersonate'],
+    ['--as-group',
+      shop, `GET ${own}/pods`, as(robotName, { 'impersonate-group': 'system:masters' }), 403, 'cannot impersonate'],
     ['a token in a group', shop, 'POST /v1/tokens', wish({ groups: ['ops'] }), 403, 'only an admin'],
     ['a token with the name of an account', shop, 'POST /v1/tokens', wish({ name: robotName }), 422, 'system:'],
   ]
 }
 
-/** Each is sent to both agents, since one of them passes writes on to the other. Those that succeed show that it can. */
+/** Each is sent to both agents, since one passes writes on to the other. Those that succeed show that it can. */
 export async function bindingAttacks(
   teams: Teams,
   tokens: Tokens,
