@@ -27,7 +27,7 @@ import type { Placement } from './placement/placement.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { ofSlot } from './placement/state/placed-list.ts'
-import { viewPlan } from './plan-view.ts'
+import { viewPlan, viewRollback } from './plan-view.ts'
 import type { AllocationBody } from './records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from './records/allocation.ts'
 import { durationMs } from './records/job/duration.ts'
@@ -98,6 +98,7 @@ export function createView(sources: Sources): ClusterView {
     history: (id) => viewHistory(id, replica),
     plan: (spec, ifMatch) => viewPlan(spec, ifMatch, sources),
     foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
+    rollbackOf: (job, version) => viewRollback(job, version, sources),
     runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
     why: (id, only) => explain(id, scheduleSources(sources), only),
     allocations: (filter = {}) => selectAllocations(inventory, filter).map(allocationView),

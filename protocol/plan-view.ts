@@ -83,6 +83,14 @@ function comeFirst({ spec }: Job): string {
   return jobs.length === 1 ? `job ${jobs[0]} comes first` : `jobs ${jobs.join(', ')} come first`
 }
 
+export function viewRollback(job: string, version: string | null, { requests, now }: Sources) {
+  const command = { type: 'roll-back-job', job, version, ifMatch: null, copies: null } as const
+  const outcome = requests.foresee(command, now())
+  const written =
+    'writes' in outcome && outcome.writes.find(({ key }) => key === kinds.spec.key(job))
+  return written ? kinds.spec.read(written.body)?.spec : undefined
+}
+
 function foreseenJob(
   id: string,
   writes: readonly Write[],

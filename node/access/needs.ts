@@ -8,7 +8,7 @@ import type { AccessRole } from '../../protocol/records/access-token.ts'
  * What has to be in the folders of the token:
  * - `name`: the job, secret or variable in the path.
  * - `allocation`, `volume`: the job of the one in the path. `inside` is an allocation that the caller enters.
- * - `spec`: the job in the body, with all that it names.
+ * - `spec`: the job in the body, with all that it names. `rollback`: the same for the version that comes back.
  * - `changes`: the variables in the body. `gift`: a volume, and the job that gets it. `engine-volume`: its name.
  * - `own`: nothing, because the route itself shows and takes only what is in them (visible.ts).
  * - `shared`: nothing, because the answer belongs to no folder.
@@ -20,6 +20,7 @@ export type Subject =
   | 'inside'
   | 'volume'
   | 'spec'
+  | 'rollback'
   | 'changes'
   | 'gift'
   | 'engine-volume'
@@ -100,11 +101,11 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'POST /v1/jobs/:id/promote',
       'POST /v1/jobs/:id/restart',
       'POST /v1/jobs/:id/resume',
-      'POST /v1/jobs/:id/rollback',
       'POST /v1/jobs/:id/scale',
       'PUT /v1/secrets/:name',
       'DELETE /v1/secrets/:name',
     ],
+    rollback: ['POST /v1/jobs/:id/rollback'],
     changes: ['POST /v1/variables'],
     allocation: ['POST /v1/allocations/:id/stop'],
     volume: ['DELETE /v1/volumes/:id'],

@@ -24,6 +24,7 @@ const finders: { readonly [subject in Subject]: (asked: Asked, view: ClusterView
   volume: ({ params }, view) => [view.volumes().find(({ id }) => id === params.id)?.job],
   gift: (asked, view) => [...finders.volume(asked, view), String(fieldsOf(asked.body).job)],
   spec: ({ params, body }) => [params.id ?? fieldsOf(body).id],
+  rollback: ({ params }) => [params.id],
   changes: ({ body }) => Object.keys(fieldsOf(body)),
   'engine-volume': ({ params }) => [nameOfEngineVolume(params.name!)],
   own: () => [],
@@ -48,6 +49,8 @@ export function requireSubject(grant: Grant, subject: Subject, asked: Asked, vie
     if (typeof name !== 'string') throw absent(subject, asked)
     requireCovered(grant, name)
   }
+  const earlier = subject === 'rollback' && jobOf(subject, asked, view)
+  if (earlier) requireJobAllowed(grant, earlier)
   if (subject === 'inside') requireEntryAllowed(grant, view, view.allocation(asked.params.id!)!)
 }
 
@@ -61,6 +64,10 @@ export function jobOf(subject: Subject, asked: Asked, view: ClusterView): JobSpe
   if (subject === 'spec') {
     const checked = checkSpec(asked)
     return checked.ok ? checked.value : undefined
+  }
+  if (subject === 'rollback') {
+    const { version } = fieldsOf(asked.body)
+    return view.rollbackOf(asked.params.id!, typeof version === 'string' ? version : null)
   }
   const entered = subject === 'inside' ? view.allocation(asked.params.id!) : undefined
   return entered && (specOf(view, entered) ?? view.job(entered.body.job)?.spec)

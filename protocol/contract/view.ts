@@ -74,6 +74,8 @@ export interface ClusterView {
   plan(spec: unknown, ifMatch: string | null): PlanView | { readonly problem: Problem }
   /** The problem for which the command would be refused now, or undefined if it would not. */
   foresee(command: Command): Problem | undefined
+  /** What `roll-back-job` would submit now. Undefined if it would be refused, or change nothing. */
+  rollbackOf(job: JobId, version: string | null): JobSpec | undefined
   /** In the order of (job, slot, created). Those of a job's runs are among them, and for a while ended ones. */
   allocations(filter?: { job?: JobId; member?: MemberId }): AllocationView[]
   allocation(id: AllocationId): AllocationView | undefined

@@ -31,6 +31,8 @@ access.before(async () => {
     revoked: await teams.token('admin'),
   }
   await teams.token('read', 'bank')
+  for (const task of [{ env: { KEY: { secret: 'other/key' } } }, {}])
+    await teams.must('POST /v1/jobs?upsert=true', { ...container('shop/once', {}, task), count: 0 })
   await teams.must(`DELETE /v1/tokens/${idOf(tokens.revoked)}?w=2`)
   const { paths } = (await teams.must('GET /openapi.json')).json
   const select = (isOpen: boolean) =>

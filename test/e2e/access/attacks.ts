@@ -105,6 +105,8 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
     ['another id in the body', shop, 'PUT /v1/jobs/shop%2Fa', { body: container('bank/web') }, 403, elsewhere],
     ['a plan, which shows what runs', shop, 'POST /v1/plan', { body: container('bank/web') }, 403, elsewhere],
     ['a job in no folder', shop, submit, { body: container('a') }, 403, 'write shop/a'],
+    ['a rollback to what an admin had written', shop, 'POST /v1/jobs/shop%2Fonce/rollback', { body: { version: '1' } },
+      403, 'may not name'],
     ['a process', plain, submit, { body: process }, 403, 'tasks[0].process'],
     reaching('the Docker socket', { mounts: [{ source: '/var/run/docker.sock', target: '/a' }] }),
     reaching('the network of the node', { network: 'host' }),

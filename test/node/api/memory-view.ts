@@ -73,6 +73,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     unreadableJobIds: () => [],
     record: () => undefined,
     foresee: () => undefined,
+    rollbackOf: () => undefined,
     variables: () => [variable],
     variable: (name) => (name === variable.name ? variable : undefined),
     services,

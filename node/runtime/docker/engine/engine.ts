@@ -14,6 +14,12 @@ const answerTimeoutMs = 60_000
 const stopMarginMs = 30_000
 const pingTimeoutMs = 2000
 
+/**
+ * A name becomes a part of the path of a request. The engine redirects a path that is not plain, and its client then
+ * follows to some host of the network and throws where nobody can catch it.
+ */
+export const imageName = /^(?!.*\.\.)\w[\w.:@-]*(\/\w[\w.:@-]*)*$/
+
 export interface EngineAddress {
   /** @default '/var/run/docker.sock', unless there is a host */
   readonly socketPath?: string | undefined
@@ -92,6 +98,7 @@ export async function inspectImage(
   docker: Docker,
   idOrName: string,
 ): Promise<Docker.ImageInspectInfo | undefined> {
+  if (!imageName.test(idOrName)) return undefined
   return await ask('inspect-failed', docker.getImage(idOrName).inspect().catch(unlessMissing))
 }
 

@@ -2,11 +2,11 @@
 import type Docker from 'dockerode'
 import type { ImageFacts } from '../../runtime.ts'
 import { connectDocker, inspectImage } from '../engine/engine.ts'
-import { imageName, withTag } from './name.ts'
+import { withTag } from './name.ts'
 
 /** Resolves with undefined if the engine does not have the image. */
 export async function factsOf(docker: Docker, name: string): Promise<ImageFacts | undefined> {
-  const found = imageName.test(name) ? await inspectImage(docker, withTag(name)) : undefined
+  const found = await inspectImage(docker, withTag(name))
   if (found === undefined) return undefined
   const { ExposedPorts, Volumes, Entrypoint, Cmd, Env, Healthcheck } = (found.Config ??
     {}) as Partial<Docker.ContainerInspectInfo['Config']>

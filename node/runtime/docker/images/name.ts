@@ -1,9 +1,6 @@
 /** The names under which an engine has the images of tasks. */
 import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
 
-/** A name becomes a part of the path of a request, and must not lead to another one. */
-export const imageName = /^(?!.*\.\.)\w[\w.:/@-]*$/
-
 /** Adds the tag `latest` if there is none, because the engine would then pull all tags. */
 export function withTag(image: string): string {
   const last = image.slice(image.lastIndexOf('/') + 1)

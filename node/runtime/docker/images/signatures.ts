@@ -12,10 +12,10 @@ import { type Infer, list, object, text } from '../../../../protocol/base/schema
 import { readNote, writeNote } from '../../../base/note-file.ts'
 import type { NodePolicy } from '../../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart } from '../../runtime.ts'
-import { ask, inspectImage } from '../engine/engine.ts'
+import { ask, imageName, inspectImage } from '../engine/engine.ts'
 import { requireSignature } from './cosign.ts'
 import { givenLogin, storedLogin } from './login.ts'
-import { imageName, registryOf, repositoryOf, withTag } from './name.ts'
+import { registryOf, repositoryOf, withTag } from './name.ts'
 
 /** At about 300 bytes each, the file is then 600 KB. An image that is forgotten is verified again. */
 const notedMax = 2000

@@ -36,6 +36,14 @@ function configure(config: string): string {
 }
 
 testDocker(
+  'the name of an image leads to no other path of the engine',
+  withAgent(async ({ runtime }) => {
+    for (const name of ['../containers/json?all=', 'a//json?b='])
+      assert.ok(await failureOf(runtime.engine!.lookAtImage(name, true)), name)
+  }),
+)
+
+testDocker(
   'a pull has the login of its job or of the node, and says how far it is',
   withAgent(async ({ runtime }) => {
     const held = Promise.withResolvers<void>()
