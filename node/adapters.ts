@@ -6,19 +6,24 @@ import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { Event } from '../protocol/contract/event.ts'
+import type { Command } from '../protocol/contract/request.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
+import { AddressRange } from '../protocol/discovery/address-range.ts'
+import { TaskAccess } from './access/task-access.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import type { Chore } from './base/chore.ts'
 import type { Logger } from './base/logger.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
+import { isLoopback } from './http/auth.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
-import type { Names } from './names/names.ts'
+import { Names } from './names/names.ts'
 import { createNetwork } from './network/libp2p-network.ts'
 import type { DuplicateAgent, Network } from './network/network.ts'
-import { announced, hostOf, seekerOf } from './node-description.ts'
+import { parseHostPort } from './network/wire/address.ts'
+import { announced, hostOf, joinedAt, reachableUrl, seekerOf } from './node-description.ts'
 import { receive } from './receive.ts'
 import { EngineCare } from './runtime/docker/care.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
@@ -30,8 +35,9 @@ import { NodePolicy } from './runtime/policy/node-policy.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
-import type { Secrets } from './secrets/secrets.ts'
+import { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
+import { Trust, type TrustInit } from './trust/trust.ts'
 import { Upgrader, type UpgraderInit } from './upgrade/upgrader.ts'
 import { VolumeCopies } from './volumes/copies.ts'
 import { VolumeDirectories } from './volumes/directories.ts'
@@ -54,6 +60,7 @@ export interface Adapters {
   readonly artifacts: TaskArtifacts
   readonly volumes: VolumeDirectories
   readonly transfers: VolumeTransfers
+  readonly trust: Trust
   readonly upgrader: Upgrader
   /** What is done about volumes, images, stopped containers and versions now and then. */
   readonly diskChores: readonly Chore[]
@@ -133,6 +140,42 @@ export function createDiskParts(
   return { volumes, transfers: new VolumeTransfers(volumes, network), upgrader, diskChores }
 }
 
+export function createNames(
+  { settings, directory, logger }: AdapterInit,
+  around: Pick<UpgraderInit, 'view' | 'api' | 'onChanged'>,
+): Names {
+  return new Names({
+    ...{ ...around, cluster: directory.keyring.cluster, logger },
+    isWanted: settings.names === 'auto',
+    isLocal: isLoopback(hostOf(settings)),
+    range: new AddressRange(settings.serviceCidr),
+  })
+}
+
+export function createSecrets(
+  { directory, driver, logger }: AdapterInit,
+  view: () => ClusterView,
+): Secrets {
+  return new Secrets({
+    ...{ keyring: directory.keyring, view },
+    request: (command) => driver.request(command),
+    warn: (text) => logger.warn(text),
+  })
+}
+
+export function createTaskAccess(
+  { settings, directory: { identity, keyring, roster } }: AdapterInit,
+  { view, api, names }: Pick<UpgraderInit, 'view' | 'api'> & Pick<Adapters, 'names'>,
+): TaskAccess {
+  return new TaskAccess({
+    ...{ seal: identity.seal, view },
+    keys: () => roster.soundKeys(keyring, view().time()),
+    isRevoked: (member) => roster.isRevoked(member),
+    api: () => reachableUrl(settings, api()),
+    apiAddress: () => names.apiAddress,
+  })
+}
+
 export function createChecks(
   { settings, driver }: AdapterInit,
   runtimes: Runtimes,
@@ -162,15 +205,15 @@ export function connectAgent(
   { settings, directory, driver, logger }: AdapterInit,
   hooks: NetworkHooks,
 ): Network {
-  const { keyring, entries, identity } = directory
+  const { keyring, roster, entries, identity } = directory
   const [clusterKey, ...otherKeys] = keyring.keys
   // Only an agent that is asked for the key loads what it takes to answer.
   let admissions: Promise<Admissions> | undefined
   const loadAdmissions = async () => {
     const { Admissions } = await import('./join/admissions.ts')
-    return new Admissions({ keyring, identity, driver, logger, view: hooks.view })
+    return new Admissions({ keyring, roster, identity, driver, logger, view: hooks.view })
   }
-  return createNetwork({
+  const network = createNetwork({
     privateKey: identity.privateKey,
     clusterKey,
     otherKeys,
@@ -198,7 +241,34 @@ export function connectAgent(
         logger[level](text)
         hooks.onChanged()
       },
-      addressesOf: (member) => hooks.addressesOf(member),
+      refusalOf: (member) => unwelcome[roster.standingOfKeyHolder(member, hooks.view())],
+      addressesOf: (member) => (roster.isRevoked(member) ? [] : hooks.addressesOf(member)),
     },
   })
+  keyring.follow(() => {
+    network.setKeys(keyring.keys)
+    hooks.onChanged()
+  })
+  return network
+}
+
+const unwelcome = {
+  member: undefined,
+  revoked: 'its node was revoked',
+  uncertified:
+    "it has the cluster's key, but no certificate. If it belongs to this cluster, start it with a line of " +
+    '`starling join-command`. If it does not, run `starling keyring rotate`',
+}
+
+export function createTrust(
+  { settings, directory, driver, logger }: AdapterInit,
+  around: Pick<TrustInit, 'view' | 'onRevoked'> & Pick<Adapters, 'network'>,
+): Trust {
+  const { joinToken: token, name, data } = settings
+  const newcomer = () => {
+    const address = parseHostPort(joinedAt(settings, around.network.addresses()))
+    return token && address && { token, identity: directory.identity, name, address }
+  }
+  const request = (command: Command) => driver.request(command)
+  return new Trust({ ...around, directory, data, logger, request, newcomer })
 }

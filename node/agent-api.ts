@@ -1,7 +1,7 @@
 /** Gives the HTTP API access to the agent. */
 
 import { randomBytes } from 'node:crypto'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { AuditLog } from './access/audit-log.ts'
@@ -30,7 +30,7 @@ import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
-import type { Keyring } from './identity/keyring.ts'
+import type { DataDirectory } from './identity/data-directory.ts'
 import { joinTokenRoutes } from './join/routes.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
@@ -41,6 +41,8 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
+import { trustRoutes } from './trust/routes.ts'
+import type { Trust } from './trust/trust.ts'
 import { upgradeRoutes } from './upgrade/routes.ts'
 import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
@@ -50,7 +52,8 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly keyring: Keyring
+  readonly directory: Pick<DataDirectory, 'keyring' | 'roster'>
+  readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -72,7 +75,8 @@ export interface BackendParts {
 }
 
 export function createAgentApi(parts: BackendParts, logger: Logger): Api {
-  const { settings } = parts
+  const { settings, directory: held, trust } = parts
+  const { keyring } = held
   const localToken = isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url')
   const backend = createBackend(parts, localToken)
   const audit = new AuditLog(settings.data, (err) =>
@@ -91,8 +95,9 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
-    accessRoute(backend, parts.keyring),
-    ...joinTokenRoutes(backend, parts.keyring),
+    accessRoute(backend, keyring),
+    ...joinTokenRoutes(backend, () => ({ cluster: keyring.cluster, keys: trust.soundKeys() })),
+    ...trustRoutes({ backend, held, decisions: trust.decisions }),
     ...tokenRoutes(backend),
     auditRoute(backend, audit),
     ...loginRoutes(backend, audit, settings.oidc ? readLoginSettings(settings.oidc) : undefined),
@@ -100,20 +105,29 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
-  const credentials = () => credentialsOf(backend, parts.keyring)
+  const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitAccounts } = kubernetesDoor(backend, onError)
   const doors = [serve]
-  const onListening = (url: string) => noteToken(settings, localToken, url, logger)
+  const onListening = (url: string) => {
+    const note = () => noteToken(parts, localToken, url, logger)
+    keyring.follow(note)
+    note()
+  }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = { audit, tls: settings.tls, certificate, admitAccounts }
+  const access = { audit, tls: settings.tls, certificate, admitAccounts, credentialsVersion: () => keyring.keys }
   const { begun } = parts
   return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
 }
 
 /** An agent whose disk is full has to start all the same. */
-function noteToken(settings: Settings, token: string | undefined, url: string, logger: Logger) {
-  const keyFile = resolve(settings.key ?? join(settings.data, 'cluster.key'))
+function noteToken(
+  { settings, directory }: BackendParts,
+  token: string | undefined,
+  url: string,
+  logger: Logger,
+) {
+  const keyFile = resolve(directory.keyring.file)
   try {
     const access = token === undefined ? undefined : { token, hosts: hostsOf(url), keyFile }
     noteLocalAccess(settings.data, access)
@@ -127,10 +141,13 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
   return {
     self: parts.self,
     version,
-    tokens: localToken === undefined ? undefined : parts.keyring.keys.map(apiToken),
+    get tokens() {
+      if (localToken === undefined) return undefined
+      return parts.settings.clusterToken === 'off' ? [] : parts.trust.soundKeys().map(apiToken)
+    },
     localToken,
     get keys() {
-      return parts.keyring.keys
+      return parts.trust.soundKeys()
     },
     jobOfTask: (token) => parts.taskAccess.jobOfTask(token),
     directory: parts.settings.data,
@@ -160,6 +177,7 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
           ? 'the disk refuses writes, so this agent refuses changes: make room, or ask another agent'
           : [],
         ...runtimes.troubles(),
+        ...parts.trust.troubles(),
         ...network.troubles(),
         ...network.refused(),
         ...parts.secrets.troubles(),

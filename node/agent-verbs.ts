@@ -1,4 +1,4 @@
-/** The commands that need no running agent: `agent`, `init`, `keyring` and `version`. */
+/** The commands that need no running agent: `agent`, `init` and `version`. */
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -7,13 +7,11 @@ import { defaultKeyFile } from './access/local-token.ts'
 import { AgentError } from './base/errors.ts'
 import { version } from './base/version.ts'
 import { newKeyring, writeKeyring } from './identity/keyring.ts'
-import { addKeyringVerb } from './keyring-verb.ts'
 import { type Flags, readSettings, type SettingName, settingTable, variableOf } from './settings.ts'
 
 export function agentVerbs(program: Command): void {
   addAgent(program)
   addInit(program)
-  addKeyringVerb(program, defaultKeyFile)
   program
     .command('version')
     .description('Print the version of this program')
@@ -55,7 +53,7 @@ function flagsOf(options: { readonly [name: string]: unknown }): Flags {
 function addInit(program: Command): void {
   program
     .command('init [file]')
-    .description("Make a cluster's key; its machines start with --key FILE")
+    .description('Make the key of a cluster that is not locked; its machines start with --key FILE')
     .action(async (file: string | undefined) => {
       const path = resolve(file ?? defaultKeyFile())
       if (existsSync(path))

@@ -2,19 +2,23 @@
  * An agent: creates its parts, starts them in order, and stops them. Nothing is sent to anybody before the data
  * directory is locked and the core's new epoch is durable.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ObservedTask } from '../protocol/contract/event.ts'
 import type { Command, Reply } from '../protocol/contract/request.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import type { Core } from '../protocol/core.ts'
-import { AddressRange } from '../protocol/discovery/address-range.ts'
-import { TaskAccess } from './access/task-access.ts'
+import type { TaskAccess } from './access/task-access.ts'
 import {
   type Adapters,
   connectAgent,
   createChecks,
   createDiskParts,
+  createNames,
   createRuntimes,
+  createSecrets,
+  createTaskAccess,
+  createTrust,
   type NetworkHooks,
 } from './adapters.ts'
 import { createAgentApi } from './agent-api.ts'
@@ -27,12 +31,11 @@ import { type Logger, logNotification } from './base/logger.ts'
 import { beginCore } from './begin-core.ts'
 import { TaskFiles } from './documents/task-files.ts'
 import { Driver } from './driver.ts'
-import { isLoopback } from './http/auth.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
 import { IdentityClaim } from './identity/identity-claim.ts'
 import { listenFailure } from './listen-failure.ts'
 import { Metrics } from './metrics/metrics.ts'
-import { Names } from './names/names.ts'
+import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { hostOf, joinedAt, reachableUrl } from './node-description.ts'
 import { NodeReporter } from './node-reporter.ts'
@@ -46,11 +49,12 @@ import type { CheckMonitor } from './runtime/health.ts'
 import { PortTable } from './runtime/ports.ts'
 import type { TaskRef } from './runtime/runtime.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
-import { Secrets } from './secrets/secrets.ts'
+import type { Secrets } from './secrets/secrets.ts'
 import { AddressNews } from './services/address-news.ts'
 import { endpointsFor, peersOf } from './services/peers.ts'
 import { servicePlaces } from './services/service-variables.ts'
 import type { Settings } from './settings.ts'
+import { lingerMs } from './trust/trust.ts'
 import { UsageSampler } from './usage/sampler.ts'
 
 export interface AgentInit {
@@ -101,12 +105,7 @@ export class Agent {
     this.cluster = directory.keyring.cluster
     this.#driver = this.#createDriver()
     const shared = { settings, directory, logger, driver: this.#driver }
-    this.#secrets = new Secrets({
-      keyring: directory.keyring,
-      view: () => this.view(),
-      request: (command) => this.#driver.request(command),
-      warn: (text) => logger.warn(text),
-    })
+    this.#secrets = createSecrets(shared, () => this.view())
     this.#ports = new PortTable(settings.ports ? { range: settings.ports } : {})
     this.#runtimes = createRuntimes(shared, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
@@ -120,20 +119,13 @@ export class Agent {
     })
     this.#checks = createChecks(shared, this.#runtimes, (ref) => this.#taskFiles.secretsOf(ref))
     this.#network = connectAgent(shared, this.#networkHooks())
-    this.#names = new Names({
-      ...{ cluster: this.cluster, logger, isWanted: settings.names === 'auto' },
-      isLocal: isLoopback(hostOf(settings)),
-      range: new AddressRange(settings.serviceCidr),
+    const own = {
       view: () => this.view(),
       api: () => this.#apiUrl,
       onChanged: () => this.#reporter.update(),
-    })
-    this.#taskAccess = new TaskAccess({
-      keys: directory.keyring.keys,
-      view: () => this.view(),
-      api: () => reachableUrl(settings, this.#apiUrl),
-      apiAddress: () => this.#names.apiAddress,
-    })
+    }
+    this.#names = createNames(shared, own)
+    this.#taskAccess = createTaskAccess(shared, { ...own, names: this.#names })
     this.#addressNews = new AddressNews(
       () => this.view(),
       (notification) => this.#notifications.publish(notification),
@@ -141,9 +133,14 @@ export class Agent {
     const links = { network: this.#network, names: this.#names }
     const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.view() })
     const running = { ...links, runtimes: this.#runtimes, artifacts }
-    const own = { view: () => this.view(), isReady: () => this.#isReady, api: () => this.#apiUrl }
-    const around = { ...running, ...own, onChanged: () => this.#reporter.update() }
-    const adapters = { ...running, secrets: this.#secrets, ...createDiskParts(shared, around) }
+    const around = { ...running, ...own, isReady: () => this.#isReady }
+    const trust = createTrust(shared, { ...around, onRevoked: () => void this.#giveWay(lingerMs) })
+    const adapters = {
+      ...running,
+      trust,
+      secrets: this.#secrets,
+      ...createDiskParts(shared, around),
+    }
     this.#adapters = adapters
     this.#performer = this.#createPerformer()
     this.#claim = new IdentityClaim({
@@ -170,7 +167,7 @@ export class Agent {
 
   /** Why the agent had to end by itself. */
   get failure(): AgentError | undefined {
-    return this.#claim.failure
+    return this.#claim.failure ?? this.#adapters.trust.failure
   }
 
   /** Asks the core for a change, as a client of the API would. */
@@ -194,8 +191,8 @@ export class Agent {
     this.#driver.start(this.#core)
     this.#adopt(tasks)
     this.#reporter.start()
-    const { artifacts, secrets, diskChores } = this.#adapters
-    const all = [this.#usage, secrets, this.#names, artifacts, ...diskChores]
+    const { artifacts, secrets, trust, diskChores } = this.#adapters
+    const all = [this.#usage, secrets, this.#names, artifacts, trust, ...diskChores]
     for (const each of all) each.start()
     this.#addressNews.start()
     this.#logStart()
@@ -229,10 +226,11 @@ export class Agent {
     await this.close()
   }
 
-  /** Another agent keeps the identity, so this one ends its tasks and writes nothing more in the name of both. */
-  async #giveWay(): Promise<void> {
+  /** Another agent keeps the identity, or this node was revoked. So it writes nothing more, and ends its tasks. */
+  async #giveWay(afterMs = 0): Promise<void> {
     if (this.#core === undefined) return
     this.#driver.stop()
+    await Promise.all([this.#api?.close(), this.#network.stop(), sleep(afterMs)])
     await endTasks(this.view(), this.#runtimes)
     await this.close()
   }
@@ -261,7 +259,7 @@ export class Agent {
     this.#usage.stop()
     this.#secrets.stop()
     this.#adapters.artifacts.stop()
-    for (const each of this.#adapters.diskChores) each.stop()
+    for (const each of [this.#adapters.trust, ...this.#adapters.diskChores]) each.stop()
     await this.#api?.close()
     this.#driver.stop()
     this.#checks.close()
@@ -363,7 +361,7 @@ export class Agent {
     const { host, port } = settings.api
     const parts = {
       self: this.self,
-      keyring: this.#directory.keyring,
+      directory: this.#directory,
       taskAccess: this.#taskAccess,
       settings,
       ...this.#adapters,

@@ -4,7 +4,7 @@ import { createCli, runCli } from './cli/program.ts'
 
 const words = process.argv.slice(2)
 const agentVerbs = {
-  verbs: ['agent', 'init', 'keyring', 'version'],
+  verbs: ['agent', 'init', 'version'],
   load: async () => (await import('./agent-verbs.ts')).agentVerbs,
 }
 

@@ -96,6 +96,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(offer.policy && { policy: offer.policy }),
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),
     keys: offer.keys,
+    hasRoster: true,
     host,
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),

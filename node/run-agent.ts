@@ -82,10 +82,10 @@ function keyFetcher(
   return async (identity) => {
     const { fetchKey } = await import('./join/fetch-key.ts')
     const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger })
-    const keyring = await Promise.race([fetched, askedToEnd]).catch((error) => {
+    const handover = await Promise.race([fetched, askedToEnd]).catch((error) => {
       throw listenFailure(error, '--listen', `${listen.host}:${listen.port}`)
     })
-    return keyring ?? process.exit(0)
+    return handover ?? process.exit(0)
   }
 }
 

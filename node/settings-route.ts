@@ -72,6 +72,8 @@ function textOf(settings: Settings, name: SettingName): string {
       return settings.logLevel
     case 'service-cidr':
       return settings.serviceCidr
+    case 'cluster-token':
+      return settings.clusterToken
     case 'on-stop':
       return settings.onStop
     default:

@@ -38,6 +38,8 @@ export interface Settings {
   readonly api: HostPort
   /** The API asks for a token unless this is `auto` and it listens on loopback. */
   readonly auth: 'auto' | 'always'
+  /** With `off` the API refuses the token that follows from the cluster's key. */
+  readonly clusterToken: 'on' | 'off'
   /** From another machine, `auto` demands TLS of access tokens, and `required` demands it of all but tasks. */
   readonly tls: 'auto' | 'required' | 'optional'
   /** The files of the operator's own certificate for the API. */
@@ -108,6 +110,11 @@ interface Setting {
 export const settingTable = {
   data: { value: 'DIR', help: 'where the agent keeps everything', fallback: '~/.starling' },
   api: { value: 'HOST:PORT', help: 'address of the HTTP API', fallback: '127.0.0.1:4600' },
+  'cluster-token': {
+    value: 'on|off',
+    help: "with off, the cluster's key gives no access to the API",
+    fallback: 'on',
+  },
   auth: {
     value: 'auto|always',
     help: 'when the API asks for a token',
@@ -275,6 +282,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
     // An isolated process shares the loopback, where an open API would let it do all that it is kept from.
     auth: isIsolating(policy) ? 'always' : auth,
+    clusterToken: oneOf(given('cluster-token'), ['on', 'off'], 'on'),
     tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),

@@ -3,6 +3,7 @@
  * kept here, so nothing can be stale.
  */
 
+import { viewAdmissions } from './admission-view.ts'
 import { compareText, type JobId, type MemberId, type Millis, millisOf } from './base/id.ts'
 import { isPresent } from './base/member-state.ts'
 import type { Outcome } from './commands/command.ts'
@@ -14,7 +15,6 @@ import type { AddressRange } from './discovery/address-range.ts'
 import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
-import { viewJoinTokens } from './join-token-view.ts'
 import type { Membership } from './membership/membership.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
@@ -107,7 +107,7 @@ export function createView(sources: Sources): ClusterView {
       return placed && allocationView(placed)
     },
     ...viewDocuments(replica),
-    joinTokens: () => viewJoinTokens(replica),
+    ...viewAdmissions(replica),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),

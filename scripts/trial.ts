@@ -9,6 +9,7 @@ import { tryImage } from './trials/image.ts'
 import { tryInstall } from './trials/install/trial.ts'
 import { tryJoin } from './trials/join/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
+import { tryKeys } from './trials/keys/trial.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
@@ -24,6 +25,7 @@ const trials = {
   image: tryImage,
   signatures: trySignatures,
   join: tryJoin,
+  keys: tryKeys,
   install: tryInstall,
   upgrade: tryUpgrade,
   disasters: tryDisasters,
@@ -50,6 +52,8 @@ signatures: a node with --image-keys gets images that cosign has signed in both 
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
+keys: the cluster's key is rotated and a node is revoked, while a service gets 1,000 requests a second and the APIs 50.
+  It fails if one of them fails elsewhere than on that node. Then both sides of a partition rotate. It needs root.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
   one of them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.

@@ -3,18 +3,26 @@
  * with it. With the token it may read nodes, and the services and jobs of its folder, but no environment. It may change
  * nothing.
  */
-import type { JobId } from '../../protocol/base/id.ts'
+import type { JobId, MemberId } from '../../protocol/base/id.ts'
+import type { Seal } from '../../protocol/base/seal.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
 import { accountsOf } from '../identity/account-bundle.ts'
-import { taskNamedBy, taskToken } from '../identity/task-token.ts'
+import {
+  derivedTaskToken,
+  isSignedTaskToken,
+  taskNamedBy,
+  taskToken,
+} from '../identity/task-token.ts'
 import type { TaskStart } from '../runtime/runtime.ts'
 import { tokenVariable } from '../runtime/secret-variables.ts'
 
 export interface TaskAccessInit {
-  /** The keys of the cluster, first the one in use. */
-  readonly keys: readonly Uint8Array[]
+  readonly seal: Seal
+  /** Returns the keys of the cluster whose tokens count. */
+  readonly keys: () => readonly Uint8Array[]
+  readonly isRevoked: (member: MemberId) => boolean
   readonly view: () => Pick<ClusterView, 'allocation'>
   /** The URL at which other machines, or programs of this one, reach the API. */
   readonly api: () => string
@@ -33,7 +41,7 @@ export class TaskAccess {
   variablesOf(task: TaskStart): { readonly [variable: string]: string } {
     const url = this.#urlFor(task)
     if (url === undefined) return {}
-    return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.keys[0]!, task) }
+    return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.seal, task) }
   }
 
   /** Where clients of Kubernetes look for its API. Only a task with a service account is told. */
@@ -50,8 +58,11 @@ export class TaskAccess {
     const task = taskNamedBy(token)
     const found = task && this.#init.view().allocation(task.allocation)
     if (found === undefined || found.state === 'lost' || isEnded(found.state)) return undefined
-    const isRight = this.#init.keys.some((key) => isSameToken(token, taskToken(key, task!)))
-    return isRight ? found.body.job : undefined
+    const { seal, keys, isRevoked } = this.#init
+    const isRight =
+      isSignedTaskToken(seal, token, found.member) ||
+      keys().some((key) => isSameToken(token, derivedTaskToken(key, task!)))
+    return isRight && !isRevoked(found.member) ? found.body.job : undefined
   }
 
   /** A container with a network of its own cannot reach the loopback of its machine. */

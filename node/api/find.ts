@@ -65,7 +65,7 @@ export function findGoneNodes(view: ClusterView, name: string): NodeView[] {
   return gone.length > 0 ? gone : [findNode(view, name)]
 }
 
-function isPartOf(name: string, id: string): boolean {
+export function isPartOf(name: string, id: string): boolean {
   return id.startsWith(name) || (name.length >= 4 && id.endsWith(name))
 }
 

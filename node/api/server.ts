@@ -73,6 +73,8 @@ export interface ApiOptions extends GateOptions {
   requestTimeoutMs?: number
   /** The API also speaks TLS on the same port if it has these. */
   credentials?: () => Promise<Credentials>
+  /** When this returns something else than before, the credentials are made anew. */
+  credentialsVersion?: () => unknown
   /** The operator's own, for the names that it has. */
   certificate?: GivenCertificate | undefined
   /** Resolves when the agent has read its records. Until then it would answer as if the cluster were empty. */
@@ -168,9 +170,10 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   }
 }
 
-function addTls(server: Server, { credentials, certificate: given, onError }: ApiOptions) {
+function addTls(server: Server, options: ApiOptions) {
+  const { credentials, credentialsVersion: version, certificate: given, onError } = options
   const fail = (error: unknown) => onError?.(error, 'making a certificate for TLS')
-  const tls = { firstByteMs: headersTimeoutMs, given, onError: fail }
+  const tls = { firstByteMs: headersTimeoutMs, given, version, onError: fail }
   return credentials && acceptTls(server, credentials, tls)
 }
 

@@ -12,6 +12,8 @@ const errorCodes = {
   'other-cluster': { exitCode: 2 },
   /** The cluster will never give its key for this join token. */
   'join-refused': { exitCode: 2 },
+  /** An admin has thrown this node out. */
+  revoked: { exitCode: 2 },
   /** The metadata service of the cloud that --cloud names does not answer. */
   'cloud-silent': { exitCode: 1 },
   /** Another agent uses the data directory. */

@@ -14,14 +14,24 @@ import { showKeys } from './text/keys.ts'
 import { clockTime, cores, memory, table } from './text/table.ts'
 import { addWaiting, type WaitOptions, waitUntilDrained } from './wait.ts'
 
+const actions = ['certificates', 'lock', 'unlock', 'revoke', 'forget'] as const
+
+const actionsHelp = `
+Actions:
+  certificates   list who has admitted each node, and the nodes that were revoked
+  lock, unlock   say whether a machine needs a certificate besides the cluster's key
+  revoke         throw nodes out for good, and replace the cluster's key
+  forget         after a disaster, stop counting a node when strict slots need more than half`
+
 export function addNodes(program: Command): void {
   reading(program, 'nodes', 'List the nodes, with what is taken of what they have')
-    .addArgument(new Argument('[action]', 'after a disaster').choices(['forget']))
-    .argument('[node]', 'one that is gone for good')
-    .option('-y, --yes', 'forget the node without asking first')
-    .action(async (action, node, options: ForgetOptions, command: Command) => {
+    .addArgument(new Argument('[action]').choices(actions))
+    .argument('[nodes...]', 'those to revoke, or the one to forget')
+    .option('-y, --yes', 'revoke or forget without asking first')
+    .addHelpText('after', actionsHelp)
+    .action(async (action, nodes: string[], options: ForgetOptions, command: Command) => {
       const client = clientOf(options, command)
-      if (action !== undefined) return await forget(client, node, options)
+      if (action !== undefined) return await act(client, action, nodes, options)
       const items = await client.list<Node>('/v1/nodes')
       if (options.json) printJson({ items })
       else print(showNodes(items) + showTroubles(items) + showKeys(items))
@@ -69,9 +79,24 @@ export function addNodes(program: Command): void {
   })
 }
 
-async function forget(client: Client, node: string | undefined, { yes }: ForgetOptions) {
-  if (node === undefined)
-    throw new InvalidArgumentError('name the node: starling nodes forget NODE')
+async function act(
+  client: Client,
+  action: (typeof actions)[number],
+  nodes: string[],
+  options: ForgetOptions,
+) {
+  if (action === 'forget') return await forget(client, nodes, options)
+  const { lockCluster, revokeNodes, showCertificates } = await import('./access/keyring.ts')
+  if (action === 'revoke') return await revokeNodes(client, nodes, options)
+  if (nodes.length > 0)
+    throw new InvalidArgumentError(`${action} is about the whole cluster: name no node`)
+  if (action === 'certificates') return await showCertificates(client, options)
+  await lockCluster(client, action === 'lock', options)
+}
+
+async function forget(client: Client, [node, ...more]: string[], { yes }: ForgetOptions) {
+  if (node === undefined || more.length > 0)
+    throw new InvalidArgumentError('name one node: starling nodes forget NODE')
   const effect =
     `${node} no longer counts when strict slots need more than half of the nodes. Do this only if its machine is off ` +
     'or destroyed: if it still runs, a strict slot may run twice.\n'

@@ -43,6 +43,7 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },
+  { verbs: ['keyring'], load: async () => (await import('./access/keyring.ts')).addKeyring },
   {
     verbs: ['token', 'tokens', 'login', 'whoami'],
     load: async () => (await import('./access/tokens.ts')).addTokens,

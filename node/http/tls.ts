@@ -18,6 +18,8 @@ interface TlsOptions {
   readonly firstByteMs: number
   /** It is shown to clients that ask for a name or an address which it has. All others get `credentials`. */
   readonly given?: Pick<GivenCertificate, 'contextFor' | 'contextAt'> | undefined
+  /** When this returns something else than before, the credentials are made anew. */
+  readonly version?: (() => unknown) | undefined
   onError(error: unknown): void
 }
 
@@ -32,14 +34,16 @@ const handshakeRecord = 0x16
 export function acceptTls(
   server: Server,
   credentials: () => Promise<Credentials>,
-  { firstByteMs, onError, given }: TlsOptions,
+  { firstByteMs, onError, given, version }: TlsOptions,
 ): () => void {
   const [listener] = server.listeners('connection') as ((socket: Duplex) => void)[]
   const serve = (socket: Duplex) => listener!.call(server, socket)
   const silent = new Set<Socket>()
   let context: Promise<SecureContext | undefined> | undefined
+  let madeFor: unknown
   const secure = async (socket: Socket) => {
     const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls')
+    if (version?.() !== madeFor) [context, madeFor] = [undefined, version?.()]
     context ??= credentials()
       .then(createSecureContext)
       .catch((error) => void onError(error))

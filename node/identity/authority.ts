@@ -22,9 +22,8 @@ export function authorityCertificate(key: Uint8Array): string {
 }
 
 /**
- * Makes a key for a server, and its chain of certificates. While the cluster's key is replaced, the authority of each
- * accepted key certifies that of the key before it. So a client trusts an agent exactly as long as that agent takes
- * the client's token, whichever key it has first.
+ * Makes a key for a server, and its chain of certificates. The authority of each key certifies that of the key before
+ * it, so a client that trusts any of them trusts the server.
  */
 export function serverCredentials(keys: Keyring['keys'], hosts: readonly string[]) {
   const server = { name: 'Starling agent', secretKey: p256.utils.randomSecretKey() }

@@ -1,5 +1,5 @@
 /**
- * The cluster's key: 32 bytes, and whoever has them is a member. All that the cluster's members must share is
+ * The cluster's key has 32 bytes, and nobody is a member without them. All that the cluster's members must share is
  * derived from it: the keys of the network (node/network/wire/cluster.ts), the cluster's short name, and the API's
  * token. Each has a label of its own, so that nobody can compute one of them from another.
  *

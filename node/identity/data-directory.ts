@@ -1,5 +1,4 @@
-/** Opens the data directory of an agent: its journal, the cluster's key, and its identity. */
-import { join } from 'node:path'
+/** Opens the data directory of an agent: its journal, the cluster's key, its roster, and its identity. */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -9,9 +8,12 @@ import { AgentError, type ErrorCode } from '../base/errors.ts'
 import { type Journal, openJournal } from '../storage/journal.ts'
 import { StoreFailure } from '../storage/store.ts'
 import { detectCopy } from './copied-directory.ts'
+import type { Handover } from './handover.ts'
 import { type Identity, loadIdentity } from './identity.ts'
 import { type Keyring, newKeyring, readKeyring, writeKeyring } from './keyring.ts'
+import { LiveKeyring, ownKeyFile } from './live-keyring.ts'
 import { requireOwnCluster } from './own-cluster.ts'
+import { Roster } from './roster.ts'
 
 export interface DataDirectorySettings {
   readonly data: string
@@ -22,13 +24,14 @@ export interface DataDirectorySettings {
 }
 
 /** Gets the cluster's key from another agent, for the node with this identity. */
-export type FetchKey = (identity: Identity) => Promise<Keyring>
+export type FetchKey = (identity: Identity) => Promise<Handover>
 
 export interface DataDirectory {
   readonly journal: Journal
   readonly entries: readonly StoreWrite[]
   readonly identity: Identity
-  readonly keyring: Keyring
+  readonly keyring: LiveKeyring
+  readonly roster: Roster
   /** Name for the control groups of its tasks. */
   readonly groups: string
 }
@@ -48,16 +51,28 @@ export async function openDataDirectory(
   try {
     const entries: StoreWrite[] = []
     for await (const entry of journal.entries()) entries.push(entry)
-    const keyFile = settings.key ?? join(settings.data, 'cluster.key')
-    const keyring = await findKeyring(keyFile, settings, fetchKey)
-    await requireOwnCluster(settings.data, { cluster: keyring.cluster, keyFile })
+    const file = settings.key ?? ownKeyFile(settings.data)
+    const roster = await Roster.read(settings.data)
+    const given = await findKeyring(file, { ...settings, roster }, fetchKey)
+    await requireOwnCluster(settings.data, { cluster: given.cluster, keyFile: file })
+    const keyring = await LiveKeyring.open(given, { directory: settings.data, file })
     const identity = await loadIdentity(settings.data)
+    if (roster.isRevoked(identity.self)) throw revokedError(settings.data)
+    roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
-    return { journal, entries, keyring, identity, groups }
+    return { journal, entries, keyring, roster, identity, groups }
   } catch (error) {
     await journal.close()
     throw agentError(settings.data, error)
   }
+}
+
+export function revokedError(directory: string): AgentError {
+  return new AgentError(
+    'revoked',
+    `this node was revoked. To add its machine again, save what you need of ${directory}, empty it, ` +
+      'and start the agent with a new line of `starling join-command`',
+  )
 }
 
 async function openLocked(directory: string): Promise<Journal> {
@@ -83,14 +98,16 @@ function fullDisk(code: string | undefined): ErrorCode {
 
 async function findKeyring(
   file: string,
-  settings: DataDirectorySettings,
+  settings: DataDirectorySettings & { readonly roster: Roster },
   fetchKey: FetchKey | undefined,
 ): Promise<Keyring> {
   const found = await readKeyring(file)
   if (found === undefined) {
-    const keyring = fetchKey
+    const { keyring, roster = {} } = fetchKey
       ? await fetchKey(await loadIdentity(settings.data))
-      : firstKeyring(file, settings)
+      : { keyring: firstKeyring(file, settings), roster: { isLocked: true } }
+    // The roster comes first, because an agent with the key and without it would admit too many.
+    if (settings.roster.learn(roster)) await settings.roster.save()
     await writeKeyring(file, keyring)
     return keyring
   }
@@ -103,15 +120,15 @@ async function findKeyring(
   )
 }
 
-/** Makes a new key for the first machine of a cluster. A machine that joins others needs theirs. */
+/** Makes the key of a new cluster, which is locked from its start. A machine that joins others needs theirs. */
 function firstKeyring(file: string, settings: DataDirectorySettings): Keyring {
   const isNamed = settings.key !== undefined
   if (settings.join.length > 0)
     throw new AgentError(
       'key-missing',
       `there is no key file ${file}: to join others this node needs their key. ` +
-        `Copy the key file from one of them${isNamed ? '' : ', and give it with --key FILE'}. ` +
-        'Or start with the line that `starling join-command` prints on one of them',
+        'Start it with the line that `starling join-command` prints on one of them. ' +
+        `If their cluster is not locked, you can also copy its key file${isNamed ? '' : ' and use --key'}`,
     )
   if (isNamed)
     throw new AgentError(
@@ -139,6 +156,14 @@ export function journaledAddresses(
       .filter(({ member }) => (member === self) === isOwn)
       .flatMap(({ addresses }) => addresses.slice(0, 1))
   return { remembered: best(false).slice(0, rememberedMax), former: best(true) }
+}
+
+function journaledCertificates(entries: readonly StoreWrite[]): MemberId[] {
+  const { certificate } = kinds
+  const records = journaledRecords(entries.filter(({ key }) => key.includes(certificate.prefix)))
+  return [...records].flatMap(({ key, body }) =>
+    certificate.isKindOf(key) && body !== null ? certificate.idsOf(key) : [],
+  )
 }
 
 function journaledNodes(

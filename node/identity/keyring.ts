@@ -4,7 +4,7 @@
  * with the new key first can meet.
  *
  * A key that was used once stays in the file as a `former` one, and opens what it has sealed. So no secret is lost if
- * an agent was forgotten during a replacement, or was off. Nobody becomes a member with a former key.
+ * an agent was off or cut off during a rotation. Nobody becomes a member with a former key.
  *
  * The file is text: a comment, a line `cluster NAME`, then one key a line. Files of older releases may lack the name,
  * which then follows from the key.
@@ -17,13 +17,13 @@ import { writeSecret } from './identity.ts'
 export interface Keyring {
   /** The name of the cluster. It never changes: the network's protocols and Docker's labels contain it. */
   readonly cluster: string
-  /** Whoever has one of them is a member. The first is in use. */
+  /** Members prove one of these to each other. The first is in use. */
   readonly keys: readonly [Uint8Array, ...Uint8Array[]]
   /** Keys that were used before, the last one first. Some may still be accepted. */
   readonly former: readonly Uint8Array[]
 }
 
-const header = '# Starling cluster key. Whoever has it is a member: keep it secret.'
+const header = '# Starling cluster key. Keep it secret.'
 /** An old key, a new one, and as many again for a replacement that was broken off. Each costs a handshake some µs. */
 export const keysMax = 4
 /** After so many replacements nothing is sealed with the oldest key any more. */

@@ -24,6 +24,6 @@ export async function requireOwnCluster(
     'other-cluster',
     `the data directory ${directory} belongs to cluster ${own.trim()}, and the key file ${keyFile} to cluster ` +
       `${cluster}. Give the key file of ${own.trim()} with --key, or an empty directory with --data. ` +
-      'To replace the key of a cluster, use `starling keyring`',
+      'To replace the key of a cluster, use `starling keyring rotate`',
   )
 }

@@ -1,5 +1,5 @@
 /**
- * Answers newcomers (exchange.ts): it speaks TLS with them, and passes on what judge.ts decides.
+ * Answers those who ask for the key (exchange.ts): it speaks TLS, and passes on what judge.ts and renew.ts decide.
  *
  * An exchange counts as a handshake of the network. So it has 5 s, one address may begin 32 in a second, and at most
  * 192 go on at once (`networkLimits`).
@@ -10,10 +10,20 @@ import { addAbortSignal, Duplex } from 'node:stream'
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls'
 import type { MultiaddrConnection } from '@libp2p/interface'
 import { authorityCertificate, serverCredentials } from '../identity/authority.ts'
-import type { Keyring } from '../identity/keyring.ts'
+import { keyName } from '../identity/cluster-key.ts'
 import { hostOf } from '../network/join/strangers.ts'
-import { bindingOf, certifiedName, readLine, requestSchema, writeLine } from './exchange.ts'
+import {
+  bindingOf,
+  certifiedName,
+  memberName,
+  memberRequestSchema,
+  parseLine,
+  readLine,
+  requestSchema,
+  writeLine,
+} from './exchange.ts'
 import { Judge, type JudgeInit } from './judge.ts'
+import { answerMember } from './renew.ts'
 import { pinOf } from './token.ts'
 
 /** A newcomer sends about 2 KiB: its part of the TLS handshake, and one request. */
@@ -23,57 +33,75 @@ const otherCluster =
   'its join token is for another cluster, or for a key that this agent lacks; ' +
   '`starling join-command` prints a line for this cluster'
 
+interface Context {
+  readonly pin: string
+  readonly context: SecureContext
+}
+
 export class Admissions {
+  readonly #init: JudgeInit
   readonly #judge: Judge
-  /** The contexts of TLS are listed by pin, and the first is that of the key in use. */
-  readonly #contexts: ReadonlyMap<string, SecureContext>
+  /** The contexts of TLS are listed by the name of their key, because each takes some milliseconds to make. */
+  #contexts = new Map<string, Context>()
 
   constructor(init: JudgeInit) {
+    this.#init = init
     this.#judge = new Judge(init)
-    this.#contexts = contextsOf(init.keyring)
   }
 
-  /** Resolves with the reason, for this agent's operator, if the newcomer was refused. Never rejects. */
+  /** Resolves with the reason, for this agent's operator, if the machine was refused. Never rejects. */
   async answer(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined> {
     let refusal: string | undefined
-    const [inUse] = this.#contexts.values()
+    const contexts = this.#presentContexts()
+    const inUse = contexts[0]!.context
     const socket = new TLSSocket(toDuplex(connection), {
       isServer: true,
-      secureContext: inUse!,
-      SNICallback: (pin, use) => {
-        if (!this.#contexts.has(pin)) refusal = otherCluster
-        use(null, this.#contexts.get(pin) ?? inUse)
+      secureContext: inUse,
+      SNICallback: (name, use) => {
+        const pinned = contexts.find(({ pin }) => pin === name)
+        if (pinned === undefined && name !== memberName) refusal = otherCluster
+        use(null, pinned?.context ?? inUse)
       },
     }).on('error', () => socket.destroy())
     try {
-      const request = await readLine(
-        signal ? addAbortSignal(signal, socket) : socket,
-        requestSchema,
-      )
-      const from = hostOf(connection.remoteAddr) ?? ''
-      const answer = await this.#judge.decide(request, { from, binding: bindingOf(socket) })
+      if (signal) addAbortSignal(signal, socket)
+      const answer = await this.#decide(socket, hostOf(connection.remoteAddr) ?? '')
       if (answer.type === 'refused') refusal = `${answer.reason}; ${answer.advice}`
       writeLine(socket, answer)
-      // The newcomer hangs up first. Otherwise the reset of the connection could overtake the answer.
+      // The other side hangs up first. Otherwise the reset of the connection could overtake the answer.
       if (!socket.destroyed) await once(socket.resume(), 'close')
     } catch {
-      // The newcomer has hung up, or was too slow. It tells its own operator.
+      // The other side has hung up, or was too slow. It tells its own operator.
     }
     socket.destroy()
     return refusal
   }
+
+  async #decide(socket: TLSSocket, from: string) {
+    const line = await readLine(socket)
+    const binding = bindingOf(socket)
+    return socket.servername === memberName
+      ? answerMember(this.#init, parseLine(line, memberRequestSchema), binding)
+      : await this.#judge.decide(parseLine(line, requestSchema), { from, binding })
+  }
+
+  /** Former keys get a context too, so that a newcomer with an old token can trust the reason for its refusal. */
+  #presentContexts(): Context[] {
+    const { cluster, keys, former } = this.#init.keyring
+    const made = [...keys, ...former].map((key) => {
+      const name = keyName(key)
+      return [name, this.#contexts.get(name) ?? contextOf(key, cluster)] as const
+    })
+    this.#contexts = new Map(made)
+    return [...this.#contexts.values()]
+  }
 }
 
-/** Former keys get a context too, so that a newcomer with an old token can trust the reason for its refusal. */
-function contextsOf({ cluster, keys, former }: Keyring): Map<string, SecureContext> {
-  return new Map(
-    [...keys, ...former].map((clusterKey) => {
-      const authority = authorityCertificate(clusterKey)
-      const { key, cert } = serverCredentials([clusterKey], [certifiedName(cluster)])
-      const context = createSecureContext({ key, cert: cert + authority, minVersion: 'TLSv1.3' })
-      return [pinOf(new X509Certificate(authority)), context]
-    }),
-  )
+function contextOf(clusterKey: Uint8Array, cluster: string): Context {
+  const authority = authorityCertificate(clusterKey)
+  const { key, cert } = serverCredentials([clusterKey], [certifiedName(cluster)])
+  const context = createSecureContext({ key, cert: cert + authority, minVersion: 'TLSv1.3' })
+  return { pin: pinOf(new X509Certificate(authority)), context }
 }
 
 /** The stream needs no back-pressure, because it ends the connection after `bytesMax`. */

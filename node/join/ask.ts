@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
+import type { MemberId } from '../../protocol/base/id.ts'
 import { within } from '../base/within.ts'
 import type { Identity } from '../identity/identity.ts'
 import { JoinFailure } from '../network/join/problem.ts'
@@ -10,10 +11,15 @@ import { nonceBytes } from '../network/wire/life.ts'
 import { newcomerByte, Refusal, strangerOf } from '../network/wire/refusal.ts'
 import { timing } from '../network/wire/timing.ts'
 import {
+  agentProofOf,
   answerSchema,
   bindingOf,
   certifiedName,
   type JoinAnswer,
+  type JoinRequest,
+  type MemberRequest,
+  memberName,
+  parseLine,
   readLine,
   writeLine,
 } from './exchange.ts'
@@ -31,13 +37,44 @@ export interface Newcomer {
 const connectMs = 2500
 
 /** Rejects with an error that `joinProblem` explains. */
-export async function askForKey(agent: HostPort, newcomer: Newcomer): Promise<JoinAnswer> {
+export function askForKey(
+  agent: HostPort,
+  { token, identity, name, address }: Newcomer,
+): Promise<JoinAnswer> {
+  return talkTo(agent, token.pin, (socket) => {
+    verify(socket, token)
+    const { id, secret } = token
+    return exchange(socket, { id, secret, ...proofOf(identity, socket), name, ...address })
+  })
+}
+
+/** `from` is the agent that has answered, if it has proved that. The caller decides whether to trust it. */
+export function askAsMember(
+  agent: HostPort,
+  { identity, cluster }: Pick<Newcomer, 'identity'> & { readonly cluster: string },
+): Promise<{ answer: JoinAnswer; from: MemberId | undefined }> {
+  return talkTo(agent, memberName, async (socket) => {
+    if (!socket.getPeerX509Certificate()?.checkHost(certifiedName(cluster)))
+      throw new Refusal('another-key')
+    const proof = agentProofOf(bindingOf(socket))
+    const answer = await exchange(socket, proofOf(identity, socket))
+    const { member = '', signature = '' } = answer
+    const isSigned = identity.seal.verify(member, proof, Buffer.from(signature, 'hex'))
+    return { answer, from: isSigned ? member : undefined }
+  })
+}
+
+async function talkTo<T>(
+  agent: HostPort,
+  servername: string,
+  talk: (socket: TLSSocket) => Promise<T>,
+) {
   const socket = connect(agent).on('error', () => socket.destroy())
   try {
     await within(once(socket, 'connect'), connectMs, () => {
       throw new DOMException('no answer', 'TimeoutError')
     })
-    return await within(talk(socket, newcomer), timing.proofMs, () => {
+    return await within(secure(socket, servername).then(talk), timing.proofMs, () => {
       throw new Refusal('silent')
     })
   } finally {
@@ -45,11 +82,11 @@ export async function askForKey(agent: HostPort, newcomer: Newcomer): Promise<Jo
   }
 }
 
-async function talk(plain: Socket, { token, identity, name, address }: Newcomer) {
+async function secure(plain: Socket, servername: string): Promise<TLSSocket> {
   plain.write(Uint8Array.of(newcomerByte))
   await skipGreeting(plain)
-  // The usual check would ask the authorities of the web. `verify` asks the one of the token instead.
-  const options = { servername: token.pin, rejectUnauthorized: false }
+  // The usual check would ask the authorities of the web. The callers make sure of the agent instead.
+  const options = { servername, rejectUnauthorized: false }
   const socket = connectTls({ socket: plain, minVersion: 'TLSv1.3', ...options })
   socket.on('error', () => socket.destroy())
   await once(socket, 'secureConnect').catch(() => {
@@ -58,11 +95,16 @@ async function talk(plain: Socket, { token, identity, name, address }: Newcomer)
       'see what its log says',
     )
   })
-  verify(socket, token)
-  const signature = Buffer.from(identity.seal.sign(bindingOf(socket))).toString('hex')
-  const { id, secret } = token
-  writeLine(socket, { id, secret, member: identity.self, signature, name, ...address })
-  const answer = await readLine(socket, answerSchema)
+  return socket
+}
+
+function proofOf({ self, seal }: Newcomer['identity'], socket: TLSSocket): MemberRequest {
+  return { member: self, signature: Buffer.from(seal.sign(bindingOf(socket))).toString('hex') }
+}
+
+async function exchange(socket: TLSSocket, request: JoinRequest | MemberRequest) {
+  writeLine(socket, request)
+  const answer = parseLine(await readLine(socket), answerSchema)
   if (answer === undefined) throw new Refusal('another-version')
   return answer
 }

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import { printable } from '../base/printable.ts'
-import { type Keyring, parseKeyring } from '../identity/keyring.ts'
+import { type Handover, parseHandover } from '../identity/handover.ts'
 import { JoinFailure, joinProblem } from '../network/join/problem.ts'
 import { type HostPort, listenedOn } from '../network/wire/address.ts'
 import { Refusal } from '../network/wire/refusal.ts'
@@ -32,7 +32,7 @@ const pauses = { minMs: 1000, maxMs: timing.joinMaxMs }
 const roundsPerReport = 60
 
 /** Rejects with an AgentError after a final refusal, and with the system's error if it cannot listen. */
-export async function fetchKey(init: FetchInit): Promise<Keyring> {
+export async function fetchKey(init: FetchInit): Promise<Handover> {
   if (init.join.length === 0)
     throw new AgentError('setting-invalid', '--join-token needs --join, which says whom to ask')
   // The agent that is asked connects to this port, and so finds out whether a firewall is in the way.
@@ -46,18 +46,18 @@ export async function fetchKey(init: FetchInit): Promise<Keyring> {
   }
 }
 
-async function askAgainAndAgain(init: FetchInit, newcomer: Newcomer): Promise<Keyring> {
+async function askAgainAndAgain(init: FetchInit, newcomer: Newcomer): Promise<Handover> {
   const reported = new Set<string>()
   for (let round = 0; ; round++) {
     if (round % roundsPerReport === 0) reported.clear()
     for (const given of init.join) {
-      const keyring = await askAll(given, init, newcomer, (at, error) => {
+      const handover = await askAll(given, init, newcomer, (at, error) => {
         const { reason, advice } = joinProblem(error)
         if (!reported.has(given + reason))
           init.logger.warn(`cannot join ${at}: ${reason}; ${advice}. This agent goes on trying`)
         reported.add(given + reason)
       })
-      if (keyring !== undefined) return keyring
+      if (handover !== undefined) return handover
     }
     await sleep(backOffMs(round, pauses))
   }
@@ -69,14 +69,14 @@ async function askAll(
   { seeker, logger }: FetchInit,
   newcomer: Newcomer,
   report: (at: string, error: unknown) => void,
-): Promise<Keyring | undefined> {
+): Promise<Handover | undefined> {
   const found = await findAgents(given, seeker).catch((error) => void report(given, error))
   for (const agent of listenedOn(found ?? [])) {
     const at = given.includes(agent.host) ? given : `${given} at ${agent.host}`
     try {
-      const keyring = await keyFrom(agent, at, newcomer)
-      logger.info(`${at} has given this machine the key of cluster ${keyring.cluster}`)
-      return keyring
+      const handover = await keyFrom(agent, at, newcomer)
+      logger.info(`${at} has given this machine the key of cluster ${handover.keyring.cluster}`)
+      return handover
     } catch (error) {
       if (error instanceof AgentError) throw error
       report(at, error)
@@ -85,7 +85,7 @@ async function askAll(
   return undefined
 }
 
-async function keyFrom(agent: HostPort, at: string, newcomer: Newcomer): Promise<Keyring> {
+async function keyFrom(agent: HostPort, at: string, newcomer: Newcomer): Promise<Handover> {
   const { host, port } = newcomer.address
   if (agent.host === host && agent.port === port) throw new Refusal('ourselves')
   const answer = await askForKey(agent, newcomer)
@@ -94,7 +94,7 @@ async function keyFrom(agent: HostPort, at: string, newcomer: Newcomer): Promise
     if (!answer.isFinal) throw new JoinFailure(reason, advice)
     throw new AgentError('join-refused', `cannot join ${at}: ${reason}; ${advice}`)
   }
-  const keyring = parseKeyring(answer.keyring)
-  if (keyring === undefined) throw new Refusal('another-version')
-  return keyring
+  const handover = parseHandover(answer)
+  if (handover === undefined) throw new Refusal('another-version')
+  return handover
 }

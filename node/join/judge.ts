@@ -12,14 +12,16 @@ import { isLoopback, isSameToken } from '../http/auth.ts'
 import { keyName } from '../identity/cluster-key.ts'
 import type { Identity } from '../identity/identity.ts'
 import { formatKeyring, type Keyring } from '../identity/keyring.ts'
+import type { Roster } from '../identity/roster.ts'
 import { isListening } from '../network/knock.ts'
 import { toMultiaddr } from '../network/wire/address.ts'
-import type { JoinAnswer, JoinRequest } from './exchange.ts'
+import { type JoinAnswer, type JoinRequest, refusals, refused, starting } from './exchange.ts'
 import { digestOf } from './token.ts'
 
 export interface JudgeInit {
   readonly keyring: Keyring
-  readonly identity: Pick<Identity, 'seal'>
+  readonly roster: Roster
+  readonly identity: Pick<Identity, 'self' | 'seal'>
   readonly driver: Pick<Driver, 'request'>
   readonly logger: Pick<Logger, 'info'>
   /** Returns undefined until the agent is ready. */
@@ -54,13 +56,14 @@ export class Judge {
 
   /** `request` is undefined if it could not be read. */
   async decide(request: JoinRequest | undefined, connection: Connection): Promise<JoinAnswer> {
-    const { keyring, driver, logger } = this.#init
+    const { keyring, roster, driver, logger } = this.#init
     const view = this.#init.view()
-    if (view === undefined) return refused('the agent is still starting', 'wait a moment')
+    if (view === undefined) return starting
     if (request === undefined)
       return refused('the agent cannot read the request', 'bring both machines to one release')
     const { id, member, name } = request
-    const use = { type: 'use-join-token', id, member, name, copies: null } as const
+    const { isLocked } = roster
+    const use = { type: 'use-join-token', id, member, name, isLocked, copies: null } as const
     const refusal =
       this.#checkToken(request, connection, view) ??
       refusalFor(view.foresee(use)) ??
@@ -70,11 +73,11 @@ export class Judge {
     const reply = await driver.request(use)
     if (!reply.ok) return refusalFor(reply.problem)!
     logger.info({ id: member }, `${name} at ${connection.from} was admitted with join token ${id}`)
-    return { type: 'admitted', keyring: formatKeyring(keyring) }
+    return { type: 'admitted', keyring: formatKeyring(keyring), roster: roster.toHandOver(view) }
   }
 
   #checkToken(request: JoinRequest, { from, binding }: Connection, view: ClusterView) {
-    const { keyring, identity } = this.#init
+    const { keyring, roster, identity } = this.#init
     const { id, secret, member, signature } = request
     const guesses = this.#guessesOf(from)
     if (guesses >= guessesMax)
@@ -91,7 +94,8 @@ export class Judge {
     }
     if (!identity.seal.verify(member, binding, Buffer.from(signature, 'hex')))
       return final('the new machine has not proved its identity', 'bring both to one release')
-    if (!keyring.keys.some((key) => keyName(key) === token.key))
+    if (roster.isRevoked(member)) return final(refusals.revoked.reason, refusals.revoked.advice)
+    if (!roster.soundKeys(keyring, view.time()).some((key) => keyName(key) === token.key))
       return final(`the cluster's key was replaced after the join token ${id} was made`, newLine)
     return undefined
   }
@@ -134,10 +138,6 @@ async function checkAddress({ host, port }: JoinRequest, { from }: Connection) {
     `the cluster cannot reach the new machine at ${host}, port ${port}`,
     'open that TCP port in its firewall, or give it another address with --advertise',
   )
-}
-
-function refused(reason: string, advice: string): JoinAnswer {
-  return { type: 'refused', reason, advice, isFinal: false }
 }
 
 function final(reason: string, advice: string): JoinAnswer {

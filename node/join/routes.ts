@@ -20,10 +20,9 @@ import { isInstalled } from '../base/version.ts'
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, paging } from '../http/parameter.ts'
-import { problemShape } from '../http/problem.ts'
+import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
 import { keyName } from '../identity/cluster-key.ts'
-import type { Keyring } from '../identity/keyring.ts'
 import { toHostPort } from '../network/wire/address.ts'
 import { digestOf, formatJoinToken, pinOf } from './token.ts'
 
@@ -70,7 +69,10 @@ type Source = Pick<Backend, 'view' | 'request'>
 
 const problem = { shape: problemShape }
 
-export function joinTokenRoutes(backend: Source, keyring: Keyring): Route[] {
+/** `keys` are those whose join tokens count, the newest first. */
+type Keys = { readonly cluster: string; readonly keys: readonly Uint8Array[] }
+
+export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
   return [
     route({
       method: 'POST',
@@ -85,7 +87,7 @@ export function joinTokenRoutes(backend: Source, keyring: Keyring): Route[] {
       },
       async handle({ query, body, reply }) {
         const wish = checkBody('join token', wishSchema, body ?? {})
-        const made = await createJoinToken(backend, keyring, { ...wish, copies: query.w ?? null })
+        const made = await createJoinToken(backend, keys(), { ...wish, copies: query.w ?? null })
         reply.code(201)
         return made
       },
@@ -98,7 +100,7 @@ export function joinTokenRoutes(backend: Source, keyring: Keyring): Route[] {
       answers: { 200: { shape: listOf({ name: 'JoinToken', schema: listedSchema }) } },
       handle: ({ query }) =>
         page(
-          listed(backend.view(), keyring),
+          listed(backend.view(), keys()),
           ({ id }) => [id],
           query,
           (each) => each,
@@ -120,9 +122,11 @@ export function joinTokenRoutes(backend: Source, keyring: Keyring): Route[] {
 
 export async function createJoinToken(
   backend: Source,
-  { cluster, keys: [key] }: Keyring,
+  { cluster, keys: [key] }: Keys,
   { ttl, uses, copies }: Infer<typeof wishSchema> & { copies: number | null },
 ): Promise<NewJoinToken> {
+  if (key === undefined)
+    throw new RequestProblem('not-ready', "this agent is fetching the cluster's new key: try again")
   const { authorityCertificate } = await import('../identity/authority.ts')
   const pin = pinOf(new X509Certificate(authorityCertificate(key)))
   const [id, secret] = [randomBytes(4).toString('hex'), randomBytes(16).toString('hex')]
@@ -141,7 +145,7 @@ function addressesIn(view: ClusterView): string[] {
     .slice(0, addressesTold)
 }
 
-function listed(view: ClusterView, { keys }: Keyring): ListedJoinToken[] {
+function listed(view: ClusterView, { keys }: Keys): ListedJoinToken[] {
   const accepted = keys.map(keyName)
   return view.joinTokens().map((token) => {
     const { id, uses, expiresAt, admitted } = token

@@ -1,8 +1,9 @@
 /** The agent's network on libp2p: creates its parts, and starts and stops them in order. */
 import type { Duplex } from 'node:stream'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
-import type { Connection, PrivateKey, Stream } from '@libp2p/interface'
+import type { Connection, MultiaddrConnection, PrivateKey, Stream } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { type GossipMesh, sparseMesh } from '../../protocol/membership/gossip-mesh.ts'
 import { networkLimits } from '../base/limits.ts'
@@ -33,6 +34,9 @@ interface Parts {
   sweep: Sweep
 }
 
+/** Only one of them is asked for the reason. */
+const rejectionsMax = 8
+
 export function createNetwork(init: NetworkInit): Network {
   return new Libp2pNetwork(init)
 }
@@ -52,6 +56,9 @@ class Libp2pNetwork implements Network {
   #kept: readonly MemberId[] = []
   #mesh: GossipMesh = sparseMesh
   readonly #provided = new Set<string>()
+  #keys: readonly Uint8Array[]
+  /** The addresses of the last agents that have turned this one away, the latest last. */
+  #rejections: string[] = []
 
   constructor(init: NetworkInit) {
     const { privateKey } = init
@@ -61,6 +68,7 @@ class Libp2pNetwork implements Network {
     if (this.#privateKey.type !== 'Ed25519') throw new TypeError('the key must be an Ed25519 key')
     if (init.clusterKey.length !== 32) throw new TypeError('the cluster key must have 32 bytes')
     this.self = peerIdFromPrivateKey(this.#privateKey).toString()
+    this.#keys = [init.clusterKey, ...(init.otherKeys ?? [])]
     this.#protocols = protocolIds(init.cluster, init.cell)
     const report = (level: 'info' | 'warn', text: string) => init.handlers.onReport?.(level, text)
     this.#joins = new JoinReport(report)
@@ -76,14 +84,15 @@ class Libp2pNetwork implements Network {
   async start(): Promise<void> {
     const node = await createNode({
       privateKey: this.#privateKey,
-      clusterKey: this.#init.clusterKey,
-      otherKeys: this.#init.otherKeys ?? [],
+      keys: () => this.#keys,
+      admits: (member, connection) => this.#admits(member, connection),
       protocols: this.#protocols,
       listen: toMultiaddr(this.#init.listen),
       announce: this.#init.announce ?? [],
       counters: this.#counters,
       duplicates: this.#duplicates,
       onHandshake: (address, stranger, direction) => {
+        if (stranger === 'another-key' && direction === 'outbound') this.#noteRejection(address)
         if (stranger === undefined) this.#strangers.onMember(address)
         // While this agent is alone, the other one may be right. The report of the join says so.
         else if (direction === 'inbound' || this.#parts?.links.count !== 0)
@@ -150,6 +159,21 @@ class Libp2pNetwork implements Network {
     return this.#parts?.links.isLinked(member) ?? false
   }
 
+  setKeys(keys: readonly Uint8Array[]): void {
+    this.#keys = keys
+    this.#duplicates.life.setKeys(keys.map(networkKey))
+    if (this.#parts?.links.count === 0) this.#parts.join.onAlone()
+  }
+
+  cut(member: MemberId): void {
+    for (const connection of this.#parts?.node.getConnections() ?? [])
+      if (connection.remotePeer.toString() === member) connection.abort(new Error('it was cut off'))
+  }
+
+  takeRejections(): string[] {
+    return this.#rejections.splice(0)
+  }
+
   async joinAttempted(): Promise<void> {
     await this.#parts?.join.firstRound
   }
@@ -191,6 +215,18 @@ class Libp2pNetwork implements Network {
     return this.#counters.snapshot(this.#parts?.links.count ?? 0)
   }
 
+  #admits(member: MemberId, { remoteAddr, direction }: MultiaddrConnection): boolean {
+    const refusal = this.#init.handlers.refusalOf?.(member)
+    if (refusal === undefined) return true
+    if (direction === 'inbound') this.#strangers.onRefused(remoteAddr, refusal)
+    else this.#noteRejection(remoteAddr)
+    return false
+  }
+
+  #noteRejection(address: Multiaddr): void {
+    this.#rejections = [...this.#rejections, address.toString()].slice(-rejectionsMax)
+  }
+
   #createDuplicates(): DuplicateAgents {
     const { clusterKey, otherKeys = [], handlers } = this.#init
     return new DuplicateAgents({
@@ -210,13 +246,13 @@ class Libp2pNetwork implements Network {
 
   #build(node: Node): Parts {
     const counters = this.#counters
-    const { clusterKey, otherKeys = [], join, find, remembered = [], former = [] } = this.#init
+    const { join, find, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
     const links: Links = new Links({
       node,
       self: this.self,
-      clusterKey,
-      otherKeys,
+      keys: () => this.#keys,
+      onHungUp: (address) => links.count === 0 && this.#noteRejection(address),
       protocols: this.#protocols,
       counters,
       handlers,

@@ -4,13 +4,14 @@
  */
 import { gossipsub } from '@chainsafe/libp2p-gossipsub'
 import { identify } from '@libp2p/identify'
-import type { ConnectionGater, PeerId, PrivateKey } from '@libp2p/interface'
+import type { ConnectionGater, MultiaddrConnection, PeerId, PrivateKey } from '@libp2p/interface'
 import { kadDHT, passthroughMapper } from '@libp2p/kad-dht'
 import { noise } from '@libp2p/noise'
 import { ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
+import type { MemberId } from '../../protocol/base/id.ts'
 import { networkLimits } from '../base/limits.ts'
 import type { DuplicateAgents } from './duplicate-agents.ts'
 import { gossipOptions } from './gossip-options.ts'
@@ -23,8 +24,10 @@ import { timing } from './wire/timing.ts'
 
 export interface NodeInit {
   privateKey: PrivateKey
-  clusterKey: Uint8Array
-  otherKeys?: readonly Uint8Array[]
+  /** Returns the cluster's keys, first the one in use. */
+  keys(): readonly Uint8Array[]
+  /** Without it, everybody who has the key is let in. */
+  admits?(member: MemberId, connection: MultiaddrConnection): boolean
   protocols: ProtocolIds
   listen: string
   announce: string[]
@@ -47,15 +50,14 @@ export async function createNode(init: NodeInit) {
       watched(tcp({ backlog: networkLimits.pendingHandshakes }), init.counters, init.onHandshake),
     ],
     connectionProtector: protector(
-      networkKey(init.clusterKey),
+      () => init.keys().map(networkKey),
       init.duplicates,
-      init.otherKeys?.map(networkKey),
       init.onNewcomer,
     ),
     connectionEncrypters: [noise()],
     streamMuxers: [yamux(yamuxOptions)],
     connectionManager: connectionOptions,
-    connectionGater: gater(connectionsOf, init.counters),
+    connectionGater: gater(connectionsOf, init),
     // Its pings every 10 s are half of what an idle agent costs. Dead connections are noticed in direct.ts.
     connectionMonitor: { enabled: false },
     services: {
@@ -122,12 +124,15 @@ function dhtOptions(protocol: string) {
 }
 
 /**
- * Refuses keys that are not Ed25519, as records could not be verified with them, and too many connections of one
- * peer.
+ * Refuses keys that are not Ed25519, as records could not be verified with them, peers that are no members, and too
+ * many connections of one peer. It is asked when noise has proved who the peer is, before any stream can be opened.
  */
-function gater(connectionsOf: (peer: PeerId) => number, counters: Counters): ConnectionGater {
-  const refuses = (peer: PeerId): boolean => {
-    if (peer.type !== 'Ed25519') return true
+function gater(
+  connectionsOf: (peer: PeerId) => number,
+  { counters, admits }: NodeInit,
+): ConnectionGater {
+  const refuses = (peer: PeerId, connection: MultiaddrConnection): boolean => {
+    if (peer.type !== 'Ed25519' || admits?.(peer.toString(), connection) === false) return true
     const full = connectionsOf(peer) >= networkLimits.connectionsPerMember
     if (full) counters.drop('connection-limit')
     return full

@@ -7,6 +7,7 @@
  * one.
  */
 import type { Connection, Stream } from '@libp2p/interface'
+import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { limits } from '../../protocol/base/limits.ts'
 import { within } from '../base/within.ts'
@@ -24,13 +25,15 @@ import { timing } from './wire/timing.ts'
 export interface LinksInit {
   node: Node
   self: MemberId
-  clusterKey: Uint8Array
-  otherKeys?: readonly Uint8Array[]
+  /** Returns the cluster's keys, first the one in use. */
+  keys(): readonly Uint8Array[]
   protocols: ProtocolIds
   counters: Counters
   handlers: NetworkHandlers
   /** Without it, everybody who proves to be a member is linked. */
   duplicates?: DuplicateAgents
+  /** The agent that we have dialled there has hung up before it proved to be a member. */
+  onHungUp?(address: Multiaddr): void
 }
 
 export class Links implements DirectOwner {
@@ -201,8 +204,9 @@ export class Links implements DirectOwner {
         this.#awaitingProof.set(member, [...(this.#awaitingProof.get(member) ?? []), resolve])
       })
     }
-    if (!this.isLinked(member))
-      throw new Error('it closed before it proved to be a member', { cause })
+    if (this.isLinked(member)) return
+    this.#init.onHungUp?.(connection.remoteAddr)
+    throw new Error('it closed before it proved to be a member', { cause })
   }
 
   /** The side that has dialled opens the stream and proves itself first. */
@@ -228,13 +232,14 @@ export class Links implements DirectOwner {
   }
 
   #adopt(stream: Stream, connection: Connection): DirectStream {
-    const { clusterKey, otherKeys = [], self, counters } = this.#init
+    const { self, counters } = this.#init
+    const keys = this.#init.keys()
     const member = connection.remotePeer.toString()
     const direct = new DirectStream({
       stream,
       connection,
-      ourHello: hello(clusterKey, self, member),
-      theirHellos: [clusterKey, ...otherKeys].map((key) => hello(key, member, self)),
+      ourHello: hello(keys[0]!, self, member),
+      theirHellos: keys.map((key) => hello(key, member, self)),
       counters,
       owner: this,
     })

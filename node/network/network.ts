@@ -50,6 +50,12 @@ export interface Network {
   /** From now on, keeps links to these members, and dials again when one closes. Gossip uses some of them. */
   keepLinks(members: readonly MemberId[], mesh?: GossipMesh): void
   isLinked(member: MemberId): boolean
+  /** New connections use these keys of the cluster, and prove the first. Links stay as they are. */
+  setKeys(keys: readonly Uint8Array[]): void
+  /** Closes all connections to the member. */
+  cut(member: MemberId): void
+  /** Returns multiaddrs at which agents have turned this one away since the last call. */
+  takeRejections(): string[]
   /** Resolves when somebody is linked, or nobody has answered. A reachable duplicate has been reported by then. */
   joinAttempted(): Promise<void>
   /** Which addresses cannot be joined while this agent is linked to nobody, for a person. */
@@ -83,6 +89,8 @@ export interface NetworkHandlers {
   onDuplicate?(duplicate: DuplicateAgent): void
   /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused. */
   onNewcomer?(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined>
+  /** Returns why a machine that has the cluster's key must not be linked, or undefined if it may. */
+  refusalOf?(member: MemberId): string | undefined
   /** Something that the operator should know. */
   onReport?(level: 'info' | 'warn', text: string): void
   /** The multiaddrs of a member, or none if they are unknown. */

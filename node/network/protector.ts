@@ -48,17 +48,15 @@ interface Protection {
   readonly onNewcomer: OnNewcomer | undefined
 }
 
-/** We prove that we know `key`. The other side may prove instead that it knows one of `otherKeys`. */
+/** We prove that we know the first of the keys. The other side may prove that it knows any of them. */
 export function protector(
-  key: Uint8Array,
+  keys: () => readonly Uint8Array[],
   own?: LifeObserver,
-  otherKeys: readonly Uint8Array[] = [],
   onNewcomer?: OnNewcomer,
 ): () => ConnectionProtector {
-  const protection = { keys: [key, ...otherKeys], own, onNewcomer }
   return () => ({
     protect: (connection, options) =>
-      protect(protection, connection as MultiaddrConnection, options),
+      protect({ keys: keys(), own, onNewcomer }, connection as MultiaddrConnection, options),
   })
 }
 

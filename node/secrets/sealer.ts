@@ -24,24 +24,41 @@ export function sealedAs(document: string): string {
   return `document ${document}`
 }
 
-export class Sealer {
-  /** The name of the key that seals. */
-  readonly key: string
-  /** The names of the keys that prove membership, first the one in use. */
-  readonly accepted: readonly string[]
-  readonly #keys: ReadonlyMap<string, Uint8Array>
-  readonly #former: ReadonlySet<string>
+type Keys = Pick<Keyring, 'keys' | 'former'>
 
-  constructor({ keys, former }: Pick<Keyring, 'keys' | 'former'>) {
-    this.key = keyName(keys[0])
-    this.accepted = keys.map(keyName)
-    this.#keys = new Map(
-      [...keys, ...former].map((key) => [
-        keyName(key),
-        derive(key, 'starling/1/secrets', keyBytes),
-      ]),
-    )
-    this.#former = new Set(former.map(keyName))
+function deriveAll({ keys, former }: Keys) {
+  const sealing = (key: Uint8Array) =>
+    [keyName(key), derive(key, 'starling/1/secrets', keyBytes)] as const
+  return {
+    from: keys,
+    accepted: keys.map(keyName),
+    former: new Set(former.map(keyName)),
+    keys: new Map([...keys, ...former].map(sealing)),
+  }
+}
+
+export class Sealer {
+  readonly #keyring: Keys
+  #derived: ReturnType<typeof deriveAll> | undefined
+
+  /** The keyring may change later. It has a new list of `keys` after each change. */
+  constructor(keyring: Keys) {
+    this.#keyring = keyring
+  }
+
+  /** The name of the key that seals. */
+  get key(): string {
+    return this.accepted[0]!
+  }
+
+  /** The names of the keys that prove membership, first the one in use. */
+  get accepted(): readonly string[] {
+    return this.#held.accepted
+  }
+
+  get #held() {
+    if (this.#derived?.from !== this.#keyring.keys) this.#derived = deriveAll(this.#keyring)
+    return this.#derived
   }
 
   /**
@@ -50,13 +67,13 @@ export class Sealer {
    */
   standingOf({ key }: Pick<Sealed, 'key'>): KeyStanding {
     if (key === this.key) return 'current'
-    if (this.#former.has(key)) return 'former'
-    return this.#keys.has(key) ? 'next' : 'unknown'
+    if (this.#held.former.has(key)) return 'former'
+    return this.#held.keys.has(key) ? 'next' : 'unknown'
   }
 
   seal(name: string, value: string): Sealed {
     const nonce = randomBytes(nonceBytes)
-    const cipher = createCipheriv(algorithm, this.#keys.get(this.key)!, nonce)
+    const cipher = createCipheriv(algorithm, this.#held.keys.get(this.key)!, nonce)
     cipher.setAAD(Buffer.from(name))
     const parts = [nonce, cipher.update(value, 'utf8'), cipher.final(), cipher.getAuthTag()]
     return { key: this.key, text: Buffer.concat(parts).toString('base64url') }
@@ -71,7 +88,7 @@ export class Sealer {
 
   /** Undefined if none of the keys opens it. */
   open(name: string, sealed: Sealed): string | undefined {
-    const key = this.#keys.get(sealed.key)
+    const key = this.#held.keys.get(sealed.key)
     const bytes = Buffer.from(sealed.text, 'base64url')
     if (key === undefined || bytes.length < nonceBytes + tagBytes) return undefined
     const decipher = createDecipheriv(algorithm, key, bytes.subarray(0, nonceBytes))

@@ -18,6 +18,8 @@ import { Sealer, sealedAs } from './sealer.ts'
 
 /** Somebody who replaces the key looks whether all seals are renewed. */
 const tendIntervalMs = 5000
+/** On average, a member that is not the first looks at the seals once in so many rounds. */
+const helpEvery = 12
 
 /** The files of each pod are computed again whenever something happens in the cluster. */
 const authorityOf = remembered(authorityCertificate)
@@ -75,7 +77,7 @@ export class Secrets {
     this.look()
     this.#timer = setInterval(() => {
       this.look()
-      void this.renewSeals()
+      void this.renewSeals(this.#init.keyring.former.length > 0 && Math.random() < 1 / helpEvery)
     }, tendIntervalMs)
   }
 
@@ -84,13 +86,14 @@ export class Secrets {
   }
 
   /**
-   * Seals with the key in use what a former one has sealed, and never the other way round: an agent that was forgotten
-   * when the key was replaced would undo the work of the others. Only one member does it, as one is enough.
+   * Seals with the key in use what a former one has sealed, and never the other way round: an agent that has missed a
+   * rotation would undo the work of the others. One member is enough for it. But after both sides of a partition have
+   * rotated, that one may lack a key, so the others look now and then, too.
    */
-  async renewSeals(): Promise<void> {
+  async renewSeals(isForced = false): Promise<void> {
     const { sealer } = this
     const { view } = this.#init
-    if (this.#isSealing || firstWith(sealer.key, view()) !== view().self) return
+    if (this.#isSealing || !(isForced || firstWith(sealer.key, view()) === view().self)) return
     this.#isSealing = true
     try {
       for (const secret of view().secrets())

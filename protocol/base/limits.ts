@@ -40,6 +40,13 @@ export const limits = {
   joinTokenUses: 1000,
   /** Join tokens count for a day after their end, too: 1,024 × 400 B = 400 KiB. */
   joinTokens: 1024,
+  /** Beyond so many certificates, each admission withdraws two of machines that are gone: 16,384 × 300 B = 5 MB. */
+  certificates: 16_384,
+  /**
+   * A rotation names so many revoked members: 256 × 220 B of 64 KiB. One that drops out has neither the key nor a
+   * certificate.
+   */
+  revokedMembers: 256,
   /** Access tokens count for a day after their end, too: 4,096 × 400 B = 1.6 MiB. */
   accessTokens: 4096,
   /** So the admin of one folder cannot use them all up. */

@@ -9,6 +9,7 @@ import type { Value } from '../base/value.ts'
 import { type JoinTokenBody, joinTokenSchema, joinTokenState } from '../records/join-token.ts'
 import { kinds } from '../records/kinds.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
+import { admit } from './trust.ts'
 
 const keysOf = ({ id }: { readonly id: string }) => [kinds.joinToken.key(id)]
 
@@ -67,7 +68,8 @@ function revoke({ id }: CommandOf<'revoke-join-token'>, facts: Facts): Outcome {
 const endings = { revoked: 'was revoked', expired: 'has expired', 'used-up': 'is used up' }
 
 /** A member that was admitted before may come again, because the answer to it may have been lost. */
-function use({ id, member, name }: CommandOf<'use-join-token'>, facts: Facts): Outcome {
+function use(command: CommandOf<'use-join-token'>, facts: Facts): Outcome {
+  const { id, member, name } = command
   const token = tokenOf(id, facts)
   if (token === undefined) return { problem: refusal('not-found', `no join token ${id}`) }
   const key = kinds.admission.key(id, member)
@@ -79,7 +81,8 @@ function use({ id, member, name }: CommandOf<'use-join-token'>, facts: Facts): O
   // The token is written again, so that the next use waits until this one is on the disk and can be counted. As a
   // rewording it loses to a revocation that is still on its way here.
   const same = { key: kinds.joinToken.key(id), body: token as Value, isRewording: true } as const
-  return { writes: [{ key, body: { name } }, same], accepted: () => acceptedOf(id) }
+  const writes = [{ key, body: { name } }, same, ...admit(command, facts)]
+  return { writes, accepted: () => acceptedOf(id) }
 }
 
 function tokenOf(id: string, facts: Facts): JoinTokenBody | undefined {

@@ -9,6 +9,7 @@ import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
+import { trustRules } from './trust.ts'
 import { upgradeRules } from './upgrade.ts'
 import { variableRules } from './variable.ts'
 import { volumeRules } from './volume.ts'
@@ -19,6 +20,7 @@ const rules: Rules<CommandType> = {
   ...batchRules,
   ...nodeRules,
   ...joinTokenRules,
+  ...trustRules,
   ...accessTokenRules,
   ...upgradeRules,
   ...allocationRules,

@@ -5,6 +5,7 @@ import type { Issue } from '../base/schema.ts'
 import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Sealed } from '../records/secret.ts'
+import type { Rotation } from '../records/trust.ts'
 import type { UpgradeBody } from '../records/upgrade.ts'
 
 interface Write {
@@ -48,6 +49,16 @@ export type Command =
       readonly id: string
       readonly member: MemberId
       readonly name: string
+      /** The admitting agent knows that the cluster is locked, even if no record says so yet. */
+      readonly isLocked?: boolean
+    })
+  /** Certifies listed members. With `isPruning`, those that are no longer listed lose their certificates. */
+  | (Write & { readonly type: 'certify-nodes'; readonly isPruning: boolean })
+  | (Write & { readonly type: 'lock-cluster'; readonly isLocked: boolean })
+  | (Write & {
+      readonly type: 'rotate-key'
+      readonly rotation: Rotation
+      readonly isLocking: boolean
     })
   /** `digest` and `parent` are as in records/access-token.ts. */
   | (Write & {

@@ -88,6 +88,8 @@ export interface ClusterView {
   documents(): DocumentView[]
   /** They are sorted by id. `admitted` has the names of the machines that have used the token. */
   joinTokens(): (JoinTokenBody & { id: string; admitted: string[] })[]
+  /** It looks at all keys. */
+  certificates(): { member: MemberId; name: string; issuer: MemberId; issuedAt: Millis }[]
   /** By job, slot and name. */
   volumes(): VolumeView[]
   services(): ServiceView[]

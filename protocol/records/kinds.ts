@@ -39,6 +39,7 @@ import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
+import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
 import { upgradeSchema } from './upgrade.ts'
 import { variableSchema } from './variable.ts'
 import { moveVolumeTimes, volumeSchema } from './volume.ts'
@@ -154,6 +155,12 @@ export const kinds = {
   joinToken: recordKind('join-token/<token>', { writer: 'people', body: joinTokenSchema }),
   /** The member has got the cluster's key for the token. */
   admission: recordKind('admission/<token>/<member>', { writer: 'people', body: admissionSchema }),
+  /** The author vouches that the member belongs to the cluster. */
+  certificate: recordKind('certificate/<member>', { writer: 'people', body: certificateSchema }),
+  /** It says whether machines need a certificate. There is one such record. */
+  lock: recordKind('lock/<cluster>', { writer: 'people', body: lockSchema }),
+  /** It names the cluster's newest key, and the members that were revoked. There is one such record. */
+  rotation: recordKind('rotation/<cluster>', { writer: 'people', body: rotationSchema }),
   /** Whoever has the secret whose digest is in this has a role. Like a join token, it must not be confidential. */
   accessToken: recordKind('access-token/<token>', { writer: 'people', body: accessTokenSchema }),
   /** Somebody wants all agents to have this version. There is one such record. */

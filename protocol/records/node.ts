@@ -35,6 +35,8 @@ export interface NodeBody {
   readonly policy?: Policy | undefined
   /** The names of the cluster keys that its agent accepts, first the one in use. Agents of older releases tell none. */
   readonly keys?: readonly string[] | undefined
+  /** Its agent checks certificates, and follows a rotation of the key. Agents of older releases do neither. */
+  readonly hasRoster?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
   /** The port at which other machines reach the API of its agent there. Left out if they cannot. */
@@ -65,6 +67,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     troubles: optional(list(text({ max: 4096 }), 8)),
     policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
+    hasRoster: optional(boolean()),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),

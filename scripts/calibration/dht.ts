@@ -63,7 +63,7 @@ async function startNode(seed: number): Promise<Node> {
   new DataView(bytes.buffer).setUint32(0, seed + 1)
   const node = await createNode({
     privateKey: await generateKeyPairFromSeed('Ed25519', bytes),
-    clusterKey: new Uint8Array(32).fill(7),
+    keys: () => [new Uint8Array(32).fill(7)],
     protocols: protocolIds('calibrate', 'main'),
     listen: '/ip4/127.0.0.1/tcp/0',
     announce: [],

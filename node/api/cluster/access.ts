@@ -7,6 +7,7 @@ import { hostName } from '../../http/auth.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { Credentials } from '../../http/tls.ts'
 import { authorityCertificate, serverCredentials } from '../../identity/authority.ts'
+import { keyName } from '../../identity/cluster-key.ts'
 import type { Keyring } from '../../identity/keyring.ts'
 import type { Backend } from '../backend.ts'
 
@@ -34,7 +35,7 @@ export type ApiAccess = Infer<typeof accessSchema>
 
 type Source = Pick<Backend, 'view' | 'api'>
 
-export function accessRoute(backend: Source, { cluster, keys }: Keyring): Route {
+export function accessRoute(backend: Source, keyring: Keyring): Route {
   return route({
     method: 'GET',
     path: '/v1/cluster/access',
@@ -42,6 +43,7 @@ export function accessRoute(backend: Source, { cluster, keys }: Keyring): Route 
       'The authority that certifies the agents for TLS, their common name, and their addresses',
     answers: { 200: { shape: { name: 'Access', schema: accessSchema } } },
     handle(): ApiAccess {
+      const { cluster, keys } = keyring
       const authority = authorityCertificate(keys[0])
       return { cluster, authority, name: apiName, api: backend.api(), agents: agentsOf(backend) }
     },
@@ -59,8 +61,14 @@ function agentsOf(backend: Source): ApiAccess['agents'] {
   return open.slice(0, agentsTold)
 }
 
-/** Certifies this agent for the common name, and for the names and addresses that its machine has now. */
-export async function credentialsOf(backend: Source, { keys }: Keyring): Promise<Credentials> {
+/**
+ * Certifies this agent for the common name, and for the names and addresses that its machine has now. The authorities
+ * of former keys are in the chain, so that a rotation breaks no client.
+ */
+export async function credentialsOf(
+  backend: Source,
+  { keys, former }: Keyring,
+): Promise<Credentials> {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   const advertised = hostName(new URL(backend.api()).host)
   const own = backend.view().node(backend.view().self)?.body
@@ -69,7 +77,9 @@ export async function credentialsOf(backend: Source, { keys }: Keyring): Promise
   const hosts = [...names, ...addresses.map(({ address }) => address)].filter((host) =>
     /^[\w.:-]+$/.test(host),
   )
-  return serverCredentials(keys, [...new Set(hosts)].slice(0, hostsCertified))
+  const accepted = keys.map(keyName)
+  const earlier = former.filter((key) => !accepted.includes(keyName(key)))
+  return serverCredentials([...keys, ...earlier], [...new Set(hosts)].slice(0, hostsCertified))
 }
 
 /** A handshake carries all of them: 256 × 18 bytes. */

@@ -3,7 +3,7 @@ import type { Node } from '../../api/nodes.ts'
 import { table } from './table.ts'
 
 export function showKeys(nodes: readonly Node[]): string {
-  const known = nodes.filter(({ state, keys }) => state !== 'left' && keys.length > 0)
+  const known = nodes.filter(({ state, keys }) => state === 'alive' && keys.length > 0)
   if (new Set(known.map(({ keys }) => keys.join())).size < 2) return ''
   const names = [...new Set(known.flatMap(({ keys }) => keys))]
   const rows = names.map((key) => {
@@ -18,6 +18,6 @@ export function showKeys(nodes: readonly Node[]): string {
   })
   const heads = ['KEY', 'ACCEPTED', 'IN USE', 'LACKED BY']
   const advice =
-    'These agents began with different key files. Copy the present one to every node and restart its agent:'
+    'The agents have different keys. That ends by itself during a rotation, which `starling keyring` shows:'
   return `\n${advice}\n${table(heads, rows)}`
 }

@@ -29,23 +29,29 @@ const noteBytes = nonceBytes - randomPart
 const ageMax = 2 ** 24 - 1
 
 export class OwnLife implements Life {
-  readonly identity: number
   readonly startedAt = Date.now()
   readonly chance = randomBytes(3).readUIntBE(0, 3)
   readonly since = performance.now()
   /** The first encrypts our own notes. */
-  readonly #keys: readonly Uint8Array[]
+  #keys: readonly Uint8Array[] = []
   /** Our identity under each of the keys. */
-  readonly #identities: readonly number[]
+  #identities: readonly number[] = []
+  readonly #self: MemberId
 
   constructor(key: Uint8Array, self: MemberId, otherKeys: readonly Uint8Array[] = []) {
-    this.#keys = [key, ...otherKeys].map((each) =>
-      createHmac('sha256', each).update('life').digest(),
-    )
+    this.#self = self
+    this.setKeys([key, ...otherKeys])
+  }
+
+  get identity(): number {
+    return this.#identities[0]!
+  }
+
+  setKeys(keys: readonly Uint8Array[]): void {
+    this.#keys = keys.map((each) => createHmac('sha256', each).update('life').digest())
     this.#identities = this.#keys.map((each) =>
-      createHmac('sha256', each).update(self).digest().readUInt32BE(0),
+      createHmac('sha256', each).update(this.#self).digest().readUInt32BE(0),
     )
-    this.identity = this.#identities[0]!
   }
 
   /** Also true if the other agent uses another key of the cluster. */

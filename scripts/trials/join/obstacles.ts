@@ -75,20 +75,16 @@ async function tryFirewalls(first: Machine, second: Machine): Promise<void> {
 
 async function tryKeyReplacement(first: Machine, second: Machine): Promise<void> {
   const line = await first.type('starling join-command --uses 5')
-  const next = async (command: string) => (await first.type(command)).split('Then: ')[1]!
-  const restart = async () => {
-    await Promise.all([first.ended('SIGTERM'), second.ended('SIGTERM')])
+  const startAnew = async () => {
+    await second.ended('SIGTERM')
     rmSync(join(second.home, '.starling'), { recursive: true })
-    first.start(firstLine)
-    await first.says(/agent is up/)
+    second.start(line)
   }
-  const remove = await next(await next('starling keyring --add'))
-  await restart()
-  second.start(line)
-  passed('an old line works while its key is accepted', await joins(second))
-  await first.type(remove)
-  await restart()
-  second.start(line)
+  await first.type('starling keyring rotate --grace 1h --yes')
+  await startAnew()
+  passed('an old line works during the grace of its key', await joins(second))
+  await first.type('starling keyring rotate --yes')
+  await startAnew()
   passed('and then says why not', await second.says(/key was replaced/))
   await second.ended()
   second.start(await first.type('starling join-command'))

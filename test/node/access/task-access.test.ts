@@ -1,12 +1,16 @@
 /** What a task gets so that it can ask an agent, and for how long its token is good. */
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { TaskAccess } from '../../../node/access/task-access.ts'
 import { newClusterKey } from '../../../node/identity/cluster-key.ts'
+import { createSeal } from '../../../node/identity/identity.ts'
+import { derivedTaskToken } from '../../../node/identity/task-token.ts'
 import type { TaskStart } from '../../../node/runtime/runtime.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { task } from '../../protocol/worlds/machine.ts'
+import { keyOf } from '../network/members.ts'
 
 const access = suite('access of tasks to the API')
 const process = task({})
@@ -19,19 +23,30 @@ function start(spec: object = process): TaskStart {
   return { ...ref, spec: spec as TaskSpec, ports: {}, env: {} }
 }
 
+async function nodeOf(seed: number) {
+  const key = await keyOf(seed)
+  const id = peerIdFromPrivateKey(key).toString()
+  return { id, seal: createSeal(id, key) }
+}
+
+const [here, elsewhere] = await Promise.all([nodeOf(1), nodeOf(2)])
+
 /** `states` are those of the allocations that there are. */
 function accessWith({
   keys = [newClusterKey()],
+  self = here,
+  isRevoked = false,
   states = { 'web.0.00000001': 'running' } as { [id: string]: AllocationView['state'] },
   api = 'http://127.0.0.1:4600',
   apiAddress = undefined as string | undefined,
 }) {
   const allocation = (id: string) => {
     const state = states[id]
-    return state && ({ state, body: { job: 'web' } } as AllocationView)
+    return state && ({ state, member: here.id, body: { job: 'web' } } as AllocationView)
   }
   const view = () => ({ allocation })
-  return new TaskAccess({ keys, view, api: () => api, apiAddress: () => apiAddress })
+  const trust = { seal: self.seal, keys: () => keys, isRevoked: () => isRevoked }
+  return new TaskAccess({ ...trust, view, api: () => api, apiAddress: () => apiAddress })
 }
 
 access('a task gets an address that it can reach, or none', () => {
@@ -60,8 +75,13 @@ access('a token is good while its task runs, on every node', () => {
   const isGood = (given: Parameters<typeof accessWith>[0], said = token) =>
     accessWith({ keys, ...given }).jobOfTask(said) !== undefined
   assert.ok(isGood({}))
-  assert.ok(isGood({ keys: [newClusterKey(), ...keys] }), 'after a new key is in use')
-  assert.not(isGood({ keys: [newClusterKey()] }), 'of another cluster')
+  assert.ok(isGood({ self: elsewhere, keys: [newClusterKey()] }), 'after a rotation')
+  assert.not(isGood({ isRevoked: true }), 'of a revoked node')
+  const forged = accessWith({ keys, self: elsewhere }).variablesOf(start()).STARLING_TOKEN!
+  assert.not(isGood({}, forged), 'signed by another node than that of the task')
+  const derived = derivedTaskToken(keys[0]!, start())
+  assert.ok(isGood({}, derived), 'of an earlier release')
+  assert.not(isGood({ keys: [newClusterKey()] }, derived), 'which ends with its key')
   for (const state of ['complete', 'failed', 'lost'] as const)
     assert.not(isGood({ states: { 'web.0.00000001': state } }), state)
   assert.not(isGood({ states: {} }))

@@ -76,8 +76,6 @@ export class MemoryCluster {
   request(command: Command): Reply {
     if (this.failing !== undefined) return { ok: false, problem: this.failing }
     if ('volume' in command) return this.#written(command.volume, null)
-    if ('id' in command || 'changes' in command || 'steps' in command || 'upgrade' in command)
-      return this.#written(command.type, null)
     if (command.type === 'forget-node') return this.#written(command.member, null)
     switch (command.type) {
       case 'submit-job':
@@ -115,6 +113,8 @@ export class MemoryCluster {
       case 'reseal-secret':
       case 'delete-secret':
         return this.#changeSecret(command)
+      default:
+        return this.#written(command.type, null)
     }
   }
 

@@ -70,6 +70,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     jobIds: () => [...cluster.jobs.keys()].sort(),
     documents: () => [],
     joinTokens: () => [],
+    certificates: () => [],
     unreadableJobIds: () => [],
     record: () => undefined,
     foresee: () => undefined,

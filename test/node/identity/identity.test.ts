@@ -9,8 +9,12 @@ import { AgentError } from '../../../node/base/errors.ts'
 import { apiToken, keyName, newClusterKey } from '../../../node/identity/cluster-key.ts'
 import { openDataDirectory } from '../../../node/identity/data-directory.ts'
 import { loadIdentity, publicKeyOf } from '../../../node/identity/identity.ts'
-import { type Keyring, newKeyring, writeKeyring } from '../../../node/identity/keyring.ts'
-import { changeOf } from '../../../node/keyring-verb.ts'
+import {
+  type Keyring,
+  newKeyring,
+  readKeyring,
+  writeKeyring,
+} from '../../../node/identity/keyring.ts'
 
 const identities = suite('identity')
 
@@ -95,13 +99,49 @@ identities('a data directory belongs to one cluster, also when its key is replac
     }
     const own = newKeyring()
     await start(own)
-    const added = changeOf(own, { add: true })!.keyring
-    const used = changeOf(added, { use: keyName(added.keys[1]!) })!.keyring
     // This agent was off meanwhile, and has only ever seen the old key.
-    await start(changeOf(used, { remove: keyName(own.keys[0]) })!.keyring)
+    await start({ ...own, keys: [newClusterKey()], former: own.keys })
     assert.is(await codeOf(start(newKeyring())), 'other-cluster')
     await start(own)
   }),
+)
+
+identities(
+  'a rotated key in the data directory wins against an older file, and loses to a newer one',
+  () =>
+    inFolder(async (data) => {
+      const file = join(data, 'given.key')
+      const open = async (given: Keyring) => {
+        await writeKeyring(file, given)
+        const { journal, keyring } = await openDataDirectory({ data, key: file, join: [] })
+        await journal.close()
+        return keyring
+      }
+      const first = newKeyring()
+      const [second, third] = [newClusterKey(), newClusterKey()]
+      await (await open(first)).replace({ keys: [second], former: first.keys })
+      assert.equal(await readKeyring(file), first, 'the given file is not ours')
+      assert.equal((await open(first)).keys, [second])
+      const newer = { ...first, keys: [third], former: [second, ...first.keys] } as const
+      assert.equal((await open(newer)).keys, [third])
+    }),
+)
+
+identities(
+  'a cluster whose first agent makes the key is locked, and a revoked node does not start',
+  () =>
+    inFolder(async (data) => {
+      const settings = { data, key: undefined, join: [] }
+      await (await openDataDirectory(settings)).journal.close()
+      const { journal, roster, identity } = await openDataDirectory(settings)
+      await journal.close()
+      assert.ok(roster.isLocked)
+      roster.learn({ revoked: [{ member: identity.self, name: 'n1' }] })
+      await roster.save()
+      assert.is(await codeOf(openDataDirectory(settings)), 'revoked')
+      writeFileSync(join(data, 'roster.json'), '{')
+      assert.is(await codeOf(openDataDirectory(settings)), 'data-unusable')
+    }),
 )
 
 identities.run()

@@ -4,17 +4,14 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { AgentError } from '../../../node/base/errors.ts'
-import { apiToken, keyName, newClusterKey } from '../../../node/identity/cluster-key.ts'
+import { apiToken, newClusterKey } from '../../../node/identity/cluster-key.ts'
 import {
   formatKeyring,
-  type Keyring,
   newKeyring,
   parseKeyring,
   readKeyring,
   writeKeyring,
 } from '../../../node/identity/keyring.ts'
-import { changeOf } from '../../../node/keyring-verb.ts'
-import { Sealer } from '../../../node/secrets/sealer.ts'
 
 const keyrings = suite('keyring')
 
@@ -90,33 +87,5 @@ for (const [what, content] of [
   keyrings(`no key file: ${what}`, () => {
     assert.is(parseKeyring(content), undefined)
   })
-
-keyrings('a key is replaced in three steps, and the cluster keeps its name', () => {
-  const before = newKeyring()
-  const old = keyName(before.keys[0])
-  const namesOf = ({ keys }: Keyring) => keys.map(keyName)
-  const changed = (keyring: Keyring, options: Parameters<typeof changeOf>[1]) => {
-    const { keyring: after } = changeOf(keyring, options)!
-    assert.equal(parseKeyring(formatKeyring(after)), after, 'as the file has it')
-    assert.is(after.cluster, old)
-    return after
-  }
-  const added = changed(before, { add: true })
-  const [, fresh] = namesOf(added) as [string, string]
-  assert.equal(namesOf(added), [old, fresh], 'the old one is still in use')
-  assert.throws(() => changeOf(added, { remove: old }), /is in use: use another key first/)
-  assert.throws(() => changeOf(added, { use: old }), /is in use already; nothing was changed/)
-  assert.throws(() => changeOf(added, { use: 'x' }), /the file has no key x; it has/)
-  const used = changed(added, { use: fresh })
-  assert.equal(namesOf(used), [fresh, old])
-  const removed = changed(used, { remove: old })
-  assert.equal([namesOf(removed), removed.former.map(keyName)], [[fresh], [old]])
-  const sealed = new Sealer(before).seal('db', 'hunter2')
-  assert.is(new Sealer(removed).open('db', sealed), 'hunter2', 'no agent has to start in between')
-  const together = { use: fresh, remove: old }
-  assert.throws(() => changeOf(added, together), /one of --add, --use and --remove at a time/)
-  const full = changed(changed(added, { add: true }), { add: true })
-  assert.throws(() => changeOf(full, { add: true }), /has 4 keys: remove one first/)
-})
 
 keyrings.run()

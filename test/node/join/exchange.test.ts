@@ -10,6 +10,7 @@ import { authorityCertificate, serverCredentials } from '../../../node/identity/
 import { newClusterKey } from '../../../node/identity/cluster-key.ts'
 import { createSeal } from '../../../node/identity/identity.ts'
 import { formatKeyring, type Keyring, newKeyring } from '../../../node/identity/keyring.ts'
+import { Roster } from '../../../node/identity/roster.ts'
 import { Admissions } from '../../../node/join/admissions.ts'
 import { askForKey, type Newcomer } from '../../../node/join/ask.ts'
 import { certifiedName } from '../../../node/join/exchange.ts'
@@ -34,7 +35,12 @@ async function identityOf(seed: number): Promise<Newcomer['identity']> {
 }
 
 async function agentWith(held: Keyring): Promise<HostPort & { reports: string[] }> {
-  const init = { keyring: held, identity: await identityOf(1), logger: { info() {} } }
+  const init = {
+    keyring: held,
+    roster: new Roster(''),
+    identity: await identityOf(1),
+    logger: { info() {} },
+  }
   const admissions = new Admissions({ ...init, driver: core, view: () => core.view() })
   const agent = await member(1, {}, { onNewcomer: (...given) => admissions.answer(...given) })
   members.push(agent)

@@ -19,7 +19,7 @@ const protocols = protocolIds('test', 'main')
 async function nodeOf(seed: number, counters: Counters): Promise<Node> {
   const node = await createNode({
     privateKey: await keyOf(seed),
-    clusterKey,
+    keys: () => [clusterKey],
     protocols,
     listen: '/ip4/127.0.0.1/tcp/0',
     announce: [],
@@ -138,7 +138,7 @@ direct('a gossip stream that is lost is opened again', async () => {
     addressesOf: () => other.network.addresses(),
   }
   const self = node.peerId.toString()
-  const links = new Links({ node, self, clusterKey, protocols, counters, handlers })
+  const links = new Links({ node, self, keys: () => [clusterKey], protocols, counters, handlers })
   const gossip = new Gossip({ node, topic: protocols.gossip, counters, onGossip() {} })
   const sweep = new Sweep({ node, links, http: protocols.http, counters })
   await links.start()

@@ -25,7 +25,7 @@ export async function libp2pStranger(ids: ProtocolIds, init: StrangerInit = {}) 
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
-    ...(init.key && { connectionProtector: protector(networkKey(init.key)) }),
+    ...(init.key && { connectionProtector: protector(() => [networkKey(init.key!)]) }),
     services: { identify: identify(), pubsub: gossipsub(gossipOptions(ids.gossip)) },
   })
 }

@@ -1,0 +1,110 @@
+/** `keyring` shows and rotates the cluster's key. `nodes` uses this file for what concerns certificates. */
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { named } from '../../base/named.ts'
+import type { Rotated } from '../../trust/routes.ts'
+import type { Certificate, KeyStatus } from '../../trust/status.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { isConfirmed } from '../confirm.ts'
+import { CommandFailure } from '../failure.ts'
+import { clockTime, table, zonedTime } from '../text/table.ts'
+
+interface Options extends CommonOptions {
+  readonly grace?: string
+  readonly yes?: boolean
+}
+
+export function addKeyring(program: Command): void {
+  reading(program, 'keyring', "Show the cluster's key, or replace it while all goes on")
+    .addArgument(new Argument('[action]').choices(['rotate']))
+    .option('--grace <time>', "the cluster's old token and old join tokens count for so long")
+    .option('-y, --yes', 'rotate without asking first')
+    .action(async (action: string | undefined, options: Options, command: Command) => {
+      const client = clientOf(options, command)
+      if (action !== undefined) return await rotate(client, options)
+      const status = await client.get<KeyStatus>('/v1/keyring')
+      if (options.json) printJson(status)
+      else print(showStatus(status))
+    })
+}
+
+const endings = "The cluster's token and all join tokens end"
+
+async function rotate(client: Client, options: Options): Promise<void> {
+  const { grace, yes } = options
+  const effect = `${endings} ${grace === undefined ? 'at once' : `in ${grace}`}. Tokens with a role stay.\n`
+  if (!yes && !(await isConfirmed(effect, 'Rotate the key?'))) return
+  await askToRotate(client, { grace }, options)
+}
+
+export async function revokeNodes(client: Client, nodes: readonly string[], options: Options) {
+  if (nodes.length === 0)
+    throw new InvalidArgumentError('name the node: starling nodes revoke NODE')
+  const effect =
+    `This throws ${named(nodes)} out for good, with all volumes there; \`starling drain\` moves the work first. ` +
+    `The cluster is locked and gets a new key. ${endings} at once, and tokens with a role stay.\n`
+  if (!options.yes && !(await isConfirmed(effect, `Revoke ${named(nodes)}?`))) return
+  await askToRotate(client, { revoke: nodes }, options)
+}
+
+async function askToRotate(client: Client, body: object, { json }: Options): Promise<void> {
+  const answer = await client.ask({ method: 'POST', path: '/v1/keyring/rotate', body })
+  const rotated = answer.body as Rotated
+  if (json) printJson(rotated)
+  else print(showRevoked(rotated) + showStatus(rotated.status) + afterRotation)
+  if (rotated.status.unfinished.length > 0)
+    throw new CommandFailure('the rotation goes on; `starling keyring` shows how far it is')
+}
+
+const afterRotation =
+  'Save cluster.key from the data directory of a node with your backups. ' +
+  'There, `starling token` prints the new token.\n'
+
+function showRevoked({ revoked, certifiedByThem, tokensOfThem }: Rotated): string {
+  if (revoked.length === 0) return ''
+  return lines([
+    `revoked: ${revoked.join(', ')}`,
+    'If somebody else has had such a machine, set the secrets anew, and give clients the new `starling authority`.',
+    certifiedByThem.length > 0 &&
+      `Make sure that you know these nodes, which were certified there: ${certifiedByThem.join(', ')}`,
+    tokensOfThem.length > 0 &&
+      `Make sure that you know these tokens, which were made there: ${tokensOfThem.join(', ')}`,
+  ])
+}
+
+function showStatus({ cluster, key, isLocked, graceUntil, unfinished, absent }: KeyStatus): string {
+  return lines([
+    `cluster ${cluster} has the key ${key}`,
+    lockText(isLocked),
+    graceUntil !== undefined && `The key before it counts until ${zonedTime(graceUntil)}.`,
+    unfinished.length > 0 && `The rotation has not ended on ${named(unfinished)}.`,
+    absent.length > 0 &&
+      `These nodes are away, and fetch the key on their return: ${named(absent)}`,
+  ])
+}
+
+export async function lockCluster(client: Client, isLocked: boolean, { json }: Options) {
+  const { body } = await client.ask({ method: 'PUT', path: '/v1/keyring/lock', body: { isLocked } })
+  if (json) printJson(body)
+  else print(`${lockText(isLocked)}\n`)
+}
+
+function lockText(isLocked: boolean): string {
+  return isLocked
+    ? 'The cluster is locked: a machine needs a certificate, which a line of `starling join-command` gets it.'
+    : 'The cluster is not locked: its key alone admits a machine. `starling nodes lock` ends that.'
+}
+
+export async function showCertificates(client: Client, { json }: Options): Promise<void> {
+  const items = await client.list<Certificate>('/v1/certificates')
+  if (json) return printJson({ items })
+  const rows = items.map(({ node, state, issuer, issuedAt, nodeId }) => [
+    ...[node, state, issuer ?? '-'],
+    ...[issuedAt === undefined ? '-' : clockTime(issuedAt), nodeId],
+  ])
+  print(table(['NODE', 'CERTIFICATE', 'ISSUER', 'ISSUED', 'ID'], rows))
+}
+
+function lines(all: readonly (string | false)[]): string {
+  return all.flatMap((line) => (line === false ? [] : `${line}\n`)).join('')
+}

@@ -1,0 +1,114 @@
+/**
+ * A member that lacks the cluster's newest key fetches it from another, and shows its identity for it. It asks when a
+ * rotation names a key that it lacks, and when an agent has turned it away. In the second case the answer also tells it
+ * why, if it is no member.
+ */
+import { isPresent } from '../../protocol/base/member-state.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { Logger } from '../base/logger.ts'
+import { printable } from '../base/printable.ts'
+import type { DataDirectory } from '../identity/data-directory.ts'
+import { type Handover, parseHandover } from '../identity/handover.ts'
+import type { Newcomer } from '../join/ask.ts'
+import type { JoinAnswer } from '../join/exchange.ts'
+import type { Network } from '../network/network.ts'
+import { type HostPort, listenedOn } from '../network/wire/address.ts'
+import { backOffMs } from '../network/wire/timing.ts'
+import { findKey } from './key-steps.ts'
+
+export interface RenewalInit {
+  readonly directory: Pick<DataDirectory, 'identity' | 'keyring' | 'roster'>
+  readonly network: Pick<Network, 'takeRejections' | 'counters'>
+  readonly logger: Pick<Logger, 'warn'>
+  view(): ClusterView
+  /** Returns undefined if the agent was started without a join token. */
+  newcomer(): Newcomer | undefined
+  onHandover(handover: Handover): Promise<void>
+  onRevoked(): void
+}
+
+const pauses = { minMs: 500, maxMs: 15_000 }
+/** After so long without a question the pauses begin anew, and a refusal is no longer told. */
+const calmMs = 60_000
+
+export class Renewal {
+  readonly #init: RenewalInit
+  #isAsking = false
+  #questions = 0
+  #notBefore = 0
+  #refusal: string | undefined
+
+  constructor(init: RenewalInit) {
+    this.#init = init
+  }
+
+  troubles(): readonly string[] {
+    const isAlone = this.#init.network.counters().links === 0
+    return this.#refusal !== undefined && isAlone ? [this.#refusal] : []
+  }
+
+  /** Lets the next question be asked at once. */
+  hurry(): void {
+    this.#questions = 0
+    this.#notBefore = 0
+  }
+
+  /** Asks one agent if there is a reason to. Never rejects. */
+  async look(): Promise<void> {
+    const now = performance.now()
+    if (this.#isAsking || now < this.#notBefore) return
+    const sources = [...this.#holders(), ...listenedOn(this.#init.network.takeRejections())]
+    if (sources.length === 0) return
+    if (now - this.#notBefore > calmMs) this.hurry()
+    this.#isAsking = true
+    // An agent that is down, busy or of another cluster gives no answer, and the join loop reports that.
+    await this.#ask(sources[Math.floor(Math.random() * sources.length)]!).catch(() => {})
+    this.#isAsking = false
+    this.#notBefore = performance.now() + backOffMs(this.#questions++, pauses)
+  }
+
+  /** Everybody who has the key passes it on, so the number of holders doubles with each round. */
+  #holders(): HostPort[] {
+    const { keyring, roster } = this.#init.directory
+    const wanted = roster.rotation?.key
+    if (wanted === undefined || findKey(keyring, wanted) !== undefined) return []
+    return holdersOf(wanted, this.#init.view())
+      .filter(({ id }) => !roster.isRevoked(id))
+      .flatMap(({ body }) => listenedOn(body!.addresses).slice(0, 1))
+  }
+
+  async #ask(agent: HostPort): Promise<void> {
+    const { identity, keyring, roster } = this.#init.directory
+    const { askAsMember, askForKey } = await import('../join/ask.ts')
+    const { answer, from } = await askAsMember(agent, { identity, cluster: keyring.cluster })
+    const isTrusted = from !== undefined && roster.trusts(from, this.#init.view())
+    if (answer.type === 'admitted' && isTrusted) return await this.#take(answer)
+    if (answer.type === 'refused' && answer.isRevoked && isTrusted) return this.#init.onRevoked()
+    const newcomer = this.#init.newcomer()
+    const last = newcomer === undefined ? answer : await askForKey(agent, newcomer)
+    if (last.type === 'refused') this.#report(agent, `${last.reason}; ${last.advice}`)
+    else if (newcomer !== undefined) await this.#take(last)
+    else this.#report(agent, unknownAgent)
+  }
+
+  async #take(answer: JoinAnswer & { type: 'admitted' }): Promise<void> {
+    const handover = parseHandover(answer)
+    if (handover?.keyring.cluster !== this.#init.directory.keyring.cluster) return
+    this.#refusal = undefined
+    await this.#init.onHandover(handover)
+  }
+
+  #report({ host, port }: HostPort, why: string): void {
+    const isNew = !this.#refusal?.endsWith(printable(why))
+    this.#refusal = `cannot join ${host}:${port}: ${printable(why)}`
+    if (isNew) this.#init.logger.warn(`${this.#refusal}. This agent goes on trying`)
+  }
+}
+
+const unknownAgent =
+  'this agent knows no certificate of that one; name an older node with --join, ' +
+  'or start this agent with a line of `starling join-command`'
+
+export function holdersOf(key: string, view: Pick<ClusterView, 'nodes'>) {
+  return view.nodes().filter(({ state, body }) => isPresent(state) && body?.keys?.includes(key))
+}

@@ -1,0 +1,34 @@
+/** Lists the join tokens that this member holds, the machines that have used them, and the certificates. */
+import { millisOf } from './base/id.ts'
+import type { ClusterView } from './contract/view.ts'
+import { kinds } from './records/kinds.ts'
+import type { Replica } from './replication/replica.ts'
+
+export function viewAdmissions(replica: Replica): Pick<ClusterView, 'joinTokens' | 'certificates'> {
+  return {
+    joinTokens: () => viewJoinTokens(replica),
+    certificates: () => viewCertificates(replica),
+  }
+}
+
+function viewCertificates(replica: Replica): ReturnType<ClusterView['certificates']> {
+  return [...replica.keys(kinds.certificate.prefix)].map((key) => {
+    const { body, author: issuer, stamp } = replica.get(key)!
+    const name = kinds.certificate.read(body)?.name ?? ''
+    return { member: kinds.certificate.idsOf(key)[0], name, issuer, issuedAt: millisOf(stamp) }
+  })
+}
+
+function viewJoinTokens(replica: Replica): ReturnType<ClusterView['joinTokens']> {
+  const admitted = new Map<string, string[]>()
+  for (const key of replica.keys(kinds.admission.prefix)) {
+    const [id, member] = kinds.admission.idsOf(key)
+    const name = kinds.admission.read(replica.get(key)!.body)?.name ?? member
+    admitted.set(id, [...(admitted.get(id) ?? []), name])
+  }
+  return [...replica.keys(kinds.joinToken.prefix)].flatMap((key) => {
+    const [id] = kinds.joinToken.idsOf(key)
+    const body = kinds.joinToken.read(replica.get(key)!.body)
+    return body === undefined ? [] : [{ ...body, id, admitted: admitted.get(id) ?? [] }]
+  })
+}
