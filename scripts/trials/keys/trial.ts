@@ -8,7 +8,9 @@ import { until } from '../../cluster/cluster.ts'
 import { passed } from '../join/bed.ts'
 import { KeyBed, patienceMs } from './bed.ts'
 
-const server = `require('http').createServer((_, answer) => answer.setHeader('x-node', process.env.NODE).end('ok'))
+/** It closes no idle connection, because a request that is on its way then would fail by itself. */
+const server = `require('http')
+  .createServer({ keepAliveTimeout: 0 }, (_, answer) => answer.setHeader('x-node', process.env.NODE).end('ok'))
   .listen(process.env.PORT_HTTP)`
 
 const site = {
@@ -78,7 +80,9 @@ async function changeUnderLoad(bed: KeyBed): Promise<boolean> {
         .map((failure) => `FAIL ${failure}\n`)
         .join(''),
   )
-  return others.length === 0
+  const isFast = service / seconds >= 950
+  if (!isFast) process.stdout.write('FAIL this machine is too busy for 1,000 requests a second\n')
+  return others.length === 0 && isFast
 }
 
 /** The side that does not know of the revocation rotates twice, so its key wins, and the revoked node has it. */
