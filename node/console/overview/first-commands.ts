@@ -15,15 +15,6 @@ export function runCommand({ origin, host }: Place): string {
 
 export const usualPeerPort = 4601
 
-/** `address` is that of the node, as the others see it. */
-export function joinCommand(address: string, peerPort: number): string {
-  const isIPv6 = address.includes(':')
-  const known = isIPv6 ? `[${address}]` : address
-  const host = hearsOthers(address) ? known : 'THIS_MACHINE'
-  const listen = `--listen 0.0.0.0:${usualPeerPort}`
-  return `starling agent --key cluster.key ${listen} --join ${host}:${peerPort}`
-}
-
 /** An agent that listens on the loopback interface cannot be reached from another machine. */
 export function hearsOthers(address: string): boolean {
   return !/^(127\.|::1$|localhost$|$)/.test(address)

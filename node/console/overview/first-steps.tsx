@@ -7,7 +7,7 @@ import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { totalsOf } from '../nodes/totals.ts'
 import { Opening } from '../parts/section.tsx'
-import { hearsOthers, joinCommand, runCommand, usualPeerPort } from './first-commands.ts'
+import { hearsOthers, runCommand, usualPeerPort } from './first-commands.ts'
 
 export function FirstSteps({ nodes }: { nodes: readonly Node[] }) {
   const { capacity } = totalsOf(nodes)
@@ -56,13 +56,9 @@ function AddMachine({ nodes }: { nodes: readonly Node[] }) {
           <code>--listen 0.0.0.0:{port}</code> first.
         </span>
       )}
-      <span>On the other machine:</span>
-      <pre class="cmd">{joinCommand(address, port)}</pre>
-      <span class="quiet">
-        <code>cluster.key</code> is a copy of the key file of this agent, which is{' '}
-        <code>.starling/cluster.key</code> unless it was started with another one. The machine
-        appears here as soon as it is in.
-      </span>
+      <span>This prints the line to run on the other machine:</span>
+      <pre class="cmd">starling join-command</pre>
+      <span class="quiet">The machine appears here as soon as it is in.</span>
     </li>
   )
 }

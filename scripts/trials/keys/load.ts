@@ -2,77 +2,113 @@
  * `load.ts SERVICE_ADDRESS TOKEN AUTHORITY_FILE AGENT...` asks a service 1,000 times a second, and the agents' APIs 50
  * times, until its standard input ends. Then it prints its counts as JSON. It never tries a request again.
  *
- * One in ten requests to the service, and one in five to an API, comes on a new connection.
+ * One in ten requests comes on a new connection. The service is asked over bare sockets, because the HTTP client of
+ * Node.js would need most of a slow core for that.
  */
 import { readFileSync } from 'node:fs'
-import http from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import https from 'node:https'
-import type { Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { createSecureContext } from 'node:tls'
 
 export interface Counts {
   seconds: number
   service: number
   api: number
-  /** Each failure begins with the node that had last answered on its connection, or with `new`. */
+  /** Each failure begins with the node that had last answered on its connection, with `new`, or with `api`. */
   readonly failures: string[]
 }
 
-const [address, token, authorityFile, ...agents] = process.argv.slice(2) as [
-  string,
-  string,
-  string,
-  ...string[],
-]
+const [address = '', token, authorityFile = '', ...agents] = process.argv.slice(2)
 const counts: Counts = { seconds: 0, service: 0, api: 0, failures: [] }
-const servedBy = new WeakMap<Socket, string>()
-const pending = new Set<Promise<void>>()
-const kept = new http.Agent({ keepAlive: true, maxSockets: 64, scheduling: 'fifo' })
-const keptTls = new https.Agent({ keepAlive: true, maxSockets: 8 })
-const ca = readFileSync(authorityFile)
+const patienceMs = 30_000
+const secureContext = createSecureContext({ ca: readFileSync(authorityFile) })
+const [kept, fresh] = [true, false].map((keepAlive) => new https.Agent({ keepAlive, secureContext }))
+const idle = new Set<Connection>()
 const startedAt = performance.now()
+let sent = 0
+let open = 0
 
-function count(kind: 'service' | 'api', request: http.ClientRequest): void {
-  const done = new Promise<void>((resolve, reject) => {
-    request.on('error', reject).on('response', (answer) => {
-      servedBy.set(answer.socket, String(answer.headers['x-node'] ?? 'api'))
-      const isGood = answer.statusCode! < 300
-      text(answer).then((body) => (isGood ? resolve() : reject(new Error(body))), reject)
-    })
-    request.setTimeout(30_000, () => request.destroy(new Error('no answer')))
-  })
-    .then(() => void counts[kind]++)
-    .catch((error: Error) => {
-      const at = ((performance.now() - startedAt) / 1000).toFixed(1)
-      const node = (request.socket && servedBy.get(request.socket)) ?? 'new'
-      counts.failures.push(`${node} ${kind} at ${at} s: ${error.message}`)
-    })
-    .finally(() => pending.delete(done))
-  pending.add(done)
+function fail(where: string, why: string): void {
+  counts.failures.push(`${where} at ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${why}`)
 }
 
-function askApi(turn: number): void {
+class Connection {
+  readonly #socket: Socket = connect(80, address).setEncoding('latin1')
+  #node = 'new'
+  /** It is undefined while no request is under way. */
+  #answer: string | undefined
+
+  constructor(isKept: boolean) {
+    let why = 'it was closed'
+    this.#socket.on('data', (piece: string) => this.#read(piece, isKept))
+    this.#socket.on('error', ({ message }) => (why = message))
+    this.#socket.setTimeout(patienceMs, () => this.#socket.destroy(new Error('no answer')))
+    this.#socket.on('close', () => {
+      idle.delete(this)
+      if (this.#answer === undefined) return
+      fail(this.#node, why)
+      open--
+    })
+  }
+
+  ask(): void {
+    idle.delete(this)
+    open++
+    this.#answer = ''
+    this.#socket.write('GET / HTTP/1.1\r\nhost: site\r\n\r\n')
+  }
+
+  #read(piece: string, isKept: boolean): void {
+    this.#answer += piece
+    const [, node] = /^HTTP\/1.1 200 .*x-node: (\w+).*\r\n\r\nok$/s.exec(this.#answer!) ?? []
+    if (node === undefined) return
+    this.#node = node
+    this.#answer = undefined
+    counts.service++
+    open--
+    if (isKept) idle.add(this)
+    else this.#socket.end()
+  }
+}
+
+async function askApi(turn: number): Promise<void> {
   const isWrite = turn % 7 === 0
   const request = https.request({
-    ...{ host: agents[turn % agents.length], port: 4600, ca, agent: turn % 5 !== 0 && keptTls },
-    ...(isWrite
-      ? { method: 'PUT', path: `/v1/secrets/load%2Fs${turn % 10}` }
-      : { path: '/v1/jobs/site' }),
+    ...{ host: agents[turn % agents.length], port: 4600, agent: turn % 10 === 0 ? fresh : kept },
+    method: isWrite ? 'PUT' : 'GET',
+    path: isWrite ? `/v1/secrets/load%2Fs${turn % 10}` : '/v1/jobs/site',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    signal: AbortSignal.timeout(patienceMs),
   })
-  count('api', request.end(isWrite ? JSON.stringify({ value: String(turn) }) : undefined))
+  request.end(isWrite ? JSON.stringify({ value: String(turn) }) : undefined)
+  open++
+  try {
+    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
+      request.on('response', resolve).on('error', reject),
+    )
+    const body = await text(answer)
+    if (answer.statusCode! < 300) counts.api++
+    else fail('api', body)
+  } catch (error) {
+    fail('api', (error as Error).message)
+  }
+  open--
 }
 
-let sent = 0
 const timer = setInterval(() => {
-  for (; sent < performance.now() - startedAt; sent++) {
-    count('service', http.get({ host: address, agent: sent % 10 !== 0 && kept }))
-    if (sent % 20 === 0) askApi(sent / 20)
+  for (const due = performance.now() - startedAt; sent < due; sent++) {
+    const isKept = sent % 10 !== 0
+    const [oldest] = isKept ? idle : []
+    ;(oldest ?? new Connection(isKept)).ask()
+    if (sent % 20 === 0) void askApi(sent / 20)
   }
 }, 5)
 
 await text(process.stdin)
 clearInterval(timer)
-await Promise.all(pending)
+while (open > 0) await sleep(10)
 counts.seconds = (performance.now() - startedAt) / 1000
 process.stdout.write(JSON.stringify(counts), () => process.exit(0))

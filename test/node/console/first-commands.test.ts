@@ -3,7 +3,6 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
   hearsOthers,
-  joinCommand,
   runCommand,
 } from '../../../node/console/overview/first-commands.ts'
 
@@ -16,11 +15,7 @@ commands('a job is submitted to the agent that serves the page', () => {
   assert.is(at('https://n1.example'), 'starling run web.yaml --api https://n1.example')
 })
 
-commands('another machine joins at the port and the address of this agent', () => {
-  const begin = 'starling agent --key cluster.key --listen 0.0.0.0:4601 --join'
-  assert.is(joinCommand('10.0.0.7', 7101), `${begin} 10.0.0.7:7101`)
-  assert.is(joinCommand('fd00::7', 7101), `${begin} [fd00::7]:7101`)
-  assert.is(joinCommand('127.0.0.1', 7101), `${begin} THIS_MACHINE:7101`)
+commands('an agent on loopback hears no other machine', () => {
   assert.equal(['::1', '', '10.0.0.7'].map(hearsOthers), [false, false, true])
 })
 
