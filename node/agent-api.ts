@@ -115,7 +115,13 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = { audit, tls: settings.tls, certificate, admitAccounts, credentialsVersion: () => keyring.keys }
+  const access = {
+    audit,
+    tls: settings.tls,
+    certificate,
+    admitAccounts,
+    credentialsVersion: () => keyring.keys,
+  }
   const { begun } = parts
   return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
 }

@@ -8,9 +8,9 @@
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import https from 'node:https'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { createSecureContext } from 'node:tls'
 
 export interface Counts {
@@ -25,14 +25,18 @@ const [address = '', token, authorityFile = '', ...agents] = process.argv.slice(
 const counts: Counts = { seconds: 0, service: 0, api: 0, failures: [] }
 const patienceMs = 30_000
 const secureContext = createSecureContext({ ca: readFileSync(authorityFile) })
-const [kept, fresh] = [true, false].map((keepAlive) => new https.Agent({ keepAlive, secureContext }))
+const [kept, fresh] = [true, false].map(
+  (keepAlive) => new https.Agent({ keepAlive, secureContext }),
+)
 const idle = new Set<Connection>()
 const startedAt = performance.now()
 let sent = 0
 let open = 0
 
 function fail(where: string, why: string): void {
-  counts.failures.push(`${where} at ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${why}`)
+  counts.failures.push(
+    `${where} at ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${why}`,
+  )
 }
 
 class Connection {

@@ -1,10 +1,7 @@
 /** The commands on the first page of an empty cluster. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import {
-  hearsOthers,
-  runCommand,
-} from '../../../node/console/overview/first-commands.ts'
+import { hearsOthers, runCommand } from '../../../node/console/overview/first-commands.ts'
 
 const commands = suite('console/first commands')
 
