@@ -92,6 +92,7 @@ function Row({ holding }: { holding: Holding }) {
       <td class="r">
         {jobs.length === 0 && (
           <Action
+            needs="operate everywhere"
             look="btn small"
             label={`Delete ${name}`}
             warning="Delete it everywhere"

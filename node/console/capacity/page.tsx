@@ -1,7 +1,9 @@
 /** Capacity: how full the cluster is, what still fits, what waits, and what could be better. */
+
 import type { Node } from '../../api/nodes.ts'
 import { linkTo } from '../data/address.ts'
 import { amount, bytes, cores, counted, dimensionNames } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { useLive } from '../data/live.ts'
 import { Dimensions } from '../nodes/dimensions.tsx'
@@ -51,9 +53,11 @@ function Answer({ nodes, average }: { nodes: readonly Node[]; average: Ask }) {
     <Opening
       more={more}
       actions={
-        <a class="btn main" href={linkTo('what-if')}>
-          What if …
-        </a>
+        may('read everywhere') && (
+          <a class="btn main" href={linkTo('what-if')}>
+            What if …
+          </a>
+        )
       }
     >
       {name} is {quantityOf(totals, most).allocated} % allocated, and{' '}

@@ -1,7 +1,9 @@
 /** The frame around every page, and the page that the address asks for. */
+
 import { useEffect } from 'preact/hooks'
 import { address } from '../data/address.ts'
 import { duration } from '../data/amounts.ts'
+import { caller } from '../data/caller.ts'
 import { needsToken } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
 import { holdsWork } from '../data/drafts.ts'
@@ -16,6 +18,7 @@ import { TokenForm } from './token-form.tsx'
 import { TopBar } from './top-bar.tsx'
 
 export function App() {
+  useLive(caller)
   useLive(cluster)
   useLive(nodes)
   useLive(jobs)
@@ -23,6 +26,7 @@ export function App() {
   const age = staleMs.value
   const { Notice } = instead.value ?? {}
   const { page, id } = address.value
+  useEffect(caller.refresh, [needsToken.value])
   useEffect(() => {
     document.title = [id || page, 'Starling'].filter((part) => part !== '').join(' · ')
     scrollTo(0, 0)

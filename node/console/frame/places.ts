@@ -87,6 +87,11 @@ export const places: readonly Place[] = [
     load: async () => (await import('../events/page.tsx')).EventsPage,
   },
   {
+    page: 'access',
+    word: 'Access',
+    load: async () => (await import('../access/page.tsx')).AccessPage,
+  },
+  {
     page: 'simulations',
     word: 'Simulations',
     load: async () => (await import('../simulations/page.tsx')).SimulationsPage,

@@ -1,5 +1,7 @@
 /** The line above each page: where one is, the search, and the way to a new job. */
+
 import { address, linkTo } from '../data/address.ts'
+import { may } from '../data/caller.ts'
 import { Find } from './find.tsx'
 import { placeOf } from './places.ts'
 
@@ -24,7 +26,7 @@ export function TopBar() {
         ))}
       </div>
       <Find />
-      {page !== 'submit' && (
+      {page !== 'submit' && may('submit') && (
         <a class="btn submit" href={linkTo('submit')}>
           Submit a job
         </a>

@@ -1,6 +1,8 @@
 /** What people can decide about a job now. The likely next step is the filled button. */
+
 import type { Job } from '../../api/jobs.ts'
 import { linkTo } from '../data/address.ts'
+import { may } from '../data/caller.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { versionNumber } from '../jobs/condition.ts'
 import { Action } from '../parts/action.tsx'
@@ -24,6 +26,7 @@ interface Decision {
 
 export function Decisions({ facts, state, refresh }: DecisionsProps) {
   const { job } = facts
+  if (!may('submit')) return null
   const act = (verb: string, body: object) => async () => {
     await ask(pathOf('jobs', job.id, verb), { method: 'POST', body })
     refresh()

@@ -1,14 +1,14 @@
 /** What the instances write, and a terminal into one of them: at the foot of the page, opened by its name. */
+
 import { useRef } from 'preact/hooks'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import { address, setQuery } from '../data/address.ts'
+import { may } from '../data/caller.ts'
 import { LogView } from '../log/view.tsx'
 import { Icon } from '../parts/icon.tsx'
 import type { Instance } from './instances.ts'
 import { TerminalPanel } from './terminal.tsx'
-
-const panels = ['Log', 'Terminal']
 
 interface DockProps {
   readonly job: Job
@@ -19,6 +19,7 @@ interface DockProps {
 }
 
 export function Dock({ job, instances, chosen, failed }: DockProps) {
+  const panels = may('operate') ? ['Log', 'Terminal'] : ['Log']
   const asked = address.value.query.get('panel')
   const open = panels.find((word) => word.toLowerCase() === asked)
   // The shell goes on while somebody looks at the log, and ends when the dock is closed.

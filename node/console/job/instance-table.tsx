@@ -1,8 +1,10 @@
 /** The instances of a job by version, the worst first: where each is, for how long, and what it uses. */
+
 import type { Job } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
 import { linkTo } from '../data/address.ts'
 import { bytes, duration, share } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'
 import { versionNumber } from '../jobs/condition.ts'
@@ -48,7 +50,7 @@ export function InstanceTable(props: InstanceTableProps) {
   return (
     <Section
       title="Instances"
-      note={isSystem ? 'one on each node' : <Scale job={job} refresh={refresh} />}
+      note={isSystem ? 'one on each node' : may('submit') && <Scale job={job} refresh={refresh} />}
       more={uses && <Total uses={uses} running={job.running} />}
     >
       <table class="instances dense">

@@ -1,6 +1,8 @@
 /** Takes a node out of use and back. Each button has its opposite, so none asks whether one is sure. */
+
 import { useState } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
+import { may } from '../data/caller.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Action } from '../parts/action.tsx'
@@ -15,6 +17,7 @@ const deadlines = [
 ] as const
 
 export function Actions({ node: { id, state, votes, draining, cordoned } }: { node: Node }) {
+  if (!may('operate everywhere')) return null
   return (
     <>
       {!draining && !cordoned && (
@@ -23,6 +26,7 @@ export function Actions({ node: { id, state, votes, draining, cordoned } }: { no
       {!draining && <Drain id={id} />}
       {state === 'down' && votes && (
         <Action
+          needs="admin everywhere"
           warning="Forget it? If it still runs somewhere, strict slots may run twice"
           run={() => change(id, 'forget', {})}
         >

@@ -1,6 +1,8 @@
 /** The labels of a node, which jobs ask for in their constraints. They can be changed while the agent runs. */
+
 import { useState } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
+import { may } from '../data/caller.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Icon } from '../parts/icon.tsx'
@@ -14,6 +16,7 @@ interface Change {
 export function Labels({ node: { id, labels } }: { node: Node }) {
   const [refusal, setRefusal] = useState('')
   const [last, setLast] = useState<Change>()
+  const mayChange = may('operate everywhere')
   const set = async (label: string, value: string | null) => {
     try {
       await ask(pathOf('nodes', id, 'labels'), { method: 'POST', body: { [label]: value } })
@@ -34,18 +37,22 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
             <span>
               {label}={value}
             </span>
-            <button
-              type="button"
-              aria-label={`Take ${label} away`}
-              onClick={() => set(label, null)}
-            >
-              <Icon name="close" />
-            </button>
+            {mayChange && (
+              <button
+                type="button"
+                aria-label={`Take ${label} away`}
+                onClick={() => set(label, null)}
+              >
+                <Icon name="close" />
+              </button>
+            )}
           </li>
         ))}
-        <li class="new">
-          <NewLabel set={set} refuse={setRefusal} />
-        </li>
+        {mayChange && (
+          <li class="new">
+            <NewLabel set={set} refuse={setRefusal} />
+          </li>
+        )}
       </ul>
       {refusal !== '' && (
         <small class="failing" role="alert">

@@ -1,6 +1,8 @@
 /** A button that asks the agent to do something. While it does, the button waits; a refusal is said beside it. */
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { may, type Right } from '../data/caller.ts'
 
 interface ActionProps {
   readonly children: ComponentChildren
@@ -9,11 +11,20 @@ interface ActionProps {
   readonly look?: string
   /** What would happen, for what cannot be undone at once. The button says so after the first press, and needs another. */
   readonly warning?: string | undefined
+  /** Without it there is no button. @default submit */
+  readonly needs?: Right
   /** Rejects with the reason, if the agent refuses. */
   readonly run: () => Promise<unknown>
 }
 
-export function Action({ children, label, look = 'btn', warning, run }: ActionProps) {
+export function Action({
+  children,
+  label,
+  look = 'btn',
+  warning,
+  needs = 'submit',
+  run,
+}: ActionProps) {
   const [isWarned, setWarned] = useState(false)
   const [isBusy, setBusy] = useState(false)
   const [refusal, setRefusal] = useState('')
@@ -29,6 +40,7 @@ export function Action({ children, label, look = 'btn', warning, run }: ActionPr
     }
     setBusy(false)
   }
+  if (!may(needs)) return null
   return (
     <>
       <button

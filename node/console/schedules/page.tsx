@@ -1,7 +1,9 @@
 /** What runs by itself: when it runs next, how it went last, and what it has done before. */
+
 import type { BriefJob } from '../../api/jobs.ts'
 import { address, linkTo, setQuery } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'
 import { second } from '../data/link.ts'
@@ -93,9 +95,11 @@ function NoSchedules() {
     <Opening
       more="A batch with a schedule runs at its times, and each time is a run of its own."
       actions={
-        <a class="btn main" href={linkTo('submit', '', { example: 'schedule' })}>
-          Write one
-        </a>
+        may('submit') && (
+          <a class="btn main" href={linkTo('submit', '', { example: 'schedule' })}>
+            Write one
+          </a>
+        )
       }
     >
       Nothing runs by itself.

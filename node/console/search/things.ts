@@ -1,4 +1,5 @@
 /** What the search finds besides pages, and what one can do with a job or a node. */
+
 import type { Allocation } from '../../api/allocations.ts'
 import type { BriefJob } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
@@ -7,6 +8,7 @@ import type { Secret } from '../../api/secrets.ts'
 import type { Service } from '../../api/services.ts'
 import { linkTo } from '../data/address.ts'
 import { whenIs } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { ask, list, pathOf } from '../data/client.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { conditionOf as conditionOfJob } from '../jobs/condition.ts'
@@ -92,6 +94,7 @@ export function knownThings(): Thing[] {
 
 /** What one can do with a job or a node. Each of these can be undone, or harms nothing. */
 export function actionsOn({ kind, name, link }: Thing): Thing[] {
+  if (!may(kind === 'Node' ? 'operate everywhere' : 'submit')) return []
   const action = (verb: string, act?: () => Promise<unknown>): Thing => ({
     kind: 'Action',
     name: `${verb} ${name}`,

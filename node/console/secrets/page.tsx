@@ -1,8 +1,10 @@
 /** The secrets: their names, who uses them, and a way to set one. No agent ever tells a value. */
+
 import { useState } from 'preact/hooks'
 import type { DeletedSecret, Secret } from '../../api/secrets.ts'
 import { linkTo } from '../data/address.ts'
 import { counted, fromNow } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { ask, list, pathOf } from '../data/client.ts'
 import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'
@@ -37,9 +39,11 @@ export function SecretsPage() {
             </table>
           </Section>
         )}
-        <Section title="Set a secret">
-          <SecretForm onSet={secrets.refresh} />
-        </Section>
+        {may('submit') && (
+          <Section title="Set a secret">
+            <SecretForm onSet={secrets.refresh} />
+          </Section>
+        )}
         <Variables />
       </div>
     </>
@@ -89,6 +93,7 @@ function Delete({ name, users }: { name: string; users: number }) {
     await ask<DeletedSecret>(pathOf('secrets', name), { method: 'DELETE' })
     secrets.refresh()
   }
+  if (!may('submit')) return null
   if (!isAsked)
     return (
       <button

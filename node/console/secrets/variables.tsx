@@ -1,7 +1,9 @@
 /** The variables: texts that jobs name and everybody may read. A new value replaces the old one. */
+
 import { useState } from 'preact/hooks'
 import type { Variable } from '../../documents/routes.ts'
 import { counted } from '../data/amounts.ts'
+import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
@@ -47,7 +49,7 @@ export function Variables() {
           </tbody>
         </table>
       )}
-      <VariableForm />
+      {may('submit') && <VariableForm />}
     </Section>
   )
 }

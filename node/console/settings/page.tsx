@@ -1,6 +1,8 @@
 /** What this agent runs with, and what this browser remembers of the console. */
+
 import type { ShownSetting } from '../../settings-route.ts'
 import { linkTo } from '../data/address.ts'
+import { may } from '../data/caller.ts'
 import { ask, forgetToken, token } from '../data/client.ts'
 import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
@@ -34,8 +36,8 @@ export function SettingsPage() {
             </dd>
           </dl>
         </Section>
-        <AddMachines />
-        <Upgrade />
+        {may('admin everywhere') && <AddMachines />}
+        {may('admin everywhere') && <Upgrade />}
         <Section title="This agent">
           <dl class="settings">
             {shown.map(({ name, value, help }) => (

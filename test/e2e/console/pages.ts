@@ -36,6 +36,7 @@ const openings: readonly [string, RegExp][] = [
   ['artifacts', /No node keeps any file/],
   ['secrets', /There is no secret/],
   ['events', /gone wrong/],
+  ['access', /You have the role admin/],
   ['simulations', /No simulated run is open/],
   ['settings', /runs version/],
   ['nowhere', /./],

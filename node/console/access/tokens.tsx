@@ -1,0 +1,94 @@
+/** Lists, makes and revokes access tokens. */
+import { useState } from 'preact/hooks'
+import type { ListedToken, NewToken, ShownCaller } from '../../api/access/tokens.ts'
+import { accessRoles } from '../data/caller.ts'
+import { ask, list, pathOf } from '../data/client.ts'
+import { live, useLive } from '../data/live.ts'
+import { Action } from '../parts/action.tsx'
+import { Section } from '../parts/section.tsx'
+import { TextField } from '../parts/text-field.tsx'
+
+const tokens = live(() => list<ListedToken>('/v1/tokens'))
+
+export function foldersText({ folders }: Pick<ShownCaller, 'folders'>): string {
+  return folders?.map((folder) => `${folder}/`).join(', ') ?? 'all folders'
+}
+
+export function Tokens() {
+  const valid = (useLive(tokens) ?? []).filter(({ state }) => state === 'valid')
+  const sorted = valid.toSorted((a, b) => a.name.localeCompare(b.name))
+  const revoke = (id: string) =>
+    ask(pathOf('tokens', id), { method: 'DELETE' }).then(tokens.refresh)
+  return (
+    <Section title="Tokens" note={valid.length === 0 ? 'None is valid.' : undefined}>
+      <table>
+        <tbody>
+          {sorted.map((each) => (
+            <tr key={each.id}>
+              <td>{each.name}</td>
+              <td class="wide">
+                It has the role {each.role} in {foldersText(each)}
+                {each.hostAccess && ', with host access'}, until{' '}
+                {new Date(each.expiresAt).toLocaleString()}.{' '}
+                <span class="mono quiet">{each.id}</span>
+              </td>
+              <td class="r">
+                <Action
+                  look="btn small"
+                  label={`Revoke ${each.name}`}
+                  warning="Revoke it for good"
+                  run={() => revoke(each.id)}
+                >
+                  Revoke
+                </Action>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Section>
+  )
+}
+
+export function NewTokenForm({ own }: { own: ShownCaller }) {
+  const [name, setName] = useState('')
+  const [role, setRole] = useState('read')
+  const [folders, setFolders] = useState(own.folders?.join(', ') ?? '')
+  const [ttl, setTtl] = useState('')
+  const [made, setMade] = useState<NewToken>()
+  const make = async () => {
+    const named = folders.match(/[^\s,]+/g)?.map((folder) => folder.replace(/\/$/, ''))
+    const body = {
+      role,
+      name: name.trim() || undefined,
+      folders: named,
+      ttl: ttl.trim() || undefined,
+    }
+    setMade(await ask<NewToken>('/v1/tokens', { method: 'POST', body }))
+    tokens.refresh()
+  }
+  // A token makes no admins.
+  const roles = accessRoles.filter((each) => each !== 'admin' || own.id === undefined)
+  return (
+    <Section title="Make a token" note="Host access is given only by starling token --host-access.">
+      <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
+        <TextField label="Name" example="alice" value={name} onChange={setName} />
+        <label>
+          Role
+          <select value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
+            {roles.map((each) => (
+              <option key={each}>{each}</option>
+            ))}
+          </select>
+        </label>
+        <TextField label="Folders" example="all" value={folders} onChange={setFolders} />
+        <TextField label="Valid for" example="720h" value={ttl} onChange={setTtl} />
+        <span>
+          <Action run={make}>Make a token</Action>
+        </span>
+      </form>
+      {made && <pre class="cmd join-line">{made.token}</pre>}
+      {made && <p>Copy the token of {made.name} now. It is not shown again.</p>}
+    </Section>
+  )
+}
