@@ -16,6 +16,7 @@ import type { Logger } from './base/logger.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
+import { AccountTokens } from './identity/account-token.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
@@ -156,8 +157,11 @@ export function createSecrets(
   { directory, driver, logger }: AdapterInit,
   view: () => ClusterView,
 ): Secrets {
+  const { identity, keyring, roster } = directory
+  const isTrusted = (member: MemberId) =>
+    view().node(member)?.body !== undefined && !roster.isRevoked(member)
   return new Secrets({
-    ...{ keyring: directory.keyring, view },
+    ...{ keyring, view, accounts: new AccountTokens({ ...identity, isTrusted }) },
     request: (command) => driver.request(command),
     warn: (text) => logger.warn(text),
   })

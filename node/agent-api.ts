@@ -56,7 +56,7 @@ export interface BackendParts {
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
-  readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
+  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles'>
   readonly driver: Driver
   readonly network: Network
   readonly runtimes: Runtimes
@@ -152,9 +152,7 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
       return parts.settings.clusterToken === 'off' ? [] : parts.trust.soundKeys().map(apiToken)
     },
     localToken,
-    get keys() {
-      return parts.trust.soundKeys()
-    },
+    accounts: parts.secrets.accounts,
     jobOfTask: (token) => parts.taskAccess.jobOfTask(token),
     directory: parts.settings.data,
     config: parts.settings.protocol,

@@ -18,7 +18,6 @@ import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '..
 import { RequestProblem } from '../http/problem.ts'
 import { wantsUpgrade } from '../http/upgrade.ts'
 import { accountsOf } from '../identity/account-bundle.ts'
-import { claimsIn } from '../identity/account-token.ts'
 import { isMeantAsAccessToken } from './access-tokens.ts'
 import type { AuditLog } from './audit-log.ts'
 import {
@@ -181,9 +180,9 @@ export class Gate {
 
   /** All tasks of a node share one address, and so do root and the other users of its machine. */
   #isNeverLockedOut(token: string): boolean {
-    const { localToken, keys = [] } = this.#sources
+    const { localToken, accounts } = this.#sources
     const isLocal = localToken !== undefined && isSameToken(token, localToken)
-    return isLocal || (claimsIn(token, keys) ?? this.#sources.jobOfTask(token)) !== undefined
+    return isLocal || (accounts?.claimsIn(token) ?? this.#sources.jobOfTask(token)) !== undefined
   }
 
   #limit(caller: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {

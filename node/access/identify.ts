@@ -7,7 +7,7 @@ import { isSameToken } from '../http/auth.ts'
 import { RequestProblem } from '../http/problem.ts'
 import {
   type AccountClaims,
-  claimsIn,
+  type AccountTokens,
   isMeantAsAccountToken,
   userOfAccount,
 } from '../identity/account-token.ts'
@@ -20,8 +20,8 @@ export interface TokenSources {
   readonly tokens: readonly string[] | undefined
   /** See local-token.ts. */
   readonly localToken?: string | undefined
-  /** The keys of the cluster, first the one in use. They sign the tokens of service accounts. */
-  readonly keys?: readonly Uint8Array[]
+  /** Without it there are no tokens of service accounts. */
+  readonly accounts?: AccountTokens | undefined
   /** Returns the job of the task that has this token, or undefined if no such task runs. */
   jobOfTask(token: string): JobId | undefined
   view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
@@ -67,7 +67,7 @@ function startedView(sources: TokenSources): ReturnType<TokenSources['view']> {
 
 /** An account has no role, and never reaches a node. */
 function accountOf(token: string, sources: TokenSources): Caller | undefined {
-  const claims = claimsIn(token, sources.keys ?? [])
+  const claims = sources.accounts?.claimsIn(token)
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
   const ending = endingOf(claims, startedView(sources))

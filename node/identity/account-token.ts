@@ -1,10 +1,9 @@
 /**
- * The token of a service account of Kubernetes. It is a JSON Web Token (RFC 7519), since clients read its claims. Every
- * member can sign and check it with the cluster's key, so none has to remember it.
+ * The token of a service account of Kubernetes. It is a JSON Web Token (RFC 7519), since clients read its claims. A
+ * node has signed it. So every member can check it, none has to remember it, and it outlasts a rotation of the key.
  */
-import { createHmac, timingSafeEqual } from 'node:crypto'
-import type { AllocationId, Millis } from '../../protocol/base/id.ts'
-import { derive } from './cluster-key.ts'
+import type { AllocationId, MemberId, Millis } from '../../protocol/base/id.ts'
+import type { Seal } from '../../protocol/base/seal.ts'
 
 export interface Account {
   readonly namespace: string
@@ -26,7 +25,8 @@ export interface AccountClaims extends Account {
 export const accountAudience = 'https://kubernetes.default.svc.cluster.local'
 
 const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
-const head = `${encoded({ alg: 'HS256', kid: 'starling' })}.`
+const head = `${encoded({ alg: 'EdDSA', kid: 'starling' })}.`
+const form = /^([\w-]+\.([\w-]+))\.([\w-]{86})$/
 
 export function userOfAccount({ namespace, name }: Account): string {
   return `system:serviceaccount:${namespace}:${name}`
@@ -38,35 +38,51 @@ export function accountOfUser(user = ''): Account | undefined {
   return namespace === undefined ? undefined : { namespace, name: name! }
 }
 
-export function accountToken(key: Uint8Array, claims: AccountClaims): string {
-  const { namespace, name, uid, expiresAt } = claims
-  const signed = `${head}${encoded({
-    ...{ iss: accountAudience, aud: [accountAudience], sub: userOfAccount(claims) },
-    ...(expiresAt !== undefined && { exp: Math.floor(expiresAt / 1000) }),
-    'kubernetes.io': { namespace, serviceaccount: { name, uid } },
-    starling: claims,
-  })}`
-  return `${signed}.${signatureOf(key, signed)}`
+export interface AccountTokensInit {
+  readonly self: MemberId
+  readonly seal: Seal
+  /** Whether this is a node of the cluster that has not been revoked. Anybody can make up a node and sign with it. */
+  readonly isTrusted: (member: MemberId) => boolean
+}
+
+export class AccountTokens {
+  readonly #init: AccountTokensInit
+
+  constructor(init: AccountTokensInit) {
+    this.#init = init
+  }
+
+  sign(claims: AccountClaims): string {
+    const { namespace, name, uid, expiresAt } = claims
+    const signed = `${head}${encoded({
+      ...{ iss: accountAudience, aud: [accountAudience], sub: userOfAccount(claims) },
+      ...(expiresAt !== undefined && { exp: Math.floor(expiresAt / 1000) }),
+      'kubernetes.io': { namespace, serviceaccount: { name, uid } },
+      signer: this.#init.self,
+      starling: claims,
+    })}`
+    const signature = this.#init.seal.sign(Buffer.from(signed))
+    return `${signed}.${Buffer.from(signature).toString('base64url')}`
+  }
+
+  /** Returns undefined unless a trusted node has signed the token. It may have ended since. */
+  claimsIn(token: string): AccountClaims | undefined {
+    const [, signed = '', payload = '', signature = ''] = form.exec(token) ?? []
+    const { signer, starling } = isMeantAsAccountToken(token) ? decoded(payload) : {}
+    if (typeof signer !== 'string' || !this.#init.isTrusted(signer)) return undefined
+    const proof = Buffer.from(signature, 'base64url')
+    return this.#init.seal.verify(signer, Buffer.from(signed), proof) ? starling : undefined
+  }
 }
 
 export function isMeantAsAccountToken(token: string): boolean {
   return token.startsWith(head)
 }
 
-/** Returns undefined unless one of the keys has signed the token. It may have ended since. */
-export function claimsIn(token: string, keys: readonly Uint8Array[]): AccountClaims | undefined {
-  if (!isMeantAsAccountToken(token)) return undefined
-  const signed = token.slice(0, token.lastIndexOf('.'))
-  const given = Buffer.from(token.slice(signed.length + 1))
-  const isSignedWith = (key: Uint8Array) => {
-    const right = Buffer.from(signatureOf(key, signed))
-    return right.length === given.length && timingSafeEqual(right, given)
+function decoded(payload: string): { signer?: unknown; starling?: AccountClaims } {
+  try {
+    return JSON.parse(Buffer.from(payload, 'base64url').toString()) ?? {}
+  } catch {
+    return {}
   }
-  if (!keys.some(isSignedWith)) return undefined
-  return JSON.parse(Buffer.from(signed.slice(head.length), 'base64url').toString()).starling
-}
-
-function signatureOf(key: Uint8Array, signed: string): string {
-  const own = derive(key, 'starling/1/account-token', 32)
-  return createHmac('sha256', own).update(signed).digest('base64url')
 }

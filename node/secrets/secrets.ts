@@ -10,7 +10,7 @@ import { secretNotSet } from '../../protocol/placement/job/documents.ts'
 import type { OwnValues } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Sealed } from '../../protocol/records/secret.ts'
-import { type Account, accountToken } from '../identity/account-token.ts'
+import type { Account, AccountTokens } from '../identity/account-token.ts'
 import { authorityCertificate } from '../identity/authority.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'
@@ -26,6 +26,8 @@ const authorityOf = remembered(authorityCertificate)
 
 export interface SecretsInit {
   readonly keyring: Keyring
+  /** It is needed only for tasks that name a service account. */
+  readonly accounts?: AccountTokens
   readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets' | 'documents'>
   readonly request: (command: Command) => Promise<Reply>
   readonly warn: (text: string) => void
@@ -33,6 +35,7 @@ export interface SecretsInit {
 
 export class Secrets {
   readonly sealer: Sealer
+  readonly accounts: AccountTokens | undefined
   readonly #init: SecretsInit
   #timer: NodeJS.Timeout | undefined
   #isSealing = false
@@ -40,6 +43,7 @@ export class Secrets {
 
   constructor(init: SecretsInit) {
     this.#init = init
+    this.accounts = init.accounts
     this.sealer = new Sealer(init.keyring)
   }
 
@@ -63,7 +67,7 @@ export class Secrets {
   /** Returns the value of the secret that stands for a service account (../identity/account-bundle.ts). */
   accountOf(account: Account, allocation: AllocationId): string {
     const [key] = this.#init.keyring.keys
-    const token = accountToken(key, { ...account, allocation })
+    const token = this.accounts!.sign({ ...account, allocation })
     return JSON.stringify({ token, 'ca.crt': authorityOf(key), namespace: account.namespace })
   }
 

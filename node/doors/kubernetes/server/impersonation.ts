@@ -3,7 +3,7 @@ import type { FastifyRequest } from 'fastify'
 import { check } from '../../../../protocol/base/schema.ts'
 import { grantSchema } from '../../../../protocol/records/access-token.ts'
 import { callerOf, setCaller } from '../../../access/caller.ts'
-import { accountAudience, accountOfUser, accountToken } from '../../../identity/account-token.ts'
+import { accountAudience, accountOfUser } from '../../../identity/account-token.ts'
 import { type Fields, timeAt } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
@@ -69,7 +69,7 @@ export function createToken(call: Call): Fields {
   const bounds = { expiresAt, parent, allocation, folders: caller.folders ?? undefined }
   // The account `default` is always there, with a uid that may change.
   const own = name !== 'default' && { uid }
-  const token = accountToken(call.backend.keys![0]!, { namespace, name, ...bounds, ...own })
+  const token = call.backend.accounts!.sign({ namespace, name, ...bounds, ...own })
   call.reply.code(201)
   return {
     ...{ ...tokenRequest, metadata: { name, namespace } },
