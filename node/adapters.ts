@@ -274,5 +274,5 @@ export function createTrust(
     return token && address && { token, identity: directory.identity, name, address }
   }
   const request = (command: Command) => driver.request(command)
-  return new Trust({ ...around, directory, data, logger, request, newcomer })
+  return new Trust({ ...around, directory, data, logger, request, newcomer, joinToken: token?.id })
 }

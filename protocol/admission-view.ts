@@ -1,7 +1,9 @@
-/** Lists the join tokens that this member holds, the machines that have used them, and the certificates. */
-import { millisOf } from './base/id.ts'
-import type { ClusterView } from './contract/view.ts'
+/** Shows join tokens, the machines that have used them, certificates, and which nodes were revoked. */
+import { type MemberId, millisOf } from './base/id.ts'
+import type { MemberState } from './base/member-state.ts'
+import type { ClusterView, NodeView } from './contract/view.ts'
 import { kinds } from './records/kinds.ts'
+import { wholeCluster } from './records/trust.ts'
 import type { Replica } from './replication/replica.ts'
 
 export function viewAdmissions(replica: Replica): Pick<ClusterView, 'joinTokens' | 'certificates'> {
@@ -9,6 +11,17 @@ export function viewAdmissions(replica: Replica): Pick<ClusterView, 'joinTokens'
     joinTokens: () => viewJoinTokens(replica),
     certificates: () => viewCertificates(replica),
   }
+}
+
+/** A revoked node is shown as one that has left, so that nobody is alerted to its absence. */
+export function viewStanding(
+  member: MemberId,
+  state: MemberState,
+  replica: Replica,
+): Pick<NodeView, 'state' | 'isRevoked'> {
+  const rotation = kinds.rotation.read(replica.get(kinds.rotation.key(wholeCluster))?.body ?? null)
+  if (!rotation?.revoked.some((each) => each.member === member)) return { state }
+  return { state: state === 'down' ? 'left' : state, isRevoked: true }
 }
 
 function viewCertificates(replica: Replica): ReturnType<ClusterView['certificates']> {

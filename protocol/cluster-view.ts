@@ -3,7 +3,7 @@
  * kept here, so nothing can be stale.
  */
 
-import { viewAdmissions } from './admission-view.ts'
+import { viewAdmissions, viewStanding } from './admission-view.ts'
 import { compareText, type JobId, type MemberId, type Millis, millisOf } from './base/id.ts'
 import { isPresent } from './base/member-state.ts'
 import type { Outcome } from './commands/command.ts'
@@ -152,7 +152,7 @@ function viewNode(member: MemberId, sources: Sources): NodeView {
   const isLost = lossOf(sources)
   return {
     id: member,
-    state: membership.stateOf(member) ?? 'down',
+    ...viewStanding(member, membership.stateOf(member) ?? 'down', sources.replica),
     incarnation: membership.incarnationOf(member) ?? 0,
     cordoned: inventory.isCordoned(member),
     ...drainOf(member, sources),

@@ -68,6 +68,8 @@ export const nodeShape: Shape = {
     clockAheadMs: optional(integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     /** It counts when strict slots need more than half of the nodes. Left out if it does not. */
     votes: optional(boolean()),
+    /** An admin has thrown it out. Left out otherwise. */
+    revoked: optional(boolean()),
     /** The names of the cluster keys that its agent accepts, first the one in use. */
     keys: list(anyText, 16),
     capacity: resources,

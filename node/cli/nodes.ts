@@ -176,7 +176,8 @@ function showNodes(nodes: readonly Node[]): string {
 /** All ids begin alike, and so the end of one is shown. The agent takes it for the whole id. */
 const shortId = 8
 
-function showState({ state, draining, cordoned, awayUntil }: Node) {
+function showState({ state, draining, cordoned, awayUntil, revoked }: Node) {
+  if (revoked) return stateCell('left', 'revoked')
   if (state === 'down' && awayUntil !== undefined && awayUntil > Date.now())
     return stateCell('suspect', `away until ${clockTime(awayUntil).slice(11)}`)
   if (cordoned) return stateCell('draining', `${state}, cordoned`)

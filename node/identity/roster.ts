@@ -42,6 +42,8 @@ export const rosterSchema = object(
     /** It has all that any rotation has named, also one that has lost. */
     revoked: revokedSchema,
     rotation: optional(rotationSchema),
+    /** This node has been a member while it had the join token with this id. */
+    spentToken: optional(text({ max: 8 })),
   },
   { keepUnknown: true },
 )
@@ -80,6 +82,10 @@ export class Roster {
 
   get isLocked(): boolean {
     return this.#state.isLocked
+  }
+
+  get spentToken(): string | undefined {
+    return this.#state.spentToken
   }
 
   get rotation(): Rotation | undefined {
@@ -147,11 +153,21 @@ export class Roster {
     const added = named.filter(({ member }) => !known.has(member) && known.add(member))
     const isLater = news.rotation !== undefined && isLaterRotation(news.rotation, before.rotation)
     const { isLocked = before.isLocked, introduced = before.introduced } = news
-    const isSame = isLocked === before.isLocked && introduced === before.introduced
+    const { spentToken = before.spentToken } = news
+    const isSame =
+      isLocked === before.isLocked &&
+      introduced === before.introduced &&
+      spentToken === before.spentToken
     if (isSame && !isLater && added.length === 0) return false
     const revoked = [...before.revoked, ...added].slice(-limits.revokedMembers)
     const rotation = isLater ? news.rotation : before.rotation
-    this.#state = { isLocked, introduced, revoked, ...(rotation && { rotation }) }
+    this.#state = {
+      isLocked,
+      introduced,
+      revoked,
+      ...(rotation && { rotation }),
+      ...(spentToken && { spentToken }),
+    }
     return true
   }
 
@@ -159,7 +175,8 @@ export class Roster {
   toHandOver(view: Pick<ClusterView, 'self' | 'nodes'>): RosterState {
     const present = view.nodes().filter(({ id, state }) => isPresent(state) && !this.isRevoked(id))
     const introduced = [...new Set([view.self, ...present.map(({ id }) => id)])]
-    return { ...this.#state, introduced: introduced.slice(0, introducedMax) }
+    const { spentToken: _, ...shared } = this.#state
+    return { ...shared, introduced: introduced.slice(0, introducedMax) }
   }
 
   /** Writes happen one after the other, and each writes the newest state. */

@@ -36,6 +36,7 @@ interface Parts {
 
 /** Only one of them is asked for the reason. */
 const rejectionsMax = 8
+const cutOff = new Error('it is no member any more')
 
 export function createNetwork(init: NetworkInit): Network {
   return new Libp2pNetwork(init)
@@ -104,6 +105,11 @@ class Libp2pNetwork implements Network {
       },
     })
     const parts = this.#build(node)
+    // A member may be revoked between the check of its identity and the end of its handshake.
+    node.addEventListener('connection:open', ({ detail }) => {
+      const member = detail.remotePeer.toString()
+      if (this.#init.handlers.refusalOf?.(member) !== undefined) detail.abort(cutOff)
+    })
     await parts.links.start()
     await node.handle(this.#protocols.http, this.#onStream, {
       maxInboundStreams: networkLimits.httpStreamsPerLink,
@@ -167,7 +173,7 @@ class Libp2pNetwork implements Network {
 
   cut(member: MemberId): void {
     for (const connection of this.#parts?.node.getConnections() ?? [])
-      if (connection.remotePeer.toString() === member) connection.abort(new Error('it was cut off'))
+      if (connection.remotePeer.toString() === member) connection.abort(cutOff)
   }
 
   takeRejections(): string[] {

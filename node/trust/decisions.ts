@@ -40,8 +40,9 @@ export class Decisions {
     return reply
   }
 
+  /** It waits for no second copy, because the only other node may be the one that it revokes. */
   announce(rotation: Rotation, isLocking = false): Promise<Reply> {
-    return this.#decide({ type: 'rotate-key', rotation, isLocking, copies: null })
+    return this.#decide({ type: 'rotate-key', rotation, isLocking, copies: 1 })
   }
 
   /** Certifies all listed nodes. With `isPruning`, those that are no longer listed lose their certificates. */

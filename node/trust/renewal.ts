@@ -84,11 +84,20 @@ export class Renewal {
     const isTrusted = from !== undefined && roster.trusts(from, this.#init.view())
     if (answer.type === 'admitted' && isTrusted) return await this.#take(answer)
     if (answer.type === 'refused' && answer.isRevoked && isTrusted) return this.#init.onRevoked()
-    const newcomer = this.#init.newcomer()
+    const newcomer = this.#asNewcomer()
     const last = newcomer === undefined ? answer : await askForKey(agent, newcomer)
     if (last.type === 'refused') this.#report(agent, `${last.reason}; ${last.advice}`)
     else if (newcomer !== undefined) await this.#take(last)
     else this.#report(agent, unknownAgent)
+  }
+
+  /**
+   * A join token makes this agent believe whoever has the key for which it was made, and that may be a revoked node. So
+   * the token that an installed agent keeps in its settings must not be used again.
+   */
+  #asNewcomer(): Newcomer | undefined {
+    const newcomer = this.#init.newcomer()
+    return newcomer?.token.id === this.#init.directory.roster.spentToken ? undefined : newcomer
   }
 
   async #take(answer: JoinAnswer & { type: 'admitted' }): Promise<void> {

@@ -8,6 +8,7 @@ import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { type Revoked, revokedNameLength } from '../../protocol/records/trust.ts'
 import { allAccessTokens } from '../access/access-tokens.ts'
+import { noteSubjects } from '../access/gate.ts'
 import type { Backend } from '../api/backend.ts'
 import { isPartOf } from '../api/find.ts'
 import { anyText, toWritten, writtenShape } from '../api/shapes.ts'
@@ -79,7 +80,14 @@ export function trustRoutes(sources: Sources): Route[] {
         200: { shape: { name: 'Rotated', schema: rotatedSchema } },
         ...{ ...problems, 404: problem, 507: problem },
       },
-      handle: ({ body }) => rotate(sources, checkBody('rotation', wishSchema, body ?? {})),
+      handle({ body, request }) {
+        const wish = checkBody('rotation', wishSchema, body ?? {})
+        noteSubjects(
+          request,
+          (wish.revoke ?? []).map((name) => `node ${name.slice(0, revokedNameLength)}`),
+        )
+        return rotate(sources, wish)
+      },
     }),
     route({
       method: 'PUT',

@@ -4,6 +4,7 @@
  */
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import type { Rotation } from '../../protocol/records/trust.ts'
 import { Chore } from '../base/chore.ts'
 import type { AgentError } from '../base/errors.ts'
@@ -21,6 +22,8 @@ import { Repairs } from './repairs.ts'
 
 export interface TrustInit extends Pick<RenewalInit, 'directory' | 'view' | 'newcomer'> {
   readonly data: string
+  /** This is the id of the join token with which the agent was started. */
+  readonly joinToken: string | undefined
   readonly network: RenewalInit['network'] & Pick<Network, 'cut'>
   readonly logger: Pick<Logger, 'info' | 'warn'>
   request(command: Command): Promise<Reply>
@@ -87,7 +90,18 @@ export class Trust extends Chore {
     const { isLocked, rotation } = recorded(this.#init.view())
     const isNew = rotation !== this.#seen
     this.#seen = rotation
-    await this.#learn({ isLocked, rotation: isNew ? rotation : undefined })
+    await this.#learn({
+      isLocked,
+      rotation: isNew ? rotation : undefined,
+      spentToken: this.#spentToken(),
+    })
+  }
+
+  #spentToken(): string | undefined {
+    const { directory, network, view, joinToken } = this.#init
+    if (joinToken === undefined || joinToken === directory.roster.spentToken) return undefined
+    const isCertified = view().record(kinds.certificate.key(directory.identity.self))?.body
+    return isCertified && network.counters().links > 0 ? joinToken : undefined
   }
 
   async #learn(news: RosterNews): Promise<void> {

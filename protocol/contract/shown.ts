@@ -33,6 +33,7 @@ export function shownNode({
   used,
   clockAheadMs,
   votes,
+  isRevoked,
 }: NodeView) {
   return {
     id,
@@ -51,6 +52,7 @@ export function shownNode({
     ...(body?.policy && { policy: body.policy }),
     ...(clockAheadMs !== 0 && { clockAheadMs }),
     ...(votes && { votes }),
+    ...(isRevoked && { revoked: true }),
     keys: body?.keys ?? [],
     capacity: body?.capacity ?? noResources,
     committed,

@@ -108,6 +108,8 @@ export interface ClusterView {
 export interface NodeView {
   id: MemberId
   state: MemberState
+  /** An admin has thrown it out. */
+  isRevoked?: true
   incarnation: number
   draining: boolean
   /** It keeps what it runs, and gets no more. */
