@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { needOf, needs } from '../../../node/access/needs.ts'
@@ -220,6 +221,29 @@ access('a stream ends when its token is revoked at another agent', async () => {
   assert.is(stream.statusCode, 200)
   await teams.must(`DELETE /v1/tokens/${idOf(token)}`)
   await cut
+})
+
+access('a ClusterRole adds to view by its label, and a watch ends when it is deleted', async () => {
+  const group = '/apis/rbac.authorization.k8s.io/v1'
+  const metadata = {
+    name: 'more',
+    labels: { 'rbac.authorization.k8s.io/aggregate-to-view': 'true' },
+  }
+  const rules = [{ apiGroups: [''], resources: ['podtemplates'], verbs: ['watch'] }]
+  const binding = {
+    roleRef: { kind: 'ClusterRole', name: 'admin' },
+    subjects: [{ kind: 'Group', name: 'ops' }],
+  }
+  await teams.must(`POST ${group}/clusterroles`, { metadata, rules })
+  await teams.must(`POST ${group}/namespaces/shop/rolebindings`, {
+    metadata: { name: 'ops' },
+    ...binding,
+  })
+  const token = await teams.token('none', 'shop', { groups: ['ops'] })
+  const watch = await teams.open(token, 'GET /api/v1/namespaces/shop/podtemplates?watch=1')
+  assert.is(watch.statusCode, 200)
+  await teams.must(`DELETE ${group}/clusterroles/more`)
+  assert.match(await text(watch), /"ERROR".*cannot watch/)
 })
 
 access('guessing is cut short, and the guesser cannot lock root out', async () => {
