@@ -47,6 +47,9 @@ run_web() {
   starling run web.yaml --wait --timeout 10m
   starling services web | grep -oE '10\.(9[6-9]|1[01][0-9])\.[0-9]+\.[0-9]+' | sed -n 1p >address
   await 'the service answers at its address' web pid
+  check 'its task is isolated' prints starling-task starling exec web -- id -un
+  check 'the agent has its key' test -s /var/lib/starling/cluster.key
+  check 'the task cannot read it' refuses 'No such file' starling exec web -- cat /var/lib/starling/cluster.key
 }
 agent_version() { [[ $(readlink "/proc/$(systemctl show --value -p MainPID starling)/exe") == */$1/bin/node ]]; }
 
