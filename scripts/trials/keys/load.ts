@@ -35,7 +35,7 @@ let open = 0
 
 function fail(where: string, why: string): void {
   counts.failures.push(
-    `${where} at ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${why}`,
+    `${where} at ${((performance.now() - startedAt) / 1000).toFixed(0)} s: ${why}`,
   )
 }
 

@@ -21,7 +21,7 @@ const site = {
       name: 'server',
       process: { command: [process.execPath, '-e', server] },
       env: { NODE: '{starling.node}' },
-      resources: { cpu: 100, memory: 256 },
+      resources: { cpu: 3000, memory: 256 },
       ports: [{ name: 'http' }],
       checks: [{ type: 'tcp', port: 'http', interval: '2s', timeout: '10s' }],
     },
@@ -75,14 +75,16 @@ async function changeUnderLoad(bed: KeyBed): Promise<boolean> {
   process.stdout.write(
     `     answered by the service: ${rate(service)}; by the APIs: ${rate(api)}\n` +
       `     failed on connections to n5: ${failures.length - others.length}; others: ${others.length}\n` +
-      others
-        .slice(0, 10)
-        .map((failure) => `FAIL ${failure}\n`)
-        .join(''),
+      showFailures(others),
   )
   const isFast = service / seconds >= 950
   if (!isFast) process.stdout.write('FAIL this machine is too busy for 1,000 requests a second\n')
   return others.length === 0 && isFast
+}
+
+function showFailures(failures: readonly string[]): string {
+  const alike = [...Map.groupBy(failures, (failure) => failure)].slice(0, 40)
+  return alike.map(([failure, all]) => `FAIL ${all.length} × ${failure}\n`).join('')
 }
 
 /** The side that does not know of the revocation rotates twice, so its key wins, and the revoked node has it. */
