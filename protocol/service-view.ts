@@ -4,6 +4,7 @@ import type { AddressRange } from './discovery/address-range.ts'
 import { addressesOf, type MovedAddress, movedAddresses } from './discovery/service-addresses.ts'
 import { type OfferedService, serviceViews } from './discovery/service-index.ts'
 import type { Job } from './placement/job/job.ts'
+import { nodePortOwners } from './placement/job/node-ports.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { isServing } from './records/allocation.ts'
@@ -20,6 +21,7 @@ export function viewServices(
   const offering = jobs.filter(({ spec }) => spec.services.length > 0)
   if (offering.length === 0) return []
   const offered = new Map<string, OfferedService>()
+  const owners = nodePortOwners(offering)
   for (const { id, spec } of offering)
     for (const service of spec.services) {
       const name = serviceIn(id, service.name)
@@ -29,6 +31,7 @@ export function viewServices(
       offered.set(name, {
         ...before,
         ...(service.nodePort &&
+          owners.get(service.nodePort) === name &&
           typeof listen === 'number' && {
             nodePorts: { ...before.nodePorts, [service.nodePort]: listen },
           }),

@@ -5,6 +5,7 @@
 import type { Issue } from '../../protocol/base/schema.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { secretsOf, variablesOf } from '../../protocol/placement/job/documents.ts'
+import { usualNodePorts } from '../../protocol/placement/job/node-ports.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
@@ -42,6 +43,17 @@ export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
     const used = Object.keys(hostFields).filter((field) => hostFields[field]!(docker))
     return used.map((field) => `tasks[${i}].docker.${field}`)
   })
+}
+
+/** With any other port, a team could stand in for a program of the machine while that is restarted. */
+function unusualNodePorts({ services }: JobSpec): Issue[] {
+  const { first, count } = usualNodePorts
+  const message = `must be from ${first} to ${first + count - 1}, unless the token was made with --host-access`
+  return services.flatMap(({ nodePort = first }, i) =>
+    nodePort >= first && nodePort < first + count
+      ? []
+      : [{ path: `services[${i}].nodePort`, message }],
+  )
 }
 
 /** The volume `shop_data` of a Docker engine is in the folder `shop`, since Compose names its volumes that way. */
@@ -84,6 +96,7 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
       path,
       message: 'reaches the node itself, which needs a token that was made with --host-access',
     })),
+    ...(grant.hostAccess ? [] : unusualNodePorts(spec)),
   ].slice(0, 32)
   const [first] = issues
   if (first === undefined) return

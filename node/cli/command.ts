@@ -1,5 +1,6 @@
 /** What all commands that talk to an agent have in common: its address, the token, and the form of the output. */
 import { type Command, InvalidArgumentError } from 'commander'
+import { localAccessTo } from '../access/local-token.ts'
 import { Client, defaultApi } from './client.ts'
 
 export interface CommonOptions {
@@ -26,7 +27,11 @@ export function clientOf(options: CommonOptions, command: Command): Client {
   const before = (command.parent?.opts() ?? {}) as CommonOptions
   const api = options.api ?? before.api ?? process.env.STARLING_API
   const token = options.token ?? before.token ?? process.env.STARLING_TOKEN
-  return new Client(addressOf(api || defaultApi), token || undefined)
+  const address = addressOf(api || defaultApi)
+  // A command that was to print a token has failed. Root's own token must not stand in for it.
+  if (token === '' && localAccessTo(address) !== undefined)
+    throw new InvalidArgumentError('the token is empty: give one, or unset STARLING_TOKEN')
+  return new Client(address, token || undefined)
 }
 
 /** Takes a URL, or just `host:port`. */

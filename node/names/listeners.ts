@@ -87,13 +87,18 @@ export class Listeners {
   }
 }
 
-/** The ports that this node has for services, as services at the node's own address. */
-export function nodePortServices({ self = '', nodes, services }: NameTable): NamedService[] {
+/**
+ * The ports that this node has for services, as services at the node's own address. Those of its agent are left out,
+ * because this process would take them during a restart, and the agent could never start again.
+ */
+export function nodePortServices({ self = '', nodes, services, api }: NameTable): NamedService[] {
+  const own = [nodes[self]?.agent?.port, api?.ports[80]?.[0]?.port]
   const address = nodes[self]?.host ?? ''
   if (!isIP(address)) return []
   return services.flatMap(({ name, ports, isSticky = false, nodePorts }) => {
     if (nodePorts === undefined) return []
-    const open = Object.entries(nodePorts).map(([nodePort, port]) => [nodePort, ports[port] ?? []])
+    const free = Object.entries(nodePorts).filter(([nodePort]) => !own.includes(Number(nodePort)))
+    const open = free.map(([nodePort, port]) => [nodePort, ports[port] ?? []])
     return [{ name, address, isSticky, ports: Object.fromEntries(open) }]
   })
 }

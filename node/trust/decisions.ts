@@ -56,6 +56,8 @@ export class Decisions {
   async #rotate(revoked: readonly Revoked[], graceMs: number): Promise<Reply> {
     const { directory, learn, view } = this.#init
     const { keyring, roster } = directory
+    // A revocation cannot be taken back, so a disk that is full has to show before it.
+    await keyring.save()
     // Those who must not fetch the new key lose their standing before it exists.
     await learn({ revoked: [...revoked] })
     await this.certify(true)

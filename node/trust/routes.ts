@@ -177,7 +177,9 @@ function requireRelease(view: ClusterView, revoked: readonly Revoked[]): void {
 }
 
 function explain(error: unknown): never {
-  throw error instanceof AgentError ? new RequestProblem('storage-failed', error.message) : error
+  throw error instanceof AgentError
+    ? new RequestProblem('storage-failed', `${error.message}. Ask another agent`)
+    : error
 }
 
 /** Whoever had a node could have used it to leave himself a way back. */

@@ -12,6 +12,7 @@ import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
 import { countOf, type Job, jobRevision, jobVersion } from '../placement/job/job.ts'
+import { nodePortIssues } from '../placement/job/node-ports.ts'
 import { isFailing } from '../placement/job/proven-version.ts'
 import { cancellationKey } from '../placement/job/scheduled-run.ts'
 import { submittedJobSchema } from '../placement/job/submission.ts'
@@ -155,6 +156,9 @@ export function writeSpec(
   facts: Facts,
   { restarted = job?.restarted ?? null, returnsTo }: SaidOfVersion = {},
 ): Outcome {
+  const issues = nodePortIssues(spec, job, () => facts.jobs())
+  if (issues.length > 0)
+    return { problem: { ...refusal('invalid', 'the job is not valid'), issues } }
   const generation = lastGeneration(spec.id, facts) + 1
   const runs = inheritedHash(spec, job, facts)
   const born = job?.born ?? facts.stamp()

@@ -4,6 +4,7 @@ import { lookup } from 'node:dns/promises'
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import { localAccessTo } from '../../access/local-token.ts'
+import type { ShownCaller } from '../../api/access/tokens.ts'
 import type { ApiAccess } from '../../api/cluster/access.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { apiToken } from '../../identity/cluster-key.ts'
@@ -27,7 +28,10 @@ export function addKubeconfig(program: Command): void {
       if (options.hosts) return print(await hostsLines(access))
       const isDirect = options.direct || agentsOnPort(access).length === 0 || isLocal(access)
       const server = isDirect ? client.api.host : `${access.name}:${portOf(access)}`
-      print(stringify(kubeconfig(access, server, await lastingToken(client)), { lineWidth: 0 }))
+      const caller = await client.get<ShownCaller>('/v1/whoami')
+      const user = { token: await lastingToken(client), namespace: namespaceOf(caller) }
+      print(stringify(kubeconfig(access, server, user), { lineWidth: 0 }))
+      if (user.token !== undefined) tellOfToken(caller, server)
       if (!isDirect) await warnOfGaps(access)
     })
 }
@@ -39,7 +43,34 @@ async function lastingToken({ api, givenToken }: Client): Promise<string | undef
   return keyring === undefined ? givenToken : apiToken(keyring.keys[0])
 }
 
-function kubeconfig({ cluster: id, authority, name }: ApiAccess, server: string, token?: string) {
+/** A token for one folder could do nothing in `default`. */
+function namespaceOf({ folders }: ShownCaller): string | undefined {
+  return folders?.length === 1 && !folders[0]!.includes('/') ? folders[0] : undefined
+}
+
+/** People pass this file on, and `sudo` drops the variable with the token that they meant to put into it. */
+function tellOfToken({ id, name, role }: ShownCaller, server: string): void {
+  if (id === undefined)
+    return warn(
+      "this has the cluster's token, which allows everything. For somebody else, add --token with one of " +
+        '`starling token --role`',
+    )
+  process.stderr.write(`This has the token ${id} of ${name}, with the role ${role}.\n`)
+  if (isLoopback(hostName(server)))
+    warn(
+      'it works only on this machine. For others, give the agents the setting `api: 0.0.0.0:4600`',
+    )
+}
+
+function warn(text: string): void {
+  process.stderr.write(`warning: ${text}\n`)
+}
+
+function kubeconfig(
+  { cluster: id, authority, name }: ApiAccess,
+  server: string,
+  { token, namespace }: { token: string | undefined; namespace: string | undefined },
+) {
   const title = `starling-${id}`
   const cluster = {
     server: `https://${server}`,
@@ -55,7 +86,9 @@ function kubeconfig({ cluster: id, authority, name }: ApiAccess, server: string,
     clusters: [{ name: title, cluster }],
     // An agent on the loopback wants no token, but without one kubectl asks for a password.
     users: [{ name: title, user: { token: token ?? 'none' } }],
-    contexts: [{ name: title, context: { cluster: title, user: title } }],
+    contexts: [
+      { name: title, context: { cluster: title, user: title, ...(namespace && { namespace }) } },
+    ],
     'current-context': title,
   }
 }
@@ -89,7 +122,6 @@ async function hostsLines(access: ApiAccess): Promise<string> {
 }
 
 async function warnOfGaps(access: ApiAccess): Promise<void> {
-  const warn = (text: string) => process.stderr.write(`warning: ${text}\n`)
   const others = access.agents.length - agentsOnPort(access).length
   if (others > 0)
     warn(`${others} of the agents have another port than ${portOf(access)}, and are not used`)

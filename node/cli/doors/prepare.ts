@@ -67,7 +67,8 @@ export async function prepareStack(
   ])
   const present = inFolder.filter((job) => isOfStack(job, project))
   const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
-  const held = await heldVolumes(client, project)
+  const isForeign = (id: string) => inFolder.some((job) => job.id === id && !present.includes(job))
+  const held = (await heldVolumes(client, project)).filter(({ job }) => !isForeign(job))
   const adopted = home.isHere ? await leftByCompose(project, held) : []
   const around = {
     home: home.node,

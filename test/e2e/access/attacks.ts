@@ -90,6 +90,8 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
   const [key, limit] = [{ secret: 'bank/key' }, { variable: 'bank/limit' }]
   const process = { id: 'shop/a', tasks: [{ name: 'main', process: { command: ['id'] } }] }
   const waiting = { ...container('shop/a'), needs: ['bank/web'] }
+  const services = [{ name: 'a', port: 'http', nodePort: 4601 }]
+  const atAgentsPort = { ...container('shop/a', {}, { ports: [{ name: 'http', container: 80 }] }), services }
   const dispatch = { parameters: { text: '{starling.secret.bank/key}' } }
   return [
     naming("another's secret", {}, { env: { KEY: key } }),
@@ -111,6 +113,7 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
     reaching('the Docker socket', { mounts: [{ source: '/var/run/docker.sock', target: '/a' }] }),
     reaching('the network of the node', { network: 'host' }),
     reaching('an image that could take the name of another', { archive: 'a'.repeat(64) }),
+    ["a nodePort that is the agent's", plain, submit, { body: atAgentsPort }, 403, 'from 30000 to 32767'],
     reaching('a disk', { devices: [{ source: '/dev/sda' }] }),
     reaching('SYS_ADMIN', { capabilities: { add: ['SYS_ADMIN'] } }),
     reaching('a log driver that opens sockets', { logs: { driver: 'syslog' } }),

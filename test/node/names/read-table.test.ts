@@ -1,6 +1,7 @@
 /** What the names process is told of a cluster. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { nodePortServices } from '../../../node/names/listeners.ts'
 import { readTable } from '../../../node/names/read-table.ts'
 import { usualRange } from '../../../protocol/discovery/address-range.ts'
 
@@ -29,6 +30,28 @@ reading('a node is there while its agent lives, or is away and has left its task
   assert.ok(isThere('down', now + 1))
   assert.not.ok(isThere('down', now))
   assert.not.ok(isThere('left', null))
+})
+
+reading('no nodePort is opened where the agent listens', () => {
+  const agent = { host: '10.0.0.1', port: 4601 }
+  const web = {
+    name: 'web',
+    address: '',
+    ports: { 80: [] },
+    nodePorts: { 4600: 80, 4601: 80, 30080: 80 },
+  }
+  const api = {
+    name: 'api',
+    address: '',
+    ports: { 80: [{ node: 'a', host: '127.0.0.1', port: 4600 }] },
+  }
+  const table = {
+    self: 'a',
+    nodes: { a: { name: 'n1', host: agent.host, agent } },
+    services: [web],
+    api,
+  }
+  assert.equal(Object.keys(nodePortServices(table as never)[0]!.ports), ['30080'])
 })
 
 reading.run()

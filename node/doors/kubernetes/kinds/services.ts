@@ -1,7 +1,9 @@
 /** Services. Each has the address that its name has in the cluster. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { usualAddressOf } from '../../../../protocol/discovery/service-addresses.ts'
+import { folderOf as folderOfName } from '../../../../protocol/records/job/job-id.ts'
 import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import {
@@ -65,6 +67,12 @@ export const services: Resource = {
   gone: servicesGone,
 }
 
+/** Jobs that have not come through this door have such ports, too. */
+function nodePortsBeyond({ view }: State, namespace: string): number[] {
+  const foreign = view.services().filter(({ name }) => folderOfName(name) !== folderOf(namespace))
+  return foreign.flatMap(({ nodePorts = {} }) => Object.keys(nodePorts).map(Number))
+}
+
 /** Returns the spec with a port of the nodes for each port that needs one. A port keeps the one that it has had. */
 function withNodePorts(state: State, object: KubeObject, before: KubeObject | undefined): Fields {
   const { spec, metadata } = object
@@ -75,9 +83,10 @@ function withNodePorts(state: State, object: KubeObject, before: KubeObject | un
   const others = stored
     .list(state, undefined)
     .filter((each) => each.object.metadata.uid !== metadata.uid)
-  const ofOthers = new Set<number>(
-    others.flatMap((each) => portsOf(each.object).map(({ nodePort }) => nodePort)),
-  )
+  const ofOthers = new Set<number>([
+    ...others.flatMap((each) => portsOf(each.object).map(({ nodePort }) => nodePort)),
+    ...nodePortsBeyond(state, metadata.namespace!),
+  ])
   const taken = new Set([
     ...ofOthers,
     ...[object, before].flatMap(portsOf).map(({ nodePort }) => nodePort),

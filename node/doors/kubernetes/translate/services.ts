@@ -1,5 +1,7 @@
 /** A Service is offered by the job of each workload that it selects. */
+
 import { hashText } from '../../../../protocol/base/hash.ts'
+import { usualNodePorts } from '../../../../protocol/placement/job/node-ports.ts'
 import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records/job/service.ts'
 import type { JsonObject } from '../schema/json.ts'
 import type { Draft } from './draft.ts'
@@ -76,15 +78,12 @@ function readService(object: Fields): Service {
   }
 }
 
-/** The range of Kubernetes. Starling hands out lower ports to tasks. */
-const nodePorts = { first: 30_000, count: 2768 }
-
 /** Returns the hash of `place`, such as `shop/web:80`, or the next port after it that is free. */
 export function freeNodePort(
   place: string,
   taken: ReadonlySet<number> = new Set(),
 ): number | undefined {
-  const { first, count } = nodePorts
+  const { first, count } = usualNodePorts
   const start = hashText(place)
   const all = Array.from({ length: count }, (_, i) => first + ((start + i) % count))
   return all.find((port) => !taken.has(port))
@@ -98,7 +97,7 @@ function readNodePort(port: Fields, service: Fields): number | undefined {
       'is not opened for UDP: give the container a hostPort for clients outside',
     )
   const written = port.integer('nodePort')
-  const { first, count } = nodePorts
+  const { first, count } = usualNodePorts
   const place = `${service.child('metadata').text('namespace') ?? 'default'}/${nameOf(service)}:${port.integer('port')}`
   if (!written) return freeNodePort(place)
   if (written >= first && written < first + count) return written
