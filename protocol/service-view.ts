@@ -1,10 +1,11 @@
 /** The services as this member knows them: their addresses, and where their instances are reached. */
+
+import { nodePortOwners } from './commands/node-ports.ts'
 import type { EndpointView, ServiceView } from './contract/service.ts'
 import type { AddressRange } from './discovery/address-range.ts'
 import { addressesOf, type MovedAddress, movedAddresses } from './discovery/service-addresses.ts'
 import { type OfferedService, serviceViews } from './discovery/service-index.ts'
 import type { Job } from './placement/job/job.ts'
-import { nodePortOwners } from './placement/job/node-ports.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { isServing } from './records/allocation.ts'

@@ -3,9 +3,9 @@
  * can read the cluster's key there, so folders would mean nothing without a limit on both.
  */
 import type { Issue } from '../../protocol/base/schema.ts'
+import { usualNodePorts } from '../../protocol/commands/node-ports.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { secretsOf, variablesOf } from '../../protocol/placement/job/documents.ts'
-import { usualNodePorts } from '../../protocol/placement/job/node-ports.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'

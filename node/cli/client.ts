@@ -9,7 +9,7 @@ import type { WebSocket } from 'ws'
 import { localAccessTo } from '../access/local-token.ts'
 import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
-import { CommandFailure, Refusal, Unreachable } from './failure.ts'
+import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
 
@@ -102,7 +102,7 @@ export class Client {
     const text = await readAll(answer)
     // The agent says by itself whether an access token has expired or was revoked.
     if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
-      return new CommandFailure(this.givenToken === undefined ? tokenNeeded : tokenRefused)
+      return new Unauthorized(this.givenToken === undefined ? tokenNeeded : tokenRefused, [])
     return failureOf(answer.statusCode ?? 0, text)
   }
 
@@ -209,6 +209,7 @@ function failureOf(status: number, text: string): CommandFailure {
       wrong.map(({ path, message }) => `${optionOf(path)} ${message}`).join('; '),
     )
   const detail = problem.detail ?? problem.title ?? `status ${status}`
+  if (status === 401) return new Unauthorized(detail, [])
   // Whoever waits for something goes on waiting while an agent starts.
   if (detail.startsWith('the agent is starting')) return new Unreachable(detail)
   return new Refusal(detail, fields, detail.startsWith('no route ') ? [olderAgent] : [])

@@ -10,6 +10,7 @@ import type { Failures } from '../api/cluster/failure-counts.ts'
 import { clockTrouble } from '../base/clock-trouble.ts'
 import type { Client, Query } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { Unauthorized } from './failure.ts'
 import { showFailureCounts } from './text/failure-counts.ts'
 import { clockTime, duration } from './text/table.ts'
 
@@ -65,7 +66,7 @@ async function show(
       }
       lostAt = performance.now()
     } catch (error) {
-      if (!mayTryOn()) throw error
+      if (error instanceof Unauthorized || !mayTryOn()) throw error
     }
     if (follow) await delay(retryMs)
   } while (follow)

@@ -43,6 +43,9 @@ export function describeIssue({ path, message }: Issue): string {
   return path === '' ? message : `${path}: ${message}`
 }
 
+/** The agent does not take the token, so it is of no use to ask again. */
+export class Unauthorized extends Refusal {}
+
 /** No agent answered at all. */
 export class Unreachable extends CommandFailure {
   override name = 'Unreachable'

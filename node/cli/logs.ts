@@ -17,7 +17,7 @@ import {
   reading,
   readNumber,
 } from './command.ts'
-import { CommandFailure } from './failure.ts'
+import { CommandFailure, Unauthorized } from './failure.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { paint } from './text/colour.ts'
 
@@ -156,10 +156,16 @@ class LogReader {
 
   async *#read(since: number | undefined): AsyncGenerator<readonly Line[]> {
     const again = since !== undefined && { tail: undefined, since: new Date(since).toISOString() }
-    const answer = await this.#client.open({
-      path: this.#path,
-      query: { ...this.#query, ...again },
-    })
+    const answer = await this.#client
+      .open({
+        path: this.#path,
+        query: { ...this.#query, ...again },
+      })
+      .catch((error) => {
+        // A token that has ended does not come back, as an agent does.
+        if (error instanceof Unauthorized) this.#lostAt = Number.NEGATIVE_INFINITY
+        throw error
+      })
     this.#hasBegun = true
     this.#lostAt = undefined
     this.marks = readMarks(answer.headers[marksHeader])

@@ -98,6 +98,8 @@ export class Secrets {
     const { sealer } = this
     const { view } = this.#init
     if (this.#isSealing || !(isForced || firstWith(sealer.key, view()) === view().self)) return
+    // A node that cannot fetch the new key could no longer start its tasks.
+    if (isLackedBySome(sealer.key, view())) return
     this.#isSealing = true
     try {
       for (const secret of view().secrets())
@@ -165,7 +167,7 @@ export class Secrets {
 function cannotBeOpened({ sealed: { key } }: Pick<SecretView, 'sealed'>): string {
   return (
     `cannot be opened on this node: its key file lacks key ${key}. ` +
-    "Give the node the cluster's present key file, or set what nobody can open again"
+    "See `starling keyring`, give the node the cluster's present key file, or set what nobody can open again"
   )
 }
 
@@ -175,4 +177,10 @@ function firstWith(key: string, view: Pick<ClusterView, 'nodes'>): MemberId | un
     .nodes()
     .filter(({ state, body }) => state === 'alive' && body?.keys?.[0] === key)
   return able.map(({ id }) => id).sort()[0]
+}
+
+function isLackedBySome(key: string, view: Pick<ClusterView, 'nodes'>): boolean {
+  return view
+    .nodes()
+    .some(({ state, body }) => state === 'alive' && body?.keys?.includes(key) === false)
 }

@@ -29,8 +29,11 @@ export function nextKeys(held: Keys, { rotation, now, waitedMs, others }: Situat
   const isOverdue = waitedMs >= patienceMs
   if (held.keys[0] !== fresh) {
     const all = others()
-    const isDue = all.every((keys) => keys.includes(rotation.key)) || all.some(isUsing(rotation))
-    return isDue || isOverdue ? using(held, fresh) : undefined
+    const lacking = all.filter((keys) => !keys.includes(rotation.key)).length
+    // Secrets are sealed with the key in use, so it must not be one that could be lost with a few nodes.
+    const isSpread = 2 * lacking < all.length + 1
+    const isDue = lacking === 0 || all.some(isUsing(rotation)) || (isOverdue && isSpread)
+    return isDue ? using(held, fresh) : undefined
   }
   if (held.keys.length === 1 || now < rotation.graceUntil) return undefined
   return isOverdue || others().every(isUsing(rotation)) ? keeping(held, [fresh]) : undefined

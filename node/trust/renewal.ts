@@ -11,6 +11,7 @@ import type { DataDirectory } from '../identity/data-directory.ts'
 import { type Handover, parseHandover } from '../identity/handover.ts'
 import type { Newcomer } from '../join/ask.ts'
 import type { JoinAnswer } from '../join/exchange.ts'
+import { joinProblem } from '../network/join/problem.ts'
 import type { Network } from '../network/network.ts'
 import { type HostPort, listenedOn } from '../network/wire/address.ts'
 import { backOffMs } from '../network/wire/timing.ts'
@@ -28,7 +29,7 @@ export interface RenewalInit {
 }
 
 const pauses = { minMs: 500, maxMs: 15_000 }
-/** After so long without a question the pauses begin anew, and a refusal is no longer told. */
+/** After so long without a question the pauses begin anew. */
 const calmMs = 60_000
 
 export class Renewal {
@@ -44,7 +45,7 @@ export class Renewal {
 
   troubles(): readonly string[] {
     const isAlone = this.#init.network.counters().links === 0
-    return this.#refusal !== undefined && isAlone ? [this.#refusal] : []
+    return this.#refusal !== undefined && (isAlone || this.#lacksKey()) ? [this.#refusal] : []
   }
 
   /** Lets the next question be asked at once. */
@@ -57,22 +58,32 @@ export class Renewal {
   async look(): Promise<void> {
     const now = performance.now()
     if (this.#isAsking || now < this.#notBefore) return
-    const sources = [...this.#holders(), ...listenedOn(this.#init.network.takeRejections())]
+    const holders = this.#holders()
+    const sources = [...holders, ...listenedOn(this.#init.network.takeRejections())]
     if (sources.length === 0) return
     if (now - this.#notBefore > calmMs) this.hurry()
     this.#isAsking = true
-    // An agent that is down, busy or of another cluster gives no answer, and the join loop reports that.
-    await this.#ask(sources[Math.floor(Math.random() * sources.length)]!).catch(() => {})
+    const source = sources[Math.floor(Math.random() * sources.length)]!
+    await this.#ask(source).catch((error) => {
+      // The join loop reports the other agents that give no answer.
+      if (!holders.includes(source)) return
+      const { reason, advice } = joinProblem(error)
+      this.#report(source, `${reason}; ${advice}`)
+    })
     this.#isAsking = false
     this.#notBefore = performance.now() + backOffMs(this.#questions++, pauses)
   }
 
+  #lacksKey(): boolean {
+    const { keyring, roster } = this.#init.directory
+    return roster.rotation !== undefined && findKey(keyring, roster.rotation.key) === undefined
+  }
+
   /** Everybody who has the key passes it on, so the number of holders doubles with each round. */
   #holders(): HostPort[] {
-    const { keyring, roster } = this.#init.directory
-    const wanted = roster.rotation?.key
-    if (wanted === undefined || findKey(keyring, wanted) !== undefined) return []
-    return holdersOf(wanted, this.#init.view())
+    const { roster } = this.#init.directory
+    if (!this.#lacksKey()) return []
+    return holdersOf(roster.rotation!.key, this.#init.view())
       .filter(({ id }) => !roster.isRevoked(id))
       .flatMap(({ body }) => listenedOn(body!.addresses).slice(0, 1))
   }
@@ -109,7 +120,8 @@ export class Renewal {
 
   #report({ host, port }: HostPort, why: string): void {
     const isNew = !this.#refusal?.endsWith(printable(why))
-    this.#refusal = `cannot join ${host}:${port}: ${printable(why)}`
+    const aim = this.#lacksKey() ? "get the cluster's new key from" : 'join'
+    this.#refusal = `cannot ${aim} ${host}:${port}: ${printable(why)}`
     if (isNew) this.#init.logger.warn(`${this.#refusal}. This agent goes on trying`)
   }
 }

@@ -162,7 +162,10 @@ function requireGraceIsSafe({ keyring }: Sources['held'], revoked: readonly Revo
   if (revoked.length > 0)
     throw new RequestProblem('invalid', 'a revoked node has the old key, so that can have no grace')
   if (keyring.keys.length > 1)
-    throw new RequestProblem('exists', 'the last rotation has not ended: wait, or give no grace')
+    throw new RequestProblem(
+      'exists',
+      'the key before this one still counts: wait for the end that `starling keyring` names, or give no grace',
+    )
 }
 
 /** An agent of an earlier release would let everybody in, and could not fetch a new key. */

@@ -12,7 +12,6 @@ import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
 import { countOf, type Job, jobRevision, jobVersion } from '../placement/job/job.ts'
-import { nodePortIssues } from '../placement/job/node-ports.ts'
 import { isFailing } from '../placement/job/proven-version.ts'
 import { cancellationKey } from '../placement/job/scheduled-run.ts'
 import { submittedJobSchema } from '../placement/job/submission.ts'
@@ -30,6 +29,7 @@ import {
   type Write,
 } from './command.ts'
 import { inheritedHash } from './inherited-hash.ts'
+import { nodePortIssues } from './node-ports.ts'
 
 type JobCommand = 'submit-job' | 'scale-job' | 'delete-job'
 

@@ -22,6 +22,8 @@ export function addKeyring(program: Command): void {
     .action(async (action: string | undefined, options: Options, command: Command) => {
       const client = clientOf(options, command)
       if (action !== undefined) return await rotate(client, options)
+      if (options.grace !== undefined)
+        throw new InvalidArgumentError('--grace belongs to `starling keyring rotate`')
       const status = await client.get<KeyStatus>('/v1/keyring')
       if (options.json) printJson(status)
       else print(showStatus(status))
@@ -53,7 +55,7 @@ async function askToRotate(client: Client, body: object, { json }: Options): Pro
   if (json) printJson(rotated)
   else print(showRevoked(rotated) + showStatus(rotated.status) + afterRotation)
   if (rotated.status.unfinished.length > 0)
-    throw new CommandFailure('the rotation goes on; `starling keyring` shows how far it is')
+    throw new CommandFailure('the rotation goes on; the logs of those nodes say what they wait for')
 }
 
 const afterRotation =

@@ -150,6 +150,13 @@ async function revoke(client: Client, given: string | undefined, { json }: Commo
   if (given === undefined) throw new InvalidArgumentError('write `starling tokens revoke ID`')
   // The id is the second part of a whole token.
   const id = given.split('_')[1] ?? given
+  const named = (await client.list<ListedToken>(path, {})).filter(
+    ({ name, state }) => name === given && state === 'valid',
+  )
+  if (named.length > 0 && !named.some((each) => each.id === id))
+    throw new InvalidArgumentError(
+      `give the id of the token; ${given} has ${named.map((each) => each.id).join(', ')}`,
+    )
   const { body } = await client.ask({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}` })
   if (json) return printJson(body)
   const { copies } = body as Written

@@ -22,13 +22,14 @@ function agent(
   keyring: Ring,
   sealedWith: Uint8Array,
   documents: DocumentView[] = [],
+  ofSlowNode = [old, fresh],
 ) {
   const name = 'shop/db'
   const sealed = new Sealer(ring([sealedWith])).seal(name, 'hunter2')
   const secret: SecretView = { name, version: 'v', sealed, valueId: 'a', setBy: 'a', setAt: 1 }
   const states = { a: 'down', aa: 'alive', b: 'alive', c: 'alive' }
   const nodes = Object.entries(states).map(([id, state]) => {
-    const keys = (id === 'aa' ? [old, fresh] : keyring.keys).map(keyName)
+    const keys = (id === 'aa' ? ofSlowNode : keyring.keys).map(keyName)
     return { id, state, body: { keys } } as unknown as NodeView
   })
   const asked: Command[] = []
@@ -138,5 +139,16 @@ secrets(
     assert.equal(opened, [['door:a', 7, 'hunter2']])
   },
 )
+
+secrets('are not sealed anew while a living node lacks the key', async () => {
+  for (const [ofSlowNode, writes] of [
+    [[old], 0],
+    [[old, fresh], 1],
+  ] as const) {
+    const { made, asked } = agent('b', ring([fresh], [old]), old, [], [...ofSlowNode])
+    await made.renewSeals()
+    assert.is(asked.length, writes)
+  }
+})
 
 secrets.run()

@@ -58,8 +58,10 @@ steps('any two nodes can be linked at any time, and all end with the new key', (
 steps(
   'a node that is stuck holds the others up only for a while, and a grace holds them for its time',
   () => {
-    const stuck = { rotation, now: 1, others: () => [namesOf(before)] }
+    const stuck = { rotation, now: 1, others: () => [namesOf(before), namesOf(added)] }
     const added = accepting(before, fresh)
+    const alone = { ...stuck, waitedMs: patienceMs, others: () => [namesOf(before)] }
+    assert.is(nextKeys(added, alone), undefined, 'a key that half of the nodes lack is never used')
     assert.is(nextKeys(added, { ...stuck, waitedMs: patienceMs - 1 }), undefined)
     const used = nextKeys(added, { ...stuck, waitedMs: patienceMs })!
     assert.equal(used.keys, [fresh, old])

@@ -1,7 +1,7 @@
 /** A Service is offered by the job of each workload that it selects. */
 
 import { hashText } from '../../../../protocol/base/hash.ts'
-import { usualNodePorts } from '../../../../protocol/placement/job/node-ports.ts'
+import { usualNodePorts } from '../../../../protocol/commands/node-ports.ts'
 import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records/job/service.ts'
 import type { JsonObject } from '../schema/json.ts'
 import type { Draft } from './draft.ts'

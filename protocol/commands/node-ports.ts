@@ -2,13 +2,13 @@
  * A `nodePort` is open on every node, so it belongs to one folder in the whole cluster. Otherwise one team could take
  * the clients of another.
  */
-import { compareText } from '../../base/id.ts'
-import type { Issue } from '../../base/schema.ts'
-import type { JobSpec } from '../../records/job/job.ts'
-import { folderOf } from '../../records/job/job-id.ts'
-import { serviceIn } from '../../records/job/service.ts'
-import { newestVersionOf } from './deployment.ts'
-import type { Job } from './job.ts'
+import { compareText } from '../base/id.ts'
+import type { Issue } from '../base/schema.ts'
+import { newestVersionOf } from '../placement/job/deployment.ts'
+import type { Job } from '../placement/job/job.ts'
+import type { JobSpec } from '../records/job/job.ts'
+import { folderOf } from '../records/job/job-id.ts'
+import { serviceIn } from '../records/job/service.ts'
 
 /** Kubernetes has the same range. It is above the ports that tasks are given, and no usual program listens in it. */
 export const usualNodePorts = { first: 30_000, count: 2768 }
