@@ -1,7 +1,7 @@
 /** Gives the HTTP API access to the agent. */
 
 import { randomBytes } from 'node:crypto'
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { AuditLog } from './access/audit-log.ts'
@@ -15,6 +15,7 @@ import { tokenRoutes } from './api/access/tokens.ts'
 import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
 import { engineRoutes } from './api/engine/routes.ts'
+import { forwardRoute } from './api/forward/route.ts'
 import { type Api, createApi } from './api/server.ts'
 import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
@@ -37,6 +38,7 @@ import { metricsRoutes } from './metrics/routes.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
+import { OutletMount } from './outlets/mount.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -78,7 +80,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const { settings, directory: held, trust } = parts
   const { keyring } = held
   const localToken = isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url')
-  const backend = createBackend(parts, localToken)
+  const outlets = new OutletMount()
+  const backend = createBackend(parts, localToken, outlets)
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
   )
@@ -88,6 +91,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),
+    forwardRoute(backend),
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
@@ -102,6 +106,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     auditRoute(backend, audit),
     ...loginRoutes(backend, audit, settings.oidc ? readLoginSettings(settings.oidc) : undefined),
     ...upgradeRoutes(backend, parts.upgrader.unreadableJobs),
+    outlets.route(),
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
@@ -123,7 +128,30 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     credentialsVersion: () => keyring.keys,
   }
   const { begun } = parts
-  return createApi(backend, { onError, onListening, credentials, routes, doors, begun, ...access })
+  const options = { onError, onListening, credentials, routes, doors, begun, ...access }
+  const api = createApi(backend, options)
+  return {
+    ...api,
+    async listen(host, port) {
+      await openOutlets(outlets, backend, parts, logger)
+      return await api.listen(host, port)
+    },
+    // Other agents ask which events are settled, for as long as the outlets send.
+    close: () => outlets.close().then(() => api.close()),
+  }
+}
+
+async function openOutlets(mount: OutletMount, backend: Backend, parts: BackendParts, log: Logger) {
+  const { outlets: file, name: node, data } = parts.settings
+  if (file === undefined) return
+  const around = {
+    backend,
+    log,
+    node,
+    cluster: parts.directory.keyring.cluster,
+    directory: join(data, 'outlets'),
+  }
+  parts.metrics.addOutlets((await mount.open(file, around, parts.begun)).all)
 }
 
 /** An agent whose disk is full has to start all the same. */
@@ -142,7 +170,11 @@ function noteToken(
   }
 }
 
-function createBackend(parts: BackendParts, localToken: string | undefined): Backend {
+function createBackend(
+  parts: BackendParts,
+  localToken: string | undefined,
+  outlets: OutletMount,
+): Backend {
   const { driver, network, runtimes, notifications, metrics } = parts
   return {
     self: parts.self,
@@ -158,7 +190,8 @@ function createBackend(parts: BackendParts, localToken: string | undefined): Bac
     config: parts.settings.protocol,
     sealer: parts.secrets.sealer,
     view: () => parts.view(),
-    request: (command) => driver.request(command),
+    request: (command, headers = {}) =>
+      outlets.request(command, headers, () => driver.request(command)),
     logs: (ref, options) => runtimes.logs(ref, options),
     converse: (ref, session) => runtimes.converse(ref, session),
     engine: runtimes.engine,

@@ -33,7 +33,8 @@ function addAgent(program: Command): void {
   agent.option('--check', 'only check the settings, and start nothing')
   agent.action(async ({ check }: { check?: boolean }) => {
     if (check) {
-      readSettings(flagsOf(agent.opts()), process.env)
+      const { outlets } = readSettings(flagsOf(agent.opts()), process.env)
+      if (outlets !== undefined) (await import('./outlets/config.ts')).readOutlets(outlets)
       return print('the settings are valid')
     }
     // The agent takes a while to load, and the other commands do not need it.

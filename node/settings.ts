@@ -46,6 +46,8 @@ export interface Settings {
   readonly certificate: { readonly cert: string; readonly key: string } | undefined
   /** The file that says how people log in (access/login/rules.ts). */
   readonly oidc: string | undefined
+  /** The file that says where events, logs and traces are sent (outlets/config.ts). */
+  readonly outlets: string | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -177,6 +179,11 @@ export const settingTable = {
   ports: { value: 'FIRST-LAST', help: 'host ports to give to tasks', fallback: '20000-29999' },
   log: { value: 'auto|pretty|json', help: 'how to log', fallback: 'pretty on a terminal' },
   'log-level': { value: logLevels.join('|'), help: 'how much to log', fallback: 'info' },
+  outlets: {
+    value: 'FILE',
+    help: 'webhooks, and where logs of tasks and traces go',
+    fallback: 'none',
+  },
   names: {
     value: 'auto|off',
     help: 'names and addresses of services on this machine',
@@ -286,6 +293,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     tls: oneOf(given('tls'), ['auto', 'required', 'optional'], 'auto'),
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),
+    outlets: text('outlets'),
     listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),

@@ -11,6 +11,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKeys } from './trials/keys/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
+import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
@@ -35,6 +36,7 @@ const trials = {
   pods: tryPods,
   kubectl: tryKubectl,
   rbac: tryRbac,
+  outlets: tryOutlets,
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -72,6 +74,9 @@ kubectl: a real kubectl works with five agents and a Docker engine, and goes on 
   root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
   kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
+outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
+  a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
+  VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
 `
 
 const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals

@@ -115,6 +115,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
   operate: {
     inside: [
       'GET /v1/allocations/:id/exec',
+      'GET /v1/allocations/:id/forward',
       'GET /v1/allocations/:id/files',
       'PUT /v1/allocations/:id/files',
     ],
@@ -148,6 +149,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'POST /v1/keyring/rotate',
       'PUT /v1/keyring/lock',
       'PUT /v1/volume-copies/:id',
+      'POST /v1/webhooks/:name/events',
     ],
   },
 }

@@ -30,7 +30,8 @@ export interface Backend extends TokenSources {
   /** Seals the values of secrets. Only the documents of doors are opened again for clients. */
   readonly sealer: Pick<Sealer, 'seal' | 'open' | 'nameOf' | 'standingOf'>
   view(): ClusterView
-  request(command: Command): Promise<Reply>
+  /** `headers` are those of the client's request, which may say that it is part of a trace. */
+  request(command: Command, headers?: TraceHeaders): Promise<Reply>
   /** What a task of this node has written. */
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]>
   /** Runs a command beside a task of this node, for somebody who talks with it. Resolves with its exit code. */
@@ -65,6 +66,8 @@ export interface Backend extends TokenSources {
   peerPort?(): number | undefined
   servicePath?(): { readonly servicePath: ServicePath; readonly servicePathReason?: string }
 }
+
+export type TraceHeaders = { readonly [name: string]: string | string[] | undefined }
 
 export interface AgentEvent {
   /** Counts the events since this agent started. */

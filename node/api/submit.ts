@@ -144,7 +144,7 @@ function scaleRoute(backend: Backend): Route {
       return writtenJob(
         backend,
         target.job,
-        await backend.request({ type: 'scale-job', ...target }),
+        await backend.request({ type: 'scale-job', ...target }, request.headers),
       )
     },
   })
@@ -155,7 +155,7 @@ async function submit(
   command: Omit<Extract<Command, { type: 'submit-job' }>, 'type'>,
   reply: Call<Record<never, never>>['reply'],
 ): Promise<Written> {
-  const answer = await backend.request({ type: 'submit-job', ...command })
+  const answer = await backend.request({ type: 'submit-job', ...command }, reply.request.headers)
   const body = toWritten(answer)
   if (answer.ok && answer.created)
     reply.code(201).header('location', `/v1/jobs/${encodeURIComponent(body.id)}`)

@@ -97,6 +97,11 @@ export const httpLimits = {
    * client that sends more than the command reads has to wait.
    */
   execSessions: 32,
+  /**
+   * Connections of `starling forward` to tasks of this node. Each holds one message at most: 48 × 1 MiB. If all come
+   * through one other agent, 16 of the 64 streams of that link are left for other requests.
+   */
+  forwardedConnections: 48,
   webSocketMessageBytes: mib,
   /**
    * Copies from and to tasks of this node. Each has a process of its own: 8 × 75 MiB = 600 MiB, for as long as eight

@@ -103,7 +103,7 @@ export class Client {
     // The agent says by itself whether an access token has expired or was revoked.
     if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
       return new Unauthorized(this.givenToken === undefined ? tokenNeeded : tokenRefused, [])
-    return failureOf(answer.statusCode ?? 0, text)
+    return Object.assign(failureOf(answer.statusCode ?? 0, text), { status: answer.statusCode })
   }
 
   /** Opens a WebSocket, and rejects as `open` does. Nothing is read from it before `createWebSocketStream`. */
@@ -157,6 +157,7 @@ export class Client {
           }),
           ...(archive && { 'content-type': archiveType }),
           ...this.#authorization(),
+          ...traceContext(),
           ...headers,
         },
       })
@@ -177,6 +178,13 @@ export class Client {
         })
     })
   }
+}
+
+/** A pipeline that is traced names its span in these variables, as OpenTelemetry specifies for programs. */
+function traceContext(): { traceparent?: string; tracestate?: string } {
+  const { TRACEPARENT: traceparent = '', TRACESTATE: tracestate = '' } = process.env
+  const isHeader = (value: string) => /^[ -~]{1,512}$/.test(value)
+  return isHeader(traceparent) ? { traceparent, ...(isHeader(tracestate) && { tracestate }) } : {}
 }
 
 const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'

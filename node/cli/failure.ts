@@ -7,6 +7,8 @@ export class CommandFailure extends Error {
   /** Lines that are printed below the message. */
   readonly details: readonly string[]
   readonly exitCode: number
+  /** The status of HTTP, if the failure is the answer of an agent. */
+  status: number | undefined
 
   constructor(message: string, details: readonly string[] = [], exitCode = 1) {
     super(message)

@@ -30,6 +30,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['logs'], load: async () => (await import('./logs.ts')).addLogs },
   { verbs: ['exec'], load: async () => (await import('./exec/exec.ts')).addExec },
   { verbs: ['cp'], load: async () => (await import('./exec/cp.ts')).addCopy },
+  { verbs: ['forward'], load: async () => (await import('./exec/forward.ts')).addForward },
   { verbs: ['why', 'graph'], load: async () => (await import('./explain/why.ts')).addWhy },
   {
     verbs: ['deployments', 'promote', 'pause', 'resume', 'restart', 'rollback'],

@@ -9,6 +9,7 @@ import { metricLimits } from '../base/limits.ts'
 import { version } from '../base/version.ts'
 import type { Driver } from '../driver.ts'
 import type { Network } from '../network/network.ts'
+import type { Outlet } from '../outlets/send/tally.ts'
 import type { JournalCounters } from '../storage/journal.ts'
 import { type ReadStats, readUsage, runningTasks, type TaskUse } from '../usage/own-usage.ts'
 import { EventLoopLag } from './event-loop.ts'
@@ -75,6 +76,18 @@ export class Metrics {
     this.#families.fill(view(), uses)
     this.#lag.fill()
     return await this.#registry.metrics()
+  }
+
+  /** An agent without outlets has none of these figures. */
+  addOutlets(outlets: readonly Outlet[]): void {
+    const each = (read: (outlet: Outlet) => number) => () =>
+      Object.fromEntries(outlets.map((outlet) => [outlet.tally.name, read(outlet)]))
+    const [sent, dropped] = [each(({ tally }) => tally.sent), each(({ tally }) => tally.dropped)]
+    const [waiting, failures] = [each((of) => of.waiting), each(({ tally }) => tally.failures)]
+    this.#total('outlet_sent', 'Events, lines or spans that a receiver has taken', sent, 'outlet')
+    this.#total('outlet_dropped', 'Those that were given up', dropped, 'outlet')
+    this.#gauge('outlet_waiting', 'Those that this agent holds', waiting, 'outlet')
+    this.#gauge('outlet_failures', 'Attempts that have failed in a row', failures, 'outlet')
   }
 
   #addDriver({ driver, journal }: MetricSources): void {

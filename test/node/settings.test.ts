@@ -42,6 +42,7 @@ settings('with nothing given, the defaults', () => {
     tls: 'auto',
     certificate: undefined,
     oidc: undefined,
+    outlets: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,
     join: [],

@@ -5,13 +5,17 @@ import type { Client } from '../client.ts'
 import { CommandFailure } from '../failure.ts'
 import { jobPath } from '../names.ts'
 
+/** An id of an allocation ends with a slot and eight digits. */
+export function isAllocationId(target: string): boolean {
+  return /\.[0-9]+\.[0-9a-f]{8}$/.test(target)
+}
+
 export async function findInstance(
   client: Client,
   target: string,
   slot: number | undefined,
 ): Promise<Pick<Allocation, 'id'>> {
-  // An id of an allocation ends with a slot and eight digits.
-  if (/\.[0-9]+\.[0-9a-f]{8}$/.test(target)) {
+  if (isAllocationId(target)) {
     if (slot === undefined) return { id: target }
     throw new InvalidArgumentError(`${target} is one allocation, so it needs no slot`)
   }

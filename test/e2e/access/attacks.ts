@@ -33,6 +33,7 @@ export const shell = {
 const elsewhere = 'is for shop/'
 const jobs = 'GET /v1/jobs'
 const submit = 'POST /v1/jobs'
+const portOf = ({ allocations }: Team) => `GET /v1/allocations/${allocations[1]}/forward?port=22`
 const execIn = ({ allocations }: Team) => `GET /v1/allocations/${allocations[1]}/exec`
 
 // biome-ignore format: one attack a line
@@ -45,6 +46,7 @@ function ofStrangers({ owner, shop: team, bank }: Teams, { shop, reader, revoked
   return [
     ['no token on loopback', undefined, jobs, {}, 401, 'Bearer'],
     ['no token at the door of Kubernetes', undefined, 'GET /api/v1/pods', {}, 401, 'Unauthorized'],
+    ['a forged event', owner, 'POST /v1/webhooks/a/events', { body: {}, headers: asAgent }, 403, 'only agents'],
     ['no token for a shell', undefined, execIn(team), { headers: shell }, 401, ''],
     ['a token in the query', undefined, `${jobs}?token=${owner}`, {}, 401, 'Bearer'],
     ['a forged token of the cluster', forged(owner), jobs, {}, 401, 'Bearer'],
@@ -117,6 +119,7 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
     reaching('a disk', { devices: [{ source: '/dev/sda' }] }),
     reaching('SYS_ADMIN', { capabilities: { add: ['SYS_ADMIN'] } }),
     reaching('a log driver that opens sockets', { logs: { driver: 'syslog' } }),
+    ['a port of a process', plain, portOf(team), { headers: shell }, 403, '--host-access'],
     ['a shell beside a process', plain, execIn(team), { headers: shell }, 403, '--host-access'],
     ['the files of a process', plain, `GET /v1/allocations/${team.allocations[0]}/files?path=/etc`, {}, 403, '--host'],
   ]
@@ -138,6 +141,7 @@ function onOthers({ shop: team, bank }: Teams, { shop, plain, reader }: Tokens):
     ['an admin that outlives its maker', shop, ...wish({ role: 'admin', folders: ['shop'] }), 403, 'makes admins'],
     ['a token without being an admin', plain, ...wish({ role: 'read', folders: ['shop'] }), 403, 'role admin'],
     ['a reader stops a job', reader, 'DELETE /v1/jobs/shop%2Fweb', {}, 403, 'role submit'],
+    ['a reader forwards a port', reader, portOf(team), { headers: shell }, 403, 'role operate'],
     ['a reader opens a shell', reader, execIn(team), { headers: shell }, 403, 'role operate'],
     ["a task reads another's job", team.taskToken, 'GET /v1/jobs/bank%2Fweb', {}, 403, elsewhere],
     ['a task stops a job', team.taskToken, 'DELETE /v1/jobs/shop%2Fweb', {}, 403, 'a task may only'],

@@ -7,11 +7,11 @@ import { Duplex } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import type { FastifyReply } from 'fastify'
 import { createWebSocketStream, type WebSocket } from 'ws'
+import { connectToTask, isPort } from '../../../api/exec/connect.ts'
 import { watchClient } from '../../../api/exec/talk.ts'
-import { connectTo, firstConnection } from '../../../base/connect.ts'
 import { offeredProtocols } from '../../../http/upgrade.ts'
 import { badRequest } from '../schema/status-error.ts'
-import { type ContainerCall, taskOf, upgrade } from './call.ts'
+import { type ContainerCall, upgrade } from './call.ts'
 import { SpdyServer } from './spdy.ts'
 
 const spdy = 'portforward.k8s.io'
@@ -24,7 +24,7 @@ type Connect = (port: number) => Promise<Socket>
 export function portForward(call: ContainerCall): FastifyReply {
   const offered = offeredProtocols(call.request)
   const ports = offered.length === 0 || offered.includes(tunnel) ? [] : portsIn(call.query)
-  const connect = (port: number) => connectToPod(call, port)
+  const connect = (port: number) => connectToTask(call.backend, call.ref, port)
   return upgrade(call, {
     // kr8s names no protocol, and means the one with channels.
     webSocket: [tunnel, 'v4.channel.k8s.io', ''],
@@ -39,29 +39,10 @@ export function portForward(call: ContainerCall): FastifyReply {
   })
 }
 
-function isPort(port: number): boolean {
-  return Number.isInteger(port) && port > 0 && port < 65_536
-}
-
 function portsIn(query: URLSearchParams): number[] {
   const ports = query.getAll('ports').join().split(',').map(Number)
   if (ports.every(isPort) && ports.length <= portsLimit) return ports
   throw badRequest(`ports must name 1 to ${portsLimit} ports, such as ports=80,443`)
-}
-
-/** The containers of a pod share their network, so any that runs will do. A process has that of its machine. */
-async function connectToPod(call: ContainerCall, port: number): Promise<Socket> {
-  if (!isPort(port)) throw new Error('this is no port')
-  const { backend, ref } = call
-  const view = backend.view()
-  const own = taskOf(call)
-  const all = view.allocation(ref.allocation)?.body.tasks ?? []
-  const task = [own, ...all].find((each) => each?.state === 'running')
-  if (task === undefined) throw new Error('the pod is not running')
-  if (task.containerId !== null)
-    return await backend.engine!.connect({ ...ref, task: task.name }, port)
-  const hosts = ['localhost', view.node(view.self)!.body!.host]
-  return await firstConnection(hosts.map((host) => () => connectTo(host, port)))
 }
 
 /**

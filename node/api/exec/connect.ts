@@ -1,0 +1,26 @@
+/** Connects to a TCP port of an instance of this node, for `starling forward` and for `port-forward` of Kubernetes. */
+import type { Socket } from 'node:net'
+import { connectTo, firstConnection } from '../../base/connect.ts'
+import type { TaskRef } from '../../runtime/runtime.ts'
+import type { Backend } from '../backend.ts'
+
+export function isPort(port: number): boolean {
+  return Number.isInteger(port) && port > 0 && port < 65_536
+}
+
+/**
+ * The containers of a pod share their network, so another that runs will do if this task does not. A process has the
+ * network of its machine.
+ */
+export async function connectToTask(backend: Backend, ref: TaskRef, port: number): Promise<Socket> {
+  if (!isPort(port)) throw new Error('this is no port')
+  const view = backend.view()
+  const all = view.allocation(ref.allocation)?.body.tasks ?? []
+  const running = all.filter(({ state }) => state === 'running')
+  const task = running.find(({ name }) => name === ref.task) ?? running[0]
+  if (task === undefined) throw new Error('it is not running')
+  if (task.containerId !== null)
+    return await backend.engine!.connect({ ...ref, task: task.name }, port)
+  const hosts = ['localhost', view.node(view.self)!.body!.host]
+  return await firstConnection(hosts.map((host) => () => connectTo(host, port)))
+}
