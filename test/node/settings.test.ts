@@ -39,6 +39,7 @@ settings('with nothing given, the defaults', () => {
     data: join(homedir(), '.starling'),
     api: { host: '127.0.0.1', port: 4600 },
     auth: 'auto',
+    clusterToken: 'on',
     tls: 'auto',
     certificate: undefined,
     oidc: undefined,
