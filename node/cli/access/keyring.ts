@@ -1,5 +1,6 @@
 /** `keyring` shows and rotates the cluster's key. `nodes` uses this file for what concerns certificates. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import type { Volume } from '../../api/volumes.ts'
 import { named } from '../../base/named.ts'
 import type { Rotated } from '../../trust/routes.ts'
 import type { Certificate, KeyStatus } from '../../trust/status.ts'
@@ -42,11 +43,21 @@ async function rotate(client: Client, options: Options): Promise<void> {
 export async function revokeNodes(client: Client, nodes: readonly string[], options: Options) {
   if (nodes.length === 0)
     throw new InvalidArgumentError('name the node: starling nodes revoke NODE')
-  const effect =
-    `This throws ${named(nodes)} out for good, with all volumes there; \`starling drain\` moves the work first. ` +
-    `The cluster is locked and gets a new key. ${endings} at once, and tokens with a role stay.\n`
-  if (!options.yes && !(await isConfirmed(effect, `Revoke ${named(nodes)}?`))) return
+  const question = `Revoke ${named(nodes)}?`
+  if (!options.yes && !(await isConfirmed(await effectOf(client, nodes), question))) return
   await askToRotate(client, { revoke: nodes }, options)
+}
+
+async function effectOf(client: Client, nodes: readonly string[]): Promise<string> {
+  const isThere = ({ node, nodeId }: Volume) =>
+    nodes.some((each) => each === node || nodeId.endsWith(each))
+  const lost = (await client.list<Volume>('/v1/volumes')).filter(isThere)
+  const volumes = named(lost.map(({ job, name }) => `${name} of ${job}`))
+  return lines([
+    `This throws ${named(nodes)} out for good; \`starling drain --move-volumes\` moves the work first.`,
+    lost.length > 0 && `These volumes are there, and are lost to the cluster: ${volumes}`,
+    `The cluster is locked and gets a new key. ${endings} at once, and tokens with a role stay.`,
+  ])
 }
 
 async function askToRotate(client: Client, body: object, { json }: Options): Promise<void> {
