@@ -266,7 +266,7 @@ export class Agent {
     this.#taskFiles.stop()
     await this.#network.stop()
     await this.#runtimes.close()
-    this.#names.close(this.#init.settings.onStop === 'keep')
+    this.#names.close(this.#init.settings.onStop === 'keep' && !this.#adapters.trust.failure)
     this.#claim.release()
     await this.#directory.journal.close()
     this.#recorder.close()

@@ -49,7 +49,7 @@ is_later() { ! printf '%s\n' "$1" "$2" | tr - '~' | sort -C -V; }
 install_program() {
   ending=-linux-$(architecture).$format
   fetch SHA256SUMS
-  checksum=$(grep -- "$ending\$" "$work/SHA256SUMS") || fail "the release at $from has no file *$ending"
+  checksum=$(grep -- "$ending\$" "$work/SHA256SUMS") || fail "the release at $from has no file *$ending; --format chooses another kind"
   file=${checksum##* }
   version=${file#starling-} && version=${version%"$ending"}
   installed=$(basename "$(readlink -e $current)")

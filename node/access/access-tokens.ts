@@ -80,3 +80,11 @@ export function allAccessTokens(view: View & Pick<ClusterView, 'records'>): Know
 function bodyOf(view: View, id: string): AccessTokenBody | undefined {
   return kinds.accessToken.read(view.record(kinds.accessToken.key(id))?.body ?? null)
 }
+
+/** A join token gives more than any access token, so it must not outlast the one with which it was made. */
+export function hasMakerEnded(
+  { parent }: { readonly parent?: string | undefined },
+  view: Parameters<typeof findAccessToken>[0],
+): boolean {
+  return parent !== undefined && findAccessToken(view, parent)?.state !== 'valid'
+}

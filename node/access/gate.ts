@@ -247,7 +247,12 @@ function addressOf(request: FastifyRequest): string {
 
 /** Returns what each entry of the audit log says of its request. */
 export function headOf(request: FastifyRequest) {
-  return { at: Date.now(), from: addressOf(request), method: request.method, path: request.url }
+  return {
+    at: Date.now(),
+    from: addressOf(request),
+    method: request.method,
+    path: request.url.replace(/stl_[\w-]+/g, 'stl_…'),
+  }
 }
 
 function tooOften(what: string, { perSecond }: { readonly perSecond: number }): RequestProblem {

@@ -240,7 +240,7 @@ const tokenNeeded =
 
 const tokenRefused =
   'the agent does not accept this token: `starling token` prints the present one on a node. ' +
-  "It changes with the cluster's key"
+  "It changes with the cluster's key, and agents with `--cluster-token off` take only those of `starling token --role`"
 
 function parseProblem(text: string): ProblemBody | undefined {
   try {

@@ -1,4 +1,6 @@
 /** Opens the data directory of an agent: its journal, the cluster's key, its roster, and its identity. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -134,6 +136,11 @@ function firstKeyring(file: string, settings: DataDirectorySettings): Keyring {
     throw new AgentError(
       'key-missing',
       `there is no key file ${file}; \`starling init ${file}\` makes one for a new cluster`,
+    )
+  if (existsSync(join(settings.data, 'cluster')))
+    throw new AgentError(
+      'key-missing',
+      `${file} is missing, though this node has been in a cluster: copy it from another node, or from your backup`,
     )
   return newKeyring()
 }

@@ -6,6 +6,7 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import type { Problem } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
+import { hasMakerEnded } from '../access/access-tokens.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Driver } from '../driver.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
@@ -95,6 +96,8 @@ export class Judge {
     if (!identity.seal.verify(member, binding, Buffer.from(signature, 'hex')))
       return final('the new machine has not proved its identity', 'bring both to one release')
     if (roster.isRevoked(member)) return final(refusals.revoked.reason, refusals.revoked.advice)
+    if (hasMakerEnded(token, view))
+      return final(`the join token ${id} has ended with the token of its maker`, newLine)
     if (!roster.soundKeys(keyring, view.time()).some((key) => keyName(key) === token.key))
       return final(`the cluster's key was replaced after the join token ${id} was made`, newLine)
     return undefined

@@ -14,6 +14,8 @@ import {
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { joinTokenState, joinTokenStates } from '../../protocol/records/join-token.ts'
+import { findAccessToken, hasMakerEnded } from '../access/access-tokens.ts'
+import { callerOf } from '../access/caller.ts'
 import type { Backend } from '../api/backend.ts'
 import { anyText, toWritten, whole, writtenShape } from '../api/shapes.ts'
 import { isInstalled } from '../base/version.ts'
@@ -85,9 +87,13 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
         201: { shape: { name: 'NewJoinToken', schema: newSchema } },
         ...{ 400: problem, 415: problem, 422: problem, 503: problem, 507: problem },
       },
-      async handle({ query, body, reply }) {
+      async handle({ query, body, request, reply }) {
         const wish = checkBody('join token', wishSchema, body ?? {})
-        const made = await createJoinToken(backend, keys(), { ...wish, copies: query.w ?? null })
+        const made = await createJoinToken(backend, keys(), {
+          ...wish,
+          parent: callerOf(request).id,
+          copies: query.w ?? null,
+        })
         reply.code(201)
         return made
       },
@@ -123,16 +129,23 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
 export async function createJoinToken(
   backend: Source,
   { cluster, keys: [key] }: Keys,
-  { ttl, uses, copies }: Infer<typeof wishSchema> & { copies: number | null },
+  {
+    ttl,
+    uses,
+    parent,
+    copies,
+  }: Infer<typeof wishSchema> & { parent?: string | undefined; copies: number | null },
 ): Promise<NewJoinToken> {
   if (key === undefined)
     throw new RequestProblem('not-ready', "this agent is fetching the cluster's new key: try again")
   const { authorityCertificate } = await import('../identity/authority.ts')
   const pin = pinOf(new X509Certificate(authorityCertificate(key)))
   const [id, secret] = [randomBytes(4).toString('hex'), randomBytes(16).toString('hex')]
-  const ttlMs = durationMs(ttl)
-  const expiresAt = backend.view().time() + ttlMs
-  const fields = { id, digest: digestOf(secret), key: keyName(key), uses, ttlMs, copies }
+  const now = backend.view().time()
+  const maker = parent === undefined ? undefined : findAccessToken(backend.view(), parent)
+  const expiresAt = Math.min(now + durationMs(ttl), maker?.expiresAt ?? Number.POSITIVE_INFINITY)
+  const ttlMs = expiresAt - now
+  const fields = { id, digest: digestOf(secret), key: keyName(key), uses, ttlMs, parent, copies }
   toWritten(await backend.request({ type: 'create-join-token', ...fields }))
   const token = formatJoinToken({ cluster, pin, id, secret })
   return { id, token, join: addressesIn(backend.view()), uses, expiresAt, isInstalled }
@@ -149,7 +162,8 @@ function listed(view: ClusterView, { keys }: Keys): ListedJoinToken[] {
   const accepted = keys.map(keyName)
   return view.joinTokens().map((token) => {
     const { id, uses, expiresAt, admitted } = token
-    const state = joinTokenState(token, admitted.length, view.time())
+    const own = joinTokenState(token, admitted.length, view.time())
+    const state = own === 'valid' && hasMakerEnded(token, view) ? 'revoked' : own
     const isReplaced = state === 'valid' && !accepted.includes(token.key)
     return { id, state: isReplaced ? 'key-replaced' : state, uses, expiresAt, admitted }
   })

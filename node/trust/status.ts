@@ -7,6 +7,7 @@ import { nodeNames } from '../api/find.ts'
 import { anyText, memberId, whole } from '../api/shapes.ts'
 import { keyName } from '../identity/cluster-key.ts'
 import type { DataDirectory } from '../identity/data-directory.ts'
+import { formerMax } from '../identity/keyring.ts'
 
 type Held = Pick<DataDirectory, 'keyring' | 'roster'>
 
@@ -20,6 +21,8 @@ export const keyStatusSchema = object({
   key: anyText,
   /** The cluster's token and the join tokens of earlier keys count until then. */
   graceUntil: optional(whole),
+  /** After so many more rotations, each further one breaks the clients that trust the oldest authority. */
+  rotationsLeft: whole,
   /** These present nodes have not taken all steps of the rotation yet. */
   unfinished: names,
   /** These nodes are not present, and fetch the key when they are back. */
@@ -40,6 +43,7 @@ export function keyStatus(view: ClusterView, { keyring, roster }: Held): KeyStat
       .map(({ id, body }) => body?.name ?? id)
   return {
     ...{ cluster: keyring.cluster, isLocked: roster.isLocked, key },
+    rotationsLeft: formerMax - keyring.former.length,
     ...(hasGrace && { graceUntil }),
     ...{ unfinished: namesOf(true), absent: namesOf(false) },
   }

@@ -23,9 +23,16 @@ export const joinTokenRules: Rules<'create-join-token' | 'revoke-join-token' | '
 const keptMs = 86_400_000
 
 function create(command: CommandOf<'create-join-token'>, facts: Facts): Outcome {
-  const { id, digest, key, uses, ttlMs } = command
+  const { id, digest, key, uses, ttlMs, parent } = command
   const expiresAt = millisOf(facts.stamp()) + ttlMs
-  const body = check(joinTokenSchema, { digest, key, uses, expiresAt, isRevoked: false })
+  const body = check(joinTokenSchema, {
+    digest,
+    key,
+    uses,
+    expiresAt,
+    isRevoked: false,
+    ...(parent && { parent }),
+  })
   if (!body.ok)
     return {
       problem: { ...refusal('invalid', 'the join token is not valid'), issues: body.issues },

@@ -25,6 +25,7 @@ export const trustRules: Rules<'certify-nodes' | 'lock-cluster' | 'rotate-key'> 
 
 /** A machine that has been admitted is a member within seconds, unless it never starts. */
 const arrivalMs = 600_000
+const listedMs = 86_400_000
 
 function rotate({ rotation, isLocking }: CommandOf<'rotate-key'>): Outcome {
   const body = check(rotationSchema, rotation)
@@ -83,10 +84,18 @@ function certified(facts: Facts): MemberId[] {
   return facts.keys(kinds.certificate.prefix).map((key) => kinds.certificate.idsOf(key)[0])
 }
 
-/** The cluster stops listing a member a day after it has gone. */
+/**
+ * Members stop listing a node a day after it has gone. But they never list one that had gone before they came, so a
+ * member that has come within that day judges only machines that have never been there.
+ */
 function hasLapsed(member: MemberId, facts: Facts): boolean {
-  const issuedAt = millisOf(facts.record(kinds.certificate.key(member))!.stamp)
-  return !facts.isMember(member) && issuedAt < millisOf(facts.stamp()) - arrivalMs
+  const now = millisOf(facts.stamp())
+  const ageOf = (id: MemberId) => {
+    const stamp = facts.record(kinds.certificate.key(id))?.stamp
+    return stamp === undefined ? 0 : now - millisOf(stamp)
+  }
+  if (facts.isMember(member) || ageOf(member) < arrivalMs) return false
+  return !facts.record(kinds.node.key(member))?.body || ageOf(facts.self) > listedMs
 }
 
 function withdrawal(member: MemberId): Write {

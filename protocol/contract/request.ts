@@ -33,7 +33,7 @@ export type Command =
   | Step
   /** Stops one allocation. Its slot is placed again. */
   | { readonly type: 'stop-allocation'; readonly allocation: AllocationId }
-  /** `digest`, `key` and `uses` are as in records/join-token.ts. */
+  /** `digest`, `key`, `uses` and `parent` are as in records/join-token.ts. */
   | (Write & {
       readonly type: 'create-join-token'
       readonly id: string
@@ -41,6 +41,7 @@ export type Command =
       readonly key: string
       readonly uses: number
       readonly ttlMs: Millis
+      readonly parent?: string | undefined
     })
   | (Write & { readonly type: 'revoke-join-token'; readonly id: string })
   /** Counts a use for a machine whose secret the agent has checked. It is `invalid` if the token has ended. */

@@ -4,7 +4,7 @@
  */
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
-import { boolean, type Infer, integer, natural, object, text } from '../base/schema.ts'
+import { boolean, type Infer, integer, natural, object, optional, text } from '../base/schema.ts'
 
 const open = { keepUnknown: true }
 
@@ -18,6 +18,8 @@ export const joinTokenSchema = object(
     /** A revocation moves this to its own time. */
     expiresAt: natural,
     isRevoked: boolean(),
+    /** It was made with the access token that has this id, and ends with it. */
+    parent: optional(text({ min: 1, max: 64 })),
   },
   open,
 )

@@ -85,10 +85,26 @@ function showRevoked({ revoked, certifiedByThem, tokensOfThem }: Rotated): strin
   ])
 }
 
-function showStatus({ cluster, key, isLocked, graceUntil, unfinished, absent }: KeyStatus): string {
+/** People are told so many rotations before their oldest kubeconfigs stop working. */
+const warnedRotations = 3
+
+function authorityWarning({ rotationsLeft }: KeyStatus): string | false {
+  const when =
+    rotationsLeft === 0
+      ? 'The next rotation or revocation'
+      : `After ${rotationsLeft} more, a rotation or revocation`
+  return (
+    rotationsLeft <= warnedRotations &&
+    `${when} breaks the oldest kubeconfigs and files of \`starling authority\`. Hand out new ones before that.`
+  )
+}
+
+function showStatus(status: KeyStatus): string {
+  const { cluster, key, isLocked, graceUntil, unfinished, absent } = status
   return lines([
     `cluster ${cluster} has the key ${key}`,
     lockText(isLocked),
+    authorityWarning(status),
     graceUntil !== undefined && `The key before it counts until ${zonedTime(graceUntil)}.`,
     unfinished.length > 0 && `The rotation has not ended on ${named(unfinished)}.`,
     absent.length > 0 &&

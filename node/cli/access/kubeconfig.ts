@@ -9,7 +9,7 @@ import type { ApiAccess } from '../../api/cluster/access.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { apiToken } from '../../identity/cluster-key.ts'
 import { readKeyring } from '../../identity/keyring.ts'
-import type { Client } from '../client.ts'
+import { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 
@@ -40,7 +40,11 @@ export function addKubeconfig(program: Command): void {
 async function lastingToken({ api, givenToken }: Client): Promise<string | undefined> {
   const keyFile = givenToken === undefined ? localAccessTo(api)?.keyFile : undefined
   const keyring = keyFile === undefined ? undefined : await readKeyring(keyFile)
-  return keyring === undefined ? givenToken : apiToken(keyring.keys[0])
+  if (keyring === undefined) return givenToken
+  const token = apiToken(keyring.keys[0])
+  // This fails if the agent does not take the cluster's token.
+  await new Client(api, token).get('/v1/whoami')
+  return token
 }
 
 /** A token for one folder could do nothing in `default`. */

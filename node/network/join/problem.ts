@@ -33,7 +33,10 @@ const ofSystem: { readonly [code: string]: readonly [reason: string, advice: str
 }
 
 const ofStranger: { readonly [stranger in Stranger]: readonly [reason: string, advice: string] } = {
-  'another-key': ["it has another cluster's key", 'start this agent with the key file of that one'],
+  'another-key': [
+    "it has another cluster's key",
+    'start this agent with the key file of that one, unless it fetches a rotated key in a moment',
+  ],
   'another-version': ['its release has another handshake', 'bring both to one release'],
   libp2p: ['it is no agent but another libp2p program', 'correct the address'],
   http: ['an HTTP server answers there', "join the port of that agent's --listen, not its --api"],

@@ -10,7 +10,8 @@ import type { Report } from './report.ts'
 /** What the operator can do something about. Others, such as port scans, are only counted. */
 const explanations: { readonly [stranger in Stranger]?: string } = {
   'another-key':
-    "it has another cluster's key. If it belongs to this cluster, give it this cluster's key file",
+    "it has another cluster's key, or an old one. A node that was off fetches the new key by itself, a revoked one " +
+    'ends, and a new machine needs a line of `starling join-command`',
   'another-version': 'its release has another handshake. Bring both to one release',
 }
 

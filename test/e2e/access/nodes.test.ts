@@ -137,6 +137,19 @@ nodes(
   },
 )
 
+nodes('a join token ends with the token of the admin who has made it', async () => {
+  const wish = { role: 'admin', ttl: '1h' }
+  const answer = await send(first, 'POST /v1/tokens', wish, apiToken(born.keys[0]))
+  const lost = (await answer.json()) as { id: string; token: string }
+  const made = (await (
+    await send(first, 'POST /v1/join-tokens', { ttl: '8760h' }, lost.token)
+  ).json()) as NewJoinToken
+  assert.ok(made.expiresAt < Date.now() + 2 * 3_600_000)
+  await send(first, `DELETE /v1/tokens/${lost.id}`)
+  const finder = new Intruder(first, born, await loadIdentity(join(cluster.directory, 'finder')))
+  assert.match(await finder.askForKey(made.token), /has ended with the token of its maker/)
+})
+
 nodes('a key is rotated while one node is off, which fetches it on its return', async () => {
   await until(
     () => cluster.agents.every((agent) => agent.taskPids().length > 0),

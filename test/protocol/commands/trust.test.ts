@@ -67,4 +67,16 @@ trust(
   },
 )
 
+trust('a member that has just come does not take the certificate of a node that is off', () => {
+  const agents = cluster()
+  ask(agents, 'b', certify(true))
+  agents.kill('c')
+  agents.advance(700_000)
+  agents.start('d')
+  agents.advance(20_000)
+  assert.is(agents.core('d').view().memberState('c'), undefined)
+  ask(agents, 'd', certify(true))
+  assert.equal(certificates(agents), ['a by b', 'b by b', 'c by b', 'd by d'])
+})
+
 trust.run()
