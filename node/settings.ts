@@ -11,6 +11,7 @@ import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
 import { isIsolating } from '../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../protocol/records/policy.ts'
+import { isInstalled } from './base/version.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import { isLoopback } from './http/auth.ts'
 import type { JoinToken } from './join/token.ts'
@@ -283,7 +284,9 @@ function certificateOf(cert: string | undefined, key: string | undefined): Setti
 
 function settle(given: (name: SettingName) => Given | undefined, protocol: unknown): Settings {
   const text = (name: SettingName) => given(name)?.text
-  const [auth, policy] = [oneOf(given('auth'), ['auto', 'always'], 'auto'), readPolicy(given)]
+  // The unit says so, too. But an upgrade starts the new version with the variables of the old unit.
+  const auth = oneOf(given('auth'), ['auto', 'always'], isInstalled ? 'always' : 'auto')
+  const policy = readPolicy(given)
   return {
     data: resolve(text('data') ?? join(homedir(), '.starling')),
     api: address(given('api'), { host: '127.0.0.1', port: 4600 }),

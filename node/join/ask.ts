@@ -44,7 +44,14 @@ export function askForKey(
   return talkTo(agent, token.pin, (socket) => {
     verify(socket, token)
     const { id, secret } = token
-    return exchange(socket, { id, secret, ...proofOf(identity, socket), name, ...address })
+    return exchange(socket, {
+      id,
+      secret,
+      ...proofOf(identity, socket),
+      name,
+      ...address,
+      hasRoster: true,
+    })
   })
 }
 

@@ -44,6 +44,8 @@ export const requestSchema = object(
     /** Other agents will reach the newcomer there. */
     host: text({ max: 256, pattern: /^[\w.:-]+$/ }),
     port: integer(1, 65_535),
+    /** It checks certificates. Earlier releases leave this out. */
+    hasRoster: optional(boolean()),
   },
   open,
 )

@@ -96,6 +96,11 @@ export class Judge {
     if (!identity.seal.verify(member, binding, Buffer.from(signature, 'hex')))
       return final('the new machine has not proved its identity', 'bring both to one release')
     if (roster.isRevoked(member)) return final(refusals.revoked.reason, refusals.revoked.advice)
+    if (roster.isLocked && !request.hasRoster)
+      return final(
+        'its release knows no certificates, and the cluster is locked',
+        'install the release of the cluster',
+      )
     if (hasMakerEnded(token, view))
       return final(`the join token ${id} has ended with the token of its maker`, newLine)
     if (!roster.soundKeys(keyring, view.time()).some((key) => keyName(key) === token.key))

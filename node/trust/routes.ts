@@ -1,7 +1,6 @@
 /** These routes show and rotate the cluster's key, revoke nodes, and lock the cluster. Only admins may use them. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { limits } from '../../protocol/base/limits.ts'
-import { isPresent } from '../../protocol/base/member-state.ts'
 import { boolean, type Infer, list, object, optional } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
@@ -168,15 +167,18 @@ function requireGraceIsSafe({ keyring }: Sources['held'], revoked: readonly Revo
     )
 }
 
-/** An agent of an earlier release would let everybody in, and could not fetch a new key. */
+/** An agent of an earlier release would let everybody in, and could not fetch a new key on its return. */
 function requireRelease(view: ClusterView, revoked: readonly Revoked[]): void {
   const isOut = new Set(revoked.map(({ member }) => member))
   const old = view
     .nodes()
-    .filter(({ id, state, body }) => isPresent(state) && body && !body.hasRoster && !isOut.has(id))
+    .filter(({ id, state, body }) => state !== 'left' && body && !body.hasRoster && !isOut.has(id))
   if (old.length === 0) return
   const which = named(old.map(({ body }) => body!.name))
-  throw new RequestProblem('exists', `the release on ${which} knows no certificates: upgrade first`)
+  throw new RequestProblem(
+    'exists',
+    `the release on ${which} knows no certificates: upgrade it first, or revoke it, too`,
+  )
 }
 
 function explain(error: unknown): never {
