@@ -32,6 +32,9 @@ import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
+import { IngressMount } from './ingress/mount.ts'
+import { ingressRoutes } from './ingress/routes.ts'
+import { addressesOf } from './ingress/settings.ts'
 import { joinTokenRoutes } from './join/routes.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
@@ -80,8 +83,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const { settings, directory: held, trust } = parts
   const { keyring } = held
   const localToken = isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url')
-  const outlets = new OutletMount()
-  const backend = createBackend(parts, localToken, outlets)
+  const [outlets, ingress] = [new OutletMount(), new IngressMount()]
+  const backend = createBackend(parts, localToken, outlets, ingress)
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
   )
@@ -95,6 +98,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
+    ...ingressRoutes(backend),
     ...variableRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
@@ -129,7 +133,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
-  const api = createApi(backend, options)
+  const api = ingress.beside(createApi(backend, options), settings, { backend, logger, begun })
   return {
     ...api,
     async listen(host, port) {
@@ -174,6 +178,7 @@ function createBackend(
   parts: BackendParts,
   localToken: string | undefined,
   outlets: OutletMount,
+  ingress: IngressMount,
 ): Backend {
   const { driver, network, runtimes, notifications, metrics } = parts
   return {
@@ -219,11 +224,13 @@ function createBackend(
         ...network.refused(),
         ...parts.secrets.troubles(),
         ...parts.names.otherRanges,
+        ...ingress.troubles(),
         ...parts.upgrader.unreadableJobs.troubles(),
         clockTrouble(clockAheadMs) ?? [],
       ].flat()
     },
     api: () => parts.api(),
+    ingress: addressesOf(parts.settings.ingress),
     peerPort: () => parts.peerPort(),
     servicePath: () => {
       const { path: servicePath, lack } = parts.names

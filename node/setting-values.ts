@@ -4,6 +4,13 @@ import { type Config, defaultConfig } from '../protocol/base/config.ts'
 import { check } from '../protocol/base/schema.ts'
 import { duration } from '../protocol/records/job/duration.ts'
 import { AgentError } from './base/errors.ts'
+import {
+  authorityOf,
+  checkIngress,
+  type IngressSettingName,
+  type IngressSettings,
+  ingressSettings,
+} from './ingress/settings.ts'
 import { searchOf } from './join/find.ts'
 import { type JoinToken, parseJoinToken } from './join/token.ts'
 import { dialable, type HostPort, parseHostPort, toDial } from './network/wire/address.ts'
@@ -92,6 +99,26 @@ export function portRange(given: Given | undefined): [number, number] | undefine
   if (first !== undefined && last !== undefined && first > 0 && first <= last && last < 65_536)
     return [first, last]
   throw invalid(`${given.from}: FIRST-LAST is expected, as in 20000-29999, not ${given.text}`)
+}
+
+/** Returns undefined if the agent is to have no ingress. */
+export function readIngress(
+  given: (name: IngressSettingName) => Given | undefined,
+): IngressSettings | undefined {
+  const names = Object.keys(ingressSettings) as IngressSettingName[]
+  const at = (name: IngressSettingName) =>
+    given(name) && address(given(name), { host: '', port: 0 })
+  return checkIngress({
+    http: at('ingress'),
+    https: at('ingress-tls'),
+    ports: portRange(given('ingress-ports')),
+    certificate: given('ingress-certificate')?.text,
+    acme: authorityOf(given('ingress-acme')?.text),
+    proxy: oneOf(given('ingress-proxy'), ['built-in', 'haproxy'], 'built-in'),
+    processes: amount(given('ingress-processes'), 256),
+    logs: oneOf(given('ingress-log'), ['on', 'off'], 'on') === 'on',
+    texts: Object.fromEntries(names.map((name) => [name, given(name)?.text])),
+  })
 }
 
 export function protocolConfig(given: unknown): Config {

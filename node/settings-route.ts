@@ -1,6 +1,7 @@
 /** Tells with which settings the agent runs. The values of keys and tokens are not among them, only names of files. */
 import { list, object, text } from '../protocol/base/schema.ts'
 import { type Route, route } from './http/route.ts'
+import { isOfIngress } from './ingress/settings.ts'
 import { isOfPolicy, showPolicySetting } from './runtime/policy/settings.ts'
 import { type SettingName, type Settings, settingTable } from './settings.ts'
 
@@ -45,6 +46,7 @@ export function showSettings(settings: Settings) {
 function textOf(settings: Settings, name: SettingName): string {
   const { api, listen, labels, ports } = settings
   if (isOfPolicy(name)) return showPolicySetting(settings.policy, name)
+  if (isOfIngress(name)) return settings.ingress?.texts[name] ?? ''
   switch (name) {
     case 'api':
       return `${api.host}:${api.port}`

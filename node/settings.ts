@@ -14,6 +14,7 @@ import type { Policy } from '../protocol/records/policy.ts'
 import { isInstalled } from './base/version.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import { isLoopback } from './http/auth.ts'
+import { type IngressSettings, ingressSettings } from './ingress/settings.ts'
 import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
@@ -30,6 +31,7 @@ import {
   oneOf,
   portRange,
   protocolConfig,
+  readIngress,
   time,
 } from './setting-values.ts'
 
@@ -83,6 +85,8 @@ export interface Settings {
   readonly names: 'auto' | 'off'
   /** Where services have their addresses: one of the ranges of `address-range.ts`. */
   readonly serviceCidr: string
+  /** Undefined if the agent takes no requests from outside. */
+  readonly ingress: IngressSettings | undefined
   /** Whether tasks are stopped when the agent is told to stop. */
   readonly onStop: 'stop' | 'keep'
   /** Whether `starling upgrade` may replace this agent. */
@@ -195,6 +199,7 @@ export const settingTable = {
     help: 'where services have addresses; the same on all nodes',
     fallback: usualRange.cidr,
   },
+  ...ingressSettings,
   'on-stop': { value: 'stop|keep', help: 'tasks when the agent stops', fallback: 'stop' },
   upgrades: {
     value: 'auto|off',
@@ -317,6 +322,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     logLevel: oneOf(given('log-level'), logLevels, 'info'),
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),
     serviceCidr: oneOf(given('service-cidr'), cidrs, usualRange.cidr),
+    ingress: readIngress(given),
     onStop: oneOf(given('on-stop'), ['stop', 'keep'], 'stop'),
     upgrades: oneOf(given('upgrades'), ['auto', 'off'], 'auto'),
     record: text('record'),

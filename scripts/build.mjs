@@ -11,6 +11,7 @@ import { build } from 'rolldown'
 const entries = [
   ...[
     'node/main',
+    'node/ingress/worker/process',
     'node/names/process',
     'node/names/socket-maker',
     'node/runtime/docker/connector',

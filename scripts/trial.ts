@@ -6,6 +6,7 @@ import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryImage } from './trials/image.ts'
+import { tryIngress } from './trials/ingress/trial.ts'
 import { tryInstall } from './trials/install/trial.ts'
 import { tryJoin } from './trials/join/trial.ts'
 import { tryKeys } from './trials/keys/trial.ts'
@@ -37,6 +38,7 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  ingress: () => tryIngress(Number(minutes)),
 }
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
@@ -77,8 +79,13 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
+  proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
+  MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on
+  the PATH. $ONLY selects among configs, life, acme and load by a pattern, as in "load built-in".
 `
 
-const [name = ''] = commandLine(usage, { allowPositionals: true }).positionals
+const [name = '', minutes = '30'] = commandLine(usage, { allowPositionals: true }).positionals
 if (!Object.hasOwn(trials, name)) wrongUsage(usage, `there is no trial of ${name || 'nothing'}`)
+if (!(Number(minutes) > 0)) wrongUsage(usage, `${minutes} is no number of minutes`)
 process.exitCode = (await trials[name as keyof typeof trials]()) ? 0 : 1

@@ -2,11 +2,11 @@
  * The audit log: who has asked this agent for which change, and with what result. It is one line of JSON for each
  * request, in the data directory. A full file becomes the older one, and the one before that is gone.
  */
-import { appendFileSync, renameSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate as breathe } from 'node:timers/promises'
 import { accessLimits } from '../base/limits.ts'
+import { LogFile } from '../base/log-file.ts'
 
 export interface AuditEntry {
   /** Unix time in milliseconds at which the request came. */
@@ -34,10 +34,7 @@ const linesAtOnce = 2000
 
 export class AuditLog {
   readonly #file: string
-  readonly #onError: (error: unknown) => void
-  readonly #fileBytes: number
-  #bytes: number | undefined
-  #isFailing = false
+  readonly #lines: LogFile
 
   /** `onError` is told when the disk begins to refuse entries. Requests go on without them. */
   constructor(
@@ -46,32 +43,13 @@ export class AuditLog {
     fileBytes: number = accessLimits.auditFileBytes,
   ) {
     this.#file = join(directory, 'audit.log')
-    this.#onError = onError
-    this.#fileBytes = fileBytes
+    this.#lines = new LogFile(this.#file, fileBytes, onError)
   }
 
   add(entry: AuditEntry): void {
     const names = entry.names.slice(0, namesKept).map((name) => name.slice(0, nameLength))
     const line = `${JSON.stringify({ ...entry, path: entry.path.slice(0, pathLength), names })}\n`
-    try {
-      // A write that has failed may have left half a line.
-      this.#append(this.#isFailing ? `\n${line}` : line)
-      this.#isFailing = false
-    } catch (error) {
-      if (!this.#isFailing) this.#onError(error)
-      this.#isFailing = true
-      this.#bytes = undefined
-    }
-  }
-
-  #append(line: string): void {
-    this.#bytes ??= statSync(this.#file, { throwIfNoEntry: false })?.size ?? 0
-    if (this.#bytes >= this.#fileBytes) {
-      renameSync(this.#file, `${this.#file}.1`)
-      this.#bytes = 0
-    }
-    appendFileSync(this.#file, line, { mode: 0o600 })
-    this.#bytes += Buffer.byteLength(line)
+    this.#lines.add(line)
   }
 
   /** Resolves with the last `count` entries that are wanted, the oldest first. */

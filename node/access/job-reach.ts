@@ -12,6 +12,7 @@ import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../protocol/records/job/mount.ts'
+import { certificatesOf } from '../../protocol/records/job/service.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { covers, foldersText, forbidden, requireCovered } from './caller.ts'
 
@@ -74,6 +75,7 @@ function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] 
     .filter((source) => !source.includes('/'))
   return [
     ...all('tasks', 'secret', [...secretsOf(spec), ...bundled('secret'), ...logins]),
+    ...all('services', 'secret', certificatesOf(spec)),
     ...all('tasks', 'variable', [...variablesOf(spec), ...bundled('var')]),
     ...all(spec.needs ? 'needs' : spec.after ? 'after' : 'schedule', 'job', awaitedBy(spec)),
     ...all('tasks', "engine's volume", volumes).map((each) => ({

@@ -58,6 +58,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/failures',
       'GET /v1/jobs',
       'GET /v1/nodes/:id/metrics',
+      'GET /v1/routes',
       'GET /v1/secrets',
       'GET /v1/services',
       'GET /v1/services/:name',
@@ -87,7 +88,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/allocations/:id/stats',
     ],
     spec: ['POST /v1/plan', 'POST /v1/jobs/:id/plan'],
-    cluster: ['POST /v1/what-if'],
+    cluster: ['POST /v1/what-if', 'GET /v1/routes/config'],
   },
   submit: {
     // A job can have any node get any of these files and images as well.

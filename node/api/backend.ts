@@ -64,6 +64,8 @@ export interface Backend extends TokenSources {
   api(): string
   /** The port at which other agents join this one. */
   peerPort?(): number | undefined
+  /** The URLs at which this agent's ingress listens, if it has one. */
+  readonly ingress?: string[] | undefined
   servicePath?(): { readonly servicePath: ServicePath; readonly servicePathReason?: string }
 }
 

@@ -52,6 +52,8 @@ const clusterSchema = object({
   servicePath: optional(literal('nftables', 'proxy', 'host-ports')),
   /** Why only at those. */
   servicePathReason: optional(anyText),
+  /** Where the ingress of the agent that answers listens, if it has one. */
+  ingress: optional(list(anyText, 2)),
   /** What the agent that answers waits for or cannot do, as in `/readyz`. */
   troubles: list(anyText, troublesMax),
 })
@@ -137,6 +139,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
           rejections,
           storageFailed,
           ...backend.servicePath?.(),
+          ...(backend.ingress && { ingress: backend.ingress }),
           troubles: [...backend.troubles()],
         }
       },

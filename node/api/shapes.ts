@@ -16,8 +16,8 @@ export const anyText = text({ max: 16_384 })
 export const whole = integer(0, Number.MAX_SAFE_INTEGER)
 export const signed = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
 export const memberId = text({ max: limits.memberIdLength })
-/** Two each of the runtimes and the disk, one each of strangers, secrets and the clock, and four of the network. */
-export const troublesMax = 11
+/** Two each of runtimes and disk, one each of strangers, secrets, the ingress and the clock, four of the network. */
+export const troublesMax = 12
 export const textByName = dictionary(anyText, 1024)
 export const wholeByName = dictionary(whole, 4096)
 

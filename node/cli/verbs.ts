@@ -58,6 +58,7 @@ export const verbFiles: readonly VerbFile[] = [
   },
   { verbs: ['lock'], load: async () => (await import('./artifacts/lock.ts')).addLock },
   { verbs: ['services'], load: async () => (await import('./services.ts')).addServices },
+  { verbs: ['routes'], load: async () => (await import('./explain/routes.ts')).addRoutes },
   {
     verbs: ['secrets', 'secret'],
     load: async () => (await import('./stored/secrets.ts')).addSecrets,

@@ -64,7 +64,7 @@ export function acceptTls(
     const first = await peek(socket, firstByteMs)
     silent.delete(socket)
     if (first === undefined) socket.destroy()
-    else if (first === handshakeRecord) await secure(socket)
+    else if (first[0] === handshakeRecord) await secure(socket)
     else serve(socket.resume())
   })
   return () => {
@@ -72,14 +72,14 @@ export function acceptTls(
   }
 }
 
-/** Resolves with the first byte and leaves it to be read, or with undefined if none comes in time. */
-function peek(socket: Socket, withinMs: number): Promise<number | undefined> {
+/** Resolves with the first bytes and leaves them to be read, or with undefined if none come in time. */
+export function peek(socket: Socket, withinMs: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const finish = (bytes?: Buffer) => {
       clearTimeout(timer)
       socket.pause().off('data', finish).off('end', giveUp).off('close', giveUp)
       if (bytes !== undefined) socket.unshift(bytes)
-      resolve(bytes?.[0])
+      resolve(bytes)
     }
     const giveUp = () => finish()
     const timer = setTimeout(giveUp, withinMs)

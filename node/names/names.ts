@@ -211,7 +211,7 @@ export class Names {
     const view = this.#init.view()
     if (view.memberState(view.self) === undefined) return false
     if (performance.now() > this.#knowsOthersBy) return true
-    return view.allocations().every(({ member }) => view.memberState(member) !== undefined)
+    return knowsHosts(view)
   }
 
   async #keepConnected(): Promise<void> {
@@ -298,8 +298,13 @@ export class Names {
   }
 }
 
+/** Whether the agent has met all members that run something. */
+export function knowsHosts(view: ClusterView): boolean {
+  return view.allocations().every(({ member }) => view.memberState(member) !== undefined)
+}
+
 /** Unlike the time, it does not grow while others have the processor. */
-function cpuMs(): number {
+export function cpuMs(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
 }

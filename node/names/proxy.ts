@@ -55,18 +55,20 @@ export class ServiceProxy {
     }
   }
 
-  /** The client must be paused. */
-  async accept(client: Socket): Promise<void> {
+  /** The client must be paused. `called` is what the balancer knows the service by. */
+  async accept(
+    client: Socket,
+    called = `tcp ${client.localAddress}:${client.localPort}`,
+  ): Promise<void> {
     client.on('error', () => client.destroy())
     client.setNoDelay(true)
     this.#waiting++
-    const isJoined = await this.#findInstance(client).finally(() => this.#waiting--)
+    const isJoined = await this.#findInstance(client, called).finally(() => this.#waiting--)
     if (!isJoined) client.resetAndDestroy()
   }
 
   /** Resolves with whether the client is connected to an instance now. */
-  async #findInstance(client: Socket): Promise<boolean> {
-    const called = `tcp ${client.localAddress}:${client.localPort}`
+  async #findInstance(client: Socket, called: string): Promise<boolean> {
     const caller = client.remoteAddress ?? ''
     const until = performance.now() + patienceMs
     const tried = new Set<string>()

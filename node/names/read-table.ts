@@ -20,17 +20,7 @@ type View = Pick<
 
 /** `api` is the URL at which the agent's API listens. */
 export function readTable(view: View, api: string, range: AddressRange): NameTable {
-  const nodes: { [id: string]: NamedNode } = {}
-  for (const { id, state, body } of view.nodes()) {
-    // Where an agent was told to leave its tasks running, they are there, though no agent is.
-    const isAway = body?.awayUntil != null && view.time() < body.awayUntil
-    if (body === undefined || !(isPresent(state) || isAway)) continue
-    const { name, host, labels, apiPort, serviceCidr } = body
-    const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
-    const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
-    const range = serviceCidr !== undefined && { serviceCidr }
-    nodes[id] = { ...place, ...range, ...(state === 'suspect' && { isSuspect: true }) }
-  }
+  const nodes = readNodes(view)
   const resolvers = [...view.addresses()].flatMap(([name, address]) =>
     name.endsWith('/') ? [[name.slice(0, -1), address]] : [],
   )
@@ -48,6 +38,22 @@ export function readTable(view: View, api: string, range: AddressRange): NameTab
     nodes,
     jobs: jobsOf(view, nodes, slots),
   }
+}
+
+/** Returns the nodes that are there, by id. */
+export function readNodes(view: Pick<View, 'nodes' | 'time'>): NameTable['nodes'] {
+  const nodes: { [id: string]: NamedNode } = {}
+  for (const { id, state, body } of view.nodes()) {
+    // Where an agent was told to leave its tasks running, they are there, though no agent is.
+    const isAway = body?.awayUntil != null && view.time() < body.awayUntil
+    if (body === undefined || !(isPresent(state) || isAway)) continue
+    const { name, host, labels, apiPort, serviceCidr } = body
+    const agent = parseHostPort(toHostPort(body.addresses[0] ?? '') ?? '')
+    const place = { name, host, zone: labels.zone, agent, ...(apiPort && { apiPort }) }
+    const range = serviceCidr !== undefined && { serviceCidr }
+    nodes[id] = { ...place, ...range, ...(state === 'suspect' && { isSuspect: true }) }
+  }
+  return nodes
 }
 
 /** An API that listens on all addresses also does so on this one. */
@@ -125,6 +131,6 @@ function instancesAt(
   return found
 }
 
-function toInstance({ member: node, host, port, portName, weight }: EndpointView): Instance {
+export function toInstance({ member: node, host, port, portName, weight }: EndpointView): Instance {
   return { node, host, port, portName, ...(weight !== 1 && { weight }) }
 }

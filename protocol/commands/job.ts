@@ -20,6 +20,7 @@ import { scheduleIssues } from '../placement/timetable/timetable.ts'
 import { countSchema, hasOnlyRuns, type JobBody, type JobSpec } from '../records/job/job.ts'
 import { slotsWithAddress } from '../records/job/service.ts'
 import { keysOfJob, kinds } from '../records/kinds.ts'
+import { claimsToKeep, takenRoutes } from '../routing/job-claims.ts'
 import {
   type CommandOf,
   type Facts,
@@ -87,6 +88,7 @@ function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
   const issues = [
     ...found.map(({ path, message }) => ({ path: `schedule.${path}`, message })),
     ...relationIssues(spec, (id) => specOf(facts.job(id))),
+    ...takenRoutes(spec, facts),
   ]
   if (issues.length === 0) return undefined
   return { ...refusal('invalid', 'the job is not valid'), issues }
@@ -163,11 +165,13 @@ export function writeSpec(
   const runs = inheritedHash(spec, job, facts)
   const born = job?.born ?? facts.stamp()
   const addresses = addressesToKeep(spec, () => facts.jobs())
+  const claims = claimsToKeep(spec, facts)
   const body: JobBody = {
     ...{ generation, born, spec },
     ...(runs !== undefined && { runs }),
     ...(restarted !== null && { restarted }),
     ...(addresses && { addresses }),
+    ...(claims && { claims }),
     ...(returnsTo !== undefined && { returnsTo }),
   }
   if (canonicalLength(body as unknown as Value) > limits.recordBodyBytes)

@@ -12,6 +12,7 @@ import type { JobId, MemberId, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import {
   boolean,
+  dictionary,
   natural,
   object,
   optional,
@@ -55,6 +56,8 @@ const jobFields = {
   returnsTo: optional(versionName),
   /** Those that are not the hash of their name (discovery/service-addresses.ts). */
   addresses: optional(serviceAddresses),
+  /** Up to 768 routes, of the newest version and of those that may still run (routing/claims.ts). */
+  claims: optional(dictionary(natural, 4096)),
 }
 
 export const kinds = {

@@ -17,13 +17,11 @@ export function queryPackages(selector: string): NpmPackage[] {
 }
 
 /**
- * Returns the dependencies of the agent, and those that are built into the console. `npm sbom` would miss the latter,
+ * Returns the dependencies of the agent, and those that are only built into `dist/`. `npm sbom` would miss the latter,
  * because package.json has them among the tools for development. The bundler may have left out some that are listed.
  */
 export function bundledPackages(): NpmPackage[] {
-  const sources = globSync('node/console/**/*.{ts,tsx,css}').map((path) =>
-    readFileSync(path, 'utf8'),
-  )
+  const sources = globSync('node/**/*.{ts,tsx,css}').map((path) => readFileSync(path, 'utf8'))
   const isImported = (name: string) =>
     sources.some((text) => new RegExp(`(from|import|url\\() ?['"]${name}['"/]`).test(text))
   const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))

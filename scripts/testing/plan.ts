@@ -1,7 +1,8 @@
 /** Which test files run at the same time: while real agents wait, files that only compute use the cores. */
 
 /** Files with real agents, engines or networks. What else the machine does can make them fail. */
-const real = /^test\/(e2e|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|join|network|runtime))/
+const real =
+  /^test\/(e2e|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
 /** The longest first, so that nothing long is left for the end. Whatever else there is follows by name. */
 const longest = [
   'e2e/duplicate-agents',

@@ -202,4 +202,22 @@ settings('the agent tells what it runs with, also where nobody has set anything'
   assert.equal(names.map(textOf), expected)
 })
 
+settings(
+  'there is no ingress unless it has an address, and its settings have to fit together',
+  () => {
+    assert.is(readSettings({}, {}).ingress, undefined)
+    const ingress = '127.0.0.1:8080'
+    const wrong = [
+      [{ 'ingress-acme': 'letsencrypt' }, /needs an ingress/],
+      [{ ingress, 'ingress-acme': 'http://a.test' }, /a URL with https/],
+      [{ ingress, 'ingress-ports': '8000-9000' }, /could take the port/],
+    ] as const
+    for (const [flags, complaint] of wrong)
+      assert.match(
+        complaintOf(() => readSettings(flags, {})),
+        complaint,
+      )
+  },
+)
+
 settings.run()

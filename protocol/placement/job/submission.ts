@@ -85,11 +85,16 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
     const listen = listenPortOf(tasks, each)
     return `${each.name} ${listen ?? each.port} ${listen && isUdp(tasks, each)}`
   })
-  services.forEach(({ name, port, slotNames, nodePort }, i) => {
+  services.forEach(({ name, port, slotNames, nodePort, routes }, i) => {
     if (nodePort !== undefined && (isUdp(tasks, { port }) || !listenPortOf(tasks, services[i]!)))
       complain(
         join(path, `services[${i}].nodePort`),
         'is only for a port for TCP that has `listen`',
+      )
+    if (isUdp(tasks, { port }) && routes?.some((route) => route.port === undefined))
+      complain(
+        join(path, `services[${i}].routes`),
+        'must each have a port, since the service is for UDP',
       )
     if (slotNames !== undefined && !slotAddresses)
       complain(join(path, `services[${i}].slotNames`), 'needs slotAddresses: true in the job')

@@ -76,7 +76,8 @@ export const jobSchema = refine(
       withDefault(integer(0, 100), 50),
     ),
     labels: described(
-      'Notes for you and your tools. Starling uses only those that begin with `package`.',
+      'Notes for you and your tools. Starling uses only those that begin with `package`, and its ingress those ' +
+        'of Traefik and marathon-lb.',
       withDefault(dictionary(text({ max: 256 }), 64), {}),
       { team: 'checkout' },
     ),
@@ -312,6 +313,8 @@ export interface JobBody {
   returnsTo?: string
   /** By name: the addresses that are not the hash of the name (discovery/service-addresses.ts). */
   addresses?: { [name: string]: string }
+  /** By host or port of its routes: since when its folder has asked for that (routing/claims.ts). */
+  claims?: { [place: string]: Stamp }
 }
 
 /**

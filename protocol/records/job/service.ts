@@ -1,4 +1,4 @@
-/** The names under which others find the ports of a job. */
+/** The names under which others find the ports of a job, and the routes that lead there from outside. */
 import type { JobId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import {
@@ -8,16 +8,129 @@ import {
   dictionary,
   type Infer,
   integer,
+  join,
   list,
   object,
   optional,
+  refine,
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
-import { folderOf } from './job-id.ts'
+import { folderOf, jobIdSchema } from './job-id.ts'
 import { shortName } from './name.ts'
 import type { TaskSpec } from './task.ts'
+
+const tlsSchema = refine(
+  object({
+    secret: described(
+      'The secret with the certificate, its chain and its key, all in PEM. A Secret of Kubernetes with `tls.crt` and ' +
+        '`tls.key` will do, too. Without this and `acme` the ingress shows that of its `--ingress-certificate`.',
+      optional(jobIdSchema),
+      'shop/certificate',
+    ),
+    acme: described(
+      'The ingress gets a certificate from the authority of its `--ingress-acme`, and renews it.',
+      optional(boolean()),
+      true,
+    ),
+    allowHttp: described(
+      'Requests without TLS are served as well. If it is left out, they are redirected.',
+      optional(boolean()),
+      true,
+    ),
+  }),
+  ({ secret, acme }, path, complain) => {
+    if (acme && secret !== undefined)
+      complain(join(path, 'acme'), 'cannot be used with a secret: leave one out')
+  },
+)
+
+const routeFields = object({
+  host: described(
+    'The host that requests name. `*.example.com` stands for all that have one more label. If it is left out, the ' +
+      'route is for all hosts without a route. A host belongs to the folder that has named it first.',
+    optional(
+      text({
+        min: 1,
+        max: 253,
+        pattern: /^(\*\.)?[a-z0-9]+((\.|-+)[a-z0-9]+)*$/,
+        hint: 'must be a name in lower case without a port, such as shop.example.com or *.example.com',
+      }),
+    ),
+    'shop.example.com',
+  ),
+  path: described(
+    'The route is for this path and all below it: `/api` is for `/api/cart`, and not for `/apis`. The longest one ' +
+      'that fits counts. If it is left out, it is `/`.',
+    optional(
+      text({
+        min: 1,
+        max: 256,
+        pattern: /^\/$|^(\/[\w.~@:=-]+)+\/?$/,
+        hint: 'must be a path such as /api/v1, of letters, digits and . _ ~ @ : = -',
+      }),
+    ),
+    '/api',
+  ),
+  exact: described(
+    'The route is for the path itself, and for nothing below it.',
+    optional(boolean()),
+    true,
+  ),
+  stripPath: described(
+    'The instance gets `/cart` for `/api/cart`, and `/api` in the header `X-Forwarded-Prefix`.',
+    optional(boolean()),
+    true,
+  ),
+  weight: described(
+    'The percentage of the requests that this job gets, where several jobs have the same host and path. Those ' +
+      'without a weight share the rest.',
+    optional(integer(0, 100)),
+    5,
+  ),
+  protocol: described(
+    'What the instances speak. Clients may speak either. If it is left out, it is `http1`.',
+    optional(
+      choice({ http1: 'HTTP/1.1, also with WebSockets', http2: 'HTTP/2 without TLS, as for gRPC' }),
+    ),
+    'http2',
+  ),
+  timeout: described(
+    'How long an instance may take to begin its answer. If it is left out, it is `60s`.',
+    optional(duration),
+    '5m',
+  ),
+  maxBody: described(
+    'The MiB that the body of a request may have. If it is left out, there is no limit.',
+    optional(integer(1, 1_048_576)),
+    10,
+  ),
+  tls: described('The host is served with TLS.', optional(tlsSchema), { acme: true }),
+  port: described(
+    'In place of HTTP: the ingress passes on all that comes to this port, by TCP or UDP as the port of the service ' +
+      'says. It has to be among its `--ingress-ports`, and belongs to the folder that has named it first.',
+    optional(integer(1024, 65_535)),
+    5432,
+  ),
+})
+
+export const routeSchema = refine(routeFields, (route, path, complain) => {
+  const { port, weight: _, ...ofHttp } = route
+  for (const field of port === undefined ? [] : Object.keys(ofHttp))
+    complain(join(path, field), 'is for HTTP, so leave it out of a route with a port')
+  if (route.tls?.acme && !/^[^*]{1,64}$/.test(route.host ?? ''))
+    complain(
+      join(path, 'tls.acme'),
+      'needs a host of at most 64 characters without *: name one, or give a secret',
+    )
+  const timeoutMs = durationMs(route.timeout ?? '1s')
+  if (timeoutMs === 0 || timeoutMs > 86_400_000)
+    complain(join(path, 'timeout'), 'must be from 1ms to 24h')
+})
+
+export type RouteSpec = Infer<typeof routeSchema>
 
 export const serviceSchema = object({
   name: described(
@@ -62,6 +175,11 @@ export const serviceSchema = object({
     optional(integer(1024, 65_535)),
     30_080,
   ),
+  routes: described(
+    'What the [ingress](ingress/README.md) passes on to the healthy instances of this job. An edit restarts nothing.',
+    optional(list(routeSchema, 16)),
+    [{ host: 'shop.example.com', path: '/api' }],
+  ),
   slot: described(
     'The one slot to which the service leads. If it is left out, it leads to all.',
     optional(integer(0, limits.slotsPerJob)),
@@ -84,7 +202,7 @@ export const serviceSchema = object({
     'pg',
   ),
   tags: described(
-    'Words for those who look the service up. Starling itself does not use them.',
+    'Words for those who look the service up. The ingress reads those that begin with `traefik.`.',
     withDefault(list(text({ min: 1, max: 63 }), 16), []),
     ['v2'],
   ),
@@ -101,6 +219,11 @@ export function leadsTo(
     (slot ?? instance.slot) === instance.slot &&
     (revisions?.includes(instance.revision ?? '') ?? true)
   )
+}
+
+/** Returns the secrets that the routes of the job name. */
+export function certificatesOf({ services }: Pick<JobSpec, 'services'>): string[] {
+  return services.flatMap(({ routes = [] }) => routes.flatMap(({ tls }) => tls?.secret ?? []))
 }
 
 /** So many slots of a job can have addresses of their own. */

@@ -94,9 +94,14 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
   const waiting = { ...container('shop/a'), needs: ['bank/web'] }
   const services = [{ name: 'a', port: 'http', nodePort: 4601 }]
   const atAgentsPort = { ...container('shop/a', {}, { ports: [{ name: 'http', container: 80 }] }), services }
+  const routes = [{ host: 'a.test', tls: key }]
+  const withPort = container('shop/a', {}, { ports: [{ name: 'http', container: 80 }] })
+  const routed = { ...withPort, services: [{ name: 'a', port: 'http', routes }] }
   const dispatch = { parameters: { text: '{starling.secret.bank/key}' } }
   return [
     naming("another's secret", {}, { env: { KEY: key } }),
+    ["another's certificate for a route", shop, submit, { body: routed }, 403, 'may not name the secret bank/key'],
+    ['the routes of all folders', shop, 'GET /v1/routes/config', {}, 403, ''],
     naming("another's secret in a file", {}, { files: [{ path: '/a', text: '{starling.secret.bank/key}' }] }),
     naming("another's variable in a text", {}, { env: { LIMIT: '{starling.var.bank/limit}' } }),
     naming("another's secret as an optional bundle", { envFrom: [{ ...key, optional: true }] }),

@@ -4,10 +4,11 @@ import type { EndpointView, ServiceView } from '../../../../protocol/contract/se
 import { type Fields, type KubeObject, namedBy, ownedBy, uidOf } from '../objects/object.ts'
 import { instancesIn } from '../store/instances.ts'
 import type { Scope, State } from '../store/state.ts'
+import { nativeNameOf } from '../translate/names.ts'
 import { age, listed } from './columns.ts'
 import { nodeNameOf } from './pods.ts'
 import type { Resource } from './resource.ts'
-import { nativeNameOf, servicesGone, servicesIn } from './services.ts'
+import { servicesGone, servicesIn } from './services.ts'
 
 /** One instance of a service, with the ports that it has on its node. */
 interface Target {

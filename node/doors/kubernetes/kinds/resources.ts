@@ -6,6 +6,7 @@ import { claims } from './claims.ts'
 import { daemonSets, deployments, replicationControllers, statefulSets } from './controllers.ts'
 import { endpointSlices, endpoints } from './endpoints.ts'
 import { events } from './events.ts'
+import { ingresses, toFirstIngress } from './ingresses.ts'
 import { namespaces } from './namespaces.ts'
 import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
@@ -15,14 +16,7 @@ import { rolesAndBindings } from './roles.ts'
 import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
-import {
-  autoscalers,
-  fromFirstAutoscaler,
-  ingresses,
-  storedOnly,
-  toFirstAutoscaler,
-  toFirstIngress,
-} from './stored-only.ts'
+import { autoscalers, fromFirstAutoscaler, storedOnly, toFirstAutoscaler } from './stored-only.ts'
 
 /** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */
 export const currentResources: readonly Resource[] = [
@@ -40,7 +34,16 @@ export const currentResources: readonly Resource[] = [
     serviceAccounts,
   ],
   ...[daemonSets, deployments, replicaSets, statefulSets, controllerRevisions],
-  ...[autoscalers, cronJobs, jobs, budgets, endpointSlices, ...rolesAndBindings, ...storedOnly],
+  ...[
+    autoscalers,
+    cronJobs,
+    jobs,
+    budgets,
+    endpointSlices,
+    ingresses,
+    ...rolesAndBindings,
+    ...storedOnly,
+  ],
 ]
 
 export const resources: readonly Resource[] = [

@@ -19,7 +19,7 @@ import { selectedTag } from '../store/marks.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { sentenceOf } from '../store/submit.ts'
 import { type Workload, workloadsIn } from '../store/workloads.ts'
-import { folderOf } from '../translate/names.ts'
+import { folderOf, nativeNameOf } from '../translate/names.ts'
 import { checkService, freeNodePort } from '../translate/services.ts'
 import { age, labelsText, listed } from './columns.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
@@ -126,10 +126,6 @@ export function servicesGone(state: State, since: Stamp): Named[] {
 
 function portText({ port, nodePort, protocol }: Fields): string {
   return `${port}${nodePort ? `:${nodePort}` : ''}/${protocol}`
-}
-
-export function nativeNameOf({ namespace, name }: Named): string {
-  return [folderOf(namespace), name].filter(Boolean).join('/')
 }
 
 /** A Service that selects nothing yet is told the address that it will get, unless another name takes it first. */

@@ -1,14 +1,14 @@
 /** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
-import { age, listed } from './columns.ts'
+import { age } from './columns.ts'
 import { type Resource, storedKind, withStatus } from './resource.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
 const noLock =
   'it is no safe lock: agents that cannot reach each other may each give it to a holder'
-const noRoutes = 'it does nothing yet: no request is routed by it'
+const noClasses = 'it does nothing: the name of its class alone says whether an Ingress is served'
 const networking = 'networking.k8s.io/v1'
 
 function kept(
@@ -20,17 +20,6 @@ function kept(
   const plural = kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')
   return { ...storedKind(apiVersion, kind, `${plural}s`, warning), columns: [age], ...more }
 }
-
-export const ingresses = kept(networking, 'Ingress', noRoutes, {
-  shortNames: ['ing'],
-  columns: [
-    ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],
-    ['Hosts', ({ spec }) => spec?.rules?.map(({ host = '*' }: Fields) => host).join(',') ?? '*'],
-    ['Address', () => ''],
-    ['Ports', ({ spec }) => listed(spec?.tls ? [80, 443] : [80])],
-    age,
-  ],
-})
 
 const noPolicies =
   'Starling cannot restrict which tasks reach each other. Leave the policy out if they may, or use the firewalls of ' +
@@ -44,8 +33,7 @@ const networkPolicies: Resource = {
 }
 
 export const storedOnly: readonly Resource[] = [
-  ingresses,
-  kept(networking, 'IngressClass', noRoutes, { isGlobal: true }),
+  kept(networking, 'IngressClass', noClasses, { isGlobal: true }),
   networkPolicies,
   kept('v1', 'PersistentVolume', onlyPaths, { isGlobal: true, shortNames: ['pv'] }),
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
@@ -80,19 +68,6 @@ export const autoscalers: Resource = {
     scalers
       .list(state, scope)
       .map((held) => withStatus(held, { currentReplicas: 0, desiredReplicas: 0 })),
-}
-
-/** `extensions/v1beta1` has other names for a backend and its parts. */
-export function toFirstIngress({ spec = {}, ...rest }: KubeObject): KubeObject {
-  const backendOf = ({ service, ...other }: Fields) =>
-    service
-      ? { serviceName: service.name, servicePort: service.port?.name ?? service.port?.number }
-      : other
-  const { defaultBackend, ...others } = spec
-  const renamed = JSON.stringify({ ...others, backend: defaultBackend }, (key, value) =>
-    key === 'backend' && value ? backendOf(value) : value,
-  )
-  return { ...rest, spec: JSON.parse(renamed) }
 }
 
 const isOfCpu = ({ resource }: Fields) =>

@@ -34,6 +34,8 @@ export interface Content {
   readonly jobs?: readonly string[]
   /** The volumes of a claim that waits for its deletion. */
   readonly volumes?: readonly string[]
+  /** By host: since when the namespace of an Ingress has asked for it. */
+  readonly claims?: { readonly [host: string]: Stamp }
   /** Somebody has deleted a pod or a run whose records stay for a while. */
   readonly isHidden?: boolean
 }

@@ -2,6 +2,7 @@
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { instanceOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import type { Named } from '../objects/object.ts'
 import { isObject, type Json } from '../schema/json.ts'
 
 export const workloadKinds: readonly string[] = [
@@ -12,6 +13,11 @@ export const workloadKinds: readonly string[] = [
 /** The namespace `default` is no folder at all, and `a--b` is the folder `a/b`. */
 export function folderOf(namespace: string): string {
   return namespace === 'default' ? '' : namespace.replaceAll('--', '/')
+}
+
+/** Returns the name of an object with its folder, as a service has it. */
+export function nativeNameOf({ namespace, name }: Named): string {
+  return [folderOf(namespace), name].filter(Boolean).join('/')
 }
 
 /** Returns the id of a workload's job, or the name of the variable or secret that another object becomes. */

@@ -1,0 +1,149 @@
+/** The routes that an Ingress asks for. */
+import { remembered } from '../../../../../protocol/base/remembered.ts'
+import type { RouteSpec } from '../../../../../protocol/records/job/service.ts'
+import { wildcardOver } from '../../../../../protocol/routing/claims.ts'
+import { checkedRoute } from '../../../../../protocol/routing/wish.ts'
+import type { Fields, KubeObject } from '../../objects/object.ts'
+import type { Remark } from '../fields.ts'
+import { jobIdOf } from '../names.ts'
+import { type Manner, readAnnotations } from './annotations.ts'
+
+export interface IngressRoute {
+  readonly field: string
+  readonly route: RouteSpec
+  /** The name of a Service in the same namespace, and the number or the name of its port. */
+  readonly service: string
+  readonly port: number | string
+}
+
+export interface ReadIngress {
+  readonly routes: readonly IngressRoute[]
+  /** The object may not be written. */
+  readonly refusals: readonly Remark[]
+  /** These parts give no route. */
+  readonly leftOut: readonly Remark[]
+  readonly ignored: readonly Remark[]
+}
+
+interface Path extends Fields {
+  readonly field: string
+  readonly host: string | undefined
+}
+
+/** Charts name the usual controllers. A class with another name may be one that only insiders reach. */
+export const servedClasses = ['starling', 'nginx', 'traefik', 'haproxy']
+/** Each is compared with the requests for its host, one after the other. */
+const pathsMax = 512
+/** With these endings of a path, and these targets, ingress-nginx strips the path. */
+const stripping = new Map([
+  ['(/|$)(.*)', '/$2'],
+  ['/(.*)', '/$1'],
+  ['/?(.*)', '/$1'],
+])
+
+export const readIngress = remembered((object: KubeObject): ReadIngress => {
+  const { metadata, spec = {} } = object
+  const nothing = { routes: [], refusals: [], leftOut: [], ignored: [] }
+  const kind =
+    spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? 'starling'
+  const otherClass = `is ${kind}, so no request is routed: leave it out, or name one of ${servedClasses.join(', ')}`
+  if (!servedClasses.includes(kind))
+    return { ...nothing, leftOut: [{ path: 'spec.ingressClassName', message: otherClass }] }
+  const manner = readAnnotations(metadata.annotations ?? {})
+  const paths = pathsOf(spec)
+  const tooMany = {
+    path: 'spec.rules',
+    message: `must have at most ${pathsMax} paths: split the Ingress`,
+  }
+  const refusals = [...manner.refusals, ...(paths.length > pathsMax ? [tooMany] : [])]
+  if (refusals.length + manner.obstacles.length > 0)
+    return { ...nothing, refusals, leftOut: manner.obstacles }
+  const read = paths.map((path) => readPath(path, object, manner))
+  const routes = read.filter((each) => 'route' in each)
+  return {
+    routes,
+    refusals,
+    leftOut: read.filter((each) => 'message' in each),
+    ignored: manner.ignored,
+  }
+})
+
+/** The default backend gets what no path of the object's own hosts takes. Without rules it is for all other hosts. */
+function pathsOf({ rules = [], defaultBackend }: Fields): Path[] {
+  const paths: Path[] = rules.flatMap(({ host, http }: Fields, i: number) =>
+    (http?.paths ?? []).map((path: Fields, k: number) => ({
+      ...path,
+      host: host || undefined,
+      field: `spec.rules[${i}].http.paths[${k}]`,
+    })),
+  )
+  if (defaultBackend === undefined) return paths
+  const hosts = new Set<string | undefined>(
+    rules.length === 0 ? [undefined] : rules.map(({ host }: Fields) => host || undefined),
+  )
+  for (const { host, path, pathType } of paths)
+    if ((path || '/') === '/' && pathType !== 'Exact') hosts.delete(host)
+  return [
+    ...paths,
+    ...[...hosts].map((host) => ({ host, backend: defaultBackend, field: 'spec.defaultBackend' })),
+  ]
+}
+
+function readPath(
+  { field, host, path, pathType, backend }: Path,
+  object: KubeObject,
+  manner: Manner,
+): IngressRoute | Remark {
+  const leftOut = (why: string) => ({ path: field, message: `gives no route, because ${why}` })
+  const { name, port } = backend?.service ?? {}
+  if (!name || !(port?.number || port?.name))
+    return leftOut('its backend is no port of a Service: name one')
+  const place = rewritten(path || '/', manner.rewriteTarget)
+  if (place === undefined)
+    return leftOut(
+      'the ingress can only strip a path: write /PATH(/|$)(.*) with the rewrite-target /$2',
+    )
+  const exact = pathType === 'Exact' || undefined
+  const route = checkedRoute({
+    ...manner.route,
+    host,
+    ...place,
+    exact,
+    tls: tlsOf(object, host, manner),
+  })
+  return typeof route === 'string'
+    ? leftOut(route)
+    : { field, route, service: name, port: port.number || port.name }
+}
+
+function rewritten(
+  path: string,
+  target: string | undefined,
+): Pick<RouteSpec, 'path' | 'stripPath'> | undefined {
+  if (target === undefined) return { path: path.replace(/\/\.?\*$/, '/') }
+  // Early versions of ingress-nginx stripped the path for this target, and many examples still have it.
+  if (target === '/') return { path, stripPath: true }
+  const [ending] = [...stripping].find(([each, its]) => path.endsWith(each) && its === target) ?? []
+  return ending === undefined
+    ? undefined
+    : { path: path.slice(0, -ending.length) || '/', stripPath: true }
+}
+
+function tlsOf(
+  { metadata, spec }: KubeObject,
+  host: string | undefined,
+  { allowHttp, isAcme }: Manner,
+) {
+  const covers = ({ hosts = [] }: Fields) =>
+    hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOver(host ?? ''))
+  const tls = spec.tls?.find(covers)
+  if (tls === undefined) return undefined
+  const common = { allowHttp: allowHttp || undefined }
+  if (isAcme && host !== undefined && !host.startsWith('*')) return { ...common, acme: true }
+  return {
+    ...common,
+    secret: tls.secretName
+      ? jobIdOf('Secret', metadata.namespace ?? 'default', tls.secretName)
+      : undefined,
+  }
+}

@@ -1,0 +1,34 @@
+/** Puts an ingress beside the API, if the agent is to have one. Other agents do not load its code. */
+import type { Api } from '../api/server.ts'
+import type { Settings } from '../settings.ts'
+import type { Ingress, IngressInit } from './ingress.ts'
+
+export class IngressMount {
+  #ingress: Ingress | undefined
+
+  /** What keeps the ingress from its work, for a person. */
+  troubles(): readonly string[] {
+    return this.#ingress?.troubles() ?? []
+  }
+
+  /** Returns the same API. The ingress opens before it and closes with it. */
+  beside(
+    api: Api,
+    { ingress: settings, onStop }: Settings,
+    around: Pick<IngressInit, 'backend' | 'logger' | 'begun'>,
+  ): Api {
+    if (settings === undefined) return api
+    return {
+      ...api,
+      listen: async (host, port) => {
+        const { Ingress } = await import('./ingress.ts')
+        this.#ingress = new Ingress({ ...around, settings, keepsTasks: onStop === 'keep' })
+        await this.#ingress.open()
+        return api.listen(host, port)
+      },
+      close: async () => {
+        await Promise.all([this.#ingress?.close(), api.close()])
+      },
+    }
+  }
+}

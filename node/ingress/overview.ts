@@ -1,0 +1,89 @@
+/** The routes as people and other proxies get them. It is loaded with the first request. */
+import { takenText } from '../../protocol/routing/claims.ts'
+import type { Backend } from '../api/backend.ts'
+import { Documents } from '../doors/kubernetes/store/documents.ts'
+import { compareKeys, type SortKey } from '../http/page.ts'
+import { failureOf } from './certificates/orders.ts'
+import { StoredCertificates } from './certificates/stored.ts'
+import { configs, type ProxyName } from './configs/configs.ts'
+import type { Place } from './configs/parts.ts'
+import type { ShownRoute } from './routes.ts'
+import { type Built, buildTable } from './table/build.ts'
+import { isOffer, type Offer, type Refused } from './table/offer.ts'
+import { readOffers, readRoutingTable } from './table/read.ts'
+import type { SecureHost } from './table/table.ts'
+
+type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
+
+export class Overview {
+  readonly #backend: Backend
+  readonly #documents: Documents
+
+  constructor(backend: Backend) {
+    this.#backend = backend
+    this.#documents = new Documents(backend.sealer)
+  }
+
+  /** They are in the order of their keys. */
+  routes(): { key: SortKey; shown: ShownRoute }[] {
+    const view = this.#backend.view()
+    const offers = readOffers(view, this.#documents.read(view))
+    const built = buildTable(offers.filter(isOffer))
+    const stored = new StoredCertificates(this.#backend)
+    const secure = new Map(
+      built.secureHosts.map((each) => [each.host, this.#certified(each, stored)]),
+    )
+    return offers
+      .map((offer, i) => ({ key: [offer.name, offer.kind, i], shown: show(offer, built, secure) }))
+      .sort((a, b) => compareKeys(a.key, b.key))
+  }
+
+  config(proxy: ProxyName, place: Place): string {
+    const view = this.#backend.view()
+    return configs[proxy](readRoutingTable(view, this.#documents.read(view)), place)
+  }
+
+  #certified(secure: SecureHost, stored: StoredCertificates): Certified {
+    const { host, secret, isAcme } = secure
+    const view = this.#backend.view()
+    const found = stored.of(secure)
+    const isOrdered = isAcme && secret === undefined
+    const failure = isOrdered ? failureOf(view, host) : undefined
+    const failed = failure
+      ? [
+          `the last order has failed, and the next is at ${new Date(failure.dueAt).toISOString()}: ${failure.reason}`,
+        ]
+      : []
+    const lack = isOrdered
+      ? 'it has no certificate yet: an agent with --ingress-acme orders one'
+      : found
+    if (typeof found !== 'object')
+      return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
+    const certifiedUntil = Math.max(0, found.leaf.validToDate.getTime())
+    const isFor = host === '*' || found.leaf.checkHost(host.replace('*', 'any')) !== undefined
+    const problems = [
+      ...failed,
+      ...(certifiedUntil < view.time()
+        ? ['its certificate has expired: put a new one into the secret']
+        : []),
+      ...(isFor ? [] : ['its certificate is for other hosts: put another one into the secret']),
+    ]
+    return { certifiedUntil, problems }
+  }
+}
+
+function show(
+  offer: Offer | Refused,
+  { shares }: Built,
+  secure: ReadonlyMap<string, Certified>,
+): ShownRoute {
+  const { kind, name, field } = offer
+  if (!isOffer(offer)) return { kind, name, field, healthy: 0, share: 0, problems: [offer.problem] }
+  const { route, place, service, endpoints } = offer
+  const healthy = endpoints.filter((each) => each.healthy).length
+  const shown = { kind, name, field, route, place, service, healthy, share: shares.get(offer) ?? 0 }
+  if (!shares.has(offer)) return { ...shown, problems: [takenText(place)] }
+  const { problems = [], ...certified } = (route.tls && secure.get(place)) ?? {}
+  const lack = healthy === 0 ? [`the service ${service} has no healthy instance at this port`] : []
+  return { ...shown, ...certified, problems: [...lack, ...problems] }
+}

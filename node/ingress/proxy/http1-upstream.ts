@@ -1,0 +1,118 @@
+/** The connections to an instance that speaks HTTP/1.1. */
+import { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { type Dispatcher, Pool } from 'undici'
+import { dial } from '../../names/dial.ts'
+import type { Instance } from '../../names/table.ts'
+import { ingressLimits } from '../table/limits.ts'
+import type { Headers } from './exchange.ts'
+import type { AnswerListener, Outgoing, Upstream } from './upstream.ts'
+
+/**
+ * A request is lost if the instance closes an idle connection at the same moment. Some servers do that after 2 s, and
+ * do not say so.
+ */
+const keepAliveMs = 1000
+const unreachable = new Error('the instance takes no connection')
+const cancelled = new Error('the request is cancelled')
+
+export class Http1Upstream implements Upstream {
+  readonly #pool: Pool
+
+  constructor(instance: Instance) {
+    this.#pool = new Pool('http://instance', {
+      connect: (_, done) =>
+        void dial(instance).then((socket) =>
+          socket ? done(null, socket) : done(unreachable, null),
+        ),
+      keepAliveTimeout: keepAliveMs,
+      maxHeaderSize: ingressLimits.headerBytes,
+      // The proxy has its own clock for these.
+      ...{ headersTimeout: 0, bodyTimeout: 0 },
+    })
+  }
+
+  send(
+    { method, url, authority, headers, body, isWebSocket }: Outgoing,
+    listener: AnswerListener,
+  ): () => void {
+    const handler = new Handler(listener)
+    headers.host = authority
+    const upgrade = isWebSocket ? 'websocket' : null
+    this.#pool.dispatch(
+      { method, path: url, headers, body: body?.open() ?? null, upgrade },
+      handler,
+    )
+    return () => handler.cancel()
+  }
+
+  close(): void {
+    this.#pool.close().catch(() => undefined)
+  }
+}
+
+/** undici reads a file at its first connection, which a process that has given up root may not be able to do. */
+export async function loadParser(): Promise<void> {
+  const pool = new Pool('http://nobody', {
+    connect: (_, done) => setImmediate(done, null, new Socket()),
+  })
+  pool.request({ method: 'GET', path: '/' }).catch(() => undefined)
+  await new Promise((resolve) => pool.once('connect', resolve))
+  await pool.destroy()
+}
+
+type Controller = Dispatcher.DispatchController
+
+class Handler implements Dispatcher.DispatchHandler {
+  #listener: AnswerListener | undefined
+  #controller: Controller | undefined
+  #status = 0
+  readonly #resume = () => this.#controller?.resume()
+
+  constructor(listener: AnswerListener) {
+    this.#listener = listener
+  }
+
+  cancel(): void {
+    if (this.#finish() !== undefined) this.#controller?.abort(cancelled)
+  }
+
+  onRequestStart(controller: Controller): void {
+    this.#controller = controller
+    if (this.#listener === undefined) controller.abort(cancelled)
+  }
+
+  onResponseStart(_: Controller, status: number, headers: Headers): void {
+    this.#status = status
+    if (status >= 200) this.#listener?.onHead(status, headers, false)
+  }
+
+  onResponseData(controller: Controller, chunk: Buffer): void {
+    if (this.#listener?.onData(chunk, this.#resume) === false) controller.pause()
+  }
+
+  onResponseEnd(_: Controller, trailers: Headers): void {
+    this.#finish()?.onEnd(Object.keys(trailers).length > 0 ? trailers : undefined)
+  }
+
+  onRequestUpgrade(_: Controller, __: number, headers: Headers, socket: Duplex): void {
+    const listener = this.#finish()
+    if (listener === undefined) socket.destroy()
+    else listener.onUpgrade(headers, socket)
+  }
+
+  onResponseError(_: Controller, error: Error): void {
+    // Such an answer may tell the length of the body that it does not have, which undici takes for an error.
+    if (this.#status === 304 || this.#status === 204) return void this.#finish()?.onEnd(undefined)
+    const unsent = error === unreachable ? 'unreachable' : 'refused'
+    queueMicrotask(() =>
+      this.#finish()?.onFailure(this.#controller === undefined ? unsent : 'broken'),
+    )
+  }
+
+  #finish(): AnswerListener | undefined {
+    const listener = this.#listener
+    this.#listener = undefined
+    return listener
+  }
+}

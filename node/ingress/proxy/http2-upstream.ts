@@ -1,0 +1,117 @@
+/** The connection to an instance that speaks HTTP/2 without TLS, as servers of gRPC do. */
+import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
+import { dial } from '../../names/dial.ts'
+import type { Instance } from '../../names/table.ts'
+import { ingressLimits } from '../table/limits.ts'
+import type { Headers } from './exchange.ts'
+import type { AnswerListener, Failure, Outgoing, Upstream } from './upstream.ts'
+
+const { connect, constants } = process.getBuiltinModule('node:http2')
+/** MiB of answers that wait for their clients. The usual 10 are reached by 160 slow ones, and then all are refused. */
+const sessionMib = 512
+
+export class Http2Upstream implements Upstream {
+  readonly #instance: Instance
+  #session: Promise<ClientHttp2Session | undefined> | undefined
+
+  constructor(instance: Instance) {
+    this.#instance = instance
+  }
+
+  send(request: Outgoing, listener: AnswerListener): () => void {
+    const over = new AbortController()
+    const fail = (failure: Failure) => {
+      if (over.signal.aborted) return
+      over.abort()
+      listener.onFailure(failure)
+    }
+    this.#session ??= this.#connect()
+    this.#session
+      .then((session) => {
+        if (session === undefined) fail('unreachable')
+        else if (!over.signal.aborted)
+          follow(begin(session, request, over.signal), listener, over.signal, fail)
+      })
+      .catch(() => fail('refused'))
+    return () => over.abort()
+  }
+
+  close(): void {
+    void this.#session?.then((session) => session?.close())
+    this.#session = undefined
+  }
+
+  async #connect(): Promise<ClientHttp2Session | undefined> {
+    const socket = await dial(this.#instance)
+    const own = this.#session
+    const forget = () => {
+      if (this.#session === own) this.#session = undefined
+    }
+    if (socket === undefined) return void forget()
+    socket.allowHalfOpen = false
+    const options = {
+      createConnection: () => socket.resume(),
+      maxSessionMemory: sessionMib,
+      settings: { enablePush: false },
+    }
+    const session = connect('http://instance', options)
+    session.on('goaway', forget).on('close', forget).on('error', forget)
+    session.setTimeout(ingressLimits.keepAliveMs, () => {
+      forget()
+      session.close()
+    })
+    return session
+  }
+}
+
+function begin(
+  session: ClientHttp2Session,
+  request: Outgoing,
+  signal: AbortSignal,
+): ClientHttp2Stream {
+  const { method, url, authority, headers, body } = request
+  const head = {
+    ...headers,
+    te: 'trailers',
+    ':method': method,
+    ':path': url,
+    ':authority': authority,
+  }
+  const stream = session.request(head, { endStream: body === undefined, signal })
+  body?.open().pipe(stream)
+  return stream
+}
+
+function follow(
+  stream: ClientHttp2Stream,
+  listener: AnswerListener,
+  over: AbortSignal,
+  fail: (failure: Failure) => void,
+): void {
+  let trailers: Headers | undefined
+  let state: 'asked' | 'answering' | 'answered' = 'asked'
+  const resume = () => stream.resume()
+  stream.on('response', (headers, flags) => {
+    state = flags & constants.NGHTTP2_FLAG_END_STREAM ? 'answered' : 'answering'
+    if (!over.aborted)
+      listener.onHead(headers[':status']!, headers as Headers, state === 'answered')
+  })
+  stream.on(
+    'data',
+    (chunk: Buffer) => over.aborted || listener.onData(chunk, resume) || stream.pause(),
+  )
+  stream.on('trailers', (headers: Headers) => {
+    trailers = headers
+  })
+  stream.on('end', () => {
+    // A stream that was reset seems to end in order, too.
+    if (over.aborted || state !== 'answering' || (stream.rstCode && trailers === undefined)) return
+    state = 'answered'
+    listener.onEnd(trailers)
+  })
+  stream.on('error', () => undefined)
+  stream.on('close', () => {
+    const isRefused = state === 'asked' && stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
+    if (state !== 'answered') fail(isRefused ? 'refused' : 'broken')
+  })
+}

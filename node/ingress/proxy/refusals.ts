@@ -1,0 +1,42 @@
+/** The answers that the proxy gives by itself. They name no job and no node, since strangers read them. */
+import type { Exchange, Headers } from './exchange.ts'
+
+const refusals = {
+  malformed: [400, 'The request has no proper host, or its path has a part that is . or ..'],
+  'no-route': [404, 'There is no route for this host and path.'],
+  'too-large': [413, 'The body of the request is larger than its route allows.'],
+  broken: [502, 'The service has not given a whole answer.'],
+  unreachable: [502, 'No instance of the service takes a connection.'],
+  'no-instance': [503, 'The service has no healthy instance.'],
+  busy: [503, 'Too many requests are under way. Try again later.'],
+  timeout: [504, 'The service has not answered in time.'],
+} as const
+
+export type Refusal = keyof typeof refusals
+
+/** Returns the status. */
+export function refuse(exchange: Exchange, refusal: Refusal): number {
+  const [status, text] = refusals[refusal]
+  return answer(exchange, status, `${text}\n`)
+}
+
+/** The text is ASCII. Returns the status. */
+export function answer(
+  exchange: Exchange,
+  status: number,
+  text: string,
+  headers: Headers = {},
+): number {
+  try {
+    exchange.respond(
+      status,
+      { ...headers, 'content-type': 'text/plain', 'content-length': `${text.length}` },
+      false,
+    )
+    exchange.write(text, () => undefined)
+    exchange.end()
+  } catch {
+    exchange.abort()
+  }
+  return status
+}

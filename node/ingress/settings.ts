@@ -1,0 +1,121 @@
+/** The settings of an agent's ingress. */
+import { idProblem } from '../../protocol/records/job/job-id.ts'
+import { AgentError } from '../base/errors.ts'
+import type { HostPort } from '../network/wire/address.ts'
+
+export const ingressSettings = {
+  ingress: {
+    value: 'HOST:PORT',
+    help: 'address at which the ingress takes HTTP, such as 0.0.0.0:80',
+    fallback: 'none',
+  },
+  'ingress-tls': {
+    value: 'HOST:PORT',
+    help: 'address at which the ingress takes HTTPS',
+    fallback: 'none',
+  },
+  'ingress-ports': {
+    value: 'FIRST-LAST',
+    help: 'ports that routes for TCP and UDP may open',
+    fallback: 'none',
+  },
+  'ingress-certificate': {
+    value: 'SECRET',
+    help: 'certificate for the hosts that have none of their own',
+    fallback: 'none',
+  },
+  'ingress-acme': {
+    value: 'letsencrypt|URL',
+    help: 'authority to ask for certificates; you agree to its terms',
+    fallback: 'none',
+  },
+  'ingress-proxy': {
+    value: 'built-in|haproxy',
+    help: 'what serves HTTP; HAProxy has to be installed',
+    fallback: 'built-in',
+  },
+  'ingress-processes': {
+    value: 'COUNT',
+    help: 'processes of the built-in proxy',
+    fallback: 'one for each core, at most 8',
+  },
+  'ingress-log': {
+    value: 'on|off',
+    help: 'whether requests are noted in ingress.log',
+    fallback: 'on',
+  },
+}
+
+export type IngressSettingName = keyof typeof ingressSettings
+
+export interface IngressSettings {
+  readonly http: HostPort | undefined
+  readonly https: HostPort | undefined
+  readonly ports: readonly [number, number] | undefined
+  /** The name of a secret. */
+  readonly certificate: string | undefined
+  /** The URL of the authority's directory. */
+  readonly acme: string | undefined
+  readonly proxy: 'built-in' | 'haproxy'
+  readonly processes: number | undefined
+  readonly logs: boolean
+  /** The settings as they were given. */
+  readonly texts: { readonly [name: string]: string | undefined }
+}
+
+export function isOfIngress(name: string): name is IngressSettingName {
+  return Object.hasOwn(ingressSettings, name)
+}
+
+export function authorityOf(text: string | undefined): string | undefined {
+  return text === 'letsencrypt' ? 'https://acme-v02.api.letsencrypt.org/directory' : text
+}
+
+/** Returns undefined if the agent is to have no ingress. Throws an AgentError if the settings do not fit together. */
+export function checkIngress(settings: IngressSettings): IngressSettings | undefined {
+  const { http, https, ports, certificate, acme, processes, texts } = settings
+  const [given] = Object.keys(texts).filter((name) => texts[name] !== undefined)
+  if (given === undefined) return undefined
+  const problems: [unknown, string | undefined][] = [
+    [
+      !http && !https,
+      `--${given} needs an ingress: give it an address with --ingress or --ingress-tls`,
+    ],
+    [
+      http?.port === 0 || https?.port === 0,
+      '--ingress and --ingress-tls need a port that is not 0',
+    ],
+    [ports && ports[0] < 1024, '--ingress-ports: the first port has to be 1024 or higher'],
+    [
+      certificate && idProblem(certificate),
+      `--ingress-certificate: ${idProblem(certificate ?? '', 'secret')}`,
+    ],
+    [
+      acme && !(acme.startsWith('https://') && URL.canParse(acme)),
+      '--ingress-acme: letsencrypt or a URL with https is expected',
+    ],
+    [
+      acme && !http,
+      '--ingress-acme needs --ingress, since the authority asks for its proof at port 80',
+    ],
+    [
+      ports && [http, https].some((each) => each && ports[0] <= each.port && each.port <= ports[1]),
+      '--ingress-ports: a route could take the port of --ingress or --ingress-tls, so leave that out',
+    ],
+    [processes === 0, '--ingress-processes: at least 1 is expected'],
+  ]
+  const [, problem] = problems.find(([isSo]) => isSo) ?? []
+  if (problem !== undefined) throw new AgentError('setting-invalid', problem)
+  return settings
+}
+
+/** Returns the URLs at which the ingress listens, or undefined if there is none. */
+export function addressesOf(settings: IngressSettings | undefined): string[] | undefined {
+  const { ingress, 'ingress-tls': secure } = settings?.texts ?? {}
+  return (
+    settings && [
+      ...(ingress ? [`http://${ingress}`] : []),
+      ...(secure ? [`https://${secure}`] : []),
+    ]
+  )
+}

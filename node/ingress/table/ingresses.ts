@@ -1,0 +1,73 @@
+/** The routes of the stored Ingress objects of Kubernetes. A backend is a Service, whichever jobs offer that. */
+import type { EndpointView, ServiceView } from '../../../protocol/contract/service.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { placeOf, stampIn } from '../../../protocol/routing/claims.ts'
+import { type Fields, namedBy } from '../../doors/kubernetes/objects/object.ts'
+import { documentOf, type Stored } from '../../doors/kubernetes/store/documents.ts'
+import { readIngress } from '../../doors/kubernetes/translate/ingress/ingress.ts'
+import { nativeNameOf } from '../../doors/kubernetes/translate/names.ts'
+import { isOffer, type Offer, type Refused } from './offer.ts'
+
+type Documents = ReadonlyMap<string, Stored>
+type Services = ReadonlyMap<string, ServiceView>
+
+const guarded =
+  'another Ingress restricts access to this host in a way that the ingress cannot: change or delete that one'
+
+export function offersOfIngresses(documents: Documents, services: Services): (Offer | Refused)[] {
+  const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
+  // An earlier release has stored what is refused now. Its paths must not be served by the other objects of its host.
+  const closed = new Set(stored.flatMap(closedBy))
+  return stored
+    .flatMap((each) => offersOf(each, documents, services))
+    .map((each) => {
+      const { kind, name, field } = each
+      const isClosed = isOffer(each) && closed.has(`${folderOf(name)} ${each.place}`)
+      return isClosed ? { kind, name, field, problem: guarded } : each
+    })
+}
+
+function closedBy(stored: Stored): string[] {
+  const { object } = stored.content()
+  if (readIngress(object).refusals.length === 0) return []
+  const folder = folderOf(nativeNameOf(namedBy(object)))
+  return (object.spec?.rules ?? [{}]).map(({ host }: Fields) => `${folder} ${host || '*'}`)
+}
+
+function offersOf(stored: Stored, documents: Documents, services: Services): (Offer | Refused)[] {
+  const { object, claims } = stored.content()
+  const { namespace } = namedBy(object)
+  const origin = { kind: 'ingress', name: nativeNameOf(namedBy(object)) } as const
+  const { routes, refusals, leftOut } = readIngress(object)
+  const refused = [...refusals, ...leftOut].map(({ path, message }) => ({
+    ...origin,
+    field: path,
+    problem: message,
+  }))
+  const offers = routes.map(({ field, route, service: name, port }) => {
+    const service = nativeNameOf({ namespace, name })
+    const { endpoints = [], isSticky = false } = services.get(service) ?? {}
+    const written = documents.get(documentOf('services', { namespace, name }))?.content().object
+    const place = placeOf(route)
+    return {
+      ...{ ...origin, field, route, place, service, isSticky },
+      since: stampIn(claims, place) ?? stored.stamp,
+      endpoints: endpoints.filter((each) => !each.isUdp && isAt(each, port, written?.spec)),
+    }
+  })
+  return [...offers, ...refused]
+}
+
+/** `spec` is that of the Service. A native job has none, and gives the names of the ports itself. */
+function isAt(
+  { listen, portName }: EndpointView,
+  port: number | string,
+  spec: Fields | undefined,
+): boolean {
+  if (spec === undefined) return port === listen || port === portName
+  const found = spec.ports?.find((each: Fields) => port === each.name || port === each.port)
+  if (found === undefined) return false
+  if (spec.clusterIP !== 'None') return listen === found.port
+  // A headless Service has the ports of its pods.
+  return [listen, portName].includes(found.targetPort || found.port)
+}

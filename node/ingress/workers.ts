@@ -1,0 +1,234 @@
+/** Starts the processes of the ingress, starts them again if they end, and lets them take over from earlier ones. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
+import { integer, list } from '../../protocol/base/schema.ts'
+import { AgentError } from '../base/errors.ts'
+import { LogFile } from '../base/log-file.ts'
+import type { Logger } from '../base/logger.ts'
+import { readNote, writeNote } from '../base/note-file.ts'
+import { within } from '../base/within.ts'
+import type { HostPort } from '../network/wire/address.ts'
+import { withoutOurFiles } from '../runtime/clean-start.ts'
+import { defaultPath, requireProgram } from '../runtime/command.ts'
+import type { IngressSettings } from './settings.ts'
+import {
+  type FromWorker,
+  stopMs,
+  succession,
+  type ToWorker,
+  type WorkerOptions,
+} from './worker/messages.ts'
+
+interface WorkersInit {
+  readonly settings: IngressSettings
+  readonly data: string
+  readonly logger: Logger
+}
+
+const program = fileURLToPath(new URL('./worker/process.ts', import.meta.url))
+/** Each takes some 70 MiB. */
+const usualCountMax = 8
+const restartMs = 1000
+/** If it has never listened, something has to change on the machine first. */
+const retryMs = 10_000
+/** With the file before it, that is about 700,000 requests. */
+const logFileBytes = 64 * 2 ** 20
+const pidsSchema = list(integer(1, 2 ** 22), 1024)
+
+export class Workers {
+  readonly #init: WorkersInit
+  readonly #log: LogFile
+  readonly #note: string
+  readonly #children = new Set<ChildProcess>()
+  /** By the number of the process. It is missing until that listens or fails. */
+  readonly #troubles = new Map<number, readonly string[]>()
+  #predecessors: readonly number[] = []
+  #told: Required<ToWorker> | undefined
+  #isClosed = false
+
+  constructor(init: WorkersInit) {
+    this.#init = init
+    this.#note = join(init.data, 'ingress.json')
+    const onError = (err: unknown) =>
+      init.logger.warn({ err }, 'ingress.log cannot be written, so requests are not noted')
+    this.#log = new LogFile(join(init.data, 'ingress.log'), logFileBytes, onError)
+  }
+
+  /** Whether processes of an earlier agent still serve. */
+  get hasPredecessors(): boolean {
+    return this.#predecessors.length > 0
+  }
+
+  /** The processes share their ports with whoever else does that, so this looks first whether the ports are free. */
+  async open(): Promise<void> {
+    const { http, https, proxy } = this.#init.settings
+    if (proxy === 'haproxy') await requireHaproxy()
+    this.#predecessors = (readNote(this.#note, pidsSchema) ?? []).filter((pid) => this.#isOurs(pid))
+    if (this.hasPredecessors) return
+    if (http !== undefined) await requireFree(http, '--ingress')
+    if (https !== undefined) await requireFree(https, '--ingress-tls')
+  }
+
+  /** The first call starts the processes. */
+  tell(message: Required<ToWorker>): void {
+    const before = this.#told
+    if (isDeepStrictEqual(message, before)) return
+    this.#told = message
+    const { certificates, ...rest } = message
+    const news = isDeepStrictEqual(certificates, before?.certificates) ? rest : message
+    for (const child of this.#children) child.send(news, () => undefined)
+    if (before === undefined) for (let i = 0; i < this.#count; i++) this.#start(i)
+  }
+
+  troubles(): string[] {
+    return [...this.#troubles.values()].flat()
+  }
+
+  async close(keepsThem: boolean): Promise<void> {
+    this.#isClosed = true
+    const children = [...this.#children]
+    if (keepsThem) {
+      for (const child of children) leaveAlone(child)
+      return
+    }
+    this.#signalPredecessors('SIGTERM')
+    const ended = Promise.all(children.map((child) => once(child, 'exit')))
+    for (const child of children) child.kill()
+    await within(ended, stopMs + restartMs, () => children.map((child) => child.kill('SIGKILL')))
+  }
+
+  get #count(): number {
+    const { proxy, processes = Math.min(availableParallelism(), usualCountMax) } =
+      this.#init.settings
+    return proxy === 'haproxy' || process.platform !== 'linux' ? 1 : processes
+  }
+
+  #start(index: number): void {
+    if (this.#isClosed) return
+    const { settings, data } = this.#init
+    const { http, https, logs, proxy } = settings
+    const haproxy = proxy === 'haproxy' ? mkdtempSync('/dev/shm/starling-ingress-') : undefined
+    const options: WorkerOptions = { data, http, https, logs, haproxy }
+    const [first, ...rest] = withoutOurFiles([
+      process.execPath,
+      '--no-warnings',
+      program,
+      JSON.stringify(options),
+    ])
+    const child = spawn(first, rest, {
+      cwd: '/',
+      detached: true,
+      env: { PATH: searchPath() },
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    })
+    let said = ''
+    let hasListened = false
+    const note = (more: unknown) => {
+      said = `${said}${more}`.slice(-1000)
+    }
+    child.on('error', note).stderr?.on('data', note)
+    child.on('message', (message: FromWorker) => {
+      if (message.type === 'log') return void this.#log.add(message.lines)
+      hasListened = true
+      this.#setTroubles(index, message.troubles)
+      if (this.#troubles.size === this.#count) this.#signalPredecessors(succession)
+    })
+    child.once('close', (code, signal) => {
+      this.#children.delete(child)
+      if (haproxy !== undefined) clearAway(child, haproxy)
+      if (this.#isClosed) return
+      this.#setTroubles(index, [
+        `a process has ended, and is started again: ${said.trim() || signal || code}`,
+      ])
+      setTimeout(() => this.#start(index), hasListened ? restartMs : retryMs).unref()
+    })
+    this.#children.add(child)
+    if (child.connected) child.send(this.#told!, () => undefined)
+    this.#notePids()
+  }
+
+  #setTroubles(index: number, troubles: readonly string[]): void {
+    const known = this.troubles()
+    for (const trouble of troubles)
+      if (!known.includes(trouble)) this.#init.logger.warn(`the ingress: ${trouble}`)
+    this.#troubles.set(index, troubles)
+  }
+
+  #notePids(): void {
+    try {
+      writeNote(this.#note, [
+        ...this.#predecessors,
+        ...[...this.#children].flatMap(({ pid }) => pid ?? []),
+      ])
+    } catch {
+      // With a full disk the ingress has to serve all the same. The next agent then waits until these have ended.
+    }
+  }
+
+  #signalPredecessors(signal: NodeJS.Signals): void {
+    for (const pid of this.#predecessors) if (this.#isOurs(pid)) send(pid, signal)
+    this.#predecessors = []
+  }
+
+  /** After a reboot the number is that of any process. */
+  #isOurs(pid: number): boolean {
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(
+        `\0{"data":${JSON.stringify(this.#init.data)},`,
+      )
+    } catch {
+      return false
+    }
+  }
+}
+
+function searchPath(): string {
+  return `${process.env.PATH ?? defaultPath}:/usr/local/sbin:/usr/sbin`
+}
+
+function requireHaproxy(): Promise<void> {
+  return requireProgram('haproxy', searchPath(), '/').catch(() => {
+    throw new AgentError(
+      'setting-invalid',
+      '--ingress-proxy: there is no program haproxy; install HAProxy 2.6 or later',
+    )
+  })
+}
+
+async function requireFree({ host, port }: HostPort, flag: string): Promise<void> {
+  const server = createServer((socket) => socket.destroy())
+  await once(server.listen(port, host), 'listening').catch((error) => {
+    const code = error.code === 'EADDRINUSE' ? 'address-in-use' : 'address-unusable'
+    throw new AgentError(
+      code,
+      `the ingress cannot listen on ${host}:${port} (${error.code}); name another address with ${flag}`,
+    )
+  })
+  await once(server.close(), 'close')
+}
+
+function leaveAlone(child: ChildProcess): void {
+  child.stderr?.destroy()
+  if (child.connected) child.disconnect()
+  child.unref()
+}
+
+/** A process that was killed has left its HAProxy, which is in its group. */
+function clearAway({ pid }: ChildProcess, directory: string): void {
+  if (pid !== undefined) send(-pid, 'SIGKILL')
+  rmSync(directory, { recursive: true, force: true })
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(pid, signal)
+  } catch {
+    // It has ended already.
+  }
+}

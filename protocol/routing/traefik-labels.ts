@@ -1,0 +1,179 @@
+/**
+ * The routes in the labels of Traefik 2 and 3, which jobs from Nomad have in the tags of their services. If a router
+ * has something that we do not know, none of them gives a route. That may be what keeps strangers from a path which
+ * another router would serve.
+ */
+import type { JobSpec } from '../records/job/job.ts'
+import { isUdp, type ServiceSpec } from '../records/job/service.ts'
+import { type Match, readRule } from './traefik-rule.ts'
+import { type Asked, isWish, pathOf, type Wish, wishFor } from './wish.ts'
+
+/** The names are in lower case and without `traefik.`. */
+type Labels = ReadonlyMap<string, string>
+
+interface Router {
+  readonly field: string
+  readonly labels: Labels
+  /** The kinds and settings of its middlewares, such as `stripprefix.prefixes`. */
+  readonly middlewares: Labels
+  readonly server: Labels
+}
+
+/** An entry point with another name may be one that only insiders reach. */
+export const publicEntries = ['web', 'websecure', 'web-secure', 'http', 'https']
+const knownOfRouter =
+  /^(rule|entrypoints|service|priority|middlewares|tls|tls\.certresolver|tls\.domains.*)$/
+const knownMiddleware = /^(stripprefix\.prefixes$|redirectscheme\.|compress\b)/
+
+export function traefikRoutes(spec: JobSpec): Asked[] {
+  const services = spec.services.filter((each) => !isUdp(spec.tasks, each))
+  const ofTags = services.flatMap((service) => {
+    const pairs = service.tags.map(
+      (tag) => /^([^=]*)=?(.*)$/s.exec(tag)!.slice(1) as [string, string],
+    )
+    return routesIn(pairs, spec, [service])
+  })
+  return [...routesIn(Object.entries(spec.labels), spec, services), ...ofTags]
+}
+
+function routesIn(
+  pairs: readonly [string, string][],
+  spec: JobSpec,
+  services: readonly ServiceSpec[],
+): Asked[] {
+  const labels = below(
+    new Map(pairs.map(([name, value]) => [name.toLowerCase(), value])),
+    'traefik',
+  )
+  if (labels.size === 0 || labels.get('enable') === 'false') return []
+  const asked = namesIn(below(labels, 'http.routers')).flatMap((name) =>
+    wishesOf(readRouter(labels, name), spec, services),
+  )
+  const streams = ['tcp', 'udp']
+    .filter((protocol) => below(labels, protocol).size > 0)
+    .map((protocol) => ({
+      field: `traefik.${protocol}`,
+      problem: 'these labels name no port of the ingress: write a route with a port',
+    }))
+  const leftOut = asked.filter((each) => !isWish(each))
+  return [...(leftOut.length > 0 ? leftOut : joined(asked.filter(isWish))), ...streams]
+}
+
+function below(labels: Labels, prefix: string): Labels {
+  const found = [...labels].filter(([name]) => name.startsWith(`${prefix}.`))
+  return new Map(found.map(([name, value]) => [name.slice(prefix.length + 1), value]))
+}
+
+function namesIn(labels: Labels): string[] {
+  return [...new Set([...labels.keys()].map((name) => name.split('.')[0]!))].sort()
+}
+
+function itemsOf(list = ''): string[] {
+  return list
+    .split(',')
+    .map((item) => item.trim())
+    .filter(Boolean)
+}
+
+function readRouter(all: Labels, name: string): Router {
+  const labels = below(all, `http.routers.${name}`)
+  const local = (reference: string) => reference.toLowerCase().replace(/@(docker|swarm|nomad)$/, '')
+  const middlewares = itemsOf(labels.get('middlewares')).flatMap((each): [string, string][] => {
+    const settings = [...below(all, `http.middlewares.${local(each)}`)]
+    return settings.length > 0 ? settings : [[`"${each}"`, '']]
+  })
+  const service = labels.get('service') ?? namesIn(below(all, 'http.services'))[0] ?? ''
+  const server = below(all, `http.services.${local(service)}.loadbalancer.server`)
+  return {
+    field: `traefik.http.routers.${name}`,
+    labels,
+    middlewares: new Map(middlewares),
+    server,
+  }
+}
+
+function problemOf({ labels, middlewares, server }: Router): string | undefined {
+  const setting = [...labels.keys()].find((name) => !knownOfRouter.test(name))
+  if (setting !== undefined) return `the ingress does not know ${setting}: remove it`
+  const middleware = [...middlewares.keys()].find((name) => !knownMiddleware.test(name))
+  if (middleware !== undefined)
+    return `the ingress does not know the middleware ${middleware.split('.')[0]}: remove it, or keep Traefik`
+  const entries = itemsOf(labels.get('entrypoints'))
+  if (entries.length > 0 && !entries.some((name) => publicEntries.includes(name)))
+    return `the ingress serves only the entry points ${publicEntries.join(', ')}: name one of them`
+  if (labels.has('service') && server.size === 0)
+    return `its service ${labels.get('service')} has no server in these labels: give it loadbalancer.server.port`
+  if (server.get('scheme') === 'https')
+    return 'the ingress speaks no TLS with instances: use the scheme http or h2c'
+  return undefined
+}
+
+function wishesOf(router: Router, { tasks }: JobSpec, services: readonly ServiceSpec[]): Asked[] {
+  const { field, labels, server } = router
+  const problem = problemOf(router)
+  if (problem !== undefined) return [{ field, problem }]
+  const matches = readRule(labels.get('rule') ?? '')
+  if (matches === undefined)
+    return [
+      {
+        field,
+        problem:
+          'its rule must consist of Host, Path and PathPrefix, joined by && and ||, and give at most 32 routes',
+      },
+    ]
+  const number = server.get('port')
+  const port = tasks
+    .flatMap(({ ports }) => ports)
+    .find((each) => String(each.container ?? each.host) === number && each.protocol !== 'udp')
+  const isOnly = new Set(services.map((each) => each.port)).size === 1
+  const service = services.find((each) =>
+    number === undefined ? isOnly : each.port === port?.name,
+  )
+  if (service !== undefined) return matches.map((match) => wishOf(router, match, service))
+  const lack =
+    number === undefined
+      ? 'the job has not exactly one port with a service: name one in loadbalancer.server.port'
+      : `no service of the job has the port ${number}: add one, which in a Compose file is done by expose`
+  return [{ field, problem: lack }]
+}
+
+function wishOf(
+  { field, labels, middlewares, server }: Router,
+  match: Match,
+  service: ServiceSpec,
+): Asked {
+  const prefixes = itemsOf(middlewares.get('stripprefix.prefixes'))
+  const stripPath = prefixes.some((path) => pathOf({ path }) === pathOf(match)) || undefined
+  if (prefixes.length > 0 && !stripPath)
+    return {
+      field,
+      problem: 'stripprefix must name the path of the rule, since only that can be stripped',
+    }
+  const acme = labels.has('tls.certresolver') || undefined
+  const isSecure =
+    labels.get('tls') === 'true' ||
+    itemsOf(labels.get('entrypoints')).some((name) => /secure|https/.test(name))
+  const hasTls = acme || isSecure || middlewares.get('redirectscheme.scheme') === 'https'
+  const isAlsoPlain =
+    labels.get('tls') !== 'true' &&
+    !acme &&
+    !middlewares.has('redirectscheme.scheme') &&
+    itemsOf(labels.get('entrypoints')).some((name) => name === 'web' || name === 'http')
+  const tls = hasTls ? { acme, allowHttp: isAlsoPlain || undefined } : undefined
+  const protocol = server.get('scheme') === 'h2c' ? 'http2' : undefined
+  return wishFor(field, service, { ...match, stripPath, protocol, tls })
+}
+
+/** Traefik needs one router for HTTP and another for HTTPS. Here they are one route. */
+function joined(wishes: readonly Wish[]): Wish[] {
+  const groups = Map.groupBy(wishes, ({ route }) => `${route.host} ${pathOf(route)} ${route.exact}`)
+  return [...groups.values()].map((same) => {
+    const secure = same.filter(({ route }) => route.tls !== undefined)
+    if (secure.length === 0) return same[0]!
+    // A router that only redirects says nothing of the certificate or the path.
+    const said = ({ route }: Wish) => Number(route.tls?.acme ?? 0) + Number(route.stripPath ?? 0)
+    const wish = secure.toSorted((a, b) => said(b) - said(a))[0]!
+    if (secure.length === same.length) return wish
+    return { ...wish, route: { ...wish.route, tls: { ...wish.route.tls, allowHttp: true } } }
+  })
+}

@@ -1,0 +1,123 @@
+/** An agent with an ingress. `scripts/trial.ts ingress` has roll-outs under load, HAProxy and ACME. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { freePorts, isFree } from '../../../scripts/cluster/ports.ts'
+import { holds, patienceMs, web, write } from '../../../scripts/trials/ingress/bed.ts'
+import { ask } from '../../node/ingress/clients.ts'
+import { certificateFor } from '../../node/ingress/instances.ts'
+import { said } from '../command-line.ts'
+
+const ingress = suite('e2e/ingress')
+const [http, https] = (await freePorts(2)) as [number, number]
+let cluster: LocalCluster
+const agent = () => cluster.agents[0]!
+
+ingress.before(async () => {
+  const flags = [
+    '--ingress',
+    `127.0.0.1:${http}`,
+    '--ingress-tls',
+    `127.0.0.1:${https}`,
+    '--ingress-processes',
+    '1',
+  ]
+  cluster = await LocalCluster.start({ agents: 1, flags })
+})
+
+ingress.after(() => cluster?.stop())
+
+function serves(port: number, host: string, how = {}): Promise<number> {
+  return until(
+    holds(async () => (await ask(port, host, how)).text === 'one'),
+    `${host} answers`,
+    patienceMs,
+  )
+}
+
+function ingressFor(host: string, annotations = {}) {
+  const paths = [
+    {
+      path: '/',
+      pathType: 'Prefix',
+      backend: { service: { name: 'web', port: { name: 'http' } } },
+    },
+  ]
+  const spec = { rules: [{ host, http: { paths } }], tls: [{ hosts: [host], secretName: 'key' }] }
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { name: 'web', annotations },
+    spec,
+  }
+}
+
+const ingressesOf = (namespace: string) =>
+  `/apis/networking.k8s.io/v1/namespaces/${namespace}/ingresses`
+
+ingress('the route of a job is served by a process that is not root', async () => {
+  await write(agent(), 'POST', '/v1/jobs', web('one', [{ host: 'shop.test' }], { id: 'shop/web' }))
+  await serves(http, 'shop.test')
+  if (process.platform !== 'linux') return
+  const [pid] = JSON.parse(readFileSync(join(agent().data, 'ingress.json'), 'utf8'))
+  assert.match(readFileSync(`/proc/${pid}/status`, 'utf8'), /^Uid:\s+[1-9]/m)
+})
+
+ingress(
+  'an Ingress is served with the certificate of its Secret, and says while that is missing',
+  async () => {
+    await write(agent(), 'POST', ingressesOf('shop'), ingressFor('safe.test'))
+    const routes = await said(agent(), 'routes')
+    assert.match(routes, /shop.test +\/ +shop\/web +1 +100% +- +job shop\/web/)
+    assert.match(routes, /ingress shop\/web, spec.rules.*: the secret shop\/key.secret is not set/)
+    const ca = certificateFor('safe.test')
+    if (ca === '') return void process.stdout.write('skipped: there is no openssl\n')
+    const [key, certificate] = ca.split(/(?=-----BEGIN CERT)/)
+    const stringData = { 'tls.crt': certificate, 'tls.key': key }
+    await write(agent(), 'POST', '/api/v1/namespaces/shop/secrets', {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'key' },
+      type: 'kubernetes.io/tls',
+      stringData,
+    })
+    await serves(https, 'safe.test', { ca })
+  },
+)
+
+ingress(
+  'an Ingress is refused for the host of another folder, and for a restriction that would not hold',
+  async () => {
+    const guarded = ingressFor('own.test', { 'nginx.ingress.kubernetes.io/auth-type': 'basic' })
+    const cases = [
+      [ingressFor('shop.test'), /another folder/],
+      [ingressFor('safe.test'), /another folder/],
+      [guarded, /restrict access/],
+    ] as const
+    for (const [object, why] of cases) {
+      const answer = await agent().request('POST', ingressesOf('default'), object)
+      assert.match(await answer.text(), why)
+      assert.is(answer.status, 422)
+    }
+  },
+)
+
+ingress('the routes are there for another proxy, too', async () => {
+  assert.match(
+    await (await agent().request('GET', '/v1/routes/config?proxy=nginx')).text(),
+    /server_name shop.test;/,
+  )
+})
+
+ingress('an agent that stops has noted the requests, and frees its ports', async () => {
+  await agent().terminate()
+  assert.match(
+    readFileSync(join(agent().data, 'ingress.log'), 'utf8'),
+    /"host":"shop.test","path":"\/","status":200/,
+  )
+  assert.ok(await isFree(http))
+})
+
+ingress.run()
