@@ -93,8 +93,8 @@ agents('what is wrong with a flag is said, and ends with 2', () =>
   inFolder(async (folder) => {
     for (const [words, expected] of [
       [['--cpu', 'much'], '--cpu: a whole number'],
-      [['--join', '127.0.0.1:1'], 'Copy the key file from one of them, and give it with --key'],
-      [['--join', '127.0.0.1:1', '--key', join(folder, 'none')], 'Copy the key file'],
+      [['--join', '127.0.0.1:1'], 'you can also copy its key file and use --key'],
+      [['--join', '127.0.0.1:1', '--key', join(folder, 'none')], 'starling join-command'],
       [['--key', join(folder, 'none')], 'starling init'],
       [['--nonsense'], '--nonsense'],
     ] as const) {

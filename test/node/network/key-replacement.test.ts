@@ -47,7 +47,7 @@ replacement('a key that was removed is refused', async () => {
   await until('it was refused', () => b.network.troubles().length > 0)
   assert.match(b.network.troubles()[0]!, /it has another cluster's key/)
   assert.is(a.network.counters().links, 0)
-  assert.match(a.network.refused()[0]!, /an agent from 127.0.0.1 is refused since .* key file/)
+  assert.match(a.network.refused()[0]!, /an agent from 127.0.0.1 is refused since .* join-command/)
 })
 
 replacement(
