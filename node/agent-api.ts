@@ -26,6 +26,7 @@ import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
+import { doctorRoutes } from './doctor/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
@@ -90,6 +91,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   )
   const routes = [
     ...adviceRoutes(backend),
+    ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),

@@ -2,11 +2,12 @@
 import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
 import { Agent, type AgentInit } from './agent.ts'
-import { bugExitCode } from './base/errors.ts'
+import { AgentError, bugExitCode } from './base/errors.ts'
 import { collectWhenCalm } from './base/garbage.ts'
 import { createLogger, type Logger } from './base/logger.ts'
 import { after } from './base/timer.ts'
 import type { InCloud } from './cloud/this-machine.ts'
+import { noteEnd } from './doctor/last-end.ts'
 import { type FetchKey, openDataDirectory } from './identity/data-directory.ts'
 import { listenFailure } from './listen-failure.ts'
 import { listenedOn } from './network/wire/address.ts'
@@ -23,6 +24,8 @@ export async function runAgent(flags: Flags): Promise<void> {
   const logger = createLogger(settings)
   const onBug = (error: unknown, record?: string) => {
     logger.fatal({ err: error, record }, 'a bug in Starling: the agent ends')
+    const message = `it has met a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
+    noteEnd(settings.data, { code: 'bug', message })
     process.exit(bugExitCode)
   }
   let agent: Agent | undefined
@@ -30,7 +33,11 @@ export async function runAgent(flags: Flags): Promise<void> {
   process.on('uncaughtException', crash)
   process.on('unhandledRejection', crash)
   const signals = waitForSignals(logger, () => agent)
-  agent = await startAgent({ settings, logger, onBug }, signals.asked)
+  agent = await startAgent({ settings, logger, onBug }, signals.asked).catch((error) => {
+    if (error instanceof AgentError) noteEnd(settings.data, error)
+    throw error
+  })
+  noteEnd(settings.data, undefined)
   if (signals.isAsked()) signals.leave(agent)
   tellSystemd(logger)
   // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
@@ -39,6 +46,7 @@ export async function runAgent(flags: Flags): Promise<void> {
   await agent.stopped
   if (agent.failure !== undefined) {
     logger.error(agent.failure.message)
+    noteEnd(settings.data, agent.failure)
     process.exit(agent.failure.exitCode)
   }
   logger.info('agent has stopped')

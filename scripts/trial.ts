@@ -5,6 +5,7 @@ import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
+import { tryDoctor } from './trials/doctor/trial.ts'
 import { tryImage } from './trials/image.ts'
 import { tryIngress } from './trials/ingress/trial.ts'
 import { tryInstall } from './trials/install/trial.ts'
@@ -31,6 +32,7 @@ const trials = {
   install: tryInstall,
   upgrade: tryUpgrade,
   disasters: tryDisasters,
+  doctor: tryDoctor,
   clients: tryClients,
   compose: tryCompose,
   together: tryTogether,
@@ -65,6 +67,8 @@ upgrade: four machines under load go from an earlier commit ($BEFORE) to this on
   It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and nfpm.
 disasters: a node, a rack, the majority and at last all machines are lost, and the commands of node/install/disasters.md
   are run as they stand there. It needs root, systemd-nspawn and mmdebstrap. With $REUSE set it takes its last release.
+doctor: a cluster of three machines is broken and mended in many ways, and starling doctor has to name the cause and
+  the cure of each. It needs root and nft. $ONLY selects causes by a pattern.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.

@@ -40,10 +40,14 @@ export function hostsOf(url: string): string[] {
   return [host, ...loopbacks.map((each) => host.replace(hostname, each))]
 }
 
+/** Returns where agents of this machine may have their data. */
+export function dataDirectories(): string[] {
+  return [process.env.STARLING_DATA || [], join(homedir(), '.starling'), installed].flat()
+}
+
 /** Returns the notes of the agents of this machine that this user can read, with that of STARLING_DATA first. */
 function localAccesses(): LocalAccess[] {
-  const directories = [process.env.STARLING_DATA || [], join(homedir(), '.starling'), installed]
-  return directories.flat().flatMap((each) => readNote(join(each, noteName), noteSchema) ?? [])
+  return dataDirectories().flatMap((each) => readNote(join(each, noteName), noteSchema) ?? [])
 }
 
 export function localAccessTo(api: URL): LocalAccess | undefined {

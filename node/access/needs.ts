@@ -139,6 +139,8 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
     cluster: [
       'GET /v1/audit',
       'GET /v1/backup',
+      'GET /v1/doctor',
+      'GET /v1/doctor/checkup',
       'POST /v1/restore',
       'GET /v1/snapshot',
       'GET /v1/join-tokens',

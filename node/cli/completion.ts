@@ -30,6 +30,7 @@ const simulatorVerbs: readonly Verb[] = [
       { flag: '--trace', description: 'machines and tasks of a recorded cluster' },
       { flag: '--speed', description: 'the trace so many times faster' },
       { flag: '--from', description: 'a snapshot' },
+      { flag: '--why', description: 'a job of the snapshot' },
       { flag: '--kill', description: 'these nodes die' },
       { flag: '--power-off', description: 'these nodes fall silent' },
       { flag: '--drain', description: 'these nodes are emptied' },

@@ -82,6 +82,7 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['kubeconfig'],
     load: async () => (await import('./access/kubeconfig.ts')).addKubeconfig,
   },
+  { verbs: ['doctor'], load: async () => (await import('./explain/doctor.ts')).addDoctor },
   { verbs: ['advice'], load: async () => (await import('./explain/advice.ts')).addAdvice },
   { verbs: ['events', 'failures'], load: async () => (await import('./events.ts')).addEvents },
   { verbs: ['what-if'], load: async () => (await import('./what-if.ts')).addWhatIf },

@@ -9,27 +9,51 @@ import { type HostPort, listenedOn } from './wire/address.ts'
 /** Addresses of one agent that are tried, all at the same time. */
 const addressesMax = 4
 
+/** `silent`: no answer has come in time. `no-route`: a router or a firewall has said no, or the name is unknown. */
+export const knockResults = ['open', 'refused', 'silent', 'no-route'] as const
+export type Knocked = (typeof knockResults)[number]
+
+/** Whether nothing has come from the machine itself. */
+export function isUnanswered(knocked: Knocked): boolean {
+  return knocked === 'silent' || knocked === 'no-route'
+}
+
 /** `addresses` are multiaddrs. */
 export async function isListening(
   addresses: readonly string[],
   timeoutMs: number,
 ): Promise<boolean> {
-  const tried = listenedOn(addresses).slice(0, addressesMax)
-  return await Promise.any(tried.map((each) => connectOnce(each, timeoutMs))).then(
-    () => true,
-    () => false,
-  )
+  return (await knockAtAgent(addresses, timeoutMs)) === 'open'
 }
 
-function connectOnce({ host, port }: HostPort, timeoutMs: number): Promise<void> {
-  return new Promise((resolve, reject) => {
+/** Resolves with the best result for these multiaddrs, and as soon as one of them is open. */
+export async function knockAtAgent(
+  addresses: readonly string[],
+  timeoutMs: number,
+): Promise<Knocked> {
+  const tried = listenedOn(addresses).slice(0, addressesMax)
+  const knocks = tried.map((each) => knock(each, timeoutMs))
+  const opened = knocks.map(async (each): Promise<Knocked> => ((await each) === 'open' ? 'open' : Promise.reject()))
+  return await Promise.any(opened).catch(async () => {
+    const results = await Promise.all(knocks)
+    return knockResults.find((each) => results.includes(each)) ?? 'no-route'
+  })
+}
+
+/** Opens a connection, and closes it at once. */
+export function knock({ host, port }: HostPort, timeoutMs: number): Promise<Knocked> {
+  return new Promise<Knocked>((resolve) => {
     const socket = connect({ host, port })
-    const end = (settle: () => void) => {
-      settle()
+    const end = (result: Knocked) => {
+      resolve(result)
       socket.destroy()
     }
-    socket.setTimeout(timeoutMs, () => end(() => reject(new Error('no answer'))))
-    socket.once('connect', () => end(resolve))
-    socket.once('error', (error) => end(() => reject(error)))
-  })
+    // If this process was held up, the answer may be there already, and is read before the next immediate.
+    socket.setTimeout(timeoutMs, () => setImmediate(end, 'silent'))
+    socket.once('connect', () => end('open'))
+    socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+      end(code === 'ECONNREFUSED' ? 'refused' : 'no-route'),
+    )
+    // The address comes from another member, and `connect` throws if it is nonsense.
+  }).catch(() => 'no-route' as const)
 }

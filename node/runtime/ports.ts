@@ -13,6 +13,9 @@ import type { AllocationId } from '../../protocol/base/id.ts'
 import { within } from '../base/within.ts'
 import { RuntimeFailure } from './runtime.ts'
 
+/** The first and the last port for tasks, unless the operator names others. */
+export const usualPorts = [20_000, 29_999] as const
+
 export interface WantedPort {
   readonly name: string
   /** null for any free port. */
@@ -43,7 +46,7 @@ export class PortTable {
   #next: number
 
   constructor(options: PortTableOptions = {}) {
-    const [first, last] = options.range ?? [20_000, 29_999]
+    const [first, last] = options.range ?? usualPorts
     this.#first = first
     this.#count = last - first + 1
     this.#next = Math.floor((options.random ?? Math.random)() * this.#count)

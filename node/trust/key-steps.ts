@@ -81,3 +81,12 @@ function distinct(keys: readonly Uint8Array[]): Uint8Array[] {
 function isUsing({ key }: Pick<Rotation, 'key'>) {
   return (keys: readonly string[]) => keys[0] === key
 }
+
+/** Whether a node that accepts these keys has taken all steps to `key`. During a grace it keeps the earlier one. */
+export function hasRotated(
+  keys: readonly string[] | undefined,
+  key: string,
+  hasGrace: boolean,
+): boolean {
+  return keys?.[0] === key && (hasGrace || keys.length === 1)
+}

@@ -8,6 +8,7 @@ import { anyText, memberId, whole } from '../api/shapes.ts'
 import { keyName } from '../identity/cluster-key.ts'
 import type { DataDirectory } from '../identity/data-directory.ts'
 import { formerMax } from '../identity/keyring.ts'
+import { hasRotated } from './key-steps.ts'
 
 type Held = Pick<DataDirectory, 'keyring' | 'roster'>
 
@@ -34,9 +35,9 @@ export type KeyStatus = Infer<typeof keyStatusSchema>
 export function keyStatus(view: ClusterView, { keyring, roster }: Held): KeyStatus {
   const { key = keyName(keyring.keys[0]), graceUntil = 0 } = roster.rotation ?? {}
   const hasGrace = view.time() < graceUntil
-  const isDone = (keys: readonly string[] = []) =>
-    keys[0] === key && (hasGrace || keys.length === 1)
-  const behind = view.nodes().filter(({ id, body }) => !roster.isRevoked(id) && !isDone(body?.keys))
+  const behind = view
+    .nodes()
+    .filter(({ id, body }) => !roster.isRevoked(id) && !hasRotated(body?.keys, key, hasGrace))
   const namesOf = (isHere: boolean) =>
     behind
       .filter(({ state }) => isPresent(state) === isHere)

@@ -30,6 +30,7 @@ import {
 import type { Value } from '../base/value.ts'
 import { kindOf } from '../records/kinds.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { WhyView } from './view.ts'
 
 /** The number is raised when older readers would misread the file. */
 export const snapshotFormat = 'starling-snapshot/2'
@@ -115,6 +116,13 @@ function checkNodes({ nodes, self }: Nodes, _path: string, complain: Complain): 
 
 export type Snapshot = Infer<typeof snapshotSchema>
 export type SnapshotRecord = Snapshot['records'][number]
+
+/** What `starling sim --from SNAPSHOT --why JOB` prints. `names` has the name of each member. */
+export interface SnapshotWhy {
+  readonly at: number
+  readonly why: WhyView
+  readonly names: { readonly [member: MemberId]: string }
+}
 
 /**
  * A record without what only its author can make. Of a confidential one it says only that it is there, and how its

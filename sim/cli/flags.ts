@@ -20,6 +20,7 @@ const options = {
   events: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
   from: { type: 'string' },
+  why: { type: 'string' },
   kill: { type: 'string', multiple: true },
   'power-off': { type: 'string', multiple: true },
   drain: { type: 'string', multiple: true },
@@ -52,6 +53,8 @@ export interface Flags {
   readonly help: boolean
   /** The file of a snapshot to predict from. */
   readonly from: string | undefined
+  /** The job, or `JOB:SLOT`, that is explained instead. */
+  readonly why: string | undefined
   /** The what-if options, in their order. */
   readonly acts: readonly ActWords[]
   /** Whether JSON lines say how far the prediction is. */
@@ -74,6 +77,8 @@ export function parseFlags(args: readonly string[]): Flags {
     throw new UsageError(`--${acts[0].name} needs --from SNAPSHOT`)
   if (from === undefined && values.progress)
     throw new UsageError('--progress needs --from SNAPSHOT')
+  if (values.why !== undefined && (from === undefined || acts.length > 0))
+    throw new UsageError('--why needs --from SNAPSHOT, and takes no what-if')
   const other = runOptions.find((name) => values[name])
   if (from !== undefined && other !== undefined)
     throw new UsageError(`--from and --${other} exclude each other`)
@@ -96,6 +101,7 @@ export function parseFlags(args: readonly string[]): Flags {
     events: values.events,
     help: values.help,
     from,
+    why: values.why,
     acts,
     progress: values.progress,
   }

@@ -49,6 +49,7 @@ what if (each change comes when the cluster is at rest after the one before; eac
   --deploy FILE           submit the job in a YAML or JSON file, as \`starling run\` does
   --stop JOB              delete the job
   --changes FILE          make all changes of a file, which has the form of a request to POST /v1/what-if
+  --why JOB[:SLOT]        predict nothing, and print as JSON what \`starling why --from\` shows
   --progress              print JSON lines: four times a second how far it is, and in the end the result
   --seeds N               predict N times and say what differed (15 times for up to 40 nodes, fewer for more)
   --seconds N             wait up to N simulated seconds after each change until the cluster is at rest (120)

@@ -8,6 +8,7 @@ import { type ForecastProgress, forecast } from '../what-if/forecast.ts'
 import { PredictionBroke, predict } from '../what-if/predict.ts'
 import { readSnapshot } from '../what-if/snapshot-file.ts'
 import { forecastTable } from '../what-if/table.ts'
+import { whyIn } from '../what-if/why.ts'
 import { checkActs, parseAct } from './acts.ts'
 import { type BreakContext, BrokenRun, brokenRun } from './broken.ts'
 import type { Flags } from './flags.ts'
@@ -17,6 +18,10 @@ export function whatIfCommand(flags: Flags): number {
   const { from: file = '', acts: words, seed, seedsGiven, seconds, json } = flags
   if (flags.words.length > 0) throw new UsageError(`there is no command ${flags.words[0]}`)
   const snapshot = readSnapshot(file)
+  if (flags.why !== undefined) {
+    process.stdout.write(`${JSON.stringify(whyIn(snapshot, file, flags.why))}\n`)
+    return 0
+  }
   const acts = words.flatMap(parseAct)
   checkActs(acts, snapshot, file)
   const restMs = seconds === undefined ? undefined : seconds * 1000

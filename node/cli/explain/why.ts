@@ -22,19 +22,19 @@ import { type Cell, duration, table } from '../text/table.ts'
 type Slot = Why['slots'][number]
 
 export function addWhy(program: Command): void {
-  reading(
-    program,
-    'why <job> [slot]',
-    'Show where each slot is and why, or what it waits for',
-  ).action(
-    async (job: string, slot: string | undefined, options: CommonOptions, command: Command) => {
-      const only = slot === undefined ? undefined : readArgument('slot', slot)
-      const query = { slot: only }
-      const why = await clientOf(options, command).get<Why>(`${jobPath(job)}/why`, query)
-      if (options.json) printJson(why)
-      else print(showWhy(why, only))
-    },
-  )
+  reading(program, 'why <job> [slot]', 'Show where each slot is and why, or what it waits for')
+    .option('--from <snapshot>', 'answer from a file of `starling snapshot`, and ask no agent')
+    .action(
+      async (job: string, slot: string | undefined, options: WhyOptions, command: Command) => {
+        const only = slot === undefined ? undefined : readArgument('slot', slot)
+        const { why, at } =
+          options.from === undefined
+            ? await askWhy(clientOf(options, command), job, only)
+            : await (await import('./why-from.ts')).whyFrom(options.from, job, only)
+        if (options.json) printJson(why)
+        else print(showWhy(why, only, at))
+      },
+    )
   reading(program, 'graph [job]', 'Draw which jobs wait for which others; shop/ is a folder')
     .option('--dot', 'for Graphviz')
     .option('--mermaid', 'for Mermaid')
@@ -44,6 +44,14 @@ export function addWhy(program: Command): void {
       const draw = options.dot ? asDot : options.mermaid ? asMermaid : asTrees
       print(draw(jobs) || 'no job waits for another; `needs` and `after` in a job say so\n')
     })
+}
+
+interface WhyOptions extends CommonOptions {
+  from?: string
+}
+
+async function askWhy(client: Client, job: string, slot: number | undefined) {
+  return { why: await client.get<Why>(`${jobPath(job)}/why`, { slot }), at: Date.now() }
 }
 
 async function readGraph(client: Client, name: string | undefined): Promise<Job[]> {
@@ -59,7 +67,11 @@ interface GraphOptions extends CommonOptions {
   mermaid?: boolean
 }
 
-function showWhy({ job, steward, note, slots }: Why, only: number | undefined): string {
+function showWhy(
+  { job, steward, note, slots }: Why,
+  only: number | undefined,
+  now: number,
+): string {
   const shown = only === undefined ? slots : slots.filter(({ slot }) => slot === only)
   if (only !== undefined && shown.length === 0)
     throw new CommandFailure(`${job} has no slot ${only}: its count is ${slots.length}`)
@@ -69,7 +81,7 @@ function showWhy({ job, steward, note, slots }: Why, only: number | undefined): 
     String(each.slot),
     stateCell(each.state),
     each.node ?? '-',
-    showReason(each),
+    showReason(each, now),
   ])
   const heads = ['SLOT', 'STATE', 'NODE', 'REASON']
   const places = table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
@@ -77,10 +89,10 @@ function showWhy({ job, steward, note, slots }: Why, only: number | undefined): 
   return [head, places, ...alike(explained).map(showCandidates)].join('')
 }
 
-function showReason({ reason, until }: Slot): string {
+function showReason({ reason, until }: Slot, now: number): string {
   const [first = ''] = (reason ?? '').split('\n')
-  if (until === undefined || until <= Date.now()) return first
-  return `${first}${first === '' ? '' : '; '}again in ${duration(until - Date.now() + 999)}`
+  if (until === undefined || until <= now) return first
+  return `${first}${first === '' ? '' : '; '}again in ${duration(until - now + 999)}`
 }
 
 /** Groups the slots that wait for the same reasons, so that these are shown once. */

@@ -75,6 +75,12 @@ export function joinProblem(error: unknown): JoinProblem {
   return problem(['the connection broke off', 'see what the log of the agent there says'], false)
 }
 
+/** Finds the advice for a line of `JoinReport.troubles`, which has only the reason. */
+export function adviceOnJoining(trouble: string): string | undefined {
+  const known = [...Object.values(ofSystem), ...Object.values(ofStranger), hungUp]
+  return known.find(([reason]) => trouble.includes(`: ${reason}, since `))?.[1]
+}
+
 function problem([reason, advice]: readonly [string, string], isLasting: boolean): JoinProblem {
   return { reason, advice, isLasting }
 }

@@ -1,0 +1,15 @@
+/** Judges the facts of a cluster by all rules. It is pure, so a snapshot is judged like a living cluster. */
+import type { Facts, Finding } from './rules/facts.ts'
+import { clusterRules } from './rules/cluster.ts'
+import { machineRules } from './rules/machine.ts'
+import { reachRules } from './rules/reach.ts'
+
+const rules = [...reachRules, ...machineRules, ...clusterRules]
+
+/** Nodes that have left on purpose, or were revoked, are nobody's worry. */
+export function diagnose(facts: Facts): Finding[] {
+  const nodes = facts.nodes.filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
+  const findings = rules.flatMap((rule) => rule({ ...facts, nodes }))
+  const isWarning = ({ severity }: Finding) => Number(severity === 'warning')
+  return findings.sort((a, b) => isWarning(a) - isWarning(b))
+}

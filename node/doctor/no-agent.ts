@@ -1,0 +1,89 @@
+/** Finds out why no agent answers, from a knock at its port and from its data directory. */
+import { statfs } from 'node:fs/promises'
+import { dataDirectories } from '../access/local-token.ts'
+import { isLoopback } from '../http/auth.ts'
+import { isUnanswered, type Knocked, knock } from '../network/knock.ts'
+import type { Finding } from './rules/facts.ts'
+import { type LastEnd, readLastEnd } from './last-end.ts'
+import { problem } from './rules/rule.ts'
+
+export interface Absence {
+  readonly api: string
+  readonly knocked: Knocked
+  /** Why the request has failed. It is undefined if its time has run out. */
+  readonly failure: string | undefined
+  /** It is left out if the API is on another machine, or this one has no data directory. */
+  readonly data?: { path: string; freeBytes: number; lastEnd: LastEnd | undefined } | undefined
+}
+
+const knockMs = 2500
+/** An agent that starts writes its journal's log anew, which has up to 4 MiB. */
+const fullBelowBytes = 8 * 2 ** 20
+
+export async function lookForAgent(api: URL, failure: string | undefined): Promise<Absence> {
+  const host = api.hostname.replace(/^\[|\]$/g, '')
+  const port = Number(api.port) || (api.protocol === 'https:' ? 443 : 80)
+  const knocked = await knock({ host, port }, knockMs)
+  return {
+    api: api.origin,
+    knocked,
+    failure,
+    data: isLoopback(host) ? await findData() : undefined,
+  }
+}
+
+/** Of several directories, the one counts whose agent has ended last. */
+async function findData(): Promise<Absence['data']> {
+  const named = process.env.STARLING_DATA
+  const looks = (named ? [named] : dataDirectories()).map(async (path) => {
+    const disk = await statfs(path).catch(() => undefined)
+    return disk ? [{ path, freeBytes: disk.bavail * disk.bsize, lastEnd: readLastEnd(path) }] : []
+  })
+  const found = (await Promise.all(looks)).flat()
+  return found.sort((a, b) => (b.lastEnd?.at ?? 0) - (a.lastEnd?.at ?? 0))[0]
+}
+
+const start =
+  'start the agent: `systemctl start starling` if it is installed, else `starling agent`'
+
+export function judgeAbsence({ api, knocked, failure, data }: Absence): Finding {
+  // If something listens, the note may be that of another agent of this machine.
+  if (data?.lastEnd && (knocked === 'refused' || data.lastEnd.code === 'address-in-use')) {
+    const { at, code, message } = data.lastEnd
+    const say = `The agent of ${data.path} ended at ${new Date(at).toISOString()}: ${message}.`
+    return problem(
+      code,
+      say,
+      `${code === 'bug' ? 'Report that' : 'Do what it says'}, and ${start}.`,
+    )
+  }
+  if (isUnanswered(knocked))
+    return problem(
+      'api-unreachable',
+      `Nothing answers at ${api}, not even with a refusal.`,
+      'Check the address, whether that machine is on, and its firewall. Or ask another agent with --api.',
+    )
+  if (knocked === 'open' && failure === undefined)
+    return problem(
+      'agent-hangs',
+      `${api} takes connections, but does not answer.`,
+      'See whether its machine is overloaded or swaps. If not, kill the agent and start it again; its tasks go on.',
+    )
+  if (knocked === 'open')
+    return problem(
+      'api-unusable',
+      `Something listens at ${api}, but the request has failed: ${failure}.`,
+      "Try again if the agent is starting. Otherwise compare --api with the agent's own.",
+    )
+  if (data !== undefined && data.freeBytes < fullBelowBytes)
+    return problem(
+      'disk-full',
+      `Nothing listens at ${api}, and the disk of ${data.path} is full.`,
+      `Make room there, and ${start}.`,
+    )
+  return problem(
+    'no-agent',
+    `Nothing listens at ${api}. The agent is stopped or was killed, or its --api is another one.`,
+    `See \`journalctl -u starling\` on its machine, or run the doctor there as root. Then ${start}.`,
+  )
+}

@@ -1,0 +1,89 @@
+/** `GET /v1/doctor` gathers the checkups of the agents, and judges them together with what this agent knows. */
+import { json as readJson } from 'node:stream/consumers'
+import { isPresent } from '../../protocol/base/member-state.ts'
+import { check } from '../../protocol/base/schema.ts'
+import type { Backend } from '../api/backend.ts'
+import { nodeName } from '../api/find.ts'
+import { ask } from '../api/proxy.ts'
+import { type Route, route } from '../http/route.ts'
+import { signalOf } from '../http/stream.ts'
+import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
+import { diagnose } from './diagnose.ts'
+import {
+  checkupSchema,
+  examinedMax,
+  type Patient,
+  type Report,
+  reportSchema,
+  trustFacts,
+} from './rules/facts.ts'
+
+const checkupPath = '/v1/doctor/checkup'
+/** A checkup takes 5 s where the DNS is silent, and a link may have to be opened first. */
+const answerMs = 10_000
+
+interface Sources {
+  readonly backend: Backend
+  readonly settings: OwnSettings
+  readonly roster: { readonly isLocked: boolean }
+}
+
+type Told = Pick<Patient, 'checkup' | 'silence'>
+
+export function doctorRoutes(sources: Sources): Route[] {
+  const { backend, settings } = sources
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/doctor',
+      summary: `What is wrong with the cluster, and what to do. Up to ${examinedMax} agents examine their machines`,
+      answers: { 200: { shape: { name: 'DoctorReport', schema: reportSchema } } },
+      handle: ({ reply }) => examine(sources, signalOf(reply)),
+    }),
+    route({
+      method: 'GET',
+      path: checkupPath,
+      summary: 'What this agent finds on its own machine, and which other nodes it reaches',
+      answers: { 200: { shape: { name: 'Checkup', schema: checkupSchema } } },
+      handle: () => checkUp(backend, settings),
+    }),
+  ]
+}
+
+async function examine(
+  { backend, settings, roster }: Sources,
+  signal: AbortSignal,
+): Promise<Report> {
+  const view = backend.view()
+  const nodes = view.nodes()
+  const others = byUrgency(view).filter(({ id, state }) => id !== view.self && isPresent(state))
+  const answers = await Promise.all([
+    checkUp(backend, settings).then((checkup): [string, Told] => [view.self, { checkup }]),
+    ...others
+      .slice(0, examinedMax - 1)
+      .map(async ({ id }): Promise<[string, Told]> => [id, await askAgent(backend, id, signal)]),
+  ])
+  const told = new Map(answers)
+  const findings = diagnose({
+    nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
+    ...trustFacts((key) => view.record(key), view.time()),
+    isLocked: roster.isLocked,
+  })
+  const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
+  const living = others.length + 1
+  const rest = examined < living ? ' Of the others it knows only what they tell everybody.' : ''
+  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} living nodes.${rest}`
+  return { scope, findings }
+}
+
+/** An agent of an earlier release has no such route, and so has nothing to tell. */
+async function askAgent(backend: Backend, member: string, signal: AbortSignal): Promise<Told> {
+  try {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(2 * answerMs)])
+    const answer = await ask(backend, member, checkupPath, limit, answerMs)
+    const checked = check(checkupSchema, await readJson(answer))
+    return checked.ok ? { checkup: checked.value } : {}
+  } catch (error) {
+    return { silence: (error as Error).message }
+  }
+}

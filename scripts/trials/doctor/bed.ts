@@ -1,0 +1,114 @@
+/**
+ * Three machines in network namespaces, with service addresses and a DNS server. The third is the one that is broken:
+ * it has a disk, a clock and a version of its own.
+ */
+import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process'
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Report } from '../../../node/doctor/rules/facts.ts'
+import { NetBed } from '../../../test/e2e/beds/network.ts'
+import { program } from '../../cluster/checkout.ts'
+import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
+
+const inCheckout = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
+
+/** It answers each query with "no such name". */
+const dnsServer = `const socket = require('dgram').createSocket('udp4').bind(53, '10.66.0.1')
+socket.on('message', (query, from) => socket.send(query.fill(0x81, 2, 3).fill(0x83, 3, 4), from.port, from.address))`
+
+export class DoctorBed {
+  readonly network = new NetBed(3)
+  readonly cluster: LocalCluster = new LocalCluster({
+    agents: 3,
+    flags: ['--api', '127.0.0.1:4600', '--names', 'auto'],
+    hostOf: this.network.options.hostOf,
+    wrap: (index) => [...this.network.options.wrap(index), ...this.#ownFiles(index)],
+  })
+  /** The data directory in which commands on the third machine look. */
+  data = this.file('n3')
+  readonly #programs: ChildProcess[] = []
+
+  get patient(): LocalAgent {
+    return this.cluster.agents[2]!
+  }
+
+  file(name: string): string {
+    return join(this.cluster.directory, name)
+  }
+
+  async start(): Promise<void> {
+    writeFileSync(this.file('resolv.conf'), 'nameserver 10.66.0.1\n')
+    writeFileSync(this.file('clock'), '0')
+    copyFileSync(inCheckout('package.json'), this.file('package.json'))
+    mkdirSync(this.data)
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=8g,mode=700', 'tmpfs', this.data])
+    process.prependOnceListener('exit', this.#end)
+    this.background(1, dnsServer)
+    await this.cluster.add()
+    await this.cluster.add()
+    await this.cluster.add([], {
+      WRONG_CLOCK_FILE: this.file('clock'),
+      NODE_OPTIONS: `--no-warnings --import=${inCheckout('test/e2e/beds/wrong-clock.ts')}`,
+      DOCKER_HOST: `unix://${this.file('docker.sock')}`,
+    })
+  }
+
+  /** Runs a line of the shell on a machine, which is counted from 1. It throws if that fails. */
+  sh(node: number, line: string): void {
+    const [enter, ...machine] = this.network.options.wrap(node - 1)
+    execFileSync(enter!, [...machine, 'sh', '-ec', line])
+  }
+
+  /** Runs JavaScript on a machine until it is killed. */
+  background(node: number, script: string): ChildProcess {
+    const [enter, ...machine] = this.network.options.wrap(node - 1)
+    const child = spawn(enter!, [...machine, process.execPath, '-e', script], { stdio: 'inherit' })
+    this.#programs.push(child)
+    return child
+  }
+
+  /** Resolves with what the command prints, also if it fails. */
+  starling(node: number, words: string): Promise<string> {
+    const [enter, ...machine] = this.network.options.wrap(node - 1)
+    const data = node === 3 ? this.data : this.file(`n${node}`)
+    const env = { PATH: process.env.PATH, STARLING_DATA: data }
+    return new Promise((resolve) =>
+      execFile(enter!, [...machine, program, ...words.split(' ')], { env }, (_, out, complaint) =>
+        resolve(out || complaint),
+      ),
+    )
+  }
+
+  async doctor(node: number, words = ''): Promise<Report> {
+    return JSON.parse(await this.starling(node, `doctor --json ${words}`.trim()))
+  }
+
+  async restart(...flags: string[]): Promise<void> {
+    await this.patient.terminate()
+    const named = flags.indexOf('--data')
+    this.data = named < 0 ? this.patient.data : flags[named + 1]!
+    this.patient.start(flags)
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.cluster.agents.map((agent) => agent.terminate()))
+    this.#end()
+    await this.cluster.stop()
+    this.network.down()
+  }
+
+  readonly #end = (): void => {
+    process.off('exit', this.#end)
+    for (const child of this.#programs) child.kill('SIGKILL')
+    execFileSync('umount', ['--lazy', this.file('n3')])
+  }
+
+  /** Only the agent sees these mounts. */
+  #ownFiles(index: number): string[] {
+    const mounts = [`mount --bind ${this.file('resolv.conf')} /etc/resolv.conf`]
+    if (index === 2)
+      mounts.push(`mount --bind ${this.file('package.json')} '${inCheckout('package.json')}'`)
+    return ['unshare', '--mount', 'sh', '-ec', `${mounts.join('; ')}; exec "$@"`, 'sh']
+  }
+}
