@@ -1,6 +1,7 @@
 /** Judges the facts of a cluster by all rules. It is pure, so a snapshot is judged like a living cluster. */
-import type { Facts, Finding } from './rules/facts.ts'
+
 import { clusterRules } from './rules/cluster.ts'
+import type { Facts, Finding } from './rules/facts.ts'
 import { machineRules } from './rules/machine.ts'
 import { reachRules } from './rules/reach.ts'
 

@@ -3,8 +3,8 @@ import { statfs } from 'node:fs/promises'
 import { dataDirectories } from '../access/local-token.ts'
 import { isLoopback } from '../http/auth.ts'
 import { isUnanswered, type Knocked, knock } from '../network/knock.ts'
-import type { Finding } from './rules/facts.ts'
 import { type LastEnd, readLastEnd } from './last-end.ts'
+import type { Finding } from './rules/facts.ts'
 import { problem } from './rules/rule.ts'
 
 export interface Absence {

@@ -33,7 +33,9 @@ export async function knockAtAgent(
 ): Promise<Knocked> {
   const tried = listenedOn(addresses).slice(0, addressesMax)
   const knocks = tried.map((each) => knock(each, timeoutMs))
-  const opened = knocks.map(async (each): Promise<Knocked> => ((await each) === 'open' ? 'open' : Promise.reject()))
+  const opened = knocks.map(
+    async (each): Promise<Knocked> => ((await each) === 'open' ? 'open' : Promise.reject()),
+  )
   return await Promise.any(opened).catch(async () => {
     const results = await Promise.all(knocks)
     return knockResults.find((each) => results.includes(each)) ?? 'no-route'

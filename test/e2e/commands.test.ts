@@ -50,6 +50,13 @@ commands('each node has its name, for all, as soon as it is there', async () => 
     )
 })
 
+commands('the doctor examines all agents, and finds that their cluster is unlocked', async () => {
+  await allKnow()
+  const report = await said(agent(2), 'doctor')
+  assert.match(report, /^warning \(unlocked\): .*\n +→ Run `starling nodes lock`/m)
+  assert.match(report, /^n2 has examined 3 of 3 living nodes\.$/m)
+})
+
 commands('a first walk: run, ps, logs, scale, why, history, services, events, stop', async () => {
   const example = readFileSync(join(root, 'scripts/examples/hello.yaml'), 'utf8')
   const yaml = `${example}update: { minHealthyTime: 1s }\n`

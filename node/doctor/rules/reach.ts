@@ -20,7 +20,11 @@ function reachability(facts: Facts): Finding[] {
   const byName = Map.groupBy(living(facts), nameOf)
   const at = ({ id }: Patient) => byTarget.get(id) ?? []
   return [
-    forEach(down, (node, name) => newIdentity(node, name, byName.get(name) ?? []) ?? whyDown(node, name, at(node))),
+    forEach(
+      down,
+      (node, name) =>
+        newIdentity(node, name, byName.get(name) ?? []) ?? whyDown(node, name, at(node)),
+    ),
     forEach(living, (node, name) => agentPort(node, name, at(node))),
     forEach(living, (node, name) => taskPorts(node, name, at(node))),
   ].flatMap((rule) => rule(facts))

@@ -1,8 +1,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { diagnose } from '../../../node/doctor/diagnose.ts'
-import type { Checkup, Facts, Knock, Patient } from '../../../node/doctor/rules/facts.ts'
 import { type Absence, judgeAbsence } from '../../../node/doctor/no-agent.ts'
+import type { Checkup, Facts, Knock, Patient } from '../../../node/doctor/rules/facts.ts'
 import { noResources } from '../../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../../protocol/records/node.ts'
 
