@@ -52,7 +52,7 @@ commands('each node has its name, for all, as soon as it is there', async () => 
 
 commands('the doctor examines all agents, and finds that their cluster is unlocked', async () => {
   await allKnow()
-  const report = await said(agent(2), 'doctor')
+  const { out: report } = await starling(agent(2), 'doctor')
   assert.match(report, /^warning \(unlocked\): .*\n +→ Run `starling nodes lock`/m)
   assert.match(report, /^n2 has examined 3 of 3 living nodes\.$/m)
 })

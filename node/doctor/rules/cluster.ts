@@ -112,8 +112,10 @@ function namesakes(facts: Facts): Finding[] {
     })
 }
 
-function lock({ isLocked }: Facts): Finding[] {
-  if (isLocked !== false) return []
+/** An agent that is still trying to join knows nothing of the lock of its cluster. */
+function lock({ isLocked, nodes }: Facts): Finding[] {
+  const troubles = nodes.length === 1 ? (nodes[0]!.checkup?.troubles ?? []) : []
+  if (isLocked !== false || troubles.some((each) => each.startsWith('cannot join '))) return []
   return [
     warning(
       'unlocked',

@@ -8,6 +8,9 @@ export const machineRules: readonly Rule[] = [troubles, names, portRanges].map((
   forEach(living, judge),
 )
 
+/** A new agent waits up to 10 s for the others before it serves names, and a busy machine needs as long again. */
+const namesStartMs = 20_000
+
 function troublesOf({ body, checkup, clockAheadMs }: Patient): string[] {
   const all = [body?.troubles ?? [], checkup?.troubles ?? [], clockTrouble(clockAheadMs) ?? []]
   return [...new Set(all.flat())]
@@ -18,7 +21,8 @@ function troubles(node: Patient, name: string): Finding[] {
 }
 
 function names(node: Patient, name: string): Finding | undefined {
-  const { namesLack, dns } = node.checkup ?? {}
+  if (node.checkup === undefined || node.checkup.upMs < namesStartMs) return undefined
+  const { namesLack, dns } = node.checkup
   if (namesLack !== undefined && !troublesOf(node).some((each) => each.endsWith(namesLack)))
     return warning(
       'no-service-addresses',

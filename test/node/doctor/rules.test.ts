@@ -76,6 +76,7 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
   ['a trouble is unknown', says('the moon is full'), 'trouble'],
   ['an agent is not root', { checkup: { namesLack: 'no root' } }, 'no-service-addresses'],
   ['DNS is dropped', { checkup: { dns: { ...dns, answers: false } } }, 'dns-blocked'],
+  ['DNS is starting', { checkup: { dns: { ...dns, answers: false }, upMs: 900 } }],
   ['DNS is lacking', { checkup: { dns: { ...dns, upstream: false } } }, 'dns-upstream'],
   ['one port is shared', { checkup: { outgoingPorts: [29_999, 60_999] } }, 'ports-overlap'],
   ['a change is on its way', { checkup: { digest: 'other', apartMs: 9000 } }],
