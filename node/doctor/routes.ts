@@ -5,6 +5,7 @@ import { check } from '../../protocol/base/schema.ts'
 import type { Backend } from '../api/backend.ts'
 import { nodeName } from '../api/find.ts'
 import { ask } from '../api/proxy.ts'
+import { named } from '../base/named.ts'
 import { type Route, route } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
@@ -72,7 +73,10 @@ async function examine(
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1
   const rest = examined < living ? ' Of the others it knows only what they tell everybody.' : ''
-  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} living nodes.${rest}`
+  const left = nodes.filter(({ state, isRevoked }) => state === 'left' && !isRevoked)
+  const names = left.map(({ id, body }) => body?.name ?? id)
+  const gone = left.length > 0 ? ` These were stopped in good order: ${named(names)}.` : ''
+  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} living nodes.${rest}${gone}`
   return { scope, findings }
 }
 

@@ -48,7 +48,9 @@ async function ask(client: Client): Promise<Report> {
     if (!(error instanceof CommandFailure)) throw error
     if (troubles !== undefined) return await onlyTroubles(troubles, error)
     const { judgeAbsence, lookForAgent } = await import('../../doctor/no-agent.ts')
-    const absence = await lookForAgent(client.api, signal.aborted ? undefined : error.message)
+    // The client's own remedy is left out, because the doctor knows a better one.
+    const reason = error.message.replace(/^no agent at \S+ (.*?)\. [A-Z].*/s, '$1')
+    const absence = await lookForAgent(client.api, signal.aborted ? undefined : reason)
     const scope = 'No agent has answered, so the cluster has not been examined.'
     return { scope, findings: [judgeAbsence(absence)] }
   }
