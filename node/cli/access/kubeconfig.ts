@@ -31,7 +31,7 @@ export function addKubeconfig(program: Command): void {
       const caller = await client.get<ShownCaller>('/v1/whoami')
       const user = { token: await lastingToken(client), namespace: namespaceOf(caller) }
       print(stringify(kubeconfig(access, server, user), { lineWidth: 0 }))
-      if (user.token !== undefined) tellOfToken(caller, server)
+      if (user.token !== undefined) tellOfToken(caller, access)
       if (!isDirect) await warnOfGaps(access)
     })
 }
@@ -53,14 +53,14 @@ function namespaceOf({ folders }: ShownCaller): string | undefined {
 }
 
 /** People pass this file on, and `sudo` drops the variable with the token that they meant to put into it. */
-function tellOfToken({ id, name, role }: ShownCaller, server: string): void {
+function tellOfToken({ id, name, role }: ShownCaller, access: ApiAccess): void {
   if (id === undefined)
     return warn(
       "this has the cluster's token, which allows everything. For somebody else, add --token with one of " +
         '`starling token --role`',
     )
   process.stderr.write(`This has the token ${id} of ${name}, with the role ${role}.\n`)
-  if (isLoopback(hostName(server)))
+  if (isLocal(access))
     warn(
       'it works only on this machine. For others, give the agents the setting `api: 0.0.0.0:4600`',
     )
