@@ -24,6 +24,7 @@ import { keyOf, member, type TestMember } from '../node/network/members.ts'
 import {
   getsThrough,
   libp2pStranger,
+  nonsense,
   rawSocket,
   type StrangerInit,
   speak,
@@ -139,9 +140,9 @@ harmless('random bytes by the megabyte, and by the byte', async () => {
   const sockets = Array.from({ length: 2 * connections }, () => rawSocket(victim().peer))
   for (const socket of sockets) others.push({ stop: () => socket.destroy() })
   await counts('handshake-refused', sockets.length, async () => {
-    for (const socket of sockets.slice(0, connections)) socket.write(randomBytes(8 * 1024 * 1024))
+    for (const socket of sockets.slice(0, connections)) socket.write(nonsense(8 * 1024 * 1024))
     const drips = setInterval(() => {
-      for (const socket of sockets.slice(connections)) socket.write(randomBytes(1))
+      for (const socket of sockets.slice(connections)) socket.write(nonsense(1))
     }, 100)
     others.push({ stop: () => clearInterval(drips) })
     // Reset, most of them, which is an end as good as any.

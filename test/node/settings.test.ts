@@ -44,6 +44,7 @@ settings('with nothing given, the defaults', () => {
     certificate: undefined,
     oidc: undefined,
     outlets: undefined,
+    ingress: undefined,
     listen: { host: '127.0.0.1', port: 4601 },
     advertise: undefined,
     join: [],

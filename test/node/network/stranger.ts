@@ -1,4 +1,5 @@
 /** Those who are not members: who speak libp2p, know the cluster key even, or say nothing that makes sense. */
+import { randomBytes } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { gossipsub } from '@chainsafe/libp2p-gossipsub'
 import { generateKeyPair } from '@libp2p/crypto/keys'
@@ -12,6 +13,7 @@ import { createLibp2p, type Libp2p } from 'libp2p'
 import { gossipOptions } from '../../../node/network/gossip-options.ts'
 import { protector } from '../../../node/network/protector.ts'
 import { networkKey, type ProtocolIds } from '../../../node/network/wire/cluster.ts'
+import { newcomerByte } from '../../../node/network/wire/refusal.ts'
 
 export interface StrangerInit {
   /** The cluster key; left out, no private network at all. */
@@ -61,4 +63,14 @@ export function rawSocket(hostPort: string): Socket {
   const socket = connect(Number(port), host!)
   socket.on('error', () => {})
   return socket
+}
+
+/**
+ * Returns random bytes whose first is not that of an agent or of a newcomer. Those begin a handshake, and one that
+ * breaks off is not counted as a refusal.
+ */
+export function nonsense(length: number): Buffer {
+  const bytes = randomBytes(length)
+  bytes[0]! |= newcomerByte + 1
+  return bytes
 }

@@ -22,7 +22,14 @@ import {
   type TestMember,
   until,
 } from '../members.ts'
-import { getsThrough, libp2pStranger, rawSocket, type StrangerInit, speak } from '../stranger.ts'
+import {
+  getsThrough,
+  libp2pStranger,
+  nonsense,
+  rawSocket,
+  type StrangerInit,
+  speak,
+} from '../stranger.ts'
 
 const strangers = suite('network/strangers')
 const ids = protocolIds('test', 'main')
@@ -104,7 +111,7 @@ strangers('a member with another cluster key joins nobody', async () => {
 })
 
 strangers('random bytes on the peer port', async () => {
-  for (let i = 0; i < 10; i++) raw().write(randomBytes(64 * 1024))
+  for (let i = 0; i < 10; i++) raw().write(nonsense(64 * 1024))
   await until('counted', () => dropped('handshake-refused') >= 10)
 })
 
