@@ -46,7 +46,7 @@ export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
   })
 }
 
-/** With any other port, a team could stand in for a program of the machine while that is restarted. */
+/** A team gets only the usual ports, because it could take any other from a program that is being restarted. */
 function unusualNodePorts({ services }: JobSpec): Issue[] {
   const { first, count } = usualNodePorts
   const message = `must be from ${first} to ${first + count - 1}, unless the token was made with --host-access`

@@ -142,7 +142,7 @@ class LogReader {
   lines(): AsyncIterable<readonly Line[]> {
     return keepReading({
       read: (since) => this.#read(since),
-      mayGoOn: () => this.#mayGoOn(),
+      mayGoOn: (failure) => !(failure instanceof Unauthorized) && this.#mayGoOn(),
       now: () => Date.now(),
       signal: new AbortController().signal,
     })
@@ -156,16 +156,10 @@ class LogReader {
 
   async *#read(since: number | undefined): AsyncGenerator<readonly Line[]> {
     const again = since !== undefined && { tail: undefined, since: new Date(since).toISOString() }
-    const answer = await this.#client
-      .open({
-        path: this.#path,
-        query: { ...this.#query, ...again },
-      })
-      .catch((error) => {
-        // A token that has ended does not come back, as an agent does.
-        if (error instanceof Unauthorized) this.#lostAt = Number.NEGATIVE_INFINITY
-        throw error
-      })
+    const answer = await this.#client.open({
+      path: this.#path,
+      query: { ...this.#query, ...again },
+    })
     this.#hasBegun = true
     this.#lostAt = undefined
     this.marks = readMarks(answer.headers[marksHeader])

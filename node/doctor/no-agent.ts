@@ -32,7 +32,7 @@ export async function lookForAgent(api: URL, failure: string | undefined): Promi
   }
 }
 
-/** Of several directories, the one counts whose agent has ended last. */
+/** The doctor looks at the directory whose agent has ended last, if there are several. */
 async function findData(): Promise<Absence['data']> {
   const named = process.env.STARLING_DATA
   const looks = (named ? [named] : dataDirectories()).map(async (path) => {

@@ -6,7 +6,8 @@ import { Progress } from './progress.ts'
 export interface Interruptible {
   /** `since` is undefined in the first attempt. */
   read(since: number | undefined): AsyncIterable<readonly Line[]>
-  mayGoOn(): boolean
+  /** It is asked after each failure, and is given that failure. */
+  mayGoOn(failure: unknown): boolean
   /** Unix time in milliseconds. */
   now(): number
   readonly signal: AbortSignal
@@ -25,7 +26,7 @@ export async function* keepReading(
       return
     } catch (error) {
       if (signal.aborted) return
-      if (!mayGoOn()) throw error
+      if (!mayGoOn(error)) throw error
     }
     await wait(retryAfterMs, undefined, { signal }).catch(() => undefined)
   }

@@ -13,7 +13,7 @@ interface ForwardOptions extends CommonOptions {
 }
 
 interface Mapping {
-  /** With 0 the system chooses a free port. */
+  /** The system chooses a free port if this is 0. */
   readonly local: number
   readonly remote: string
 }

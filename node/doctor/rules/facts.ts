@@ -107,7 +107,7 @@ export function trustFacts(newest: Newest, now: number): Omit<Facts, 'nodes'> {
 const findingSchema = object({
   /** A stable word for scripts. The README lists them. */
   cause: words,
-  /** With a problem something does not work. With a warning it works, and is at risk. */
+  /** A problem means that something does not work. A warning means that it works, and is at risk. */
   severity: literal('problem', 'warning'),
   /** It is left out if the finding is about the whole cluster. */
   node: optional(words),

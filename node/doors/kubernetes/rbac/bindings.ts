@@ -55,7 +55,7 @@ export function rulesOfBinding(state: State, binding: KubeObject): Rule[] | unde
   return role && rulesOfRole(state, role)
 }
 
-/** With a namespace these are the bindings that count there, and without one those of the whole cluster. */
+/** Returns the bindings that count in the namespace, or those of the whole cluster if none is given. */
 function bindingsIn(state: State, namespace: Scope): KubeObject[] {
   const own = namespace === undefined ? [] : objectsOf(state, 'rolebindings', namespace)
   return [...builtInBindings, ...objectsOf(state, 'clusterrolebindings', undefined), ...own]
