@@ -26,7 +26,7 @@ test('a job is changed in the editor, with its mistakes at their lines and a pla
   await page.getByText('2 fields change').waitFor()
   await page.getByRole('button', { name: 'Submit the change' }).click()
   await until(() => isRunning(cluster.agents[0]!, 'shop/basket', 2), 'two instances run', 30_000)
-  assert.match(page.url(), /#\/jobs\/shop\/basket$/)
+  await page.waitForURL(/#\/jobs\/shop\/basket$/)
   assert.equal(complaints, [])
 })
 
