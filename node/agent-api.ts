@@ -100,7 +100,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
-    ...ingressRoutes(backend),
+    ...ingressRoutes(backend, settings.ingress),
     ...variableRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
@@ -117,7 +117,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, keyring)
-  const { serve, admitAccounts } = kubernetesDoor(backend, onError)
+  const { serve, admitJob } = kubernetesDoor(backend, onError)
   const doors = [serve]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)
@@ -130,7 +130,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     audit,
     tls: settings.tls,
     certificate,
-    admitAccounts,
+    admitJob,
     credentialsVersion: () => keyring.keys,
   }
   const { begun } = parts

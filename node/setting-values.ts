@@ -10,6 +10,7 @@ import {
   type IngressSettingName,
   type IngressSettings,
   ingressSettings,
+  type OwnPorts,
 } from './ingress/settings.ts'
 import { searchOf } from './join/find.ts'
 import { type JoinToken, parseJoinToken } from './join/token.ts'
@@ -104,21 +105,25 @@ export function portRange(given: Given | undefined): [number, number] | undefine
 /** Returns undefined if the agent is to have no ingress. */
 export function readIngress(
   given: (name: IngressSettingName) => Given | undefined,
+  own: OwnPorts,
 ): IngressSettings | undefined {
   const names = Object.keys(ingressSettings) as IngressSettingName[]
   const at = (name: IngressSettingName) =>
     given(name) && address(given(name), { host: '', port: 0 })
-  return checkIngress({
-    http: at('ingress'),
-    https: at('ingress-tls'),
-    ports: portRange(given('ingress-ports')),
-    certificate: given('ingress-certificate')?.text,
-    acme: authorityOf(given('ingress-acme')?.text),
-    proxy: oneOf(given('ingress-proxy'), ['built-in', 'haproxy'], 'built-in'),
-    processes: amount(given('ingress-processes'), 256),
-    logs: oneOf(given('ingress-log'), ['on', 'off'], 'on') === 'on',
-    texts: Object.fromEntries(names.map((name) => [name, given(name)?.text])),
-  })
+  return checkIngress(
+    {
+      http: at('ingress'),
+      https: at('ingress-tls'),
+      ports: portRange(given('ingress-ports')),
+      certificate: given('ingress-certificate')?.text,
+      acme: authorityOf(given('ingress-acme')?.text),
+      proxy: oneOf(given('ingress-proxy'), ['built-in', 'haproxy'], 'built-in'),
+      processes: amount(given('ingress-processes'), 256),
+      logs: oneOf(given('ingress-log'), ['on', 'off'], 'on') === 'on',
+      texts: Object.fromEntries(names.map((name) => [name, given(name)?.text])),
+    },
+    own,
+  )
 }
 
 export function protocolConfig(given: unknown): Config {

@@ -3,6 +3,7 @@
  * in the settings file (YAML). If several are given, the first of these counts. An error names the place of the
  * wrong value.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -18,6 +19,7 @@ import { type IngressSettings, ingressSettings } from './ingress/settings.ts'
 import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
+import { usualPorts } from './runtime/ports.ts'
 import {
   address,
   amount,
@@ -292,9 +294,12 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
   // The unit says so, too. But an upgrade starts the new version with the variables of the old unit.
   const auth = oneOf(given('auth'), ['auto', 'always'], isInstalled ? 'always' : 'auto')
   const policy = readPolicy(given)
+  const api = address(given('api'), { host: '127.0.0.1', port: 4600 })
+  const listen = address(given('listen'), { host: '127.0.0.1', port: defaultPort })
+  const ports = portRange(given('ports'))
   return {
+    ...{ api, listen, ports },
     data: resolve(text('data') ?? join(homedir(), '.starling')),
-    api: address(given('api'), { host: '127.0.0.1', port: 4600 }),
     // An isolated process shares the loopback, where an open API would let it do all that it is kept from.
     auth: isIsolating(policy) ? 'always' : auth,
     clusterToken: oneOf(given('cluster-token'), ['on', 'off'], 'on'),
@@ -302,7 +307,6 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),
     outlets: text('outlets'),
-    listen: address(given('listen'), { host: '127.0.0.1', port: defaultPort }),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),
     joinToken: joinToken(given('join-token')),
@@ -317,12 +321,15 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     keepImages: time(given('keep-images')) ?? settingTable['keep-images'].fallback,
     engineFree:
       amount(given('engine-free'), 1_073_741_824) ?? Number(settingTable['engine-free'].fallback),
-    ports: portRange(given('ports')),
     log: oneOf(given('log'), ['auto', 'pretty', 'json'], 'auto'),
     logLevel: oneOf(given('log-level'), logLevels, 'info'),
     names: oneOf(given('names'), ['auto', 'off'], 'auto'),
     serviceCidr: oneOf(given('service-cidr'), cidrs, usualRange.cidr),
-    ingress: readIngress(given),
+    ingress: readIngress(given, {
+      api: [api.port, api.port],
+      listen: [listen.port, listen.port],
+      ports: ports ?? usualPorts,
+    }),
     onStop: oneOf(given('on-stop'), ['stop', 'keep'], 'stop'),
     upgrades: oneOf(given('upgrades'), ['auto', 'off'], 'auto'),
     record: text('record'),

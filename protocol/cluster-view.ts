@@ -34,6 +34,7 @@ import { durationMs } from './records/job/duration.ts'
 import { noResources } from './records/job/resources.ts'
 import { kinds } from './records/kinds.ts'
 import type { Replica } from './replication/replica.ts'
+import { reservationsIn } from './routing/job-claims.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule-view.ts'
 import { viewAddresses, viewMovedAddresses, viewServices } from './service-view.ts'
 import { viewSlots } from './slot-view.ts'
@@ -86,6 +87,7 @@ export function createView(sources: Sources): ClusterView {
     jobs: (isWanted = () => true) => inventory.jobIds().filter(isWanted).map(jobView),
     jobIds: () => inventory.jobIds(),
     job: (id) => inventory.job(id) && jobView(id),
+    reservations: () => reservationsIn(replica),
     stoppedJobIds: () => stoppedJobIds(replica),
     unreadableJobIds: () => unreadableJobIds(replica),
     stoppedJob: (id) => viewStoppedJob(id, replica),

@@ -16,8 +16,9 @@ import { type Figure, table } from './benchmark/figure.ts'
 import { benchIdle } from './benchmark/idle.ts'
 import { benchLogs } from './benchmark/logs.ts'
 import { benchPlacement } from './benchmark/placement.ts'
+import { benchIngress } from './benchmark/proxies/ingress.ts'
+import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
 import { benchQueue } from './benchmark/queue.ts'
-import { benchServiceAddresses } from './benchmark/service-addresses.ts'
 import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
 import { benchStart } from './benchmark/start.ts'
@@ -31,6 +32,7 @@ parts in the simulator: placement trace detection dissemination anti-entropy
 the console:            console
 lookups of services:    dns
 calls of services:      services
+requests from outside:  ingress
 files of five machines: downloads
 the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
   --json FILE  where the figures go (bench.json)
@@ -64,6 +66,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   'false-deaths': () => benchFalseDeaths(quick ? 20 : 50, quick ? 30 : 600, quick ? 30 : 120),
   console: () => benchConsole(quick ? 1 : 5),
   services: () => benchServiceAddresses(quick ? 3 : 10),
+  ingress: () => benchIngress(quick ? 3 : 9),
   downloads: () => benchDownloads(quick ? 1 : 5),
   dns: () => benchDns(quick ? 1 : 5),
   queue: () => benchQueue(quick ? [10_000] : [10_000, 100_000, 1_000_000, 10_000_000]),

@@ -57,8 +57,8 @@ export interface Access {
 
 export interface GateOptions {
   readonly audit?: Pick<AuditLog, 'add'> | undefined
-  /** Rejects unless the caller may act as the service accounts of this job. */
-  readonly admitAccounts?: ((caller: Caller, job: JobSpec) => Promise<void>) | undefined
+  /** Rejects unless the caller may act as the service accounts of this job, and may have its `nodePort`. */
+  readonly admitJob?: ((caller: Caller, job: JobSpec) => Promise<void>) | undefined
   /** From another machine, `auto` demands TLS of all but owners and tasks, and `required` also of owners. */
   readonly tls?: 'auto' | 'required' | 'optional' | undefined
 }
@@ -130,8 +130,9 @@ export class Gate {
     const caller = callerOf(request)
     requireSubject(caller, need.subject, asked, view)
     const job = isAlmighty(caller) ? undefined : jobOf(need.subject, asked, view)
-    if (job !== undefined && accountsOf(job.id, job.tasks).length > 0)
-      await this.#options.admitAccounts?.(caller, job)
+    if (job === undefined) return
+    if (accountsOf(job.id, job.tasks).length > 0 || job.services.some(({ nodePort }) => nodePort))
+      await this.#options.admitJob?.(caller, job)
   }
 
   close(): void {

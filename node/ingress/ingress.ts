@@ -6,7 +6,7 @@ import { Documents } from '../doors/kubernetes/store/documents.ts'
 import { cpuMs, knowsHosts } from '../names/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
-import type { IngressSettings } from './settings.ts'
+import { type IngressSettings, opensPort } from './settings.ts'
 import { readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
 import { Workers } from './workers.ts'
@@ -119,8 +119,7 @@ export class Ingress {
   }
 
   #withOpenPorts(table: RoutingTable): RoutingTable {
-    const [first = 0, last = 0] = this.#init.settings.ports ?? []
-    const isOpen = (port: number) => first <= port && port <= last
+    const isOpen = (port: number) => opensPort(this.#init.settings, port)
     const closed = table.streams.map(({ port }) => port).filter((port) => !isOpen(port))
     if (closed.length > 0 && !isDeepStrictEqual(closed, this.#closedPorts))
       this.#init.logger.warn(

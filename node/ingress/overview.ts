@@ -8,6 +8,7 @@ import { StoredCertificates } from './certificates/stored.ts'
 import { configs, type ProxyName } from './configs/configs.ts'
 import type { Place } from './configs/parts.ts'
 import type { ShownRoute } from './routes.ts'
+import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
 import { isOffer, type Offer, type Refused } from './table/offer.ts'
 import { readOffers, readRoutingTable } from './table/read.ts'
@@ -18,8 +19,10 @@ type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
 export class Overview {
   readonly #backend: Backend
   readonly #documents: Documents
+  readonly #settings: IngressSettings | undefined
 
-  constructor(backend: Backend) {
+  constructor(backend: Backend, settings: IngressSettings | undefined) {
+    this.#settings = settings
     this.#backend = backend
     this.#documents = new Documents(backend.sealer)
   }
@@ -28,19 +31,31 @@ export class Overview {
   routes(): { key: SortKey; shown: ShownRoute }[] {
     const view = this.#backend.view()
     const offers = readOffers(view, this.#documents.read(view))
-    const built = buildTable(offers.filter(isOffer))
+    const built = buildTable(offers.filter(isOffer), view.reservations())
     const stored = new StoredCertificates(this.#backend)
     const secure = new Map(
       built.secureHosts.map((each) => [each.host, this.#certified(each, stored)]),
     )
     return offers
-      .map((offer, i) => ({ key: [offer.name, offer.kind, i], shown: show(offer, built, secure) }))
+      .map((offer, i) => ({
+        key: [offer.name, offer.kind, i],
+        shown: this.#withPort(show(offer, built, secure)),
+      }))
       .sort((a, b) => compareKeys(a.key, b.key))
   }
 
   config(proxy: ProxyName, place: Place): string {
     const view = this.#backend.view()
     return configs[proxy](readRoutingTable(view, this.#documents.read(view)), place)
+  }
+
+  /** An agent knows only the settings of its own ingress. */
+  #withPort(shown: ShownRoute): ShownRoute {
+    const [settings, port] = [this.#settings, shown.route?.port]
+    if (settings === undefined || port === undefined || opensPort(settings, port)) return shown
+    const open = settings.ports?.join('-') ?? 'none'
+    const problem = `the ingress of this agent keeps the port closed, as its --ingress-ports are ${open}`
+    return { ...shown, problems: [problem, ...shown.problems] }
   }
 
   #certified(secure: SecureHost, stored: StoredCertificates): Certified {

@@ -10,13 +10,14 @@ import { listOf, page } from '../http/page.ts'
 import { oneOf, type Parameter, paging } from '../http/parameter.ts'
 import { type Route, route } from '../http/route.ts'
 import { type HostPort, parseHostPort } from '../network/wire/address.ts'
+import type { IngressSettings } from './settings.ts'
 
 const shownSchema = object({
-  /** Who asks for it, and where in his text. */
+  /** Who asks for it, and where in its text. */
   kind: literal('job', 'ingress'),
   name: anyText,
   field: anyText,
-  /** They are left out if what he has written gives no route. */
+  /** They are left out if what is written there gives no route. */
   route: optional(routeSchema),
   /** The host, `*` for all other hosts, or a port such as `tcp:5432`. */
   place: optional(anyText),
@@ -44,8 +45,8 @@ const certificates: Parameter<string> = {
   read: (text) => (/^(\/[\w.-]+)+$/.test(text) ? text : undefined),
 }
 
-export function ingressRoutes(backend: Backend): Route[] {
-  const load = async () => new (await import('./overview.ts')).Overview(backend)
+export function ingressRoutes(backend: Backend, settings: IngressSettings | undefined): Route[] {
+  const load = async () => new (await import('./overview.ts')).Overview(backend, settings)
   let overview: ReturnType<typeof load> | undefined
   const open = () => (overview ??= load())
   return [

@@ -71,11 +71,30 @@ export function authorityOf(text: string | undefined): string | undefined {
   return text === 'letsencrypt' ? 'https://acme-v02.api.letsencrypt.org/directory' : text
 }
 
+export function opensPort({ ports }: Pick<IngressSettings, 'ports'>, port: number): boolean {
+  return ports !== undefined && ports[0] <= port && port <= ports[1]
+}
+
+/** These are the first and the last port that the agent uses for other things, by the name of their setting. */
+export type OwnPorts = { readonly [setting: string]: readonly [number, number] }
+
 /** Returns undefined if the agent is to have no ingress. Throws an AgentError if the settings do not fit together. */
-export function checkIngress(settings: IngressSettings): IngressSettings | undefined {
+export function checkIngress(
+  settings: IngressSettings,
+  own: OwnPorts,
+): IngressSettings | undefined {
   const { http, https, ports, certificate, acme, processes, texts } = settings
   const [given] = Object.keys(texts).filter((name) => texts[name] !== undefined)
   if (given === undefined) return undefined
+  const used: OwnPorts = {
+    ...own,
+    ...(http && { ingress: [http.port, http.port] }),
+    ...(https && { 'ingress-tls': [https.port, https.port] }),
+  }
+  const [rival, range] =
+    Object.entries(used).find(
+      ([, [first, last]]) => ports && first <= ports[1] && ports[0] <= last,
+    ) ?? []
   const problems: [unknown, string | undefined][] = [
     [
       !http && !https,
@@ -99,8 +118,8 @@ export function checkIngress(settings: IngressSettings): IngressSettings | undef
       '--ingress-acme needs --ingress, since the authority asks for its proof at port 80',
     ],
     [
-      ports && [http, https].some((each) => each && ports[0] <= each.port && each.port <= ports[1]),
-      '--ingress-ports: a route could take the port of --ingress or --ingress-tls, so leave that out',
+      rival,
+      `--ingress-ports: a route could take a port of --${rival}, so leave out ${[...new Set(range)].join('-')}`,
     ],
     [processes === 0, '--ingress-processes: at least 1 is expected'],
   ]

@@ -4,6 +4,7 @@
  * instances have different weights, only those count.
  */
 import { hashText } from '../../protocol/base/hash.ts'
+import { remembered } from '../../protocol/base/remembered.ts'
 import type { Instance, InstancesByPort, NameTable } from './table.ts'
 
 export type Protocol = 'tcp' | 'udp'
@@ -40,14 +41,20 @@ export class Balancer {
     }
   }
 
-  /** The healthy instances of what was called, the best first. */
-  candidates(called: string, client: string): Instance[] {
+  /** Returns the best of the healthy instances of what was called. `tried` has the keys of those to leave out. */
+  best(called: string, client: string, tried: readonly string[] = []): Instance | undefined {
     const target = this.#targets.get(called)
-    if (target === undefined) return []
-    return target.instances
-      .map((instance) => ({ instance, rank: this.#rank(instance, target, client) }))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ instance }) => instance)
+    if (target === undefined) return undefined
+    let best: Instance | undefined
+    let lowest = 0
+    for (const instance of target.instances) {
+      if (tried.includes(keyOf(instance))) continue
+      const rank = this.#rank(instance, target, client)
+      if (best !== undefined && rank >= lowest) continue
+      best = instance
+      lowest = rank
+    }
+    return best
   }
 
   /** The instance has not answered, so for a while the others come first. */
@@ -122,6 +129,5 @@ function fraction(text: string): number {
   return (hashText(text) + 1) / 2 ** 32
 }
 
-export function keyOf({ host, port }: Instance): string {
-  return `${host}:${port}`
-}
+/** Each request looks a key up several times, and a text that is made anew has to be hashed anew. */
+export const keyOf = remembered(({ host, port }: Instance) => `${host}:${port}`)

@@ -61,7 +61,7 @@ export class DatagramProxy {
   }
 
   #begin(key: string, called: string, client: RemoteInfo, socket: Socket): Session | undefined {
-    const [instance] = this.#balancer.candidates(called, client.address)
+    const instance = this.#balancer.best(called, client.address)
     if (instance === undefined) return undefined
     const server = createSocket(isIPv6(instance.host) ? 'udp6' : 'udp4')
     const discount = this.#balancer.count(instance)

@@ -71,16 +71,15 @@ export class ServiceProxy {
   async #findInstance(client: Socket, called: string): Promise<boolean> {
     const caller = client.remoteAddress ?? ''
     const until = performance.now() + patienceMs
-    const tried = new Set<string>()
+    let tried: string[] = []
     while (!this.#isFull && performance.now() < until && !client.destroyed) {
-      const candidates = this.#balancer.candidates(called, caller)
-      if (candidates.length === 0) return false
-      const instance = candidates.find((each) => !tried.has(keyOf(each)))
+      const instance = this.#balancer.best(called, caller, tried)
       if (instance === undefined) {
-        tried.clear()
+        if (this.#balancer.best(called, caller) === undefined) return false
+        tried = []
         await pause(againMs)
       } else if (await this.#connect(client, instance)) return true
-      else tried.add(keyOf(instance))
+      else tried.push(keyOf(instance))
     }
     return false
   }

@@ -12,7 +12,8 @@ import type { Placed } from '../placement/state/placed.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Dot, ReplicaRecord } from '../replication/store/record.ts'
 
-/** What this member knows now. */
+/** What this member knows now. */ import type { Claim } from '../routing/claims.ts'
+
 export interface Facts {
   readonly self: MemberId
   job(id: JobId): Job | undefined
@@ -33,6 +34,8 @@ export interface Facts {
   keys(prefix: string): readonly string[]
   /** All records of a key that are kept, the newest first. */
   versions(key: string): readonly ReplicaRecord[]
+  /** Returns the hosts and ports that stopped jobs keep. */
+  reservations(): readonly Claim[]
   /** A stamp that is later than all that this member has seen. */
   stamp(): Stamp
   /** How far the time by which schedules go is behind the cluster's. */

@@ -12,6 +12,7 @@ import type { Command, Problem, Reply } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import type { Replica } from '../replication/replica.ts'
+import { reservationsIn } from '../routing/job-claims.ts'
 import { type Accepted, type Facts, type Outcome, refusal } from './command.ts'
 import { decide, keysOf } from './rules.ts'
 
@@ -114,6 +115,7 @@ export class Requests {
       record: (key) => replica.get(key),
       keys: (prefix) => [...replica.keys(prefix)],
       versions: (key) => replica.versions(key),
+      reservations: () => reservationsIn(replica),
       stamp: () => replica.stamp(now),
       scheduleLag: this.#scheduleLag,
     }

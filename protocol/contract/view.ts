@@ -14,6 +14,7 @@ import type { JoinTokenBody } from '../records/join-token.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
+import type { Claim } from '../routing/claims.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
 import type { Command, Problem } from './request.ts'
@@ -51,6 +52,8 @@ export interface ClusterView {
   job(id: JobId): JobView | undefined
   /** Jobs that somebody has stopped, while they are kept. Sorted. */
   stoppedJobIds(): JobId[]
+  /** Returns the hosts and ports of the ingress that these jobs keep. */
+  reservations(): readonly Claim[]
   /** A later version has written fields into these jobs that this one does not know. It looks at all keys. */
   unreadableJobIds(): JobId[]
   /** Undefined if nobody has stopped a job with this id, or if it is forgotten. */

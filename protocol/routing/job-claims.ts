@@ -7,12 +7,14 @@ import type { JobBody, JobSpec } from '../records/job/job.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import { isUdp } from '../records/job/service.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+import { stoppedJobIds } from '../stopped-jobs.ts'
 import { type Claim, Owners, placeOf, stampIn, takenText } from './claims.ts'
 import { isWish, type Wish } from './wish.ts'
 import { askedBy } from './wishes.ts'
 
 type Records = Pick<Facts, 'record'>
-type Known = Pick<Facts, 'record' | 'job' | 'jobs' | 'stamp'>
+type Known = Pick<Facts, 'record' | 'job' | 'jobs' | 'stamp' | 'reservations'>
 
 export function placeOfWish({ tasks }: JobSpec, { route, service }: Wish): string {
   return placeOf(route, isUdp(tasks, service))
@@ -37,8 +39,21 @@ export function claimsOfJob(id: JobId, records: Records): Claim[] {
   }))
 }
 
+/**
+ * A stopped job keeps its places for as long as it can be started again. Otherwise another folder would get its
+ * clients meanwhile, and the job could not come back.
+ */
+export function reservationsIn(replica: Replica): Claim[] {
+  const record = (key: string) => replica.versions(key).find(({ body }) => body !== null)
+  const hasClaims = (id: JobId) => (record(kinds.spec.key(id))?.body as JobBody | undefined)?.claims
+  return stoppedJobIds(replica)
+    .filter(hasClaims)
+    .flatMap((id) => claimsOfJob(id, { record }))
+}
+
 function ownersAmongJobs(facts: Known): Owners {
-  return new Owners([...facts.jobs()].flatMap(({ id }) => claimsOfJob(id, facts)))
+  const claims = [...facts.jobs()].flatMap(({ id }) => claimsOfJob(id, facts))
+  return new Owners([...claims, ...facts.reservations()])
 }
 
 /** Labels are not refused, since they may be meant for another proxy. They just give no route. */

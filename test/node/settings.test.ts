@@ -211,7 +211,9 @@ settings(
     const wrong = [
       [{ 'ingress-acme': 'letsencrypt' }, /needs an ingress/],
       [{ ingress, 'ingress-acme': 'http://a.test' }, /a URL with https/],
-      [{ ingress, 'ingress-ports': '8000-9000' }, /could take the port/],
+      [{ ingress, 'ingress-ports': '8000-9000' }, /could take a port of --ingress,/],
+      [{ ingress, 'ingress-ports': '4000-5000' }, /of --api, so leave out 4600$/],
+      [{ ingress, 'ingress-ports': '29999-30100' }, /of --ports, so leave out 20000-29999$/],
     ] as const
     for (const [flags, complaint] of wrong)
       assert.match(

@@ -29,8 +29,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
     (door ??= import('./server/door.ts').then(({ Door }) => new Door(backend, onError)))
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     (await open()).answer(request, reply)
-  const admitAccounts = async (caller: Grant, job: JobSpec) =>
-    (await open()).admitAccounts(caller, job)
+  const admitJob = async (caller: Grant, job: JobSpec) => (await open()).admitJob(caller, job)
   const serve = async (app: FastifyInstance): Promise<void> => {
     app.removeAllContentTypeParsers()
     app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
@@ -72,7 +71,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       ;(await door)?.close()
     })
   }
-  return { serve, admitAccounts }
+  return { serve, admitJob }
 }
 
 /** Returns undefined for a bug of ours. */

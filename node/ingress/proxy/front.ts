@@ -2,8 +2,13 @@
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { ServerHttp2Session } from 'node:http2'
-import { createServer, type Server, type Socket } from 'node:net'
-import { createSecureContext, createServer as createTlsServer, type SecureContext } from 'node:tls'
+import { createServer, type Server, Socket } from 'node:net'
+import {
+  createSecureContext,
+  createServer as createTlsServer,
+  type SecureContext,
+  TLSSocket,
+} from 'node:tls'
 import { http } from '../../base/http.ts'
 import { peek } from '../../http/tls.ts'
 import type { HostPort } from '../../network/wire/address.ts'
@@ -14,6 +19,7 @@ import { type Exchange, Http1Exchange, Http2Exchange } from './exchange.ts'
 /** By host: a key and its chain of certificates in one text of PEM. `*` is for all other hosts. */
 export type Certificates = { readonly [host: string]: string }
 
+const protocols = ['h2', 'http/1.1']
 const http2 = process.getBuiltinModule('node:http2')
 /** A client that is busy sends its next request within this time, and is told in the answer to connect anew. */
 const lastRequestMs = 2000
@@ -83,7 +89,7 @@ export class Front {
     const server = createTlsServer({
       ...{
         noDelay: true,
-        ALPNProtocols: ['h2', 'http/1.1'],
+        ALPNProtocols: protocols,
         handshakeTimeout: ingressLimits.headMs,
       },
       SNICallback: (name, done) => done(null, this.#contextFor(name.toLowerCase())),
@@ -97,8 +103,7 @@ export class Front {
   #contextFor(host: string): SecureContext | undefined {
     const pem = forHost(this.#certificates, host)
     if (pem === undefined) return undefined
-    if (!this.#contexts.has(pem))
-      this.#contexts.set(pem, createSecureContext({ key: pem, cert: pem }))
+    if (!this.#contexts.has(pem)) this.#contexts.set(pem, contextOf(pem))
     return this.#contexts.get(pem)
   }
 
@@ -151,6 +156,16 @@ export class Front {
     })
     return server.on('stream', (stream, headers) => this.#serve(new Http2Exchange(stream, headers)))
   }
+}
+
+/**
+ * A client that is asked for another key share says its protocols again, and then to the context of its host. Node.js
+ * teaches a context to choose among them only when it begins a connection with that context.
+ */
+function contextOf(pem: string): SecureContext {
+  const secureContext = createSecureContext({ key: pem, cert: pem })
+  new TLSSocket(new Socket(), { isServer: true, secureContext, ALPNProtocols: protocols }).destroy()
+  return secureContext
 }
 
 function isWebSocket({ method, headers }: IncomingMessage): boolean {

@@ -37,9 +37,7 @@ export class Instances {
     const first = chosenIndex(targets, client)
     for (let i = 0; i < targets.length; i++) {
       const name = this.#names.get(targets[(first + i) % targets.length]!) ?? ''
-      const candidates = this.balancer.candidates(name, client)
-      const found =
-        tried.length === 0 ? candidates[0] : candidates.find((each) => !tried.includes(keyOf(each)))
+      const found = this.balancer.best(name, client, tried)
       if (found !== undefined) return found
     }
     return undefined

@@ -1,4 +1,5 @@
 /** Decides what happens to each request, and watches those that are under way. */
+import { remembered } from '../../../protocol/base/remembered.ts'
 import { keyOf } from '../../names/balancer.ts'
 import { SilenceWatch } from '../../names/silence.ts'
 import { ingressLimits } from '../table/limits.ts'
@@ -24,6 +25,7 @@ const checkMs = 250
 const suspiciousMs = 300
 const properAuthority = /^([\w.-]+|\[[\da-f:.]+\])(:\d*)?$/i
 const challenge = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/
+const placeOfRule = remembered(({ host, path }: Rule) => host + path)
 
 export class Router implements Surroundings {
   readonly instances = new Instances()
@@ -76,7 +78,7 @@ export class Router implements Surroundings {
 
   onOver(passage: Passage): void {
     this.#open.delete(passage)
-    const key = passage.rule.host + passage.rule.path
+    const key = placeOfRule(passage.rule)
     const left = this.#loads.get(key)! - 1
     if (left === 0) this.#loads.delete(key)
     else this.#loads.set(key, left)
@@ -84,7 +86,7 @@ export class Router implements Surroundings {
   }
 
   #pass(exchange: Exchange, rule: Rule): void {
-    const key = rule.host + rule.path
+    const key = placeOfRule(rule)
     const load = this.#loads.get(key) ?? 0
     const isBusy =
       this.#open.size >= ingressLimits.requests || load >= ingressLimits.requestsPerRule
@@ -127,14 +129,17 @@ export class Router implements Surroundings {
     const { status, begunAt, bytes = 0, attempts, instance, problem } = outcome
     const ms = begunAt === undefined ? 0 : Math.round(performance.now() - begunAt)
     const entry = {
-      ...{
-        at: Date.now() - ms,
-        client,
-        method,
-        host: authority.slice(0, 256),
-        path: pathIn(url).slice(0, 512),
-      },
-      ...{ status, bytes, ms, instance: instance && keyOf(instance), attempts, problem },
+      at: Date.now() - ms,
+      client,
+      method,
+      host: authority.slice(0, 256),
+      path: pathIn(url).slice(0, 512),
+      status,
+      bytes,
+      ms,
+      instance: instance && keyOf(instance),
+      attempts,
+      problem,
     }
     this.#init.log(`${JSON.stringify(entry)}\n`)
   }

@@ -2,9 +2,10 @@
 import { compareText } from '../../../protocol/base/id.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
-import { Owners } from '../../../protocol/routing/claims.ts'
+import { type Claim, Owners } from '../../../protocol/routing/claims.ts'
 import { pathOf } from '../../../protocol/routing/wish.ts'
 import { toInstance } from '../../names/read-table.ts'
+import { forHost } from './match.ts'
 import type { Offer } from './offer.ts'
 import type { RoutingTable, Rule, SecureHost, Stream, Target } from './table.ts'
 
@@ -13,14 +14,13 @@ export interface Built extends Pick<RoutingTable, 'rules' | 'streams' | 'secureH
   readonly shares: ReadonlyMap<Offer, number>
 }
 
-export function ownersOf(offers: readonly Offer[]): Owners {
-  return new Owners(
-    offers.map(({ place, name, since }) => ({ place, since, folder: folderOf(name) })),
-  )
+export function ownersOf(offers: readonly Offer[], reservations: readonly Claim[]): Owners {
+  const claims = offers.map(({ place, name, since }) => ({ place, since, folder: folderOf(name) }))
+  return new Owners([...claims, ...reservations])
 }
 
-export function buildTable(offers: readonly Offer[]): Built {
-  const owners = ownersOf(offers)
+export function buildTable(offers: readonly Offer[], reservations: readonly Claim[] = []): Built {
+  const owners = ownersOf(offers, reservations)
   const allowed = offers
     .filter(({ name, place }) => owners.allows(folderOf(name), place))
     .sort(leadingFirst)
@@ -38,11 +38,28 @@ export function buildTable(offers: readonly Offer[]): Built {
     rules: groups
       .filter((group) => !isStream(group))
       .map((group) => toRule(group[0]!, targetsOf(group)))
+      .concat(
+        exposed(reservations, allowed, owners).map((place) => toRule({ place, route: {} }, [])),
+      )
       .sort(inOrderOfTrial),
     streams: groups.filter(isStream).map((group) => toStream(group[0]!, targetsOf(group))),
     secureHosts: secureHostsOf(allowed),
     shares,
   }
+}
+
+/** Returns the hosts of stopped jobs whose requests would go to the wildcard of another folder. */
+function exposed(
+  reservations: readonly Claim[],
+  allowed: readonly Offer[],
+  owners: Owners,
+): string[] {
+  const folders = new Map(allowed.map(({ place, name }) => [place, folderOf(name)]))
+  const isExposed = ({ place, folder }: Claim) =>
+    !/^(tcp|udp):/.test(place) &&
+    owners.allows(folder, place) &&
+    (forHost(folders, place) ?? folder) !== folder
+  return [...new Set(reservations.filter(isExposed).map(({ place }) => place))]
 }
 
 /** Of routes with one host and path, the one that is to get most says how requests are treated. A canary does not. */
@@ -74,7 +91,10 @@ function toTarget({ endpoints, isSticky }: Offer, share: number): Target[] {
   return share === 0 ? [] : [{ share, isSticky, instances }]
 }
 
-function toRule({ place: host, route }: Offer, targets: readonly Target[]): Rule {
+function toRule(
+  { place: host, route }: Pick<Offer, 'place' | 'route'>,
+  targets: readonly Target[],
+): Rule {
   const {
     exact = false,
     stripPath = false,

@@ -14,7 +14,10 @@ import { offersOfIngresses } from './ingresses.ts'
 import { isOffer, type Offer, type Refused } from './offer.ts'
 import type { RoutingTable } from './table.ts'
 
-type View = Pick<ClusterView, 'self' | 'time' | 'nodes' | 'services' | 'jobIds' | 'job' | 'record'>
+type View = Pick<
+  ClusterView,
+  'self' | 'time' | 'nodes' | 'services' | 'jobIds' | 'job' | 'record' | 'reservations'
+>
 type Services = ReadonlyMap<string, ServiceView>
 
 /** `documents` are those of the Kubernetes API, by name. */
@@ -31,7 +34,8 @@ export function readOffers(
 }
 
 export function readRoutingTable(view: View, documents: ReadonlyMap<string, Stored>): RoutingTable {
-  const { shares: _, ...table } = buildTable(readOffers(view, documents).filter(isOffer))
+  const offers = readOffers(view, documents).filter(isOffer)
+  const { shares: _, ...table } = buildTable(offers, view.reservations())
   return { self: view.self, nodes: readNodes(view), ...table }
 }
 

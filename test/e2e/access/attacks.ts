@@ -94,6 +94,7 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
   const waiting = { ...container('shop/a'), needs: ['bank/web'] }
   const services = [{ name: 'a', port: 'http', nodePort: 4601 }]
   const atAgentsPort = { ...container('shop/a', {}, { ports: [{ name: 'http', container: 80 }] }), services }
+  const atBanksPort = { ...atAgentsPort, services: [{ ...services[0], nodePort: 30_090 }] }
   const routes = [{ host: 'a.test', tls: key }]
   const withPort = container('shop/a', {}, { ports: [{ name: 'http', container: 80 }] })
   const routed = { ...withPort, services: [{ name: 'a', port: 'http', routes }] }
@@ -121,6 +122,7 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
     reaching('the network of the node', { network: 'host' }),
     reaching('an image that could take the name of another', { archive: 'a'.repeat(64) }),
     ["a nodePort that is the agent's", plain, submit, { body: atAgentsPort }, 403, 'from 30000 to 32767'],
+    ["the nodePort of another's Service without pods", plain, submit, { body: atBanksPort }, 422, 'in another folder'],
     reaching('a disk', { devices: [{ source: '/dev/sda' }] }),
     reaching('SYS_ADMIN', { capabilities: { add: ['SYS_ADMIN'] } }),
     reaching('a log driver that opens sockets', { logs: { driver: 'syslog' } }),

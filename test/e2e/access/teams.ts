@@ -44,6 +44,12 @@ export class Teams {
     }
     await until(async () => (await isWhole(0)) && isWhole(1), 'both agents are up', 180_000)
     ;[this.shop, this.bank] = await Promise.all([this.#settle('shop'), this.#settle('bank')])
+    const spec = {
+      type: 'NodePort',
+      selector: { app: 'later' },
+      ports: [{ port: 80, nodePort: 30_090 }],
+    }
+    await this.must('POST /api/v1/namespaces/bank/services', { metadata: { name: 'lone' }, spec })
   }
 
   /** `line` is a method and a path, which is sent as it is written. Resolves when the answer begins. */

@@ -44,6 +44,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         .filter(isWanted)
         .sort(compareText)
         .map((id) => viewJob(cluster, id)),
+    reservations: () => [],
     stoppedJobIds: () => viewStoppedJobs(cluster).map(({ id }) => id),
     stoppedJob: (id) => viewStoppedJobs(cluster).find((job) => job.id === id),
     stewardOf: () => self,

@@ -9,6 +9,7 @@ import {
 } from 'node:http2'
 import { connect, createServer as createTcpServer } from 'node:net'
 import { buffer, text } from 'node:stream/consumers'
+import { connect as connectTls } from 'node:tls'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Front } from '../../../node/ingress/proxy/front.ts'
@@ -236,6 +237,15 @@ proxy('tricks with paths, headers and upgrades lead nowhere', async () => {
   const names = Object.keys(seenIn(answer).headers).sort().join(' ')
   assert.is(names, 'connection host x-forwarded-for x-forwarded-host x-forwarded-proto x-real-ip')
 })
+
+if (ca !== '')
+  proxy('a client that is asked for another key share gets HTTP/2 all the same', async () => {
+    const wish = { servername: 'new.safe.test', ALPNProtocols: ['h2'], ecdhCurve: 'brainpoolP256r1tls13:X25519' }
+    const socket = connectTls(https, '127.0.0.1', { ...wish, ca })
+    await once(socket, 'secureConnect')
+    assert.is(socket.alpnProtocol, 'h2')
+    socket.destroy()
+  })
 
 proxy('an instance may refuse a WebSocket', async () => {
   route(rule('*', [await serving((_, response) => response.writeHead(403).end('no'))]))

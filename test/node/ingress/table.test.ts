@@ -113,7 +113,23 @@ table('no folder takes the host of another, not with an older job and not by lab
   world.stop('shop/blue')
   assert.equal(world.jobsAt('shop.test/pay'), ['shop/green'])
   world.stop('shop/green')
+  assert.equal(world.jobsAt('shop.test/pay'), [])
+  for (const id of ['shop/blue', 'shop/green']) world.run(id, [])
   assert.equal(world.jobsAt('shop.test/pay'), ['thief/old'])
+})
+
+table('a stopped job keeps its host from a wildcard until it is forgotten', () => {
+  const world = new World()
+  world.run('shop/web', [shop])
+  world.run('blog/web', [{ host: '*.test' }])
+  world.stop('shop/web')
+  assert.equal([world.jobsAt('shop.test'), world.jobsAt('blog.test')], [[], ['blog/web']])
+  assert.match(world.run('blog/thief', [shop])!, 'belongs to another folder')
+  assert.is(world.run('shop/web', [shop]), undefined)
+  assert.equal(world.jobsAt('shop.test'), ['shop/web'])
+  world.stop('shop/web')
+  world.advance(2 * 3_600_000)
+  assert.equal(world.jobsAt('shop.test'), ['blog/web'])
 })
 
 table('after a partition all agents give a host to the folder that has asked first', () => {

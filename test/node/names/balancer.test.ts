@@ -1,6 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Balancer } from '../../../node/names/balancer.ts'
+import { Balancer, keyOf } from '../../../node/names/balancer.ts'
 import type { Instance, NameTable } from '../../../node/names/table.ts'
 
 const balancing = suite('balancer')
@@ -40,7 +40,7 @@ function balancer({
   return made
 }
 
-const first = (of: Balancer, client = '') => of.candidates(called, client)[0]!
+const first = (of: Balancer, client = '') => of.best(called, client)!
 
 balancing('the nearest of those with the fewest connections comes first', () => {
   const of = balancer({})
@@ -62,8 +62,13 @@ balancing('the nearest of those with the fewest connections comes first', () => 
 balancing('an instance that may be dead comes last', () => {
   for (const isSticky of [false, true]) {
     const of = balancer({ isSticky, suspect: 'here' })
-    const order = of.candidates(called, '10.0.0.1').map(({ node }) => node)
-    assert.equal([order.length, order.at(-1)], [3, 'here'])
+    const tried: string[] = []
+    const next = () => {
+      const instance = of.best(called, '10.0.0.1', tried)
+      if (instance) tried.push(keyOf(instance))
+      return instance?.node
+    }
+    assert.equal(Array.from({ length: 4 }, next).slice(2), ['here', undefined])
   }
 })
 

@@ -69,6 +69,7 @@ const facts: Facts = {
   keys: () => [],
   versions,
   stamp: () => 99,
+  reservations: () => [],
   scheduleLag: () => 0,
 }
 

@@ -30,7 +30,10 @@ function write(state: State, object: KubeObject): Plan {
   const named = namedBy(object)
   const [document, folder] = [documentOf('ingresses', named), folderOf(named.namespace)]
   const { routes, refusals, leftOut, ignored } = readIngress(object)
-  const owners = ownersOf(readOffers(state.view, state.documents).filter(isOffer))
+  const owners = ownersOf(
+    readOffers(state.view, state.documents).filter(isOffer),
+    state.view.reservations(),
+  )
   const wanted = routes.map(({ field, route }) => ({ field, place: placeOf(route) }))
   const taken = wanted
     .filter(({ place }) => !owners.allows(folder, place))

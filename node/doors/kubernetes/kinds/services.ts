@@ -1,8 +1,10 @@
 /** Services. Each has the address that its name has in the cluster. */
 
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import type { Issue } from '../../../../protocol/base/schema.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
 import { usualAddressOf } from '../../../../protocol/discovery/service-addresses.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { folderOf as folderOfName } from '../../../../protocol/records/job/job-id.ts'
 import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
 import { withDefaults } from '../objects/defaults.ts'
@@ -71,6 +73,22 @@ export const services: Resource = {
 function nodePortsBeyond({ view }: State, namespace: string): number[] {
   const foreign = view.services().filter(({ name }) => folderOfName(name) !== folderOf(namespace))
   return foreign.flatMap(({ nodePorts = {} }) => Object.keys(nodePorts).map(Number))
+}
+
+/** A Service has its port of the nodes also while no job offers it, so no job of another folder may take that. */
+export function takenNodePorts(state: State, job: JobSpec): Issue[] {
+  const foreign = stored
+    .list(state, undefined)
+    .filter(({ object }) => folderOf(object.metadata.namespace!) !== folderOfName(job.id))
+  const taken = new Set(
+    foreign.flatMap(({ object }) => portsOf(object).map(({ nodePort }) => nodePort)),
+  )
+  const message = 'is that of a Service in another folder: choose another one'
+  return job.services.flatMap(({ nodePort }, i) =>
+    nodePort !== undefined && taken.has(nodePort)
+      ? [{ path: `services[${i}].nodePort`, message }]
+      : [],
+  )
 }
 
 /** Returns the spec with a port of the nodes for each port that needs one. A port keeps the one that it has had. */

@@ -8,6 +8,7 @@ import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
+import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
 import { noSuchPath, notAllowed, withCode } from '../objects/refusals.ts'
 import { createOpenApi } from '../schema/openapi.ts'
@@ -69,10 +70,13 @@ export class Door {
     this.#watches.close()
   }
 
-  /** This is for the agent's own API, where a job can name a service account as well. Throws a problem. */
-  admitAccounts(grant: Grant, job: JobSpec): void {
+  /** This is for the agent's own API, where a job can name a service account or a `nodePort`. Throws a problem. */
+  admitJob(grant: Grant, job: JobSpec): void {
+    const state = this.#store.state()
+    const issues = takenNodePorts(state, job)
+    if (issues.length > 0) throw new RequestProblem('invalid', 'the job is not valid', { issues })
     try {
-      requireAccountsHeld(this.#store.state(), grant, job)
+      requireAccountsHeld(state, grant, job)
     } catch (error) {
       throw error instanceof StatusError ? new RequestProblem('forbidden', error.message) : error
     }

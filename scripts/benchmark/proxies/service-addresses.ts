@@ -4,19 +4,20 @@
  * with real-time priority, and leave the machine to others for a second between the measurements.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { version } from '../../node/base/version.ts'
-import { readMessages, type ToAgent, toLine } from '../../node/names/messages.ts'
-import type { NameTable } from '../../node/names/table.ts'
-import { atLeast, type Figure, median } from './figure.ts'
+import { version } from '../../../node/base/version.ts'
+import { readMessages, type ToAgent, toLine } from '../../../node/names/messages.ts'
+import type { NameTable } from '../../../node/names/table.ts'
+import { atLeast, type Figure, median } from '../figure.ts'
+import { cpuSeconds, hasPrograms, nginxSettings, requestsIn, written } from './programs.ts'
 
 const bed = 'bench'
-const netbed = new URL('../testbed/netbed.sh', import.meta.url).pathname
-const names = new URL('../../node/names/process.ts', import.meta.url).pathname
+const netbed = new URL('../../testbed/netbed.sh', import.meta.url).pathname
+const names = new URL('../../../node/names/process.ts', import.meta.url).pathname
 const programs = ['chrt', 'nginx', 'haproxy', 'wrk', 'iperf3', 'nft']
 const front = '10.66.0.1'
 const back = '10.66.0.2'
@@ -24,14 +25,9 @@ const [http, iperf, haproxy] = [8000, 5201, 8001]
 /** Clients stick to the first service, so it is always the proxy that serves it. The kernel serves the other one. */
 const [proxied, byKernel] = ['10.96.1.2', '10.96.1.3']
 const warmUpSeconds = 2
-const ticksPerSecond = 100
 
 export async function benchServiceAddresses(rounds: number): Promise<Figure[]> {
-  const missing = programs.filter((name) => spawnSync('which', [name]).status !== 0)
-  if (missing.length > 0) {
-    process.stderr.write(`skipped: the part services needs ${missing.join(', ')}\n`)
-    return []
-  }
+  if (!hasPrograms('services', programs)) return []
   const directory = mkdtempSync(join(tmpdir(), 'starling-bench-'))
   const children: ChildProcess[] = []
   const start = (host: number, command: string[]): number => {
@@ -42,7 +38,7 @@ export async function benchServiceAddresses(rounds: number): Promise<Figure[]> {
   }
   spawnSync(netbed, ['up', '2', bed], { stdio: 'inherit' })
   try {
-    start(2, ['nginx', '-c', written(directory, 'nginx.conf', nginxSettings(directory))])
+    start(2, ['nginx', '-c', written(directory, 'nginx.conf', nginxSettings(directory, `${http}`))])
     start(2, ['iperf3', '-s'])
     const other = start(1, ['haproxy', '-f', written(directory, 'haproxy.cfg', haproxySettings)])
     const own = start(1, [process.execPath, '--no-warnings', '--max-semi-space-size=2', names])
@@ -91,24 +87,6 @@ function compare(rounds: number, own: number, other: number): Figure[] {
 function onHost(host: number, command: readonly string[]): string[] {
   return ['chrt', '--fifo', '1', 'nsenter', `--net=/run/netns/starling-${bed}-${host}`, ...command]
 }
-
-function written(directory: string, name: string, text: string): string {
-  const file = join(directory, name)
-  writeFileSync(file, text)
-  return file
-}
-
-const nginxSettings = (directory: string) => `daemon off;
-worker_processes 1;
-pid ${directory}/nginx.pid;
-error_log /dev/null;
-events { worker_connections 1024; }
-http {
-  access_log off;
-  keepalive_requests 1000000000;
-  server { listen ${http}; location / { return 200 '${'x'.repeat(600)}'; } }
-}
-`
 
 const haproxySettings = `global
   nbthread 1
@@ -164,7 +142,7 @@ async function reach(path: string): Promise<Socket> {
 function requests(host: string, port: number, seconds = 1): number {
   spawnSync('sleep', ['1'])
   const said = onFirst(['wrk', '-t1', '-c32', `-d${seconds}s`, `http://${host}:${port}/`])
-  return Number(/Requests\/sec:\s+([\d.]+)/.exec(said)![1])
+  return requestsIn(said).perSecond
 }
 
 function gigabits(host: string): number {
@@ -178,9 +156,4 @@ function onFirst(command: string[]): string {
   const { stdout, stderr, status } = spawnSync(first!, rest, { encoding: 'utf8' })
   if (status !== 0) throw new Error(`${command.join(' ')}: ${stderr || stdout}`)
   return stdout
-}
-
-function cpuSeconds(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ')
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }
