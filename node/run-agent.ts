@@ -1,4 +1,5 @@
 /** Runs an agent as a process: gets what it needs to start, handles signals and bugs, and sets the exit code. */
+
 import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
 import { Agent, type AgentInit } from './agent.ts'
@@ -13,6 +14,7 @@ import { listenFailure } from './listen-failure.ts'
 import { listenedOn } from './network/wire/address.ts'
 import { seekerOf } from './node-description.ts'
 import { loadRuntimes } from './runtime/factories.ts'
+import { evictSquatters } from './runtime/isolation/squatters.ts'
 import { type Flags, readSettings, type Settings } from './settings.ts'
 
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
@@ -58,6 +60,9 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
   const { labels, spot } = await askCloud(init.settings)
   const settings = { ...init.settings, labels: { ...labels, ...init.settings.labels } }
   const directory = await openDataDirectory(settings, keyFetcher(init, askedToEnd))
+  const { api, listen, ingress } = settings
+  const ports = [api, listen, ingress?.http, ingress?.https].flatMap((each) => each?.port || [])
+  for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)
   const agent = new Agent({ ...init, settings }, directory, await loadRuntimes(settings))
   try {
     await agent.start()

@@ -14,7 +14,7 @@ import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../protocol/records/job/mount.ts'
 import { certificatesOf } from '../../protocol/records/job/service.ts'
 import { RequestProblem } from '../http/problem.ts'
-import { covers, foldersText, forbidden, requireCovered } from './caller.ts'
+import { covers, foldersText, forbidden, isConfined, requireCovered } from './caller.ts'
 
 /** The engine gives all but the last of these to every container. */
 const usualCapabilities = (
@@ -49,7 +49,7 @@ export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
 /** A team gets only the usual ports, because it could take any other from a program that is being restarted. */
 function unusualNodePorts({ services }: JobSpec): Issue[] {
   const { first, count } = usualNodePorts
-  const message = `must be from ${first} to ${first + count - 1}, unless the token was made with --host-access`
+  const message = `must be from ${first} to ${first + count - 1}, unless the token has all folders and host access`
   return services.flatMap(({ nodePort = first }, i) =>
     nodePort >= first && nodePort < first + count
       ? []
@@ -98,7 +98,7 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
       path,
       message: 'reaches the node itself, which needs a token that was made with --host-access',
     })),
-    ...(grant.hostAccess ? [] : unusualNodePorts(spec)),
+    ...(isConfined(grant) ? unusualNodePorts(spec) : []),
   ].slice(0, 32)
   const [first] = issues
   if (first === undefined) return

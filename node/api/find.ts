@@ -73,8 +73,9 @@ export function isPartOf(name: string, id: string): boolean {
 function theOnlyPresent(fits: readonly NodeView[], name: string): NodeView {
   const present = fits.filter((node) => node.state === 'alive' || node.state === 'suspect')
   if (present.length === 1) return present[0]!
-  const ids = fits.slice(0, 5).map((node) => node.id)
-  throw new RequestProblem('ambiguous', `${name} may be any of ${fits.length}: ${ids.join(', ')}`)
+  const meant = present.length > 0 ? present : fits
+  const ids = meant.slice(0, 5).map((node) => node.id)
+  throw new RequestProblem('ambiguous', `${name} may be any of ${meant.length}: ${ids.join(', ')}`)
 }
 
 /** The name of a node, or its id as long as its record has not arrived. */

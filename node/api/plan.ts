@@ -2,6 +2,7 @@
  * What a submission would do, without doing it: which fields change, and what becomes of each instance. The core thinks
  * it through with the same code that acts later. It holds as long as nothing else changes in the cluster.
  */
+
 import type { IncomingHttpHeaders } from 'node:http'
 import { limits } from '../../protocol/base/limits.ts'
 import {
@@ -21,6 +22,8 @@ import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
 import { minHealthyDefault } from '../../protocol/records/job/update.ts'
 import { keptVolumes } from '../../protocol/records/job/volume.ts'
+import { isWish } from '../../protocol/routing/wish.ts'
+import { askedBy } from '../../protocol/routing/wishes.ts'
 import { differences } from '../base/differences.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { fromCore, problemShape } from '../http/problem.ts'
@@ -165,6 +168,7 @@ export function toPlan(
       ...notesOnVolumes(plan, volumes),
       ...notesOnSchedule(to),
       ...notesOnServices(to),
+      ...notesOnLabels(to),
       ...notesOnFirstStart(to),
       ...notesOnCount(plan),
       ...notesOn(to, effect === 'none' ? 0 : count('replace')),
@@ -240,6 +244,13 @@ function notesOnServices({ services, tasks }: JobSpec): string[] {
   const names = without.map(({ name }) => name).join(', ')
   if (names === '') return []
   return [`No address for ${names}: set \`listen\` in \`services\` to the port that others use.`]
+}
+
+/** An edit of labels can take a site off the ingress. A plan has room for a few notes only. */
+function notesOnLabels(spec: JobSpec): string[] {
+  return askedBy(spec)
+    .flatMap((each) => (isWish(each) ? [] : `${each.field} gives no route: ${each.problem}.`))
+    .slice(0, 4)
 }
 
 /** Without a check, slot 0 counts as healthy as soon as its program runs. */

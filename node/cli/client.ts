@@ -3,12 +3,14 @@
  * minutes, and the logs of a quiet service are such a body.
  */
 
-import type { IncomingMessage } from 'node:http'
+import type { Agent, IncomingMessage } from 'node:http'
+import { connect, type NetConnectOpts } from 'node:net'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { localAccessTo } from '../access/local-token.ts'
-import { httpFor } from '../base/http.ts'
+import { http, httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
+import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
 import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
@@ -49,10 +51,12 @@ export class Client {
   readonly api: URL
   /** The token that the user has given. */
   readonly givenToken: string | undefined
+  readonly #agent: Agent | undefined
 
   constructor(api: URL, token: string | undefined) {
     this.api = api
     this.givenToken = token
+    this.#agent = token !== undefined && api.protocol === 'http:' ? waryAgent() : undefined
   }
 
   /** The local token is read for each request, because an agent that is restarted has another one. */
@@ -112,7 +116,11 @@ export class Client {
     const url = new URL(`${path}?${query}`, this.api)
     url.protocol = url.protocol.replace('http', 'ws')
     const headers = this.#authorization()
-    const socket = new WebSocket(url, protocol, { headers, perMessageDeflate: false })
+    const socket = new WebSocket(url, protocol, {
+      headers,
+      agent: this.#agent,
+      perMessageDeflate: false,
+    })
     return await new Promise((resolve, reject) => {
       socket.once('open', () => {
         // The first messages can come together with the answer, before anybody listens to them.
@@ -150,6 +158,7 @@ export class Client {
       const asked = request(url, {
         method,
         signal,
+        agent: this.#agent,
         headers: {
           ...(text !== undefined && {
             'content-type': 'application/json',
@@ -178,6 +187,19 @@ export class Client {
         })
     })
   }
+}
+
+/** Without TLS nothing else shows who is at the other end, so this keeps a token from the tasks of this machine. */
+function waryAgent(): Agent {
+  const agent = new http.Agent({ keepAlive: true, timeout: 5000 })
+  agent.createConnection = (options) => {
+    const socket = connect(options as NetConnectOpts).once('connect', () => {
+      if (leadsToSquatter(socket))
+        socket.destroy(new Error('a task has taken that port, so the token was not sent'))
+    })
+    return socket
+  }
+  return agent
 }
 
 /** A pipeline that is traced names its span in these variables, as OpenTelemetry specifies for programs. */

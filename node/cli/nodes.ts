@@ -199,8 +199,14 @@ function showWatchers(watchers: readonly Watcher[]): string {
 
 /** Only of nodes that are alive: what the others said last may no longer be true. */
 function showTroubles(nodes: readonly Node[]): string {
-  const lines = nodes
-    .filter(({ state }) => state === 'alive')
-    .flatMap(({ name, troubles }) => troubles.map((trouble) => `${name}: ${trouble}\n`))
+  const living = nodes.filter(({ state }) => state === 'alive')
+  const shared = [...Map.groupBy(living, ({ name }) => name)].filter(([, same]) => same.length > 1)
+  const lines = [
+    ...living.flatMap(({ name, troubles }) => troubles.map((trouble) => `${name}: ${trouble}\n`)),
+    ...shared.map(
+      ([name, same]) =>
+        `${name}: ${same.length} nodes have this name; give each its own with --name\n`,
+    ),
+  ]
   return lines.length === 0 ? '' : `\n${lines.join('')}`
 }

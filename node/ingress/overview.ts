@@ -1,5 +1,5 @@
 /** The routes as people and other proxies get them. It is loaded with the first request. */
-import { takenText } from '../../protocol/routing/claims.ts'
+import { takenText, wildcardOver } from '../../protocol/routing/claims.ts'
 import type { Backend } from '../api/backend.ts'
 import { Documents } from '../doors/kubernetes/store/documents.ts'
 import { compareKeys, type SortKey } from '../http/page.ts'
@@ -33,8 +33,9 @@ export class Overview {
     const offers = readOffers(view, this.#documents.read(view))
     const built = buildTable(offers.filter(isOffer), view.reservations())
     const stored = new StoredCertificates(this.#backend)
+    const wildcards = new Set(built.secureHosts.flatMap(({ host, secret }) => (secret ? host : [])))
     const secure = new Map(
-      built.secureHosts.map((each) => [each.host, this.#certified(each, stored)]),
+      built.secureHosts.map((each) => [each.host, this.#certified(each, stored, wildcards)]),
     )
     return offers
       .map((offer, i) => ({
@@ -58,7 +59,23 @@ export class Overview {
     return { ...shown, problems: [problem, ...shown.problems] }
   }
 
-  #certified(secure: SecureHost, stored: StoredCertificates): Certified {
+  /** A host without a certificate of its own gets that of a wildcard, or that of the agent. */
+  #lackOfFallback(host: string, wildcards: ReadonlySet<string>): string | undefined {
+    const settings = this.#settings
+    if (
+      settings === undefined ||
+      settings.certificate !== undefined ||
+      wildcards.has(wildcardOver(host))
+    )
+      return undefined
+    return 'it has no certificate: name a secret or ACME in the route, or give the agents --ingress-certificate'
+  }
+
+  #certified(
+    secure: SecureHost,
+    stored: StoredCertificates,
+    wildcards: ReadonlySet<string>,
+  ): Certified {
     const { host, secret, isAcme } = secure
     const view = this.#backend.view()
     const found = stored.of(secure)
@@ -71,7 +88,7 @@ export class Overview {
       : []
     const lack = isOrdered
       ? 'it has no certificate yet: an agent with --ingress-acme orders one'
-      : found
+      : (found ?? this.#lackOfFallback(host, wildcards))
     if (typeof found !== 'object')
       return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
     const certifiedUntil = Math.max(0, found.leaf.validToDate.getTime())

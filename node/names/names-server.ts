@@ -1,5 +1,6 @@
 /** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
 import { rmSync } from 'node:fs'
+import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
 import { DatagramProxy } from './datagram-proxy.ts'
@@ -25,7 +26,11 @@ export class NamesServer {
   readonly #network: number
   readonly #predecessor: Predecessor | undefined
   readonly #balancer = new Balancer()
-  readonly #connections = new ServiceProxy(this.#balancer)
+  readonly #connections = new ServiceProxy(
+    this.#balancer,
+    (server) =>
+      server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && leadsToSquatter(server),
+  )
   readonly #datagrams = new DatagramProxy(this.#balancer)
   readonly #dns = new DnsServer()
   readonly #listeners: Listeners

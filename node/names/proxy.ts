@@ -33,8 +33,11 @@ export class ServiceProxy {
   readonly #links = new Set<Link>()
   /** Clients that have no instance yet. They count, too, because each of them has its files. */
   #waiting = 0
+  readonly #isImpostor: (server: Socket) => boolean
 
-  constructor(balancer: Balancer) {
+  /** `isImpostor` is asked for each new connection to an instance, before anything is sent in it. */
+  constructor(balancer: Balancer, isImpostor: (server: Socket) => boolean = () => false) {
+    this.#isImpostor = isImpostor
     this.#balancer = balancer
   }
 
@@ -91,7 +94,7 @@ export class ServiceProxy {
   async #connect(client: Socket, instance: Instance): Promise<boolean> {
     const discount = this.#balancer.count(instance)
     const server = await dial(instance)
-    if (server !== undefined && !client.destroyed) {
+    if (server !== undefined && !client.destroyed && !this.#isImpostor(server)) {
       this.#join(instance, relay(client, server), discount)
       return true
     }

@@ -12,6 +12,8 @@ import { hasRotated } from './key-steps.ts'
 
 type Held = Pick<DataDirectory, 'keyring' | 'roster'>
 
+export const notSaved = "the cluster's key or the list of revoked nodes is not on the disk"
+
 const names = list(anyText, limits.members)
 
 export const keyStatusSchema = object({
@@ -28,6 +30,8 @@ export const keyStatusSchema = object({
   unfinished: names,
   /** These nodes are not present, and fetch the key when they are back. */
   absent: names,
+  /** These nodes have the key or the revocations only in memory, as when a disk is full. */
+  unsaved: names,
 })
 
 export type KeyStatus = Infer<typeof keyStatusSchema>
@@ -47,6 +51,13 @@ export function keyStatus(view: ClusterView, { keyring, roster }: Held): KeyStat
     rotationsLeft: formerMax - keyring.former.length,
     ...(hasGrace && { graceUntil }),
     ...{ unfinished: namesOf(true), absent: namesOf(false) },
+    unsaved: view
+      .nodes()
+      .flatMap(({ id, body }) =>
+        !roster.isRevoked(id) && body?.troubles?.some((each) => each.startsWith(notSaved))
+          ? body.name
+          : [],
+      ),
   }
 }
 

@@ -2,6 +2,7 @@
  * Follows what the cluster has decided about its members and its key (README.md): it cuts the links to revoked nodes,
  * takes the steps of a rotation, and mends what two decisions at the same time have left undone.
  */
+
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -19,6 +20,7 @@ import { type Keys, mergedKeys, nextKeys } from './key-steps.ts'
 import { recorded } from './recorded.ts'
 import { Renewal, type RenewalInit } from './renewal.ts'
 import { Repairs } from './repairs.ts'
+import { notSaved } from './status.ts'
 
 export interface TrustInit extends Pick<RenewalInit, 'directory' | 'view' | 'newcomer'> {
   readonly data: string
@@ -158,7 +160,7 @@ export class Trust extends Chore {
   /** An agent with a full disk goes on with what it has in memory, and fetches that again after a restart. */
   async #noteSaved(saving: Promise<unknown>): Promise<void> {
     await saving.catch((error: Error) => {
-      const trouble = `the cluster's key or the list of revoked nodes is not on the disk: ${error.message}`
+      const trouble = `${notSaved}: ${error.message}`
       if (this.#unsaved === undefined) this.#init.logger.warn(trouble)
       this.#unsaved = trouble
     })

@@ -8,7 +8,6 @@ import { folderOf } from '../records/job/job-id.ts'
 import { isUdp } from '../records/job/service.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
-import { stoppedJobIds } from '../stopped-jobs.ts'
 import { type Claim, Owners, placeOf, stampIn, takenText } from './claims.ts'
 import { isWish, type Wish } from './wish.ts'
 import { askedBy } from './wishes.ts'
@@ -46,7 +45,10 @@ export function claimsOfJob(id: JobId, records: Records): Claim[] {
 export function reservationsIn(replica: Replica): Claim[] {
   const record = (key: string) => replica.versions(key).find(({ body }) => body !== null)
   const hasClaims = (id: JobId) => (record(kinds.spec.key(id))?.body as JobBody | undefined)?.claims
-  return stoppedJobIds(replica)
+  return replica
+    .deletedKeys(kinds.spec.prefix)
+    .filter((key) => kinds.spec.isKindOf(key))
+    .map((key) => kinds.spec.idsOf(key)[0]!)
     .filter(hasClaims)
     .flatMap((id) => claimsOfJob(id, { record }))
 }

@@ -45,7 +45,18 @@ function routesIn(
     new Map(pairs.map(([name, value]) => [name.toLowerCase(), value])),
     'traefik',
   )
-  if (labels.size === 0 || labels.get('enable') === 'false') return []
+  // Traefik has these words for yes. A job is not published for any other.
+  if (labels.size === 0 || !/^(true|t|1)$/i.test(labels.get('enable')?.trim() ?? 'true')) return []
+  if (
+    [...labels.keys()].some((name) => /(^|\.)frontend\.rule$/.test(name)) &&
+    below(labels, 'http').size === 0
+  )
+    return [
+      {
+        field: 'traefik.frontend.rule',
+        problem: 'these labels are of Traefik 1: write a router, or a route',
+      },
+    ]
   const asked = namesIn(below(labels, 'http.routers')).flatMap((name) =>
     wishesOf(readRouter(labels, name), spec, services),
   )

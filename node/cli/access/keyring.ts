@@ -100,13 +100,15 @@ function authorityWarning({ rotationsLeft }: KeyStatus): string | false {
 }
 
 function showStatus(status: KeyStatus): string {
-  const { cluster, key, isLocked, graceUntil, unfinished, absent } = status
+  const { cluster, key, isLocked, graceUntil, unfinished, absent, unsaved = [] } = status
   return lines([
     `cluster ${cluster} has the key ${key}`,
     lockText(isLocked),
     authorityWarning(status),
     graceUntil !== undefined && `The key before it counts until ${zonedTime(graceUntil)}.`,
     unfinished.length > 0 && `The rotation has not ended on ${named(unfinished)}.`,
+    unsaved.length > 0 &&
+      `These nodes cannot write the key to their disks, and would start with the old one: ${named(unsaved)}`,
     absent.length > 0 &&
       `These nodes are away, and fetch the key on their return: ${named(absent)}`,
   ])

@@ -156,5 +156,9 @@ export class Orders extends Chore {
 
 function reasonOf({ message, cause }: Error): string {
   const text = cause instanceof Error ? `${message}: ${cause.message}` : message
-  return text.replace(/\s+/g, ' ').slice(0, 500)
+  const cure = 'name the certificate of the authority in NODE_EXTRA_CA_CERTS of the agent'
+  return text
+    .replace(/\s+/g, ' ')
+    .replace(/if the root CA is installed locally.*/, cure)
+    .slice(0, 500)
 }

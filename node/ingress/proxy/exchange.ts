@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import type { ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Duplex, Readable } from 'node:stream'
+import { http } from '../../base/http.ts'
 
 export type Headers = IncomingHttpHeaders
 
@@ -63,7 +64,7 @@ export class Http1Exchange implements Exchange {
     // Nobody would read the rest of a body that is refused.
     if (status >= 400 && this.body !== undefined && !response.req.complete)
       response.shouldKeepAlive = false
-    response.writeHead(status, headers)
+    response.writeHead(status, http.STATUS_CODES[status] ?? '', withLengthLast(headers))
     if (isEnd) response.end()
     // Node.js holds the head back until the body begins, which in a stream of events may take long.
     else if (headers['content-length'] === undefined)
@@ -132,9 +133,10 @@ export class Http2Exchange implements Exchange {
 
   respond(status: number, headers: Headers, isEnd: boolean): void {
     if (!this.#isOpen) return
+    if (status === 204) headers['content-length'] = undefined
     // gRPC tells an error by a head that ends the stream.
     this.#stream.respond(
-      { ...joined(headers), ':status': status },
+      { ...forHttp2(headers), ':status': status },
       { endStream: isEnd, waitForTrailers: !isEnd },
     )
   }
@@ -161,18 +163,29 @@ export class Http2Exchange implements Exchange {
 
   #sendTrailers(): void {
     try {
-      this.#stream.sendTrailers(joined(this.#trailers))
+      this.#stream.sendTrailers(forHttp2(this.#trailers))
     } catch {
       this.abort()
     }
   }
 }
 
-/** Node.js refuses to send some headers twice in HTTP/2. */
-function joined(headers: Headers): Headers {
+/** Node.js takes the name of a download for UTF-8 if the length comes before it, and then refuses most letters. */
+function withLengthLast(headers: Headers): Headers {
+  if (headers['content-disposition'] === undefined) return headers
+  const { 'content-length': length, ...others } = headers
+  return length === undefined ? headers : { ...others, 'content-length': length }
+}
+
+/**
+ * Node.js refuses to send some headers twice in HTTP/2, and joins those that it reads. Some libraries of gRPC cannot
+ * read binary values that are joined.
+ */
+export function forHttp2(headers: Headers): Headers {
   for (const name in headers) {
     const value = headers[name]
-    if (Array.isArray(value) && name !== 'set-cookie')
+    if (name.endsWith('-bin') && typeof value === 'string') headers[name] = value.split(', ')
+    else if (Array.isArray(value) && name !== 'set-cookie')
       headers[name] = [...new Set(value)].join(', ')
   }
   return headers

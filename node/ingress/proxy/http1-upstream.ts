@@ -23,7 +23,7 @@ export class Http1Upstream implements Upstream {
     this.#pool = new Pool('http://instance', {
       connect: (_, done) =>
         void dial(instance).then((socket) =>
-          socket ? done(null, socket) : done(unreachable, null),
+          socket ? done(null, readingOn(socket)) : done(unreachable, null),
         ),
       keepAliveTimeout: keepAliveMs,
       maxHeaderSize: ingressLimits.headerBytes,
@@ -49,6 +49,17 @@ export class Http1Upstream implements Upstream {
   close(): void {
     this.#pool.close().catch(() => undefined)
   }
+}
+
+/**
+ * An instance may refuse an upload and hang up without reading it. Node.js closes a socket when a write fails, and the
+ * refusal would be lost. So writes do not fail, and the request ends with what is read.
+ */
+function readingOn(socket: Socket): Socket {
+  const [write, writev] = [socket._write, socket._writev!]
+  socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, () => done())
+  socket._writev = (chunks, done) => writev.call(socket, chunks, () => done())
+  return socket
 }
 
 /** undici reads a file at its first connection, which a process that has given up root may not be able to do. */

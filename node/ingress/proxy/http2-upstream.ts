@@ -3,7 +3,7 @@ import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
 import { dial } from '../../names/dial.ts'
 import type { Instance } from '../../names/table.ts'
 import { ingressLimits } from '../table/limits.ts'
-import type { Headers } from './exchange.ts'
+import { forHttp2, type Headers } from './exchange.ts'
 import type { AnswerListener, Failure, Outgoing, Upstream } from './upstream.ts'
 
 const { connect, constants } = process.getBuiltinModule('node:http2')
@@ -71,7 +71,7 @@ function begin(
 ): ClientHttp2Stream {
   const { method, url, authority, headers, body } = request
   const head = {
-    ...headers,
+    ...forHttp2(headers),
     te: 'trailers',
     ':method': method,
     ':path': url,

@@ -18,8 +18,9 @@ export function offersOfIngresses(documents: Documents, services: Services): (Of
   const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
   // An earlier release has stored what is refused now. Its paths must not be served by the other objects of its host.
   const closed = new Set(stored.flatMap(closedBy))
+  const secure = new Set(stored.flatMap(securedBy))
   return stored
-    .flatMap((each) => offersOf(each, documents, services))
+    .flatMap((each) => offersOf(each, documents, services, secure))
     .map((each) => {
       const { kind, name, field } = each
       const isClosed = isOffer(each) && closed.has(`${folderOf(name)} ${each.place}`)
@@ -34,21 +35,37 @@ function closedBy(stored: Stored): string[] {
   return (object.spec?.rules ?? [{}]).map(({ host }: Fields) => `${folder} ${host || '*'}`)
 }
 
-function offersOf(stored: Stored, documents: Documents, services: Services): (Offer | Refused)[] {
+/** As with ingress-nginx, the certificate of one object holds for the paths that others add to its host. */
+function securedBy(stored: Stored): string[] {
+  const { object } = stored.content()
+  const secure = readIngress(object).routes.filter(
+    ({ route }) => route.tls?.secret ?? route.tls?.acme,
+  )
+  return secure.map(({ route }) => `${object.metadata.namespace} ${placeOf(route)}`)
+}
+
+function offersOf(
+  stored: Stored,
+  documents: Documents,
+  services: Services,
+  secure: ReadonlySet<string>,
+): (Offer | Refused)[] {
   const { object, claims } = stored.content()
   const { namespace } = namedBy(object)
   const origin = { kind: 'ingress', name: nativeNameOf(namedBy(object)) } as const
-  const { routes, refusals, leftOut } = readIngress(object)
+  const { routes, refusals, leftOut, allowsHttp } = readIngress(object)
   const refused = [...refusals, ...leftOut].map(({ path, message }) => ({
     ...origin,
     field: path,
     problem: message,
   }))
-  const offers = routes.map(({ field, route, service: name, port }) => {
+  const offers = routes.map(({ field, route: own, service: name, port }) => {
     const service = nativeNameOf({ namespace, name })
     const { endpoints = [], isSticky = false } = services.get(service) ?? {}
     const written = documents.get(documentOf('services', { namespace, name }))?.content().object
-    const place = placeOf(route)
+    const place = placeOf(own)
+    const inherits = own.tls === undefined && !allowsHttp && secure.has(`${namespace} ${place}`)
+    const route = inherits ? { ...own, tls: {} } : own
     return {
       ...{ ...origin, field, route, place, service, isSticky },
       since: stampIn(claims, place) ?? stored.stamp,

@@ -4,6 +4,7 @@
  * a name with the hash of another team's folder.
  */
 import { randomInt } from 'node:crypto'
+import { join } from 'node:path'
 import { integer, list, object, text } from '../../../protocol/base/schema.ts'
 import { readNote, writeNote } from '../../base/note-file.ts'
 import type { User } from '../command.ts'
@@ -28,9 +29,17 @@ export class FolderUsers {
   readonly #uids: Map<string, number>
 
   /** If the file is lost, folders get new users, and their volumes are handed over to those. */
-  constructor(file: string) {
-    this.#file = file
-    this.#uids = new Map(readNote(file, noteSchema)?.map(({ folder, uid }) => [folder, uid]))
+  constructor(dataDir: string) {
+    this.#file = join(dataDir, 'folder-users.json')
+    this.#uids = new Map(readNote(this.#file, noteSchema)?.map(({ folder, uid }) => [folder, uid]))
+  }
+
+  get isEmpty(): boolean {
+    return this.#uids.size === 0
+  }
+
+  folderOf(uid: number): string | undefined {
+    return [...this.#uids].find(([, each]) => each === uid)?.[0]
   }
 
   of(folder: string): User {

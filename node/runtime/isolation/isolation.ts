@@ -51,7 +51,7 @@ export class Isolation {
   constructor(dataDir: string, hidden: readonly string[]) {
     this.#dataDir = dataDir
     this.#hidden = hidden.map((file) => resolve(file))
-    this.#users = new FolderUsers(join(dataDir, 'folder-users.json'))
+    this.#users = new FolderUsers(dataDir)
   }
 
   /** Resolves with the reason if this machine cannot isolate. It finds that out by trying. */

@@ -10,6 +10,7 @@ import { until } from '../../../scripts/cluster/cluster.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
 import { bindingAttacks } from './bindings.ts'
+import { squat } from './squatter.ts'
 import { container, pod, Teams } from './teams.ts'
 
 const access = suite('e2e/access')
@@ -300,6 +301,12 @@ access('whoever can read the data directory needs no token, and sends none elsew
   assert.match((await run('audit --tail 1', asRoot)).out, /local token .* 201 .*POST \/v1\/tokens/)
   assert.match((await run('kubeconfig', asRoot)).out, teams.owner)
   assert.match((await run('ps', { ...asRoot, STARLING_API: second!.api })).err, 'asks for a token')
+})
+
+access('a task that takes the port of its agent gets no token, and is thrown off it', async () => {
+  const { items } = (await teams.must('GET /v1/nodes')).json
+  if (items[0].policy.unisolated !== undefined) return
+  await squat(teams, tokens)
 })
 
 access.run()

@@ -121,7 +121,7 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
     reaching('the Docker socket', { mounts: [{ source: '/var/run/docker.sock', target: '/a' }] }),
     reaching('the network of the node', { network: 'host' }),
     reaching('an image that could take the name of another', { archive: 'a'.repeat(64) }),
-    ["a nodePort that is the agent's", plain, submit, { body: atAgentsPort }, 403, 'from 30000 to 32767'],
+    ["a nodePort that is the agent's", shop, submit, { body: atAgentsPort }, 403, 'from 30000 to 32767'],
     ["the nodePort of another's Service without pods", plain, submit, { body: atBanksPort }, 422, 'in another folder'],
     reaching('a disk', { devices: [{ source: '/dev/sda' }] }),
     reaching('SYS_ADMIN', { capabilities: { add: ['SYS_ADMIN'] } }),

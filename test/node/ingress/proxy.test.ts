@@ -7,7 +7,7 @@ import {
   createServer as createHttp2Server,
   type ServerHttp2Stream,
 } from 'node:http2'
-import { connect, createServer as createTcpServer } from 'node:net'
+import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { buffer, text } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
 import { suite } from 'uvu'
@@ -206,6 +206,49 @@ proxy('an answer may end with its connection, or have a length and no body', asy
   }
 })
 
+proxy('the name of a download keeps its bytes', async () => {
+  const name = Buffer.from('attachment; filename="é漢.txt"').toString('latin1')
+  const answer = `HTTP/1.1 200 OK\r\ncontent-length: 2\r\ncontent-disposition: ${name}\r\n\r\nok`
+  const server = createTcpServer((socket) =>
+    socket.once('data', () => socket.end(answer, 'latin1')),
+  )
+  route(rule('*', [await listening(server)]))
+  assert.is((await ask(http, 'a/')).headers['content-disposition'], name)
+})
+
+proxy(
+  'the refusal of an upload arrives, though the instance hangs up without reading',
+  async () => {
+    const client = connect(http, '127.0.0.1').setNoDelay()
+    // The proxy gets more of the upload just before the refusal, so it writes before it reads.
+    const refuse = (socket: Socket) => {
+      client.write('more')
+      socket.write('HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n')
+      socket.resetAndDestroy()
+    }
+    const server = createTcpServer({ noDelay: true }, (socket) =>
+      socket.once('data', () => setImmediate(refuse, socket)),
+    )
+    route(rule('*', [await listening(server)]))
+    client.write('POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 100\r\n\r\nsome')
+    assert.match(await text(client), /^HTTP\/1.1 401/)
+  },
+)
+
+proxy('binary values of gRPC stay apart', async () => {
+  const seen: string[] = []
+  const server = createHttp2Server().on(
+    'stream',
+    (stream: ServerHttp2Stream, ...[, , raw]: unknown[]) => {
+      seen.push(...(raw as string[]))
+      stream.respond({}, { endStream: true })
+    },
+  )
+  route(rule('*', [await listening(server)], { protocol: 'http2' }))
+  await askByHttp2(http, 'a/', { headers: { 'm-bin': ['AQ', 'Ag'] as never } })
+  assert.match(seen.join(' '), 'm-bin AQ m-bin Ag')
+})
+
 proxy('a body without a length has the limit, too', async () => {
   const headers = { 'transfer-encoding': 'chunked' }
   assert.is(
@@ -240,7 +283,11 @@ proxy('tricks with paths, headers and upgrades lead nowhere', async () => {
 
 if (ca !== '')
   proxy('a client that is asked for another key share gets HTTP/2 all the same', async () => {
-    const wish = { servername: 'new.safe.test', ALPNProtocols: ['h2'], ecdhCurve: 'brainpoolP256r1tls13:X25519' }
+    const wish = {
+      servername: 'new.safe.test',
+      ALPNProtocols: ['h2'],
+      ecdhCurve: 'brainpoolP256r1tls13:X25519',
+    }
     const socket = connectTls(https, '127.0.0.1', { ...wish, ca })
     await once(socket, 'secureConnect')
     assert.is(socket.alpnProtocol, 'h2')

@@ -51,10 +51,15 @@ class World extends Agents {
     this.advance(100)
   }
 
+  rules(at = 'a') {
+    const view = this.core(at).view()
+    return readRoutingTable(view, this.#documents.read(view)).rules
+  }
+
   /** The jobs that get requests for the URL. */
   jobsAt(url: string, at = 'a'): string[] {
     const view = this.core(at).view()
-    const { rules } = readRoutingTable(view, this.#documents.read(view))
+    const rules = this.rules(at)
     const { host, pathname } = new URL(`http://${url}`)
     const rule = findRule(
       Map.groupBy(rules, (each) => each.host),
@@ -283,5 +288,14 @@ table(
     assert.equal(world.jobsAt('shop.test/admin'), [])
   },
 )
+
+table('the certificate of one Ingress holds for the paths that others add to its host', () => {
+  const world = new World()
+  world.store(ingress('main', {}, {}, { tls: [{ secretName: 'key' }] }))
+  world.store(ingress('api', { path: '/api' }))
+  world.store(ingress('open', { path: '/open' }, { 'ssl-redirect': 'false' }))
+  const needs = world.rules().map(({ path, needsTls }) => `${path} ${needsTls}`)
+  assert.equal(needs, ['/open false', '/api true', '/ true'])
+})
 
 table.run()

@@ -57,6 +57,8 @@ const secureRouter = {
 const understood: [Labels, object[]][] = [
   [traefik({}), [a]],
   [{ ...traefik({}), 'traefik.enable': 'false' }, []],
+  [{ ...traefik({}), 'traefik.enable': 'False' }, []],
+  [{ ...traefik({}), 'traefik.enable': 'True' }, [a]],
   [
     traefik({
       'routers.a.rule':

@@ -154,6 +154,8 @@ function probeOf(check: CheckSpec, { ports }: TaskSpec) {
   const { type, path, command, service } = check
   const known = ports.find(({ name }) => name === check.port)
   const number = known?.container ?? known?.host
+  // A port that the node chooses has no number, and so no place in a manifest.
+  if (known !== undefined && number === undefined) return undefined
   const port = number ?? check.port
   const actions = {
     http: { httpGet: { path, port, scheme: check.tls ? 'HTTPS' : 'HTTP' } },

@@ -6,6 +6,8 @@ export interface Manner {
   /** Fields of a route. They are not checked yet. */
   readonly route: { readonly [field: string]: unknown }
   readonly allowHttp: boolean
+  /** Requests are redirected to TLS also if the object has no certificate. */
+  readonly forcesTls: boolean
   readonly isAcme: boolean
   readonly rewriteTarget: string | undefined
   /** These restrict access, which the ingress cannot do. */
@@ -22,7 +24,13 @@ const restricting =
 const misleading =
   /^canary-by-|^ssl-passthrough$|^server-ssl$|^path-rewrite$|-redirect-code$|^(permanent|temporal)-redirect$/
 const known = [
-  ...['backend-protocol', 'ssl-redirect', 'proxy-body-size', 'proxy-read-timeout'],
+  ...[
+    'backend-protocol',
+    'ssl-redirect',
+    'force-ssl-redirect',
+    'proxy-body-size',
+    'proxy-read-timeout',
+  ],
   ...['canary', 'canary-weight', 'canary-weight-total', 'rewrite-target', 'use-regex'],
 ]
 const askingForAcme = [
@@ -51,6 +59,10 @@ export function readAnnotations(annotations: Labels): Manner {
     (each) => ![...refused, ...obstacles].includes(each) && !known.includes(each.name),
   )
   const seconds = given('proxy-read-timeout')
+  const rounded = all.filter(
+    ({ name, value }) => name === 'proxy-body-size' && !Number.isInteger(exactMibOf(value) ?? 0),
+  )
+  const forcesTls = given('force-ssl-redirect') === 'true'
   const percent =
     (100 * Number(given('canary-weight') ?? 0)) / Number(given('canary-weight-total') ?? 100)
   return {
@@ -60,7 +72,8 @@ export function readAnnotations(annotations: Labels): Manner {
       maxBody: mibOf(given('proxy-body-size') ?? '0'),
       weight: given('canary') === 'true' ? Math.ceil(percent) : undefined,
     },
-    allowHttp: given('ssl-redirect') === 'false',
+    allowHttp: given('ssl-redirect') === 'false' && !forcesTls,
+    forcesTls,
     isAcme: askingForAcme.some(
       (key) => Object.hasOwn(annotations, key) && annotations[key] !== 'false',
     ),
@@ -73,15 +86,22 @@ export function readAnnotations(annotations: Labels): Manner {
       obstacles,
       'is nothing that the ingress of Starling can do, so no request is routed: remove it',
     ),
-    ignored: said(others, 'is ignored: the ingress of Starling does not know it'),
+    ignored: [
+      ...said(others, 'is ignored: the ingress of Starling does not know it'),
+      ...said(rounded, 'is rounded up to whole MiB'),
+    ],
   }
 }
 
 /** Rounds a size of nginx, such as `8m`, up to MiB. 0 stands for no limit. What is no size is returned as it is. */
 function mibOf(size: string): number | string | undefined {
+  const exact = exactMibOf(size)
+  return exact === undefined ? size : Math.ceil(exact) || undefined
+}
+
+function exactMibOf(size: string): number | undefined {
   const [, amount, unit = ''] = /^(\d+)([kmg]?)$/.exec(size.toLowerCase()) ?? []
-  if (amount === undefined) return size
-  return (
-    Math.ceil((Number(amount) * 1024 ** ['', 'k', 'm', 'g'].indexOf(unit)) / 2 ** 20) || undefined
-  )
+  return amount === undefined
+    ? undefined
+    : (Number(amount) * 1024 ** ['', 'k', 'm', 'g'].indexOf(unit)) / 2 ** 20
 }

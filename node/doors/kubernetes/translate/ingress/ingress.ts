@@ -23,6 +23,8 @@ export interface ReadIngress {
   /** These parts give no route. */
   readonly leftOut: readonly Remark[]
   readonly ignored: readonly Remark[]
+  /** Its paths stay open without TLS, also if another Ingress gives their host a certificate. */
+  readonly allowsHttp?: boolean
 }
 
 interface Path extends Fields {
@@ -65,6 +67,7 @@ export const readIngress = remembered((object: KubeObject): ReadIngress => {
     refusals,
     leftOut: read.filter((each) => 'message' in each),
     ignored: manner.ignored,
+    allowsHttp: manner.allowHttp,
   }
 })
 
@@ -132,12 +135,12 @@ function rewritten(
 function tlsOf(
   { metadata, spec }: KubeObject,
   host: string | undefined,
-  { allowHttp, isAcme }: Manner,
+  { allowHttp, forcesTls, isAcme }: Manner,
 ) {
   const covers = ({ hosts = [] }: Fields) =>
     hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOver(host ?? ''))
   const tls = spec.tls?.find(covers)
-  if (tls === undefined) return undefined
+  if (tls === undefined) return forcesTls ? {} : undefined
   const common = { allowHttp: allowHttp || undefined }
   if (isAcme && host !== undefined && !host.startsWith('*')) return { ...common, acme: true }
   return {
