@@ -107,11 +107,12 @@ export function createRuntimes(
 }
 
 function createPolicy(settings: Settings, logger: Logger): NodePolicy {
-  const { name, policy, data, key, runtime } = settings
+  const { name, policy, data, key, runtime, oidc, outlets, certificate } = settings
   const [, socket] = /^unix:\/\/(.+)/.exec(process.env.DOCKER_HOST ?? '') ?? []
   const api = isApiOpen(settings) ? 'open' : 'closed'
   return new NodePolicy({
     ...{ node: name, policy, own: { data, key, socket } },
+    hidden: ['/etc/starling/agent.env', oidc ?? [], outlets ?? [], certificate?.key ?? []].flat(),
     api: runtime === 'docker' ? undefined : api,
     log: (level, text) => logger[level](text),
   })

@@ -7,7 +7,14 @@ import { defaultKeyFile } from './access/local-token.ts'
 import { AgentError } from './base/errors.ts'
 import { version } from './base/version.ts'
 import { newKeyring, writeKeyring } from './identity/keyring.ts'
-import { type Flags, readSettings, type SettingName, settingTable, variableOf } from './settings.ts'
+import {
+  type Flags,
+  readSettings,
+  type SettingName,
+  type Settings,
+  settingTable,
+  variableOf,
+} from './settings.ts'
 
 export function agentVerbs(program: Command): void {
   addAgent(program)
@@ -17,6 +24,15 @@ export function agentVerbs(program: Command): void {
     .description('Print the version of this program')
     .option('--json', 'print JSON')
     .action(({ json }: { json?: boolean }) => print(json ? JSON.stringify({ version }) : version))
+}
+
+/** Rejects with an AgentError if a file or a program that the settings name would keep the agent from starting. */
+async function checkNamedThings({ outlets, oidc, certificate, ingress }: Settings): Promise<void> {
+  if (outlets !== undefined) (await import('./outlets/config.ts')).readOutlets(outlets)
+  if (oidc !== undefined) (await import('./access/login/rules.ts')).readLoginSettings(oidc)
+  if (certificate !== undefined)
+    (await import('./http/given-certificate.ts')).loadCertificate(certificate)
+  if (ingress?.proxy === 'haproxy') await (await import('./ingress/workers.ts')).requireHaproxy()
 }
 
 function addAgent(program: Command): void {
@@ -33,8 +49,7 @@ function addAgent(program: Command): void {
   agent.option('--check', 'only check the settings, and start nothing')
   agent.action(async ({ check }: { check?: boolean }) => {
     if (check) {
-      const { outlets } = readSettings(flagsOf(agent.opts()), process.env)
-      if (outlets !== undefined) (await import('./outlets/config.ts')).readOutlets(outlets)
+      await checkNamedThings(readSettings(flagsOf(agent.opts()), process.env))
       return print('the settings are valid')
     }
     // The agent takes a while to load, and the other commands do not need it.

@@ -18,7 +18,7 @@ import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '..
 import { RequestProblem } from '../http/problem.ts'
 import { wantsUpgrade } from '../http/upgrade.ts'
 import { accountsOf } from '../identity/account-bundle.ts'
-import { isMeantAsAccessToken } from './access-tokens.ts'
+import { findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
 import type { AuditLog } from './audit-log.ts'
 import {
   type Caller,
@@ -40,7 +40,7 @@ import {
 import { allRights, type Need } from './needs.ts'
 import { OpenRequests } from './open-requests.ts'
 import { Buckets, Guesses } from './rates.ts'
-import { type Asked, jobOf, namesOf, requireSubject } from './subjects.ts'
+import { type Asked, attemptedBy, jobOf, namesOf, requireSubject } from './subjects.ts'
 
 /** What a route says of who may use it. */
 export interface Access {
@@ -128,7 +128,12 @@ export class Gate {
     const [asked, view] = [request as Asked, this.#sources.view()]
     if (isAudited) noteSubjects(request, namesOf(need.subject, asked, view))
     const caller = callerOf(request)
-    requireSubject(caller, need.subject, asked, view)
+    try {
+      requireSubject(caller, need.subject, asked, view)
+    } catch (error) {
+      noteSubjects(request, attemptedBy(caller, need.subject, asked, view))
+      throw error
+    }
     const job = isAlmighty(caller) ? undefined : jobOf(need.subject, asked, view)
     if (job === undefined) return
     if (accountsOf(job.id, job.tasks).length > 0 || job.services.some(({ nodePort }) => nodePort))
@@ -167,12 +172,15 @@ export class Gate {
 
   #identify(token: string, request: FastifyRequest): Caller | undefined {
     const [from, now] = [addressOf(request), performance.now()]
-    if (this.#guesses.isOneTooMany(from, token, now) && !this.#isNeverLockedOut(token)) {
+    // All tasks of a node share an address. One that guesses does not know the ids of other teams' tokens.
+    const id = idIn(token)
+    const guesser = id && findAccessToken(this.#sources.view(), id) ? `${from} ${id}` : from
+    if (this.#guesses.isOneTooMany(guesser, token, now) && !this.#isNeverLockedOut(token)) {
       const detail = `too many wrong tokens have come from ${from}: try again in a second`
       throw new RequestProblem('too-many-requests', detail)
     }
     const caller = identify(token, this.#sources)
-    const isFailure = this.#guesses.note(from, token, caller !== undefined, now)
+    const isFailure = this.#guesses.note(guesser, token, caller !== undefined, now)
     // Strangers must not be able to push the entries of others out of the log.
     if (isFailure && this.#guessEntries.take('', now))
       this.#options.audit?.add({ ...headOf(request), who: 'wrong token', names: [], status: 401 })

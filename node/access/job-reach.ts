@@ -85,12 +85,15 @@ function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] 
   ]
 }
 
+export function foreignTo(grant: Grant, spec: JobSpec) {
+  return namedBy(spec).filter(({ name }) => !covers(grant, name))
+}
+
 /** Throws a problem that names each field which the grant does not allow. */
 export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
   requireCovered(grant, spec.id)
-  const foreign = namedBy(spec).filter(({ name }) => !covers(grant, name))
   const issues: Issue[] = [
-    ...foreign.map(({ path, what }) => ({
+    ...foreignTo(grant, spec).map(({ path, what }) => ({
       path,
       message: `may not name ${what}, because the token is for ${foldersText(grant)}`,
     })),

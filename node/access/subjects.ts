@@ -6,7 +6,13 @@ import type { Grant } from '../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { isConfined, requireCovered } from './caller.ts'
-import { nameOfEngineVolume, requireEntryAllowed, requireJobAllowed, specOf } from './job-reach.ts'
+import {
+  foreignTo,
+  nameOfEngineVolume,
+  requireEntryAllowed,
+  requireJobAllowed,
+  specOf,
+} from './job-reach.ts'
 import type { Subject } from './needs.ts'
 
 export interface Asked {
@@ -39,6 +45,20 @@ function fieldsOf(body: unknown): Fields {
 /** Returns the jobs, secrets and variables that the request is about. */
 export function namesOf(subject: Subject, asked: Asked, view: ClusterView): string[] {
   return finders[subject](asked, view).filter((name) => typeof name === 'string')
+}
+
+/** Returns what a refused request is about, and what its job names in the folders of others. */
+export function attemptedBy(
+  grant: Grant,
+  subject: Subject,
+  asked: Asked,
+  view: ClusterView,
+): string[] {
+  const job = subject === 'inside' ? undefined : jobOf(subject, asked, view)
+  return [
+    ...namesOf(subject, asked, view),
+    ...(job ? foreignTo(grant, job).map(({ name }) => name) : []),
+  ]
 }
 
 export function requireSubject(grant: Grant, subject: Subject, asked: Asked, view: ClusterView) {

@@ -26,7 +26,7 @@ export class GivenCertificate {
     this.#files = files
     this.#onError = onError
     this.#version = this.#versionNow()
-    this.#loaded = load(files)
+    this.#loaded = loadCertificate(files)
   }
 
   /** Returns undefined if the certificate is not for this name. */
@@ -48,7 +48,7 @@ export class GivenCertificate {
     if (version === this.#version) return this.#loaded
     this.#version = version
     try {
-      this.#loaded = load(this.#files)
+      this.#loaded = loadCertificate(this.#files)
     } catch (error) {
       this.#onError(error)
     }
@@ -64,7 +64,8 @@ export class GivenCertificate {
   }
 }
 
-function load(files: CertificateFiles): Loaded {
+/** Throws an AgentError if the files cannot be used. */
+export function loadCertificate(files: CertificateFiles): Loaded {
   const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
     const [cert, key] = [readFileSync(files.cert), readFileSync(files.key)]

@@ -192,7 +192,7 @@ function searchPath(): string {
   return `${process.env.PATH ?? defaultPath}:/usr/local/sbin:/usr/sbin`
 }
 
-function requireHaproxy(): Promise<void> {
+export function requireHaproxy(): Promise<void> {
   return requireProgram('haproxy', searchPath(), '/').catch(() => {
     throw new AgentError(
       'setting-invalid',

@@ -3,6 +3,7 @@
  * takes the steps of a rotation, and mends what two decisions at the same time have left undone.
  */
 
+import { existsSync } from 'node:fs'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -13,6 +14,7 @@ import type { Logger } from '../base/logger.ts'
 import { keyName } from '../identity/cluster-key.ts'
 import { revokedError } from '../identity/data-directory.ts'
 import type { Handover } from '../identity/handover.ts'
+import { ownKeyFile } from '../identity/live-keyring.ts'
 import type { RosterNews } from '../identity/roster.ts'
 import type { Network } from '../network/network.ts'
 import { Decisions } from './decisions.ts'
@@ -85,7 +87,16 @@ export class Trust extends Chore {
     void this.#renewal.look()
     void this.#repairs.look()
     await this.#step()
-    if (this.#unsaved !== undefined) await this.#saveAll()
+    if (this.#unsaved !== undefined || this.#hasLostKeyFile()) await this.#saveAll()
+  }
+
+  /** The agent would not start again without the file, and by then the key may be nowhere else. */
+  #hasLostKeyFile(): boolean {
+    const { directory, data, logger } = this.#init
+    const { file } = directory.keyring
+    if (file !== ownKeyFile(data) || existsSync(file) || !existsSync(data)) return false
+    logger.warn(`${file} is gone, so the key is written there again`)
+    return true
   }
 
   async #follow(): Promise<void> {

@@ -1,4 +1,5 @@
 /** The file of `--oidc`: which provider of OpenID Connect people log in with, and what each of them may do then. */
+
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { limits } from '../../../protocol/base/limits.ts'
@@ -21,6 +22,7 @@ import {
   groupsPerToken,
   subjectName,
 } from '../../../protocol/records/access-token.ts'
+import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { AgentError } from '../../base/errors.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
@@ -81,25 +83,37 @@ export function readLoginSettings(file: string): LoginSettings {
 
 /**
  * Returns what the person with these claims gets: the wanted role, or else his highest, wherever a rule gives him that
- * much. Throws a problem if no rule does.
+ * much. With `needsHosts` only the rules with host access count. Throws a problem if no rule does.
  */
-export function grantFor(settings: LoginSettings, claims: Claims, wanted?: AccessRole): Grant {
+export function grantFor(
+  settings: LoginSettings,
+  claims: Claims,
+  wanted?: AccessRole,
+  needsHosts = false,
+): Grant {
   const user = userIn(settings, claims)
   const groups = [claims[settings.groupsClaim]].flat()
-  const own = settings.rules.filter((rule) =>
-    rule.group === undefined ? rule.user === user : groups.includes(rule.group),
+  const own = settings.rules.filter(
+    (rule) =>
+      (rule.hostAccess || !needsHosts) &&
+      (rule.group === undefined ? rule.user === user : groups.includes(rule.group)),
   )
   const role = wanted ?? accessRoles.findLast((each) => own.some((rule) => rule.role === each))
   const rules = own.filter((rule) => role !== undefined && hasRole(rule, role))
+  const wish = `${wanted ? `the role ${wanted}` : 'a role'}${needsHosts ? ' with host access' : ''}`
   if (role === undefined || rules.length === 0)
     throw new RequestProblem(
       'forbidden',
-      `no rule gives ${user} ${wanted ? `the role ${wanted}` : 'a role'}: the operator can add one to --oidc`,
+      `no rule gives ${user} ${wish}: the operator can add one to --oidc`,
     )
   const isEverywhere = rules.some(({ folders }) => folders === undefined)
   const folders = isEverywhere ? null : [...new Set(rules.flatMap((rule) => rule.folders!))]
-  // Host access reaches beyond all folders, so it does not matter which of the rules gives it.
-  const hostAccess = rules.some((rule) => rule.hostAccess)
+  // A token has host access in all of its folders or in none, and must not get it where no rule gives it.
+  const withHosts = rules.filter((rule) => rule.hostAccess)
+  const reachesHosts = (folder: string) =>
+    withHosts.some((rule) => rule.folders?.some((own) => isWithin(own, `${folder}/`)))
+  const hostAccess =
+    withHosts.some((rule) => rule.folders === undefined) || folders?.every(reachesHosts) === true
   // The name goes into headers and tables.
   const grant = { name: user.replace(/[^ -~]/g, '?').slice(0, 128), role, folders, hostAccess }
   // Whoever asks for a lower role must not get the higher one back by a binding.

@@ -1,6 +1,8 @@
 /** These routes give an access token to whoever logs in at the provider of OpenID Connect. They need no token. */
+
 import type { FastifyRequest } from 'fastify'
 import {
+  boolean,
   type Infer,
   literal,
   nullable,
@@ -14,7 +16,9 @@ import type { AuditLog } from '../../access/audit-log.ts'
 import { headOf } from '../../access/gate.ts'
 import type { Provider } from '../../access/login/provider.ts'
 import { type Claims, grantFor, type LoginSettings } from '../../access/login/rules.ts'
+import { Buckets } from '../../access/rates.ts'
 import { accessLimits } from '../../base/limits.ts'
+import { printable } from '../../base/printable.ts'
 import { checkBody } from '../../http/body.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
@@ -36,7 +40,7 @@ const deviceSchema = object({
   deviceCode: anyText,
   everyMs: whole,
 })
-const pollSchema = object({ deviceCode: given, role })
+const pollSchema = object({ deviceCode: given, role, hostAccess: optional(boolean()) })
 const waitingSchema = object({ waiting: literal('authorization_pending', 'slow_down') })
 
 export type LoginOffer = Infer<typeof offerSchema>
@@ -50,6 +54,9 @@ class Logins {
   readonly #backend: Source
   readonly #audit: AuditLog
   readonly #settings: LoginSettings | undefined
+  readonly #refusals = new Buckets(accessLimits.auditedGuesses)
+  /** It has the person whom the provider has named for a request. */
+  readonly #persons = new WeakMap<FastifyRequest, string>()
   #provider: Promise<Provider> | undefined
 
   constructor(backend: Source, audit: AuditLog, settings: LoginSettings | undefined) {
@@ -72,8 +79,34 @@ class Logins {
     return this.#provider
   }
 
-  async admit(request: FastifyRequest, claims: Claims, wanted?: AccessRole): Promise<NewToken> {
-    const grant = grantFor(this.#settings!, claims, wanted)
+  /** A refusal goes into the audit log, too. Strangers can cause one, so only some of theirs are noted. */
+  async noting<T>(request: FastifyRequest, finish: () => Promise<T>): Promise<T> {
+    try {
+      return await finish()
+    } catch (error) {
+      const who = this.#persons.get(request)
+      if (
+        error instanceof RequestProblem &&
+        (who !== undefined || this.#refusals.take('', performance.now()))
+      )
+        this.#audit.add({
+          ...headOf(request),
+          who: who ?? 'failed login',
+          names: [],
+          status: error.status,
+        })
+      throw error
+    }
+  }
+
+  async admit(
+    request: FastifyRequest,
+    claims: Claims,
+    wanted?: AccessRole,
+    needsHosts?: boolean,
+  ): Promise<NewToken> {
+    this.#persons.set(request, printable(String(claims[this.#settings!.userClaim])).slice(0, 128))
+    const grant = grantFor(this.#settings!, claims, wanted, needsHosts)
     const own = allAccessTokens(this.#backend.view()).filter(({ name }) => name === grant.name)
     if (own.filter(({ state }) => state === 'valid').length >= accessLimits.loginsPerPerson)
       throw new RequestProblem(
@@ -125,10 +158,9 @@ function browserRoutes(logins: Logins): Route[] {
       answers: { 200: { shape: newTokenShape }, ...problems },
       async handle({ body, request }) {
         const { url, role, ...kept } = checkBody('login', returnSchema, body)
-        return logins.admit(
-          request,
-          await (await logins.provider()).finishInBrowser(url, kept),
-          role,
+        const provider = await logins.provider()
+        return logins.noting(request, async () =>
+          logins.admit(request, await provider.finishInBrowser(url, kept), role),
         )
       },
     }),
@@ -155,11 +187,14 @@ function deviceRoutes(logins: Logins): Route[] {
         ...problems,
       },
       async handle({ body, request, reply }): Promise<NewToken | Waiting> {
-        const { deviceCode, role } = checkBody('login', pollSchema, body)
-        const said = await (await logins.provider()).finishAsDevice(deviceCode)
-        if (typeof said !== 'string') return logins.admit(request, said, role)
-        reply.code(202)
-        return { waiting: said }
+        const { deviceCode, role, hostAccess } = checkBody('login', pollSchema, body)
+        const provider = await logins.provider()
+        return logins.noting(request, async () => {
+          const said = await provider.finishAsDevice(deviceCode)
+          if (typeof said !== 'string') return logins.admit(request, said, role, hostAccess)
+          reply.code(202)
+          return { waiting: said }
+        })
       },
     }),
   ]

@@ -1,4 +1,5 @@
 /** These routes make, list and revoke access tokens. A token itself is told only once, to whoever makes it. */
+
 import { limits } from '../../../protocol/base/limits.ts'
 import {
   boolean,
@@ -37,6 +38,7 @@ import {
   requireCovered,
   requireWholeCluster,
 } from '../../access/caller.ts'
+import { noteSubjects } from '../../access/gate.ts'
 import { checkBody } from '../../http/body.ts'
 import { listOf, page } from '../../http/page.ts'
 import { copies, paging } from '../../http/parameter.ts'
@@ -140,6 +142,10 @@ function createRoute(backend: Source): Route {
       const parent = caller.kind === 'token' ? caller.id! : null
       const terms = { ttl, parent, copies: query.w ?? null }
       const made = await issueToken(backend, { ...grant, ...identityOf(caller, wish) }, terms)
+      noteSubjects(request, [
+        `token ${made.id} (${role})`,
+        ...(folders ?? []).map((each) => `${each}/`),
+      ])
       reply.code(201)
       return made
     },

@@ -62,6 +62,7 @@ export function addTokens(program: Command): void {
     })
   reading(program, 'login', 'Log in with a browser, and print a token for STARLING_TOKEN')
     .addOption(new Option('--role <role>', 'less than your highest one').choices(accessRoles))
+    .option('--host-access', 'only the folders in which your jobs may reach their nodes')
     .action((options: TokenOptions, command: Command) => logIn(clientOf(options, command), options))
   reading(program, 'whoami', 'Say what your token allows').action(
     async (options: CommonOptions, command: Command) => {
@@ -104,13 +105,13 @@ async function create(asked: Client, options: TokenOptions): Promise<void> {
 const slowerMs = 5000
 
 /** It asks until the provider says yes or no. The provider also ends a login that nobody answers. */
-async function logIn(client: Client, { role, json }: TokenOptions): Promise<void> {
+async function logIn(client: Client, { role, hostAccess, json }: TokenOptions): Promise<void> {
   const begun = await client.ask({ method: 'POST', path: '/v1/login/device' })
   let { url, userCode, deviceCode, everyMs } = begun.body as DeviceLogin
   process.stderr.write(`${printable(`Open ${url} and confirm the code ${userCode}`)}\n`)
   for (;;) {
     await sleep(everyMs)
-    const poll = { path: '/v1/login/device/token', body: { deviceCode, role } }
+    const poll = { path: '/v1/login/device/token', body: { deviceCode, role, hostAccess } }
     const said = (await client.ask({ method: 'POST', ...poll })).body as NewToken | Waiting
     if (!('waiting' in said)) return printNew(said, { json })
     if (said.waiting === 'slow_down') everyMs += slowerMs

@@ -23,6 +23,8 @@ export class StoredCertificates {
   /** By the text of the secret. To check one takes a millisecond or two. */
   #known = new Map<string, Certificate | string>()
   #used = new Map<string, Certificate | string>()
+  /** It has the last good certificate by host and secret. That stays in use when the secret gets a broken value. */
+  #served = new Map<string, string>()
 
   constructor(backend: Pick<Backend, 'view' | 'sealer'>) {
     this.#backend = backend
@@ -39,12 +41,19 @@ export class StoredCertificates {
       ...hosts,
       ...(fallback === undefined ? [] : [{ host: '*', secret: fallback, isAcme: false }]),
     ]
-    const pems = all.flatMap((each) => {
+    const pems = all.flatMap((each): [string, string][] => {
       const found = this.of(each)
-      return typeof found === 'object' ? [[each.host, found.pem]] : []
+      const isBroken =
+        typeof found === 'string' && each.secret && this.#backend.view().secret(each.secret)
+      const pem =
+        typeof found === 'object'
+          ? found.pem
+          : isBroken && this.#served.get(`${each.host} ${each.secret}`)
+      return pem ? [[`${each.host} ${each.secret}`, pem]] : []
     })
+    this.#served = new Map(pems)
     return {
-      certificates: Object.fromEntries(pems),
+      certificates: Object.fromEntries(pems.map(([key, pem]) => [key.split(' ')[0], pem])),
       thumbprint: thumbprintOf(this.valueOf(accountSecret)),
     }
   }
@@ -78,11 +87,12 @@ function parse(text: string): Certificate | string {
   const key = blocks.find(([, kind]) => kind!.endsWith('PRIVATE KEY'))?.[0]
   if (chain.length === 0 || key === undefined)
     return 'must have a certificate and its key in PEM, without a password'
-  const pem = `${[...chain, key].join('\n')}\n`
+  if (key.includes('BEGIN ENCRYPTED')) return 'must have its key without a password'
   try {
-    const leaf = new X509Certificate(chain[0]!)
-    if (!leaf.checkPrivateKey(createPrivateKey(key)))
-      return 'must have the key of its first certificate'
+    const [parsed, secret] = [chain.map((each) => new X509Certificate(each)), createPrivateKey(key)]
+    const at = parsed.findIndex((each) => each.checkPrivateKey(secret))
+    if (at < 0) return 'must have the key of one of its certificates'
+    const [leaf, pem] = [parsed[at]!, `${[chain[at], ...chain.toSpliced(at, 1), key].join('\n')}\n`]
     createSecureContext({ key: pem, cert: pem })
     return { pem, leaf }
   } catch (error) {

@@ -99,6 +99,7 @@ function handlerOf({
     ...block(`reverse_proxy ${instances.map(addressOf).join(' ')}`, [
       // Without `fail_duration` each try may go to the same instance.
       ...[`lb_policy ${policy}`, 'lb_try_duration 5s', 'fail_duration 1s'],
+      ...['header_up X-Real-IP {remote_host}', 'header_up -Forwarded'],
       stripsPath ? `header_up X-Forwarded-Prefix ${path}` : 'header_up -X-Forwarded-Prefix',
       ...block('transport http', transport),
     ]),

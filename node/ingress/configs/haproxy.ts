@@ -179,7 +179,7 @@ function backendOf(rule: Rule, place: Place): string[] {
 
 function streamOf({ port, targets }: Stream, { http, https }: Place): string[] {
   return [
-    'mode tcp',
+    ...['mode tcp', 'no option idle-close-on-response'],
     `bind ${addressOf({ host: (http ?? https)!.host, port })}`,
     ...balanced(targets),
   ]

@@ -86,6 +86,7 @@ function routersOf(
 function middlewaresOf(rule: Rule): Entry[] {
   const { stripsPath, path, maxBodyBytes } = rule
   const all = {
+    clean: { headers: { customRequestHeaders: { Forwarded: '' } } },
     limit: maxBodyBytes && { buffering: { maxRequestBodyBytes: maxBodyBytes } },
     strip: stripsPath && { stripPrefix: { prefixes: [path] } },
     retry: { retry: { attempts: 3 } },

@@ -87,6 +87,12 @@ export class Outbox {
     }))
     const count = batch.reduce((sum, { entries }) => sum + entries.length, 0)
     const bytes = this.#sink.encode(batch)
+    // Escapes can make lines several times as long, and many receivers refuse more than 1 MiB.
+    if (bytes.length > 1.5 * batchBytes && pieces.length > 1) {
+      const half = pieces.length >> 1
+      await this.#send(pieces.slice(0, half), stop)
+      return stop.aborted ? undefined : await this.#send(pieces.slice(half), stop)
+    }
     const attempt = () => this.#sink.send(bytes, stop)
     if (count > 0 && !(await sendBatch(this.#tally, count, attempt, stop))) return
     this.lines -= count

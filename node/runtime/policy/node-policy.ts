@@ -34,6 +34,8 @@ export interface NodePolicyInit {
     readonly key?: string | undefined
     readonly socket?: string | undefined
   }
+  /** These files of the agent may have passwords in them, whatever their modes are. */
+  readonly hidden?: readonly string[]
 }
 
 /** A node has room for eight troubles in its record, and other parts of the agent need some of them. */
@@ -56,7 +58,14 @@ export class NodePolicy {
   /** The running processes that will be isolated from their next start on, by `taskKey`. */
   readonly #stillPlain = new Set<string>()
 
-  constructor({ node = 'this node', policy = {}, own, log, api }: NodePolicyInit = {}) {
+  constructor({
+    node = 'this node',
+    policy = {},
+    own,
+    hidden = [],
+    log,
+    api,
+  }: NodePolicyInit = {}) {
     this.#node = node
     this.#log = log
     this.#policy = policy
@@ -64,7 +73,7 @@ export class NodePolicy {
     this.#isAuto = api !== undefined && (policy.processes ?? [usual]).includes(usual)
     if (this.#isAuto && api === 'open') this.#policy = { ...policy, unisolated: [apiIsOpen] }
     else if (this.#isAuto || isIsolating(policy))
-      this.#isolation = new Isolation(own!.data, own!.key === undefined ? [] : [own!.key])
+      this.#isolation = new Isolation(own!.data, [own!.key ?? [], hidden].flat())
   }
 
   /** Undefined unless processes are isolated. It is known after `open`. */

@@ -1,7 +1,9 @@
 /** What the parts of the trial share: the job, and how results are told. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { realpathSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { image } from '../../../test/node/runtime/docker/engine.ts'
 import type { LocalAgent } from '../../cluster/cluster.ts'
 
 export const patienceMs = 120_000
@@ -33,6 +35,21 @@ export function web(version: string, routes: readonly object[], more: object = {
   }
   const services = [{ name: 'web', port: 'http', routes }]
   return { id: 'web', tasks: [task], services, update: { minHealthyTime: '1s' }, ...more }
+}
+
+/** The image has only busybox, so the container gets Node.js and its libraries from the machine. */
+export const mountedPaths = ['/lib', '/lib64', realpathSync(process.execPath), server]
+
+export function inContainer<Job extends ReturnType<typeof web>>(job: Job) {
+  const { process: _, env, ...task } = job.tasks[0]!
+  const mounts = mountedPaths.map((path) => ({
+    source: realpathSync(path),
+    target: path,
+    readOnly: true,
+  }))
+  const docker = { image, entrypoint: mountedPaths.slice(-2), mounts }
+  const ports = [{ name: 'http', container: 8080 }]
+  return { ...job, tasks: [{ ...task, docker, ports, env: { ...env, HOST: '0.0.0.0' } }] }
 }
 
 export async function write(

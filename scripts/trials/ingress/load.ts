@@ -1,17 +1,19 @@
 /**
  * Roll-outs, drains and deaths under constant load through one ingress. Four agents have hosts of their own, and the
- * first has the ingress and no instance. A node that dies is cut off first, so that nothing tells of its death.
+ * first has the ingress and no instance. Half of the roll-outs are to containers, on an engine of each host. A node that
+ * dies is cut off first, so that nothing tells of its death.
  */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as assert from 'uvu/assert'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { type AllocationShape, runningOf } from '../../../test/e2e/shapes.ts'
+import { startEngine, type TestEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
-import { patienceMs, say, step, web, write } from './bed.ts'
+import { inContainer, mountedPaths, patienceMs, say, step, web, write } from './bed.ts'
 import type { Outcome } from './client.ts'
 
 interface Death {
@@ -28,6 +30,7 @@ class Site {
   readonly bed = new NetBed(4)
   readonly cluster = new LocalCluster({ agents: 0, ...this.bed.options })
   readonly deaths: Death[] = []
+  readonly engines: TestEngine[] = []
   rounds = 0
 
   get first(): LocalAgent {
@@ -36,21 +39,29 @@ class Site {
 
   async start(proxy: string): Promise<void> {
     await this.cluster.add(['--ingress', '127.0.0.1:80', '--ingress-proxy', proxy])
-    for (let i = 1; i < 4; i++) await this.cluster.add()
+    const flags = [
+      '--runtime',
+      'auto',
+      '--host-paths',
+      mountedPaths.map((path) => realpathSync(path)).join(),
+    ]
+    for (let i = 1; i < 4; i++) {
+      const [enter, ...host] = this.bed.options.wrap(i)
+      execFileSync(enter!, [...host, 'sysctl', '-q', 'net.ipv4.ip_forward=1'])
+      const engine = startEngine({ within: this.bed.namespaceOf(i) })
+      this.engines.push(engine)
+      await this.cluster.add(flags, { DOCKER_HOST: `unix://${engine.socketPath}` })
+    }
     await this.cluster.whole()
     await this.rollOut()
   }
 
-  async rollOut(): Promise<void> {
+  async rollOut(isInContainers = false): Promise<void> {
     const before = new Set((await runningOf(this.first, 'web')).map(({ id }) => id))
     const more = { count, constraints, spread: [{ attribute: 'node.name' }] }
     const [method, path] = before.size === 0 ? ['POST', '/v1/jobs'] : ['PUT', '/v1/jobs/web']
-    await write(
-      this.first,
-      method,
-      path,
-      web(`${Date.now()}`, [{ host: 'shop.test', timeout: '15s' }], more),
-    )
+    const job = web(`${Date.now()}`, [{ host: 'shop.test', timeout: '15s' }], more)
+    await write(this.first, method, path, isInContainers ? inContainer(job) : job)
     await this.#settle(({ id }) => !before.has(id))
   }
 
@@ -115,9 +126,9 @@ export async function tryLoad(proxy: string, minutes: number, rate: number): Pro
           performance.now() < end;
           site.rounds++
         ) {
-          await site.rollOut()
+          await site.rollOut(site.rounds % 2 === 0)
           await site.drain()
-          await site.rollOut()
+          await site.rollOut(site.rounds % 2 === 1)
           await site.kill()
         }
       } finally {
@@ -129,6 +140,7 @@ export async function tryLoad(proxy: string, minutes: number, rate: number): Pro
   await site.first.terminate()
   await judge(proxy, site, outcomes)
   await site.cluster.stop()
+  for (const engine of site.engines) engine.down()
   site.bed.down()
 }
 

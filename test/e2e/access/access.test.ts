@@ -247,12 +247,13 @@ access('a ClusterRole adds to view by its label, and a watch ends when it is del
   assert.match(await text(watch), /"ERROR".*cannot watch/)
 })
 
-access('guessing is cut short, and the guesser cannot lock root out', async () => {
+access('guessing is cut short, and the guesser locks nobody out', async () => {
   const from = '127.0.0.77'
   const guess = async (i: number) =>
     (await teams.ask(`guess-${i}`, 'GET /v1/jobs', { from })).status
   const statuses = await Promise.all(Array.from({ length: 100 }, (_, i) => guess(i)))
   assert.equal([...new Set(statuses)].sort(), [401, 429])
+  assert.is((await teams.ask(tokens.reader, 'GET /v1/jobs', { from })).status, 200)
   const note = join(teams.cluster.agents[0]!.data, 'local-token.json')
   assert.is(statSync(note).mode & 0o777, 0o600)
   const { token } = JSON.parse(readFileSync(note, 'utf8'))
@@ -280,6 +281,8 @@ access(
         'n1 wrong token 401 GET ',
       ],
       'n1 cluster token 201 PUT bank/key',
+      'n1 mallory 403 POST shop/a,bank/key',
+      `n1 cluster token 201 POST token ${idOf(tokens.plain)} (operate),shop/`,
     ]
     const all = await lines('')
     assert.equal(

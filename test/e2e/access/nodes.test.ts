@@ -3,7 +3,7 @@
  * tokens with a role work. The steps build on each other.
  */
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { get } from 'node:https'
 import { join } from 'node:path'
 import { suite } from 'uvu'
@@ -234,6 +234,14 @@ nodes('the revoked agent ends with its tasks, and says why', async () => {
   assert.equal([third.child!.exitCode, third.taskPids()], [2, []])
   assert.match(third.log(), /this node was revoked/)
   await sees(second, 2)
+})
+
+nodes('a key file that is lost is written again, with the same keys', async () => {
+  const file = join(second.data, 'cluster.key')
+  const before = readFileSync(file, 'utf8')
+  rmSync(file)
+  await until(() => existsSync(file), 'it is back', boundMs)
+  assert.is(readFileSync(file, 'utf8'), before)
 })
 
 nodes.run()

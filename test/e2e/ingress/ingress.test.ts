@@ -8,7 +8,7 @@ import { freePorts, isFree } from '../../../scripts/cluster/ports.ts'
 import { holds, patienceMs, web, write } from '../../../scripts/trials/ingress/bed.ts'
 import { ask } from '../../node/ingress/clients.ts'
 import { certificateFor } from '../../node/ingress/instances.ts'
-import { said } from '../command-line.ts'
+import { said, says } from '../command-line.ts'
 
 const ingress = suite('e2e/ingress')
 const [http, https] = (await freePorts(2)) as [number, number]
@@ -76,14 +76,26 @@ ingress(
     if (ca === '') return void process.stdout.write('skipped: there is no openssl\n')
     const [key, certificate] = ca.split(/(?=-----BEGIN CERT)/)
     const stringData = { 'tls.crt': certificate, 'tls.key': key }
-    await write(agent(), 'POST', '/api/v1/namespaces/shop/secrets', {
+    const secret = {
       apiVersion: 'v1',
       kind: 'Secret',
       metadata: { name: 'key' },
       type: 'kubernetes.io/tls',
-      stringData,
-    })
+    }
+    await write(agent(), 'POST', '/api/v1/namespaces/shop/secrets', { ...secret, stringData })
     await serves(https, 'safe.test', { ca })
+    const renew = (fields: object) =>
+      write(agent(), 'PUT', '/api/v1/namespaces/shop/secrets/key', {
+        ...secret,
+        stringData: { ...stringData, ...fields },
+      })
+    const [otherKey, other] = certificateFor('other.test').split(/(?=-----BEGIN CERT)/)
+    await renew({ 'tls.crt': other })
+    await says(agent(), 'routes', /must have the key of one of its certificates/)
+    await serves(https, 'safe.test', { ca })
+    await renew({ 'tls.crt': `${certificate}${other}`, 'tls.key': otherKey })
+    await says(agent(), 'routes', /its certificate is for other hosts/)
+    await renew({})
   },
 )
 

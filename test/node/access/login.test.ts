@@ -29,7 +29,8 @@ logins('a person gets no role in a folder where no rule gives him that much', ()
   const cases: [Claims, AccessRole | undefined, RegExp][] = [
     [{ email, groups: 'staff' }, undefined, /^read everywhere false$/],
     [{ email, groups: ['staff', 'checkout', 'tellers'] }, undefined, /^operate shop false$/],
-    [{ email, groups: ['staff', 'checkout', 'tellers'] }, 'submit', /^submit shop,bank true$/],
+    [{ email, groups: ['staff', 'checkout', 'tellers'] }, 'submit', /^submit shop,bank false$/],
+    [{ email, groups: ['tellers'] }, undefined, /^submit bank true$/],
     [{ email, groups: ['staff', 'checkout'] }, 'read', /^read everywhere false$/],
     [{ email, groups: ['checkout'] }, 'admin', /no rule gives a@example.com the role admin/],
     [{ email, groups: ['root@example.com'] }, undefined, /no rule gives/],
@@ -51,6 +52,9 @@ logins('a person gets no role in a folder where no rule gives him that much', ()
     }
   }
   for (const [claims, wanted, expected] of cases) assert.match(outcome(claims, wanted), expected)
+  const both = { email, groups: ['checkout', 'tellers'] }
+  const { folders, hostAccess } = grantFor(settingsAt('https://a.example'), both, undefined, true)
+  assert.equal([folders, hostAccess], [['bank'], true])
   assert.throws(() => settingsAt('http://a.example'), /https/)
 })
 

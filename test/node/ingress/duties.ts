@@ -87,14 +87,24 @@ export const duties: { readonly [duty: string]: (site: Site) => Promise<void> } 
   },
 
   async 'an instance is told who asks, whatever the client says'({ http }) {
-    const lies = { 'x-forwarded-for': '10.0.0.1', 'x-forwarded-proto': 'https' }
+    const lies = {
+      'x-forwarded-for': '10.0.0.1',
+      'x-forwarded-proto': 'https',
+      'x-real-ip': '10.0.0.1',
+      forwarded: 'for=10.0.0.1',
+    }
     const answer = await ask(http, 'shop.test/api/y', { headers: lies })
     const { headers } = seenIn(answer)
     assert.equal(
-      ['host', 'x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-prefix'].map(
-        (name) => headers[name],
-      ),
-      ['shop.test', '127.0.0.1', 'http', '/api'],
+      [
+        'host',
+        'x-forwarded-for',
+        'x-forwarded-proto',
+        'x-forwarded-prefix',
+        'x-real-ip',
+        'forwarded',
+      ].map((name) => headers[name]),
+      ['shop.test', '127.0.0.1', 'http', '/api', '127.0.0.1', undefined],
     )
     assert.equal(answer.headers['set-cookie'], ['a=1', 'b=2'])
   },

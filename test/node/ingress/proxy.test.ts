@@ -1,5 +1,4 @@
 /** The built-in proxy, between real clients and real servers. */
-import { createSocket } from 'node:dgram'
 import { EventEmitter, once } from 'node:events'
 import { createServer, type RequestListener, type ServerResponse } from 'node:http'
 import {
@@ -14,16 +13,15 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Front } from '../../../node/ingress/proxy/front.ts'
 import { Router } from '../../../node/ingress/proxy/router.ts'
-import { Streams } from '../../../node/ingress/proxy/streams.ts'
-import type { RoutingTable, Rule } from '../../../node/ingress/table/table.ts'
+import type { Rule } from '../../../node/ingress/table/table.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../../scripts/cluster/ports.ts'
 import { ask, askByHttp2, open, seenIn } from './clients.ts'
 import { duties, tableOfDuties } from './duties.ts'
-import { at, certificateFor, listening, mirror, rule, target } from './instances.ts'
+import { at, certificateFor, listening, mirror, rule } from './instances.ts'
 
 const proxy = suite('ingress proxy')
-const [http, https, port] = (await freePorts(3)) as [number, number, number]
+const [http, https] = (await freePorts(2)) as [number, number]
 const ca = certificateFor('*.safe.test')
 const table = await tableOfDuties()
 const good = await mirror('good')
@@ -306,30 +304,6 @@ proxy('a challenge of ACME is answered only for the hosts that ask for a certifi
   router.update({ ...table, secureHosts: [{ host: 'a.safe.test', isAcme: true }] }, 'print')
   assert.is((await ask(http, 'a.safe.test/.well-known/acme-challenge/token')).text, 'token.print')
   assert.is(seenIn(await ask(http, 'shop.test/.well-known/acme-challenge/token')).name, 'a')
-})
-
-proxy('TCP and UDP are passed on at a port while it has a route', async () => {
-  const tcp = await listening(
-    createTcpServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)),
-  )
-  const [udp, client] = [createSocket('udp4').unref(), createSocket('udp4').unref()]
-  udp.on('message', (packet, from) => udp.send(packet, from.port, from.address))
-  await once(udp.bind(0, '127.0.0.1'), 'listening')
-  const streams = new Streams('127.0.0.1')
-  const all: RoutingTable['streams'] = [
-    { protocol: 'tcp', port, targets: [target([at(1), tcp])] },
-    { protocol: 'udp', port, targets: [target([at(udp.address().port)])] },
-    { protocol: 'tcp', port: tcp.port, targets: [] },
-  ]
-  assert.match(
-    (await streams.update({ ...table, streams: all })).join(),
-    /^the port tcp \d+ of a route cannot be opened[^,]*$/,
-  )
-  assert.is(await text(connect(port, '127.0.0.1').end('hello')), 'hello')
-  client.send('ping', port, '127.0.0.1')
-  assert.is(`${(await once(client, 'message'))[0]}`, 'ping')
-  await streams.update(table)
-  assert.is(await failsWith(once(connect(port, '127.0.0.1'), 'connect')), 'ECONNREFUSED')
 })
 
 proxy('a proxy that drains takes no connection, and finishes its requests', async () => {

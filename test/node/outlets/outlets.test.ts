@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import {
   appendFileSync,
   mkdirSync,
@@ -6,14 +7,19 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readOutlets } from '../../../node/outlets/config.ts'
 import { beginning, type Cursor, sinceOf } from '../../../node/outlets/logs/cursor.ts'
+import { Outbox } from '../../../node/outlets/logs/outbox.ts'
 import { type Piece, piecesOf } from '../../../node/outlets/logs/read-task.ts'
+import { sinkOf } from '../../../node/outlets/logs/sinks.ts'
 import { Tally } from '../../../node/outlets/send/tally.ts'
 import { contextOf } from '../../../node/outlets/traces/context.ts'
 import { EventQueue } from '../../../node/outlets/webhooks/queue.ts'
@@ -21,6 +27,7 @@ import { Senders } from '../../../node/outlets/webhooks/senders.ts'
 import { signedHeaders } from '../../../node/outlets/webhooks/signature.ts'
 import { Webhook } from '../../../node/outlets/webhooks/webhook.ts'
 import type { LogLine } from '../../../node/runtime/runtime.ts'
+import { until } from '../../../scripts/cluster/cluster.ts'
 
 const outlets = suite('outlets')
 const directory = mkdtempSync(join(tmpdir(), 'starling-outlets-'))
@@ -215,6 +222,33 @@ outlets('a log that was emptied is read again, and a long line is cut', async ()
   } as const
   const [entry] = entriesIn(await read([line], cursor))
   assert.ok(entry!.text.endsWith(' [cut]') && Buffer.byteLength(entry!.text) <= 65_536)
+})
+
+outlets('lines that grow by their escapes are sent in requests of less than 1 MiB', async () => {
+  const sizes: number[] = []
+  const server = createServer(async (request, response) => {
+    sizes.push((await buffer(request)).length)
+    response.end()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const file = join(directory, 'loki.yaml')
+  writeFileSync(
+    file,
+    `logs: [{ name: a, type: loki, url: 'http://127.0.0.1:${(server.address() as AddressInfo).port}' }]`,
+  )
+  const tally = new Tally('a', { info() {}, warn() {} })
+  const outbox = new Outbox(join(directory, 'cursors'), sinkOf(readOutlets(file).logs[0]!), tally)
+  const origin = { cluster: 'c', node: 'n', job: 'j', slot: 0, allocation: 'a', task: 't' }
+  const entries = [{ at: 1n, stream: 'stdout', text: '\x1b'.repeat(32_768) }] as const
+  for (let i = 0; i < 16; i++)
+    void outbox.put(origin, { entries, bytes: 32_768, cursor: beginning })
+  const stop = new AbortController()
+  void outbox.run(stop.signal)
+  await until(() => tally.sent === 16, 'all lines are sent', 60_000).finally(() => {
+    stop.abort()
+    server.close()
+  })
+  assert.ok(Math.max(...sizes) < 2 ** 20)
 })
 
 outlets.run()
