@@ -2,6 +2,7 @@
  * Creates what connects the agent to the world, as its settings say: the runtimes, the checks and the network. What
  * they notice becomes events of the driver.
  */
+
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import type { MemberId } from '../protocol/base/id.ts'
@@ -18,6 +19,7 @@ import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
 import { AccountTokens } from './identity/account-token.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
+import { portsOf } from './ingress/settings.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
 import { Names } from './names/names.ts'
@@ -151,6 +153,7 @@ export function createNames(
     isWanted: settings.names === 'auto',
     isLocal: isLoopback(hostOf(settings)),
     range: new AddressRange(settings.serviceCidr),
+    ingressPorts: settings.ingress && portsOf(settings.ingress),
   })
 }
 

@@ -231,6 +231,7 @@ function createBackend(
         clockTrouble(clockAheadMs) ?? [],
       ].flat()
     },
+    failingOutlets: () => outlets.failing(),
     api: () => parts.api(),
     ingress: addressesOf(parts.settings.ingress),
     peerPort: () => parts.peerPort(),

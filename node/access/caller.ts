@@ -15,6 +15,8 @@ export interface Caller extends Grant {
   readonly kind: 'owner' | 'token' | 'task' | 'agent' | 'account'
   /** The id of the access token, or that of the task's allocation. An account has that of its maker, or its own name. */
   readonly id?: string
+  /** The mark of the cluster's token, if the caller has got in with that. It ends with a rotation. */
+  readonly mark?: string
   /** What the token of an account says. */
   readonly claims?: AccountClaims
 }

@@ -112,6 +112,9 @@ export class Gate {
     setCaller(request, caller)
     const isAudited = access.isAudited ?? !isRead(request.method, request.headers)
     if (caller.kind !== 'owner') this.#limit(caller, request, reply, isAudited)
+    // A write is left out, since it may be the very rotation that ends the token.
+    else if (caller.mark !== undefined && (request.method === 'GET' || wantsUpgrade(request)))
+      this.#open.add(caller, reply.raw)
     this.#audit(caller, request, reply, isAudited)
     this.#requireTls(caller, request.raw.socket)
     if (caller.kind === 'task') admitTask(request, reply, access)
@@ -164,6 +167,10 @@ export class Gate {
       throw unauthorized(
         'this cluster has no such token; an admin can make one with `starling token`',
       )
+    if (token !== undefined && isMeantToLimit(token))
+      throw unauthorized(
+        'this token has ended with its task, or the node that has signed it is gone or revoked',
+      )
     throw unauthorized(
       'send "Authorization: Bearer <token>"; `starling token` prints the token on a node, and a task has its own in ' +
         '$STARLING_TOKEN',
@@ -211,8 +218,7 @@ export class Gate {
     if (audit === undefined || (!isAudited && id === undefined)) return
     const { raw: response } = reply
     const head = { ...headOf(request), who: name, id }
-    const add = (status: number) =>
-      audit.add({ ...head, names: subjects.get(request.raw) ?? [], status })
+    const add = (status: number) => audit.add({ ...head, names: namesNotedFor(request), status })
     const isShell = isAudited && wantsUpgrade(request)
     const end = () => {
       clearTimeout(timer)
@@ -231,10 +237,20 @@ export class Gate {
     if (!isAskedFor || 'encrypted' in socket || isFromThisMachine(socket)) return
     throw new RequestProblem(
       'forbidden',
-      'everybody on the network could read the token: write https:// in the address of the agent. ' +
+      'everybody on the network could read the token: have it revoked, and write https:// in the address. ' +
         '`starling authority` prints whom to trust',
     )
   }
+}
+
+/** A request that its role does not allow is refused before its subject is looked at, so only its path tells that. */
+function namesNotedFor({ raw, params, headers }: FastifyRequest): string[] {
+  const { id, name = id } = params as Asked['params']
+  const user = headers['impersonate-user']
+  return [
+    ...(user === undefined ? [] : [`as ${user}`]),
+    ...(subjects.get(raw) ?? [name ?? []].flat()),
+  ]
 }
 
 function admitTask(request: FastifyRequest, reply: FastifyReply, { forTasks }: Access): void {

@@ -32,7 +32,7 @@ export function identify(token: string, sources: TokenSources): Caller | undefin
   if (sources.localToken !== undefined && isSameToken(token, sources.localToken))
     return { kind: 'owner', name: 'local token', ...everything }
   if (sources.tokens?.some((each) => isSameToken(token, each)))
-    return { kind: 'owner', name: 'cluster token', ...everything }
+    return { kind: 'owner', name: 'cluster token', mark: markOf(token), ...everything }
   if (isMeantAsAccountToken(token)) return accountOf(token, sources)
   return isMeantAsAccessToken(token) ? holderOf(token, sources) : taskOf(token, sources)
 }
@@ -70,7 +70,7 @@ function accountOf(token: string, sources: TokenSources): Caller | undefined {
   const claims = sources.accounts?.claimsIn(token)
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
-  const ending = endingOf(claims, startedView(sources))
+  const ending = endingOf(claims, startedView(sources), sources)
   if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
   const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
   const id = claims.parent ?? claims.allocation ?? user
@@ -80,20 +80,33 @@ function accountOf(token: string, sources: TokenSources): Caller | undefined {
 function endingOf(
   claims: AccountClaims,
   view: ReturnType<TokenSources['view']>,
+  sources: TokenSources,
 ): string | undefined {
-  const { expiresAt = Infinity, parent, allocation } = claims
+  const { expiresAt = Infinity, parent, allocation, mark } = claims
   if (view.time() >= expiresAt) return 'has expired; `kubectl create token` makes another'
   if (parent !== undefined && findAccessToken(view, parent)?.state !== 'valid')
     return `has ended with the token ${parent}, with which it was made`
+  if (mark !== undefined && !isOfSoundToken(mark, sources))
+    return "has ended with the cluster's token, with which it was made"
   const state =
     allocation === undefined ? 'running' : (view.allocation(allocation)?.state ?? 'lost')
   return state === 'lost' || isEnded(state) ? 'has ended with its pod' : undefined
 }
 
 /** Whether the token with which the caller has got in has not ended since. */
-export function isStillValid({ id, claims }: Caller, sources: TokenSources): boolean {
-  if (claims !== undefined) return endingOf(claims, sources.view()) === undefined
+export function isStillValid({ id, claims, mark }: Caller, sources: TokenSources): boolean {
+  if (claims !== undefined) return endingOf(claims, sources.view(), sources) === undefined
+  if (mark !== undefined) return isOfSoundToken(mark, sources)
   return findAccessToken(sources.view(), id!)?.state === 'valid'
+}
+
+/** It tells one token of the cluster from the next, and gives neither away. */
+function markOf(token: string): string {
+  return digestOf(token).slice(0, 16)
+}
+
+function isOfSoundToken(mark: string, { tokens }: TokenSources): boolean {
+  return tokens?.some((each) => markOf(each) === mark) ?? true
 }
 
 /** A task sees the folder of its job. Only a token for the whole cluster can submit a job that is in no folder. */

@@ -1,6 +1,6 @@
 /**
- * The requests of access tokens and service accounts that are under way. Logs, events and shells can go on for days, so
- * they are cut off when their token is revoked or expires.
+ * The requests of tokens that are under way. Logs, events and shells can go on for days, so they are cut off when
+ * their token is revoked, expires, or ends with a rotation of the key.
  */
 import type { ServerResponse } from 'node:http'
 import { accessLimits } from '../base/limits.ts'
@@ -18,15 +18,16 @@ export class OpenRequests {
     this.#isValid = isValid
   }
 
-  /** Throws a problem if the token has too many already. */
+  /** Throws a problem if the token has too many already. The cluster's token has no such limit. */
   add(caller: Caller, response: ServerResponse): void {
-    const open = this.#byToken.get(caller.id!) ?? new Map()
-    if (open.size >= accessLimits.openRequests)
+    const key = caller.id ?? caller.mark!
+    const open = this.#byToken.get(key) ?? new Map()
+    if (caller.kind !== 'owner' && open.size >= accessLimits.openRequests)
       throw new RequestProblem(
         'too-many-requests',
         `this token has ${open.size} requests under way at this agent: end some, or ask another agent`,
       )
-    this.#byToken.set(caller.id!, open.set(response, caller))
+    this.#byToken.set(key, open.set(response, caller))
     response.once('close', () => open.delete(response))
     this.#timer ??= setInterval(() => this.#look(), lookMs).unref()
   }

@@ -60,6 +60,8 @@ export interface Backend extends TokenSources {
   ready(): boolean
   /** For people: what keeps this node from its cluster, or from running the tasks that it should. */
   troubles(): readonly string[]
+  /** These are no troubles of the agent, so only the doctor tells of them. */
+  failingOutlets?(): readonly string[]
   /** The URL at which clients reach this agent's API. */
   api(): string
   /** The port at which other agents join this one. */

@@ -42,6 +42,7 @@ export interface Answered {
 
 interface ProblemBody {
   type?: string
+  code?: string
   title?: string
   detail?: string
   errors?: { path: string; message: string }[]
@@ -107,7 +108,10 @@ export class Client {
     // The agent says by itself whether an access token has expired or was revoked.
     if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
       return new Unauthorized(this.givenToken === undefined ? tokenNeeded : tokenRefused, [])
-    return Object.assign(failureOf(answer.statusCode ?? 0, text), { status: answer.statusCode })
+    return Object.assign(failureOf(answer.statusCode ?? 0, text), {
+      status: answer.statusCode,
+      problem: parseProblem(text)?.code,
+    })
   }
 
   /** Opens a WebSocket, and rejects as `open` does. Nothing is read from it before `createWebSocketStream`. */

@@ -9,6 +9,8 @@ export class CommandFailure extends Error {
   readonly exitCode: number
   /** The status of HTTP, if the failure is the answer of an agent. */
   status: number | undefined
+  /** The code of the agent's problem, such as `overloaded`. */
+  problem: string | undefined
 
   constructor(message: string, details: readonly string[] = [], exitCode = 1) {
     super(message)

@@ -13,7 +13,7 @@ import { usualPorts } from '../runtime/ports.ts'
 import type { Settings } from '../settings.ts'
 import { type Checkup, examinedMax, type Knock } from './rules/facts.ts'
 
-export type OwnSettings = Pick<Settings, 'ports' | 'names' | 'serviceCidr'>
+export type OwnSettings = Pick<Settings, 'ports' | 'names' | 'serviceCidr' | 'ingress'>
 
 /** The kernel asks again after a second, so one lost packet does not look like a firewall. */
 const knockMs = 2500
@@ -32,7 +32,7 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
   ])
   const apartMs = view.apartMs()
   return {
-    troubles: [...backend.troubles()],
+    troubles: [...backend.troubles(), ...(backend.failingOutlets?.() ?? [])],
     digest: view.digest(),
     apartMs: Number.isFinite(apartMs) ? Math.max(0, Math.round(apartMs)) : null,
     upMs: Math.round(performance.now()),

@@ -65,10 +65,12 @@ async function examine(
       .map(async ({ id }): Promise<[string, Told]> => [id, await askAgent(backend, id, signal)]),
   ])
   const told = new Map(answers)
+  const { Overview } = await import('../ingress/overview.ts')
   const findings = diagnose({
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
+    certificates: new Overview(backend, settings.ingress).certificateProblems(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1

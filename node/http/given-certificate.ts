@@ -1,5 +1,5 @@
 /** A certificate that the operator has given for the API. Its files are read again when they have been renewed. */
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { SecureContext } from 'node:tls'
 import { AgentError } from '../base/errors.ts'
@@ -69,7 +69,11 @@ export function loadCertificate(files: CertificateFiles): Loaded {
   const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
     const [cert, key] = [readFileSync(files.cert), readFileSync(files.key)]
-    return { context: createSecureContext({ cert, key }), certificate: new X509Certificate(cert) }
+    const certificate = new X509Certificate(cert)
+    // OpenSSL compares the two only if they are of one type.
+    if (!certificate.checkPrivateKey(createPrivateKey(key)))
+      throw new Error('the key is that of another certificate')
+    return { context: createSecureContext({ cert, key }), certificate }
   } catch (error) {
     const detail =
       `--tls-cert ${files.cert} and --tls-key ${files.key} must be a certificate and its key, in PEM: ` +

@@ -30,7 +30,8 @@ export function routeUpgrades(app: FastifyInstance): void {
     // The server has let go of the connection, so it would read no second request.
     response.setHeader('connection', 'close')
     response.assignSocket(socket as Parameters<ServerResponse['assignSocket']>[0])
-    response.once('finish', () => socket.end())
+    // A connection that nobody reads would never notice that its client has closed it.
+    response.once('finish', () => socket.resume().end())
     app.routing(request, response)
   })
 }

@@ -17,6 +17,8 @@ export interface AccountClaims extends Account {
   readonly allocation?: AllocationId | undefined
   /** The id of the access token with which it was made. */
   readonly parent?: string | undefined
+  /** The mark of the cluster's token, if it was made with that. */
+  readonly mark?: string | undefined
   readonly expiresAt?: Millis | undefined
   /** The folders of whoever has made it. No binding leads beyond them. */
   readonly folders?: string[] | undefined

@@ -32,17 +32,27 @@ export class Overview {
     const view = this.#backend.view()
     const offers = readOffers(view, this.#documents.read(view))
     const built = buildTable(offers.filter(isOffer), view.reservations())
-    const stored = new StoredCertificates(this.#backend)
-    const wildcards = new Set(built.secureHosts.flatMap(({ host, secret }) => (secret ? host : [])))
-    const secure = new Map(
-      built.secureHosts.map((each) => [each.host, this.#certified(each, stored, wildcards)]),
-    )
+    const secure = this.#certifiedHosts(built)
     return offers
       .map((offer, i) => ({
         key: [offer.name, offer.kind, i],
         shown: this.#withPort(show(offer, built, secure)),
       }))
       .sort((a, b) => compareKeys(a.key, b.key))
+  }
+
+  /** Returns a sentence for each fault of a host's certificate. */
+  certificateProblems(): string[] {
+    const view = this.#backend.view()
+    const offers = readOffers(view, this.#documents.read(view)).filter(isOffer)
+    const hosts = this.#certifiedHosts(buildTable(offers, view.reservations()))
+    return [...hosts].flatMap(([host, { problems }]) => problems.map((each) => `${host}: ${each}`))
+  }
+
+  #certifiedHosts({ secureHosts }: Built): Map<string, Certified> {
+    const stored = new StoredCertificates(this.#backend)
+    const wildcards = new Set(secureHosts.flatMap(({ host, secret }) => (secret ? host : [])))
+    return new Map(secureHosts.map((each) => [each.host, this.#certified(each, stored, wildcards)]))
   }
 
   config(proxy: ProxyName, place: Place): string {

@@ -75,6 +75,12 @@ export function opensPort({ ports }: Pick<IngressSettings, 'ports'>, port: numbe
   return ports !== undefined && ports[0] <= port && port <= ports[1]
 }
 
+/** Returns the first and the last port of each range in which the ingress may listen. */
+export function portsOf({ http, https, ports }: IngressSettings): (readonly [number, number])[] {
+  const own = [http, https].flatMap((each) => (each ? [[each.port, each.port] as const] : []))
+  return ports ? [...own, ports] : own
+}
+
 /** These are the first and the last port that the agent uses for other things, by the name of their setting. */
 export type OwnPorts = { readonly [setting: string]: readonly [number, number] }
 

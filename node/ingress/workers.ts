@@ -18,6 +18,7 @@ import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../runtime/command.ts'
 import type { IngressSettings } from './settings.ts'
 import {
+  beatMs,
   type FromWorker,
   stopMs,
   succession,
@@ -35,6 +36,7 @@ const program = fileURLToPath(new URL('./worker/process.ts', import.meta.url))
 /** Each takes some 70 MiB. */
 const usualCountMax = 8
 const restartMs = 1000
+const missedBeatsMax = 5
 /** If it has never listened, something has to change on the machine first. */
 const retryMs = 10_000
 /** With the file before it, that is about 700,000 requests. */
@@ -133,7 +135,9 @@ export class Workers {
       said = `${said}${more}`.slice(-1000)
     }
     child.on('error', note).stderr?.on('data', note)
+    killWhenSilent(child, () => note('it hung'))
     child.on('message', (message: FromWorker) => {
+      if (message.type === 'beat') return
       if (message.type === 'log') return void this.#log.add(message.lines)
       hasListened = true
       this.#setTroubles(index, message.troubles)
@@ -186,6 +190,23 @@ export class Workers {
       return false
     }
   }
+}
+
+/**
+ * The kernel goes on giving connections to a process that hangs. Beats are counted and not timed, so a machine or an
+ * agent that stands still kills nothing.
+ */
+function killWhenSilent(child: ChildProcess, onKill: () => void): void {
+  let missed: number | undefined
+  const timer = setInterval(() => {
+    if (missed === undefined || ++missed <= missedBeatsMax) return
+    onKill()
+    child.kill('SIGKILL')
+  }, beatMs).unref()
+  child.on('message', () => {
+    missed = 0
+  })
+  child.once('disconnect', () => clearInterval(timer))
 }
 
 function searchPath(): string {

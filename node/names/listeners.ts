@@ -88,16 +88,24 @@ export class Listeners {
 }
 
 /**
- * The ports that this node has for services, as services at the node's own address. Those of its agent are left out,
- * because this process would take them during a restart, and the agent could never start again.
+ * The ports that this node has for services, as services at the node's own address. Those of its agent and its ingress
+ * are left out, because this process would take them during a restart, and then get their clients.
  */
-export function nodePortServices({ self = '', nodes, services, api }: NameTable): NamedService[] {
+export function nodePortServices({
+  self = '',
+  nodes,
+  services,
+  api,
+  ingressPorts = [],
+}: NameTable): NamedService[] {
   const own = [nodes[self]?.agent?.port, api?.ports[80]?.[0]?.port]
+  const isOwn = (port: number) =>
+    own.includes(port) || ingressPorts.some(([first, last]) => first <= port && port <= last)
   const address = nodes[self]?.host ?? ''
   if (!isIP(address)) return []
   return services.flatMap(({ name, ports, isSticky = false, nodePorts }) => {
     if (nodePorts === undefined) return []
-    const free = Object.entries(nodePorts).filter(([nodePort]) => !own.includes(Number(nodePort)))
+    const free = Object.entries(nodePorts).filter(([nodePort]) => !isOwn(Number(nodePort)))
     const open = free.map(([nodePort, port]) => [nodePort, ports[port] ?? []])
     return [{ name, address, isSticky, ports: Object.fromEntries(open) }]
   })

@@ -36,6 +36,7 @@ export interface NamesInit {
   readonly view: () => ClusterView
   /** The URL at which the agent's API listens. */
   readonly api: () => string
+  readonly ingressPorts?: NameTable['ingressPorts']
   readonly logger: Logger
   /** Called when the troubles may have changed. */
   readonly onChanged: () => void
@@ -179,7 +180,8 @@ export class Names {
     this.#timer = undefined
     if (!this.#knowsOthers()) return this.follow()
     const before = cpuMs()
-    const table = readTable(this.#init.view(), this.#init.api(), this.#init.range)
+    const { view, api, range, ingressPorts } = this.#init
+    const table = { ...readTable(view(), api(), range), ...(ingressPorts && { ingressPorts }) }
     this.#compareRanges(table)
     const message = this.#news(table)
     if (message !== undefined) this.#socket?.write(toLine(message))

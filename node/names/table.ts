@@ -78,6 +78,8 @@ export interface NameTable {
    * that they come from somewhere else.
    */
   readonly api?: NamedService | undefined
+  /** The ingress of this node may listen from the first to the last port of each of these pairs. */
+  readonly ingressPorts?: readonly (readonly [number, number])[] | undefined
   /** The addresses of the folders' resolvers. The folder of jobs that are in none is an empty text. */
   readonly resolvers: { readonly [folder: string]: string }
   /** By names such as `shop/db`: the other names that they stand for. */

@@ -25,6 +25,13 @@ export class OutletMount {
     return this.#outlets?.tracer?.request(command, headers, perform) ?? perform()
   }
 
+  /** Returns a sentence for each outlet whose receiver has failed more than once in a row. */
+  failing(): string[] {
+    const tallies =
+      this.#outlets?.all.map(({ tally }) => tally).filter(({ failures }) => failures > 1) ?? []
+    return tallies.map(({ name, lastFailure }) => `the outlet ${name} cannot send: ${lastFailure}`)
+  }
+
   route(): Route {
     return route({
       method: 'POST',

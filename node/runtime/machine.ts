@@ -61,11 +61,15 @@ export function findGpus(root = '/'): Gpu[] {
   return numbers.map((number, index) => ({ number, id: uuids.get(number) ?? String(index) }))
 }
 
+/** The start of a task makes some twenty files and directories. */
+const inodesNeeded = 100
+
 /** What has been taken of the disk since the agent began. What was full before is not offered. */
 export class DiskUsage {
   readonly #dataDir: string
   #freeAtFirst: number | undefined
   #isFull = false
+  #hasNoInodes = false
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -77,11 +81,15 @@ export class DiskUsage {
     const free = Math.floor((disk.bavail * disk.bsize) / bytesPerMib)
     this.#freeAtFirst ??= free
     this.#isFull = disk.bavail * disk.bsize < freeBytes
+    // A file system that has no fixed number of inodes tells 0 for both.
+    this.#hasNoInodes = disk.files > 0 && disk.ffree < inodesNeeded
     return Math.max(0, this.#freeAtFirst - free)
   }
 
   /** For a person. It names no figure that changes, as all nodes are told of it. */
   troubles(): string[] {
+    if (this.#hasNoInodes)
+      return ['the disk of its data has hardly an inode left, so tasks cannot start']
     if (!this.#isFull) return []
     return [
       'less than 1 GiB is free on the disk of its data, so it takes no files: make room there',

@@ -239,7 +239,7 @@ export type Notification =
       readonly type: 'deployment-changed'
       readonly job: JobId
       readonly version: string
-      readonly state: 'promoted' | 'failed'
+      readonly state: 'promoted' | 'successful' | 'failed'
       readonly reason: string | null
     }
   | {

@@ -85,7 +85,12 @@ export class Provider {
     })
     return await question(found).catch((error: Error) => {
       if (error instanceof RequestProblem) throw error
-      throw new RequestProblem('forbidden', `the login has failed: ${whyOf(error)}. Begin it again`)
+      // The library fetches the provider's keys at most once a minute.
+      const when = /no applicable keys/.test(whyOf(error)) ? ' in a minute' : ''
+      throw new RequestProblem(
+        'forbidden',
+        `the login has failed: ${whyOf(error)}. Begin it again${when}`,
+      )
     })
   }
 
@@ -96,8 +101,30 @@ export class Provider {
     // The settings allow plain HTTP only on loopback.
     const plain = url.protocol === 'http:' ? [oidc.allowInsecureRequests] : []
     const execute = [oidc.enableNonRepudiationChecks, ...plain]
-    return oidc.discovery(url, clientId, undefined, proof, { execute, timeout: timeoutSeconds })
+    return oidc.discovery(url, clientId, undefined, proof, {
+      execute,
+      timeout: timeoutSeconds,
+      [oidc.customFetch]: fetchTolerantly,
+    })
   }
+}
+
+/** Google and Azure begin a login of a device with the words of a draft of RFC 8628, which the library refuses. */
+const fetchTolerantly: oidc.CustomFetch = async (url, options) => {
+  const answer = await fetch(url, options as RequestInit)
+  const said = (await answer
+    .clone()
+    .json()
+    .catch(() => null)) as { [field: string]: unknown } | null
+  if (!answer.ok || said?.user_code === undefined) return answer
+  const numbers = ['interval', 'expires_in'].flatMap((name) =>
+    name in said ? [[name, Number(said[name])]] : [],
+  )
+  return Response.json({
+    verification_uri: said.verification_url,
+    ...said,
+    ...Object.fromEntries(numbers),
+  })
 }
 
 function claimsIn(answer: oidc.TokenEndpointResponseHelpers): Claims {

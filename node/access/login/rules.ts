@@ -100,11 +100,13 @@ export function grantFor(
   )
   const role = wanted ?? accessRoles.findLast((each) => own.some((rule) => rule.role === each))
   const rules = own.filter((rule) => role !== undefined && hasRole(rule, role))
+  const lack =
+    settings.groupsClaim in claims ? '' : `, and the ID token has no ${settings.groupsClaim}`
   const wish = `${wanted ? `the role ${wanted}` : 'a role'}${needsHosts ? ' with host access' : ''}`
   if (role === undefined || rules.length === 0)
     throw new RequestProblem(
       'forbidden',
-      `no rule gives ${user} ${wish}: the operator can add one to --oidc`,
+      `no rule gives ${user} ${wish}${lack}: the operator can add one to --oidc`,
     )
   const isEverywhere = rules.some(({ folders }) => folders === undefined)
   const folders = isEverywhere ? null : [...new Set(rules.flatMap((rule) => rule.folders!))]

@@ -21,6 +21,6 @@ export async function connectToTask(backend: Backend, ref: TaskRef, port: number
   if (task === undefined) throw new Error('it is not running')
   if (task.containerId !== null)
     return await backend.engine!.connect({ ...ref, task: task.name }, port)
-  const hosts = ['localhost', view.node(view.self)!.body!.host]
+  const hosts = ['127.0.0.1', '::1', view.node(view.self)!.body!.host]
   return await firstConnection(hosts.map((host) => () => connectTo(host, port)))
 }

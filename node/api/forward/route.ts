@@ -1,7 +1,9 @@
 /** One TCP connection to a port of an instance, through any agent. `starling forward` has one for each client. */
+
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
+import { listenPortOf } from '../../../protocol/records/job/service.ts'
 import { specOf } from '../../access/job-reach.ts'
 import { httpLimits } from '../../base/limits.ts'
 import { name, parameterProblem } from '../../http/parameter.ts'
@@ -66,7 +68,8 @@ export function forwardRoute(backend: Backend): Route {
 /** Finds the task that has the port, and the number of the port as that task sees it. */
 function findTarget(view: ClusterView, allocation: AllocationView, wanted: string): Target {
   const { body } = allocation
-  const { tasks = [] } = specOf(view, allocation) ?? view.job(body.job)?.activeSpec ?? {}
+  const { tasks = [], services = [] } =
+    specOf(view, allocation) ?? view.job(body.job)?.activeSpec ?? {}
   const declared = tasks.flatMap(({ name: task, ports, docker }) =>
     ports
       .filter(({ protocol }) => protocol !== 'udp')
@@ -75,7 +78,11 @@ function findTarget(view: ClusterView, allocation: AllocationView, wanted: strin
         port: (docker && container) ?? body.ports[name] ?? 0,
       })),
   )
-  const found = declared.find(({ name, port }) => name === wanted || String(port) === wanted)
+  // People know the port of a process by the number that its service has, which on the node may be anybody's.
+  const served = services.find((each) => String(listenPortOf(tasks, each)) === wanted)?.port
+  const found =
+    declared.find(({ name, port }) => name === wanted || String(port) === wanted) ??
+    declared.find(({ name }) => name === served)
   if (found !== undefined) return found
   if (/^[0-9]+$/.test(wanted) && isPort(Number(wanted))) {
     const main = body.tasks.find(({ role }) => role === undefined) ?? body.tasks[0]!

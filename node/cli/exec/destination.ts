@@ -19,6 +19,7 @@ const retryMs = 1000
 /** The connections of one moment share one list of instances. */
 const listKeptMs = 500
 const triedAtOnce = 3
+const ofLivingInstance: readonly unknown[] = ['overloaded', 'runtime-failed']
 
 /** Whether the same request may succeed later. A job that is missing may be submitted again. */
 export function isPassing(error: unknown): error is CommandFailure {
@@ -69,11 +70,12 @@ export class Destination {
   /** Waits for an instance that takes the connection. Rejects with the last failure if there is none in time. */
   async open(port: string, isWanted: () => boolean): Promise<WebSocket> {
     const deadline = performance.now() + patienceMs
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       try {
         return await this.#openAny(port)
       } catch (error) {
         if (!isPassing(error) || !isWanted() || performance.now() > deadline) throw error
+        if (isFirst) this.#tell(`a connection to port ${port} waits: ${error.message}`)
       }
       await sleep(retryMs)
     }
@@ -90,6 +92,8 @@ export class Destination {
         return socket
       } catch (error) {
         if (!isPassing(error)) throw error
+        // The instance in use is still there. Another one may be a replica of it, which the client does not expect.
+        if (each.id === this.#chosen && ofLivingInstance.includes(error.problem)) throw error
         failure = error
       }
     throw failure

@@ -1,5 +1,7 @@
 /** `uninstall` stops all jobs of a package, and deletes its data only if it is told to. */
+
 import type { Command } from 'commander'
+import { folderOf, isWithin } from '../../../protocol/records/job/job-id.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
@@ -41,7 +43,10 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   }
   for (const { id, spec } of all) if (ids.includes(spec.run?.job ?? '')) await deleteRun(client, id)
   if (options.wait || options.volumes) await waitUntilStopped(client, name, ids, options.timeout)
-  const secrets = await unusedAmong(client, secretsIn(first?.spec.labels ?? {}))
+  // A team can write any name into the labels of its job.
+  const isOwn = (secret: string) =>
+    folderOf(first!.id) === '' || isWithin(folderOf(first!.id), secret)
+  const secrets = await unusedAmong(client, secretsIn(first?.spec.labels ?? {}).filter(isOwn))
   const volumes = [...(await volumesOf(client, ids)), ...earlier]
   if (!options.volumes && volumes.length > 0) return tellOf(name, volumes, secrets)
   await deleteAll(client, volumes)

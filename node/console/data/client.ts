@@ -41,6 +41,9 @@ const tokenKey = 'starling-token'
 /** True while the agent asks for a token that the page does not have. */
 export const needsToken = signal(false)
 
+/** The agent has refused a token because it came without TLS. */
+export const isTokenExposed = signal(false)
+
 export function token(): string | undefined {
   return sessionStorage.getItem(tokenKey) ?? undefined
 }
@@ -82,7 +85,12 @@ export async function send(path: string, { method = 'GET', body, headers, signal
   }).catch(tellOfSilence)
   if (response.ok) return response
   if (response.status === 401) needsToken.value = true
-  throw new ApiError(response.status, await response.json().catch(() => ({})))
+  const refusal = new ApiError(response.status, await response.json().catch(() => ({})))
+  if (response.status === 403 && refusal.message.startsWith('everybody on the network')) {
+    isTokenExposed.value = true
+    forgetToken()
+  }
+  throw refusal
 }
 
 /** Each browser has words of its own for this, such as `Failed to fetch`, and people cannot know what they mean. */

@@ -33,10 +33,10 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
         text: `was changed twice at once; version ${said('winner')} has won`,
       }
     case 'deployment-changed': {
-      const isPromoted = fields.state === 'promoted'
-      const outcome = isPromoted ? 'is promoted' : `has failed${because}`
+      const hasFailed = fields.state === 'failed'
+      const outcome = hasFailed ? `has failed${because}` : `is ${said('state')}`
       const text = `version ${said('version').split('-')[0]} ${outcome}`
-      return { state: isPromoted ? 'working' : 'failing', ...aboutJob, text }
+      return { state: hasFailed ? 'failing' : 'working', ...aboutJob, text }
     }
     case 'allocation-changed':
       return ofAllocation(event, aboutJob, because)

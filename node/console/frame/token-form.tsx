@@ -1,7 +1,7 @@
 /** Asks for the token, where the API wants one. It is kept for this tab, and never put into the address or a cookie. */
 import { useEffect, useState } from 'preact/hooks'
 import type { LoginOffer } from '../../api/access/login.ts'
-import { ask, setToken, token } from '../data/client.ts'
+import { ask, isTokenExposed, setToken, token } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
 import { beginLogin, loginFailure } from '../data/login.ts'
 import { Opening } from '../parts/section.tsx'
@@ -20,6 +20,7 @@ export function TokenForm() {
           ? 'This agent asks for a token.'
           : 'This agent does not accept that token.'}
       </Opening>
+      <PlainWarning />
       <Login />
       <form onSubmit={submit}>
         <input
@@ -36,6 +37,19 @@ export function TokenForm() {
       </form>
       <pre class="cmd">sudo starling token --role operate</pre>
     </div>
+  )
+}
+
+/** A browser takes `HOST:4600` for plain HTTP, and the same port speaks TLS. */
+function PlainWarning() {
+  if (isSecureContext) return null
+  return (
+    <small class="failing" role="alert">
+      {isTokenExposed.value
+        ? 'That token was refused, because everybody on the network could read it. Have it revoked, and use '
+        : 'Everybody on the network can read a token that you enter here. Use '}
+      <a href={location.href.replace('http:', 'https:')}>this page with TLS</a>.
+    </small>
   )
 }
 

@@ -9,6 +9,7 @@ export const clusterRules: readonly Rule[] = [
   replicas,
   rotation,
   noneTakesWork,
+  certificates,
   versions,
   settings,
   namesakes,
@@ -123,4 +124,11 @@ function lock({ isLocked, nodes }: Facts): Finding[] {
       'Run `starling nodes lock`. New machines then need a line of `starling join-command`.',
     ),
   ]
+}
+
+function certificates({ certificates = [] }: Facts): Finding[] {
+  const todo = '`starling routes` names the jobs that use it.'
+  return certificates
+    .slice(0, 32)
+    .map((each) => problem('certificate', `The route of ${each}.`, todo))
 }

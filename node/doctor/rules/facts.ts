@@ -83,6 +83,8 @@ export interface Facts {
   readonly nodes: readonly Patient[]
   /** It is undefined if that is not known. A cluster that is as it was founded has no record of its lock. */
   readonly isLocked: boolean | undefined
+  /** What is wrong with the certificates of routes. A snapshot cannot tell, since its secrets are sealed. */
+  readonly certificates?: readonly string[]
   /** The newest rotation. `ageMs` counts from its start, and `hasGrace` says that the earlier key still counts. */
   readonly rotation?: { key: string; ageMs: number; hasGrace: boolean } | undefined
 }

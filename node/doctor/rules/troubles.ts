@@ -19,6 +19,24 @@ const table: readonly Row[] = [
     'Make room on the disk of its data directory. If there is room, see whether the disk is read-only or broken.',
   ],
   [
+    /hardly an inode left/,
+    problem,
+    'disk-full',
+    'Delete files on that disk. `du --inodes` shows where there are many.',
+  ],
+  [
+    /^the ingress: /,
+    problem,
+    'ingress',
+    'Free the port if another program has it. Otherwise take the node out of your load balancer, and see its log.',
+  ],
+  [
+    /^the outlet /,
+    problem,
+    'outlet',
+    'See whether the receiver runs, and correct its URL or its headers in the file of --outlets.',
+  ],
+  [
     /^less than 1 GiB is free/,
     problem,
     'disk-low',

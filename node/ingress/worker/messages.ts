@@ -26,6 +26,10 @@ export type FromWorker =
   /** It listens, and has followed a table as far as it could. */
   | { readonly type: 'state'; readonly troubles: readonly string[] }
   | { readonly type: 'log'; readonly lines: string }
+  /** It is sent each `beatMs`, so that the agent notices a process that hangs. */
+  | { readonly type: 'beat' }
+
+export const beatMs = 2000
 
 /** What serves HTTP in a process. */
 export interface Engine {

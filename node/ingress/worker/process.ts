@@ -7,6 +7,7 @@ import { Streams } from '../proxy/streams.ts'
 import { BuiltIn } from './built-in.ts'
 import { Haproxy } from './haproxy.ts'
 import {
+  beatMs,
   type FromWorker,
   stopMs,
   succession,
@@ -95,3 +96,4 @@ process.on('SIGTERM', () => void end(stopMs))
 process.on(succession, () => void end(successionMs))
 process.stderr.on('error', () => undefined)
 setInterval(sendLog, logMs)
+setInterval(() => tell({ type: 'beat' }), beatMs)

@@ -15,6 +15,7 @@ export class Tally {
   dropped = 0
   /** So many attempts in a row have failed. */
   failures = 0
+  lastFailure = ''
   readonly #log: Log
   readonly #warnedAt = new Map<string, number>()
 
@@ -31,6 +32,7 @@ export class Tally {
 
   /** Returns how long to wait before the next attempt. */
   fail({ message, retryAfterMs }: SendFailure): number {
+    this.lastFailure = message
     this.warn('failure', `cannot send to its receiver, and tries again: ${message}`)
     return Math.max(retryAfterMs, backOffMs(++this.failures, retryMaxMs))
   }

@@ -86,7 +86,13 @@ export class Trace {
     const places = begun.map(({ member, body }) =>
       job.spec.type === 'system' ? member : body.slot,
     )
-    if (Math.max(new Set(places).size, job.complete) >= job.count) return { outcome: 'running' }
+    // Checks can still fail the deployment of instances that run.
+    const isOnTrial =
+      verb === 'submit' &&
+      job.deployment?.state === 'running' &&
+      job.spec.tasks.some(({ checks }) => checks.length > 0)
+    if (!isOnTrial && Math.max(new Set(places).size, job.complete) >= job.count)
+      return { outcome: 'running' }
     if (view.time() - askedAt < outletLimits.traceMs) return undefined
     const why = job.trouble ?? view.why(id)?.note ?? `\`starling why ${id}\` says why`
     return { outcome: 'unfinished', error: `not all instances run after an hour: ${why}` }

@@ -21,6 +21,8 @@ export interface HookEvent {
   readonly first: MemberId | null
   /** This is set if the event says that this member is down. */
   readonly deathOf?: MemberId
+  /** That member has said that it would be back by then. So the event waits, and is dropped at its return. */
+  readonly excusedUntil?: number
   readonly body: string
 }
 

@@ -25,6 +25,7 @@ export const hookEventSchema = object(
     at: natural,
     first: nullable(member),
     deathOf: optional(member),
+    excusedUntil: optional(natural),
     body: text({ max: 16_384 }),
   },
   { keepUnknown: true },

@@ -67,6 +67,14 @@ export class Webhook implements Outlet {
     this.#queue.add(event, performance.now() + waitMs)
   }
 
+  /** The member is back, so a restart that it has announced raises no alarm. */
+  excuse(member: MemberId): void {
+    const isExcused = ({ event }: Waiting) =>
+      event.deathOf === member && (event.excusedUntil ?? 0) > this.#init.now()
+    for (const { event } of [...this.#queue.waiting()].filter(isExcused))
+      this.#queue.settle(event.id)
+  }
+
   /** Keeps what another agent offers, and returns the ids of those that are settled. */
   take({ events, settled }: Offer): string[] {
     for (const id of settled) this.#queue.settle(id)
@@ -92,7 +100,8 @@ export class Webhook implements Outlet {
 
   *#due(): Generator<Waiting> {
     const now = performance.now()
-    for (const each of this.#queue.waiting()) if (each.dueAt <= now) yield each
+    for (const each of this.#queue.waiting())
+      if (each.dueAt <= now && (each.event.excusedUntil ?? 0) <= this.#init.now()) yield each
   }
 
   #senderOf({ event }: Waiting): MemberId {

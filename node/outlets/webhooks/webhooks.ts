@@ -42,15 +42,18 @@ export class Webhooks {
   notice({ at, notification }: AgentEvent): void {
     const { backend, cluster, node } = this.#around
     const [view, self] = [backend.view(), backend.self]
-    if (notification.type === 'member-changed') this.#senders.note(notification.update.member)
+    const update = notification.type === 'member-changed' ? notification.update : undefined
+    if (update !== undefined) this.#senders.note(update.member)
+    if (update?.state === 'alive') for (const webhook of this.all) webhook.excuse(update.member)
     const identity = identify(notification, view)
     const part = identity && this.#senders.partIn(identity)
     if (identity === undefined || part === undefined) return
     const nameOf = (member: MemberId) => (member === self ? node : nodeName(view, member))
     const payload = payloadOf(notification, at, { cluster, self, nameOf })
     const id = idOf(cluster, payload.type, identity)
-    const update = notification.type === 'member-changed' ? notification.update : undefined
-    const death = update?.state === 'down' && { deathOf: update.member }
+    const awayUntil = (update && view.node(update.member)?.body?.awayUntil) ?? 0
+    const excuse = awayUntil > at && { excusedUntil: Math.ceil(awayUntil) }
+    const death = update?.state === 'down' && { deathOf: update.member, ...excuse }
     const event = {
       id,
       at: Math.floor(at),

@@ -90,8 +90,7 @@ export class Evaluator {
     const plan = this.#reconcile(job, statusOf, now)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
-    if (plan.proof !== undefined)
-      this.#init.steward.context.write(kinds.proven.key(id), provenBody(job, plan.proof), true)
+    if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
     if (plan.outcome !== undefined) this.#note(job, plan.outcome, out)
     const skipped = job.spec.after && skippedBecause(this.awaitedJob(job, now))
     const isOver = plan.isOver || skipped !== undefined
@@ -130,6 +129,20 @@ export class Evaluator {
   runsUnderWay(id: JobId, now: Millis): readonly Job[] {
     const others = this.#otherJobs(now)
     return others.runsOf(id).filter((run) => isUnderWay(run, others))
+  }
+
+  #noteProof(job: Job, proof: 'full' | 'partial', out: EffectSink): void {
+    const { id, version } = job
+    this.#init.steward.context.write(kinds.proven.key(id), provenBody(job, proof), true)
+    if (proof === 'partial') return
+    const notification = {
+      type: 'deployment-changed',
+      job: id,
+      version,
+      state: 'successful',
+      reason: null,
+    } as const
+    out.push({ type: 'notify', notification })
   }
 
   /** Once this is in the records, every member sees what the job is to run now. */

@@ -1,7 +1,7 @@
 /**
  * Roll-outs, drains and deaths under constant load through one ingress. Four agents have hosts of their own, and the
- * first has the ingress and no instance. Half of the roll-outs are to containers, on an engine of each host. A node that
- * dies is cut off first, so that nothing tells of its death.
+ * first has the ingress and no instance. Half of the roll-outs are to containers, on an engine of each host.
+ * A node that dies is cut off first, so that nothing tells of its death.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -6,6 +6,8 @@ import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { needOf, needs } from '../../../node/access/needs.ts'
+import { httpLimits } from '../../../node/base/limits.ts'
+import { tunnelProtocol } from '../../../node/http/tunnel.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
@@ -304,6 +306,25 @@ access('whoever can read the data directory needs no token, and sends none elsew
   assert.match((await run('audit --tail 1', asRoot)).out, /local token .* 201 .*POST \/v1\/tokens/)
   assert.match((await run('kubeconfig', asRoot)).out, teams.owner)
   assert.match((await run('ps', { ...asRoot, STARLING_API: second!.api })).err, 'asks for a token')
+})
+
+access(
+  'the tokens of the account default end when it is deleted, and a new one is there',
+  async () => {
+    const account = '/api/v1/namespaces/bank/serviceaccounts/default'
+    const { token } = (await teams.must(`POST ${account}/token`, {})).json.status
+    assert.is((await teams.ask(token, `GET ${account}`)).status, 403)
+    const { uid } = (await teams.must(`DELETE ${account}`)).json.metadata
+    assert.is.not((await teams.must(`GET ${account}`)).json.metadata.uid, uid)
+    assert.is((await teams.ask(token, `GET ${account}`)).status, 401)
+  },
+)
+
+access('a forwarded connection that is refused frees its place', async () => {
+  const line = `GET /v1/allocations/${teams.bank.allocations[1]}/forward?port=1`
+  const headers = { ...shell, 'sec-websocket-protocol': tunnelProtocol }
+  for (let i = 0; i < httpLimits.forwardedConnections + 10; i++)
+    assert.match((await teams.ask(teams.owner, line, { headers })).text, 'takes no connection')
 })
 
 access('a task that takes the port of its agent gets no token, and is thrown off it', async () => {

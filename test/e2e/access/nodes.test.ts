@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Secret } from '../../../node/api/secrets.ts'
+import { within } from '../../../node/base/within.ts'
 import { apiToken, keyName } from '../../../node/identity/cluster-key.ts'
 import { loadIdentity } from '../../../node/identity/identity.ts'
 import { type Keyring, parseKeyring } from '../../../node/identity/keyring.ts'
@@ -185,9 +186,24 @@ nodes('a revoked node is refused everywhere, with all that it has', async () => 
   const { token } = await ask<NewJoinToken>(first, 'POST /v1/join-tokens')
   assert.match((await starling(third, 'nodes revoke n3 --yes')).err, /ask another agent/)
   const oldToken = apiToken(stolen.keyring.keys[0])
-  assert.is((await send(second, 'GET /v1/jobs', undefined, oldToken)).status, 200)
+  const secrets = await send(second, 'GET /api/v1/secrets?watch=1', undefined, oldToken)
+  const watching = secrets.text().then(
+    () => 'ended',
+    () => 'cut',
+  )
+  const account = await send(
+    second,
+    'POST /api/v1/namespaces/default/serviceaccounts/default/token',
+    {},
+    oldToken,
+  )
+  const { status: made } = (await account.json()) as { status: { token: string } }
+  const statusOfAccount = async () => (await send(second, 'GET /api', undefined, made.token)).status
+  assert.equal([secrets.status, await statusOfAccount()], [200, 200])
   assert.match((await starling(first, 'nodes revoke n3 --yes')).out, /^revoked: n3/)
   await isRotated(first)
+  assert.is(await within(watching, boundMs, () => 'open'), 'cut')
+  assert.is(await statusOfAccount(), 401)
   const newcomer = await loadIdentity(join(cluster.directory, 'newcomer'))
   for (const agent of [first, second]) {
     const thief = new Intruder(agent, stolen.keyring, stolen.identity)

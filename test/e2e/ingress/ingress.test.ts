@@ -95,6 +95,7 @@ ingress(
     await serves(https, 'safe.test', { ca })
     await renew({ 'tls.crt': `${certificate}${other}`, 'tls.key': otherKey })
     await says(agent(), 'routes', /its certificate is for other hosts/)
+    await says(agent(), 'doctor', /safe.test: its certificate is for other hosts/)
     await renew({})
   },
 )
@@ -121,6 +122,15 @@ ingress('the routes are there for another proxy, too', async () => {
     await (await agent().request('GET', '/v1/routes/config?proxy=nginx')).text(),
     /server_name shop.test;/,
   )
+})
+
+ingress('a process that hangs is replaced', async () => {
+  const pids = (): number[] => JSON.parse(readFileSync(join(agent().data, 'ingress.json'), 'utf8'))
+  const [frozen] = pids()
+  process.kill(frozen!, 'SIGSTOP')
+  await until(() => !pids().includes(frozen!), 'another one is started', patienceMs)
+  await serves(http, 'shop.test')
+  assert.match(agent().log(), 'it hung')
 })
 
 ingress('an agent that stops has noted the requests, and frees its ports', async () => {

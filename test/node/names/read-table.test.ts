@@ -52,6 +52,8 @@ reading('no nodePort is opened where the agent listens', () => {
     api,
   }
   assert.equal(Object.keys(nodePortServices(table as never)[0]!.ports), ['30080'])
+  const withIngress = { ...table, ingressPorts: [[30_000, 30_080]] }
+  assert.equal(nodePortServices(withIngress as never)[0]!.ports, {})
 })
 
 reading.run()

@@ -176,6 +176,9 @@ outlets(
     const events = [eventOf('new'), eventOf('sent'), death('dead'), death('back'), death('never')]
     assert.equal(webhook.take({ events, settled: ['sent'] }), ['sent', 'never'])
     assert.is(webhook.waiting, 3)
+    webhook.add({ ...death('restarted'), excusedUntil: 60_000 }, 0)
+    for (const member of ['restarted', 'back']) webhook.excuse(member)
+    assert.is(webhook.waiting, 3, 'only a death that was announced is dropped')
   },
 )
 

@@ -262,7 +262,7 @@ export class Stage {
     }
     if (effect.type === 'notify' && effect.notification.type === 'deployment-changed') {
       const { job, version, state } = effect.notification
-      this.notes.push(`${job}: version ${version} has ${state}`)
+      if (state !== 'successful') this.notes.push(`${job}: version ${version} has ${state}`)
       return
     }
     assert.is(effect.type, 'send')

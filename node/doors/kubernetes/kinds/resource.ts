@@ -18,6 +18,7 @@ export interface Held {
 }
 
 export interface Deletion {
+  readonly isWithNamespace?: boolean
   /** The client wants the object to be gone at once. */
   readonly isForced: boolean
   /** What the object owns is to stay. */

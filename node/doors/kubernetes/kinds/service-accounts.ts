@@ -1,5 +1,6 @@
 /** ServiceAccounts, as whom pods ask the API. Each namespace has the account `default`. */
-import { uidOf } from '../objects/object.ts'
+import { randomUUID } from 'node:crypto'
+import { timeAt, uidOf } from '../objects/object.ts'
 import { age } from './columns.ts'
 import { namespaces } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
@@ -17,6 +18,13 @@ export const serviceAccounts: Resource = {
       .filter(({ object }) => (scope ?? object.metadata.name) === object.metadata.name)
       .map(defaultAccountOf),
   ],
+  // Kubernetes makes `default` again at once. The new one has another uid, so the tokens of the old one end.
+  remove(state, held, { isWithNamespace }) {
+    const { name, namespace = '' } = held.object.metadata
+    if (name !== 'default' || isWithNamespace) return stored.remove(state, held)
+    const metadata = { name, namespace, uid: randomUUID(), creationTimestamp: timeAt(state.now) }
+    return stored.write(state, { apiVersion: 'v1', kind: 'ServiceAccount', metadata })
+  },
   gone: (state, since) => [
     ...stored.gone(state, since),
     ...namespaces.gone!(state, since)!.map(({ name }) => ({ namespace: name, name: 'default' })),

@@ -30,7 +30,7 @@ export function deleteOne(call: Call): Promise<Fields> {
     const { name, uid } = held.object.metadata
     // Typed clients expect a Pod or a Service back, and a Status for other kinds.
     if (left !== undefined || /^(Pod|Service|ServiceAccount)$/.test(call.resource.kind))
-      return shown(left ?? held)
+      return shown(left?.object.metadata.uid === uid ? left! : held)
     return success({
       name,
       uid,
@@ -151,7 +151,11 @@ async function empty(
     for (const resource of currentResources.filter((each) => !each.isGlobal && each.remove)) {
       const state = store.state()
       const all = [...objectsOf(state, resource, namespace).values()]
-      await carryOut(all.map((held) => resource.remove!(state, held, { isForced: false })))
+      await carryOut(
+        all.map((held) =>
+          resource.remove!(state, held, { isForced: false, isWithNamespace: true }),
+        ),
+      )
     }
   })
 }

@@ -1,9 +1,12 @@
 /** Lets a client act as somebody else: once with `kubectl --as`, or for longer with `kubectl create token`. */
+
 import type { FastifyRequest } from 'fastify'
 import { check } from '../../../../protocol/base/schema.ts'
 import { grantSchema } from '../../../../protocol/records/access-token.ts'
 import { callerOf, setCaller } from '../../../access/caller.ts'
 import { accountAudience, accountOfUser } from '../../../identity/account-token.ts'
+import type { Held } from '../kinds/resource.ts'
+import { serviceAccounts } from '../kinds/service-accounts.ts'
 import { type Fields, timeAt } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
@@ -44,7 +47,10 @@ export function impersonate(state: State, request: FastifyRequest): void {
 export function requireSameAccount(state: State, request: FastifyRequest): void {
   const { claims } = callerOf(request)
   if (claims?.uid === undefined) return
-  const present = state.documents.get(documentOf('serviceaccounts', claims))?.content().object
+  const named = ({ object }: Held) => object.metadata.name === claims.name
+  const present =
+    state.documents.get(documentOf('serviceaccounts', claims))?.content().object ??
+    serviceAccounts.list(state, claims.namespace).find(named)?.object
   if (claims.uid === present?.metadata.uid) return
   throw withCode(401, `the service account ${claims.name} of this token was deleted`)
 }
@@ -64,12 +70,13 @@ export function createToken(call: Call): Fields {
   if (remarks.length > 0) throw invalid(tokenRequest, name, remarks)
   const expirationSeconds = Math.min(spec.expirationSeconds ?? seconds.usual, seconds.most)
   const expiresAt = state.now + 1000 * expirationSeconds
-  const { parent = caller.kind === 'token' ? caller.id : undefined, allocation } =
-    caller.claims ?? {}
-  const bounds = { expiresAt, parent, allocation, folders: caller.folders ?? undefined }
-  // The account `default` is always there, with a uid that may change.
-  const own = name !== 'default' && { uid }
-  const token = call.backend.accounts!.sign({ namespace, name, ...bounds, ...own })
+  const {
+    parent = caller.kind === 'token' ? caller.id : undefined,
+    allocation,
+    mark = caller.mark,
+  } = caller.claims ?? {}
+  const bounds = { expiresAt, parent, allocation, mark, folders: caller.folders ?? undefined }
+  const token = call.backend.accounts!.sign({ namespace, name, uid, ...bounds })
   call.reply.code(201)
   return {
     ...{ ...tokenRequest, metadata: { name, namespace } },
