@@ -37,7 +37,10 @@ export const folderSchema = refine(
   text({ min: 1, max: limits.jobIdLength - 2 }),
   (name, path, complain) => {
     if (idProblem(`${name}/a`) ?? newIdProblem(`${name}/a`))
-      complain(path, 'must be a folder, such as shop or shop/eu')
+      complain(
+        path,
+        'must be a folder, such as shop or shop/eu: in lower case, without `--`, and not `default`',
+      )
   },
 )
 

@@ -4,7 +4,7 @@
  */
 
 import type { Agent, IncomingMessage } from 'node:http'
-import { connect, type NetConnectOpts } from 'node:net'
+import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { localAccessTo } from '../access/local-token.ts'
@@ -17,6 +17,7 @@ export const defaultApi = 'http://127.0.0.1:4600'
 
 /** After this silence the system asks whether the machine of the agent is still there. */
 const keepAliveMs = 15_000
+const connectMs = 30_000
 
 /** The agent uses the same type (http/archive.ts), but its code is not loaded here. */
 const archiveType = 'application/x-tar'
@@ -174,6 +175,7 @@ export class Client {
           ...headers,
         },
       })
+      asked.once('socket', limitConnecting)
       asked.once('response', (answer) => {
         // Nobody wants the rest of an archive that was refused.
         if (archive !== undefined) answer.once('end', () => asked.destroy())
@@ -191,6 +193,16 @@ export class Client {
         })
     })
   }
+}
+
+/** A link that loses large packets lets a handshake hang for ever. */
+function limitConnecting(socket: Socket): void {
+  if (!socket.connecting) return
+  const giveUp = () =>
+    socket.destroy(new Error(`no connection was made within ${connectMs / 1000} s`))
+  const timer = setTimeout(giveUp, connectMs).unref()
+  for (const event of ['encrypted' in socket ? 'secureConnect' : 'connect', 'close'])
+    socket.once(event, () => clearTimeout(timer))
 }
 
 /** Without TLS nothing else shows who is at the other end, so this keeps a token from the tasks of this machine. */
@@ -216,6 +228,11 @@ function traceContext(): { traceparent?: string; tracestate?: string } {
 const brokeOff = 'the connection to the agent broke off before the copy was complete: try again'
 
 function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
+  if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID')
+    return new Unreachable(
+      `the certificate of the agent is not for ${api.hostname}. Put that address into /etc/hosts as api.starling, ` +
+        'and use this name. Or give the agents a certificate for it with --tls-cert',
+    )
   if (/CERT|SIGNATURE/.test(error.code ?? ''))
     return new Unreachable(
       `the certificate of ${api.origin} is not trusted: ${error.message}. ` +

@@ -1,5 +1,5 @@
 /** Finds out why no agent answers, from a knock at its port and from its data directory. */
-import { statfs } from 'node:fs/promises'
+import { access, constants, statfs } from 'node:fs/promises'
 import { dataDirectories } from '../access/local-token.ts'
 import { isLoopback } from '../http/auth.ts'
 import { isUnanswered, type Knocked, knock } from '../network/knock.ts'
@@ -14,6 +14,8 @@ export interface Absence {
   readonly failure: string | undefined
   /** It is left out if the API is on another machine, or this one has no data directory. */
   readonly data?: { path: string; freeBytes: number; lastEnd: LastEnd | undefined } | undefined
+  /** It says what is wrong with the settings of the installed agent. */
+  readonly wrongSetting?: string | undefined
 }
 
 const knockMs = 2500
@@ -29,6 +31,24 @@ export async function lookForAgent(api: URL, failure: string | undefined): Promi
     knocked,
     failure,
     data: isLoopback(host) ? await findData() : undefined,
+    wrongSetting: isLoopback(host) ? await findWrongSetting() : undefined,
+  }
+}
+
+/** An agent with a wrong setting ends before it knows its directory, and so leaves no note. */
+async function findWrongSetting(): Promise<string | undefined> {
+  const config = '/etc/starling/agent.yaml'
+  if (
+    !(await access(config, constants.R_OK).then(
+      () => true,
+      () => false,
+    ))
+  )
+    return undefined
+  try {
+    return void (await import('../settings.ts')).readSettings({ config }, {})
+  } catch (error) {
+    return (error as Error).message
   }
 }
 
@@ -46,7 +66,13 @@ async function findData(): Promise<Absence['data']> {
 const start =
   'start the agent: `systemctl start starling` if it is installed, else `starling agent`'
 
-export function judgeAbsence({ api, knocked, failure, data }: Absence): Finding {
+export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Absence): Finding {
+  if (wrongSetting !== undefined && knocked === 'refused')
+    return problem(
+      'setting-invalid',
+      `The installed agent cannot start: ${wrongSetting}.`,
+      `Correct that, and ${start}.`,
+    )
   // If something listens, the note may be that of another agent of this machine.
   if (data?.lastEnd && (knocked === 'refused' || data.lastEnd.code === 'address-in-use')) {
     const { at, code, message } = data.lastEnd

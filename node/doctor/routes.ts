@@ -87,8 +87,12 @@ async function askAgent(backend: Backend, member: string, signal: AbortSignal): 
   try {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(2 * answerMs)])
     const answer = await ask(backend, member, checkupPath, limit, answerMs)
-    const checked = check(checkupSchema, await readJson(answer))
-    return checked.ok ? { checkup: checked.value } : {}
+    const said = await readJson(answer)
+    const checked = check(checkupSchema, said)
+    if (checked.ok) return { checkup: checked.value }
+    return answer.statusCode! < 500
+      ? {}
+      : { silence: `its checkup has failed (${(said as { detail?: string }).detail})` }
   } catch (error) {
     return { silence: (error as Error).message }
   }

@@ -95,7 +95,10 @@ export class Judge {
     }
     if (!identity.seal.verify(member, binding, Buffer.from(signature, 'hex')))
       return final('the new machine has not proved its identity', 'bring both to one release')
-    if (roster.isRevoked(member)) return final(refusals.revoked.reason, refusals.revoked.advice)
+    // After a partition both sides may say this of each other, so the name tells the operator which one is meant.
+    const revoked = roster.revoked.find((each) => each.member === member)
+    if (revoked)
+      return final(`${refusals.revoked.reason} (${revoked.name})`, refusals.revoked.advice)
     if (roster.isLocked && !request.hasRoster)
       return final(
         'its release knows no certificates, and the cluster is locked',

@@ -43,10 +43,19 @@ export function nextKeys(held: Keys, { rotation, now, waitedMs, others }: Situat
 export function mergedKeys(ours: Keys, theirs: Keys, rotation: Pick<Rotation, 'key'> | undefined) {
   const wanted = rotation?.key ?? keyName(theirs.keys[0])
   const fresh = findKey(ours, wanted) ?? findKey(theirs, wanted)
-  const unknown = [...theirs.keys, ...theirs.former].filter(
-    (key) => key !== fresh && findKey(ours, keyName(key)) === undefined,
+  const isUnknown = (key: Uint8Array) => key !== fresh && findKey(ours, keyName(key)) === undefined
+  const all = [...theirs.keys, ...theirs.former]
+  // Their keys behind one that we share are old ones that we have dropped, and must not push out those that we kept.
+  const shared = all.findIndex(
+    (key, i) => i >= theirs.keys.length - 1 && key !== fresh && !isUnknown(key),
   )
-  const merged = { keys: ours.keys, former: distinct([...unknown, ...ours.former]) }
+  const isAhead = findKey(theirs, wanted) !== undefined
+  const recent = shared >= 0 ? shared : isAhead ? all.length : theirs.keys.length
+  const [newer, older] = [
+    all.slice(0, recent).filter(isUnknown),
+    all.slice(recent).filter(isUnknown),
+  ]
+  const merged = { keys: ours.keys, former: distinct([...newer, ...ours.former, ...older]) }
   if (fresh === undefined) return keeping(merged, merged.keys)
   return keyName(theirs.keys[0]) === wanted ? using(merged, fresh) : accepting(merged, fresh)
 }

@@ -11,7 +11,7 @@ import { apiToken } from '../../identity/cluster-key.ts'
 import { readKeyring } from '../../identity/keyring.ts'
 import { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
+import { CommandFailure, Unauthorized } from '../failure.ts'
 
 interface Options extends CommonOptions {
   readonly hosts?: boolean
@@ -42,8 +42,12 @@ async function lastingToken({ api, givenToken }: Client): Promise<string | undef
   const keyring = keyFile === undefined ? undefined : await readKeyring(keyFile)
   if (keyring === undefined) return givenToken
   const token = apiToken(keyring.keys[0])
-  // This fails if the agent does not take the cluster's token.
-  await new Client(api, token).get('/v1/whoami')
+  await new Client(api, token).get('/v1/whoami').catch((error) => {
+    const cure = 'add --token with one of `starling token --role`'
+    throw error instanceof Unauthorized
+      ? new CommandFailure(`this agent does not take the cluster's token: ${cure}`)
+      : error
+  })
   return token
 }
 

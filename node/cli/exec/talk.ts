@@ -60,5 +60,7 @@ async function readOutput(messages: Readable): Promise<Outcome> {
   } catch {
     // It is said below.
   }
-  throw new CommandFailure('the connection to the agent broke off, and the command was ended')
+  throw new CommandFailure(
+    'the connection to the agent broke off or the token has ended, so the command was ended',
+  )
 }

@@ -1,5 +1,6 @@
 /** These rules compare the nodes with each other, and judge the cluster as a whole. */
 
+import { entriesOf } from '../../../protocol/records/policy.ts'
 import { named } from '../../base/named.ts'
 import { hasRotated } from '../../trust/key-steps.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
@@ -14,6 +15,7 @@ export const clusterRules: readonly Rule[] = [
   settings,
   namesakes,
   lock,
+  isolation,
 ]
 
 /** Neighbours compare their records every 10 s, so six rounds have failed by then. */
@@ -131,4 +133,15 @@ function certificates({ certificates = [] }: Facts): Finding[] {
   return certificates
     .slice(0, 32)
     .map((each) => problem('certificate', `The route of ${each}.`, todo))
+}
+
+/** Where no node isolates, nobody counts on that. */
+function isolation(facts: Facts): Finding[] {
+  const withProcesses = living(facts).filter(({ body }) => body?.runtimes.includes('process'))
+  const isolates = ({ body }: Patient) =>
+    body!.policy !== undefined && entriesOf(body!.policy, 'processes').includes('isolated')
+  const plain = withProcesses.filter((node) => !isolates(node))
+  if (plain.length === 0 || plain.length === withProcesses.length) return []
+  const say = `Processes are not isolated on ${named(plain.map(nameOf))}, so a job there may read the cluster's key.`
+  return [warning('not-isolated', say, 'Start those agents as root with --processes isolated.')]
 }

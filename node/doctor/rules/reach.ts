@@ -35,7 +35,7 @@ function silence(node: Patient, name: string): Finding | undefined {
   return problem(
     'no-answer',
     `${name} counts as alive, but has not answered the doctor: ${node.silence}.`,
-    'See whether its machine is overloaded, or has just died. If not, large packets may be lost: compare the MTUs.',
+    'See its log, and whether it is overloaded, out of files or just dead. If not, compare the MTUs of the links.',
   )
 }
 

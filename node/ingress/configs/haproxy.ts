@@ -13,7 +13,6 @@ import {
   literally,
   nameOf,
   type Place,
-  pathPattern,
   type Routes,
   textOf,
   tlsPortOf,
@@ -35,6 +34,16 @@ interface Server {
   /** What follows its name. */
   readonly settings: string
 }
+
+/** These are the headers of ../proxy/headers.ts. One regular expression for all would cost more than the rest of a request. */
+const believed = [
+  'x-forwarded -m beg',
+  'x_forwarded -m beg',
+  'x_real -m beg',
+  'x-real_ip',
+  'forwarded',
+  'proxy',
+]
 
 const logFormat =
   '{"at":%Ts%ms,"client":"%ci","method":"%[capture.req.method,json(utf8s)]","host":"%[var(txn.host),json(utf8s)]",' +
@@ -131,21 +140,18 @@ function frontOf({ rules, secureHosts }: Routes, running: Running | undefined): 
   const challenged = running?.thumbprint ? secureHosts.filter(({ isAcme }) => isAcme) : []
   return [
     'http-request set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
-    'http-request set-var(txn.path) path,bytes(0,512)',
-    `http-request return status 400 if { path -i -m reg '${dotSegment.source}' }`,
+    ...(running?.logs ? ['http-request set-var(txn.path) path,bytes(0,512)'] : []),
+    `http-request return status 400 if { path -m sub . % } { path -i -m reg '${dotSegment.source}' }`,
     ...challenged.map(
       ({ host }) => `http-request return status 200 ${proof} if ${hostIs(host)} ${challenge}`,
     ),
-    `http-request del-header '^(x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$|proxy$)' -m reg`,
+    ...believed.map((names) => `http-request del-header ${names}`),
     'http-request del-header upgrade unless { req.hdr(upgrade) -i websocket }',
     ...['x-forwarded-for', 'x-real-ip'].map((name) => `http-request set-header ${name} %[src]`),
     'http-request set-header x-forwarded-host %[req.fhdr(host)]',
     'http-request set-header x-forwarded-proto %[ssl_fc,iif(https,http)]',
     ...byHost(rules).flatMap(([host, own]) => [
-      ...own.map(
-        (rule) =>
-          `use_backend ${nameOf(rule)} if ${hostIs(host)} { path -m reg '${pathPattern(rule)}' }`,
-      ),
+      ...own.map((rule) => `use_backend ${nameOf(rule)} if ${hostIs(host)} ${pathIs(rule)}`),
       `use_backend no-route if ${hostIs(host)}`,
     ]),
     'default_backend no-route',
@@ -155,6 +161,11 @@ function frontOf({ rules, secureHosts }: Routes, running: Running | undefined): 
 function hostIs(host: string): string {
   if (host === '*') return 'TRUE'
   return `{ var(txn.host) ${host.startsWith('*') ? `-m reg '${wildcardPattern(host)}'` : `-m str ${host}`} }`
+}
+
+function pathIs({ path, isExact }: Rule): string {
+  if (isExact) return `{ path -m str '${path}' }`
+  return path === '/' ? '{ path -m beg / }' : `{ path,concat(/) -m beg '${path}/' }`
 }
 
 function backendOf(rule: Rule, place: Place): string[] {

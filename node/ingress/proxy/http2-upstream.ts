@@ -1,5 +1,6 @@
-/** The connection to an instance that speaks HTTP/2 without TLS, as servers of gRPC do. */
+/** The connections to an instance that speaks HTTP/2 without TLS, as servers of gRPC do. */
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
+import type { Socket } from 'node:net'
 import { dial } from '../../names/dial.ts'
 import type { Instance } from '../../names/table.ts'
 import { ingressLimits } from '../table/limits.ts'
@@ -9,10 +10,19 @@ import type { AnswerListener, Failure, Outgoing, Upstream } from './upstream.ts'
 const { connect, constants } = process.getBuiltinModule('node:http2')
 /** MiB of answers that wait for their clients. The usual 10 are reached by 160 slow ones, and then all are refused. */
 const sessionMib = 512
+/** An instance that has not told its limit yet is taken to allow so many streams (RFC 9113, 6.5.2). */
+const usualStreams = 100
+
+interface Connection {
+  readonly session: Promise<ClientHttp2Session | undefined>
+  streams: number
+  streamsMax: number
+}
 
 export class Http2Upstream implements Upstream {
   readonly #instance: Instance
-  #session: Promise<ClientHttp2Session | undefined> | undefined
+  /** A request that is over the instance's limit would wait in its connection, so it gets another one. */
+  readonly #connections = new Set<Connection>()
 
   constructor(instance: Instance) {
     this.#instance = instance
@@ -25,8 +35,11 @@ export class Http2Upstream implements Upstream {
       over.abort()
       listener.onFailure(failure)
     }
-    this.#session ??= this.#connect()
-    this.#session
+    const connection =
+      [...this.#connections].find(({ streams, streamsMax }) => streams < streamsMax) ?? this.#add()
+    connection.streams++
+    over.signal.addEventListener('abort', () => connection.streams--)
+    connection.session
       .then((session) => {
         if (session === undefined) fail('unreachable')
         else if (!over.signal.aborted)
@@ -37,16 +50,19 @@ export class Http2Upstream implements Upstream {
   }
 
   close(): void {
-    void this.#session?.then((session) => session?.close())
-    this.#session = undefined
+    for (const { session } of this.#connections) void session.then((each) => each?.close())
+    this.#connections.clear()
   }
 
-  async #connect(): Promise<ClientHttp2Session | undefined> {
-    const socket = await dial(this.#instance)
-    const own = this.#session
-    const forget = () => {
-      if (this.#session === own) this.#session = undefined
-    }
+  #add(): Connection {
+    const session = dial(this.#instance).then((socket) => this.#open(connection, socket))
+    const connection: Connection = { session, streams: 0, streamsMax: usualStreams }
+    this.#connections.add(connection)
+    return connection
+  }
+
+  #open(connection: Connection, socket: Socket | undefined): ClientHttp2Session | undefined {
+    const forget = () => this.#connections.delete(connection)
     if (socket === undefined) return void forget()
     socket.allowHalfOpen = false
     const options = {
@@ -56,6 +72,9 @@ export class Http2Upstream implements Upstream {
     }
     const session = connect('http://instance', options)
     session.on('goaway', forget).on('close', forget).on('error', forget)
+    session.on('remoteSettings', ({ maxConcurrentStreams = usualStreams }) => {
+      connection.streamsMax = Math.max(1, maxConcurrentStreams)
+    })
     session.setTimeout(ingressLimits.keepAliveMs, () => {
       forget()
       session.close()

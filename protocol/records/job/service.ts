@@ -171,7 +171,7 @@ export const serviceSchema = object({
   nodePort: described(
     'A port for TCP at which each node takes connections for the service, for clients outside of the cluster. It is ' +
       'open at the address at which other nodes reach the node, if that serves the addresses of services. ' +
-      'Only one folder can have it, and a token without host access only those from 30000 to 32767.',
+      'Only one folder can have it, and a team or a token without host access only those from 30000 to 32767.',
     optional(integer(1024, 65_535)),
     30_080,
   ),

@@ -19,13 +19,15 @@ interface Proxy {
 }
 
 interface Measurement {
+  readonly count: number
   readonly perCpuSecond: number
   /** The seconds of CPU are in the order of the proxy's processes. */
   readonly used: readonly number[]
 }
 
 const seconds = 2
-const warmUpSeconds = 6
+/** By then the built-in proxy has been compiled. */
+const warmUpRequests = 100_000
 
 export async function benchIngress(rounds: number): Promise<Figure[]> {
   if (!hasPrograms('ingress', ['nginx', 'haproxy', 'wrk'])) return []
@@ -52,10 +54,10 @@ async function compare(rounds: number, log: 'on' | 'off'): Promise<Figure[]> {
       { port: second, pids: processesOf(cluster.agents[1]!) },
       { port: third, pids: [plain.pid!] },
     ]
-    for (const proxy of proxies) await measure(proxy, warmUpSeconds)
+    for (let sent = 0; sent < warmUpRequests; ) sent += (await measure(proxies[0]!)).count
     const measured: Measurement[][] = [[], [], []]
     for (let round = 0; round < rounds; round++)
-      for (const [i, proxy] of proxies.entries()) measured[i]!.push(await measure(proxy, seconds))
+      for (const [i, proxy] of proxies.entries()) measured[i]!.push(await measure(proxy))
     return figuresOf(measured, `access log ${log}`)
   } finally {
     plain?.kill()
@@ -84,12 +86,13 @@ function figuresOf([builtIn, installed, plain]: Measurement[][], kind: string): 
   ]
 }
 
-async function measure({ port, pids }: Proxy, length: number): Promise<Measurement> {
+async function measure({ port, pids }: Proxy): Promise<Measurement> {
   const before = pids.map(cpuSeconds)
-  const words = ['-t1', '-c64', `-d${length}s`, '--timeout', '10s', `http://127.0.0.1:${port}/`]
+  const words = ['-t1', '-c64', `-d${seconds}s`, '--timeout', '10s', `http://127.0.0.1:${port}/`]
   const { stdout } = await promisify(execFile)('wrk', words)
   const used = pids.map((pid, i) => cpuSeconds(pid) - before[i]!)
-  return { perCpuSecond: requestsIn(stdout).count / used.reduce((a, b) => a + b), used }
+  const { count } = requestsIn(stdout)
+  return { count, perCpuSecond: count / used.reduce((a, b) => a + b), used }
 }
 
 /** The agent comes first. A process of the ingress may have a HAProxy as its child. */

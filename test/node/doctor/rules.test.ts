@@ -13,6 +13,7 @@ interface Illness extends Partial<Omit<Facts, 'nodes'>> {
   node?: Partial<Patient>
   all?: Partial<Patient>
   body?: Partial<NodeBody>
+  everyBody?: Partial<NodeBody>
   checkup?: Partial<Checkup>
   knocks?: [Partial<Knock>, Partial<Knock>]
 }
@@ -41,7 +42,11 @@ function found(illness: Illness): string[] {
   const others = knocks.map((knock, i) =>
     patient(i + 1, { checkup: { knocks: [{ ...well, ...knock }] } }),
   )
-  const nodes = [...others, patient(3, illness)].map((node) => ({ ...node, ...all }))
+  const nodes = [...others, patient(3, illness)].map((node) => ({
+    ...node,
+    body: { ...node.body!, ...illness.everyBody },
+    ...all,
+  }))
   return diagnose({ nodes, isLocked, rotation }).map(({ cause }) => cause)
 }
 
@@ -57,6 +62,12 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
   ['all is well', { checkup: { dns }, rotation }],
   ['a node has left', { ...nothing, node: { state: 'left' } }],
   ['a node was revoked', { ...nothing, node: { state: 'down', isRevoked: true } }],
+  [
+    'one node of three isolates',
+    { everyBody: { runtimes: ['process'] }, body: { policy: { processes: ['isolated'] } } },
+    'not-isolated',
+  ],
+  ['a disk has no inodes', says('the disk of its data has hardly an inode left'), 'disk-full'],
   ['a machine is off', { ...down, ...nothing }, 'machine-silent'],
   ['an agent has ended', { ...down, ...both({ agent: 'refused' }) }, 'agent-ended'],
   ['an agent hangs', down, 'agent-silent'],

@@ -247,6 +247,25 @@ proxy('binary values of gRPC stay apart', async () => {
   assert.match(seen.join(' '), 'm-bin AQ m-bin Ag')
 })
 
+proxy('an instance that has all the streams that it allows gets another connection', async () => {
+  const held: ServerHttp2Stream[] = []
+  const server = createHttp2Server({ settings: { maxConcurrentStreams: 1 } })
+  route(
+    rule(
+      '*',
+      [await listening(server.on('stream', (stream: ServerHttp2Stream) => held.push(stream)))],
+      { protocol: 'http2' },
+    ),
+  )
+  const answers = []
+  for (const count of [1, 2, 3]) {
+    answers.push(ask(http, 'a/'))
+    await until(() => held.length === count, 'the request has come', patienceMs)
+  }
+  for (const stream of held) stream.respond({}, { endStream: true })
+  await Promise.all(answers)
+})
+
 proxy('a body without a length has the limit, too', async () => {
   const headers = { 'transfer-encoding': 'chunked' }
   assert.is(

@@ -83,6 +83,25 @@ steps(
   },
 )
 
+steps('the old keys of a node that is behind push out no newer ones', () => {
+  const after = (last: number): Keys => ({
+    keys: [keyOf(last)],
+    former: Array.from({ length: 8 }, (_, i) => keyOf(last - 1 - i)),
+  })
+  const newest = { key: keyName(keyOf(40)) }
+  assert.equal(mergedKeys(after(40), after(36), newest), after(40))
+  assert.equal(
+    mergedKeys(after(36), after(40), newest)
+      .former.map(([byte]) => byte)
+      .sort(),
+    [32, 33, 34, 35, 36, 37, 38, 39],
+  )
+  assert.equal(
+    mergedKeys(after(40), after(20), newest).former.slice(1),
+    after(40).former.slice(0, 7),
+  )
+})
+
 steps('rotations in a row always leave a file that can be read', () => {
   let held = before
   for (let byte = 10; byte < 30; byte++) {
