@@ -140,5 +140,10 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   }
   process.on('SIGTERM', onSignal)
   process.on('SIGINT', onSignal)
+  // People send this to have settings read again. systemd would take the end for a clean one, and leave it at that.
+  if (process.env.INVOCATION_ID !== undefined && process.ppid === 1)
+    process.on('SIGHUP', () =>
+      logger.warn('SIGHUP does nothing: restart the agent to have its settings read again'),
+    )
   return { isAsked: () => isAsked, asked: asked.promise, leave }
 }

@@ -5,6 +5,7 @@
 
 import type { Agent, IncomingMessage } from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { hostname, networkInterfaces } from 'node:os'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { localAccessTo } from '../access/local-token.ts'
@@ -58,7 +59,10 @@ export class Client {
   constructor(api: URL, token: string | undefined) {
     this.api = api
     this.givenToken = token
-    this.#agent = token !== undefined && api.protocol === 'http:' ? waryAgent() : undefined
+    this.#agent =
+      token !== undefined && api.protocol === 'http:' && isOfThisMachine(api)
+        ? waryAgent()
+        : undefined
   }
 
   /** The local token is read for each request, because an agent that is restarted has another one. */
@@ -125,6 +129,7 @@ export class Client {
       headers,
       agent: this.#agent,
       perMessageDeflate: false,
+      handshakeTimeout: 2 * connectMs,
     })
     return await new Promise((resolve, reject) => {
       socket.once('open', () => {
@@ -203,6 +208,15 @@ function limitConnecting(socket: Socket): void {
   const timer = setTimeout(giveUp, connectMs).unref()
   for (const event of ['encrypted' in socket ? 'secureConnect' : 'connect', 'close'])
     socket.once(event, () => clearTimeout(timer))
+}
+
+function isOfThisMachine({ hostname: host }: URL): boolean {
+  const own = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
+  return (
+    /^(127\.|localhost$|0\.0\.0\.0$)/.test(host) ||
+    host === hostname() ||
+    own.some(({ address }) => host === address || host === `[${address}]`)
+  )
 }
 
 /** Without TLS nothing else shows who is at the other end, so this keeps a token from the tasks of this machine. */

@@ -13,7 +13,9 @@ export interface Absence {
   /** Why the request has failed. It is undefined if its time has run out. */
   readonly failure: string | undefined
   /** It is left out if the API is on another machine, or this one has no data directory. */
-  readonly data?: { path: string; freeBytes: number; lastEnd: LastEnd | undefined } | undefined
+  readonly data?:
+    | { path: string; isReadOnly?: boolean; freeBytes: number; lastEnd: LastEnd | undefined }
+    | undefined
   /** It says what is wrong with the settings of the installed agent. */
   readonly wrongSetting?: string | undefined
 }
@@ -57,7 +59,13 @@ async function findData(): Promise<Absence['data']> {
   const named = process.env.STARLING_DATA
   const looks = (named ? [named] : dataDirectories()).map(async (path) => {
     const disk = await statfs(path).catch(() => undefined)
-    return disk ? [{ path, freeBytes: disk.bavail * disk.bsize, lastEnd: readLastEnd(path) }] : []
+    const isReadOnly = await access(path, constants.W_OK).then(
+      () => false,
+      ({ code }) => code === 'EROFS',
+    )
+    return disk
+      ? [{ path, isReadOnly, freeBytes: disk.bavail * disk.bsize, lastEnd: readLastEnd(path) }]
+      : []
   })
   const found = (await Promise.all(looks)).flat()
   return found.sort((a, b) => (b.lastEnd?.at ?? 0) - (a.lastEnd?.at ?? 0))[0]
@@ -100,6 +108,12 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
       'api-unusable',
       `Something listens at ${api}, but the request has failed: ${failure}.`,
       "Try again if the agent is starting. Otherwise compare --api with the agent's own.",
+    )
+  if (data?.isReadOnly)
+    return problem(
+      'data-unusable',
+      `Nothing listens at ${api}, and ${data.path} is read-only.`,
+      `See \`dmesg\` for errors of its disk, mount it for writing, and ${start}.`,
     )
   if (data !== undefined && data.freeBytes < fullBelowBytes)
     return problem(

@@ -54,6 +54,7 @@ export async function openDataDirectory(
     const entries: StoreWrite[] = []
     for await (const entry of journal.entries()) entries.push(entry)
     const file = settings.key ?? ownKeyFile(settings.data)
+    if (entries.length > 0) requireIdentity(settings.data)
     const roster = await Roster.read(settings.data)
     const given = await findKeyring(file, { ...settings, roster }, fetchKey)
     await requireOwnCluster(settings.data, { cluster: given.cluster, keyFile: file })
@@ -67,6 +68,17 @@ export async function openDataDirectory(
     await journal.close()
     throw agentError(settings.data, error)
   }
+}
+
+/** With a new identity and the old journal the node would be refused by the others, and run all their jobs by itself. */
+function requireIdentity(directory: string): void {
+  const file = join(directory, 'identity.key')
+  if (existsSync(file)) return
+  throw new AgentError(
+    'data-unusable',
+    `${file} is missing, though this node has run before: put it back. ` +
+      `To begin as a new node, remove ${join(directory, 'journal')}, too, and use a new line of \`starling join-command\``,
+  )
 }
 
 export function revokedError(directory: string): AgentError {

@@ -70,14 +70,10 @@ export class Overview {
   }
 
   /** A host without a certificate of its own gets that of a wildcard, or that of the agent. */
-  #lackOfFallback(host: string, wildcards: ReadonlySet<string>): string | undefined {
-    const settings = this.#settings
-    if (
-      settings === undefined ||
-      settings.certificate !== undefined ||
-      wildcards.has(wildcardOver(host))
-    )
-      return undefined
+  #fallbackOf(host: string, stored: StoredCertificates, wildcards: ReadonlySet<string>) {
+    if (this.#settings === undefined || wildcards.has(wildcardOver(host))) return undefined
+    const { certificate } = this.#settings
+    if (certificate !== undefined) return stored.in(certificate)
     return 'it has no certificate: name a secret or ACME in the route, or give the agents --ingress-certificate'
   }
 
@@ -88,7 +84,7 @@ export class Overview {
   ): Certified {
     const { host, secret, isAcme } = secure
     const view = this.#backend.view()
-    const found = stored.of(secure)
+    const found = stored.of(secure) ?? this.#fallbackOf(host, stored, wildcards)
     const isOrdered = isAcme && secret === undefined
     const failure = isOrdered ? failureOf(view, host) : undefined
     const failed = failure
@@ -98,7 +94,7 @@ export class Overview {
       : []
     const lack = isOrdered
       ? 'it has no certificate yet: an agent with --ingress-acme orders one'
-      : (found ?? this.#lackOfFallback(host, wildcards))
+      : found
     if (typeof found !== 'object')
       return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
     const certifiedUntil = Math.max(0, found.leaf.validToDate.getTime())
@@ -126,6 +122,11 @@ function show(
   const shown = { kind, name, field, route, place, service, healthy, share: shares.get(offer) ?? 0 }
   if (!shares.has(offer)) return { ...shown, problems: [takenText(place)] }
   const { problems = [], ...certified } = (route.tls && secure.get(place)) ?? {}
-  const lack = healthy === 0 ? [`the service ${service} has no healthy instance at this port`] : []
+  const lack =
+    healthy === 0
+      ? [
+          `no healthy instance offers the service ${service} at this port, or one of the two is misspelt`,
+        ]
+      : []
   return { ...shown, ...certified, problems: [...lack, ...problems] }
 }

@@ -30,14 +30,16 @@ function such(isValid: (value: string) => boolean, message: string): Schema<stri
 }
 
 function isHttp(url: string): boolean {
-  return /^https?:$/.test(URL.parse(url)?.protocol ?? '')
+  const { protocol = '', username = '', password = '' } = URL.parse(url) ?? {}
+  return /^https?:$/.test(protocol) && !/%(?![0-9a-f]{2})/i.test(`${username}:${password}`)
 }
 
 function isSyslog(url: string): boolean {
   return /^(tcp|tls):\/\/[^/@]+:[0-9]+$/.test(url) && URL.canParse(url)
 }
 
-const notHttp = 'must be a URL that begins with https:// or http://'
+const notHttp =
+  'must be a URL that begins with https:// or http://, with %25 for each % in its password'
 
 function checkNames(headers: object, path: string, complain: (path: string, why: string) => void) {
   for (const name of Object.keys(headers))

@@ -41,9 +41,13 @@ function create(command: CommandOf<'create-access-token'>, facts: Facts): Outcom
 /** `parents` has the parent of each token that is kept. */
 function excessOf(parents: readonly (string | undefined)[], parent: string | null) {
   const advice =
-    'and each is kept for a day after its end: revoke some, and give them shorter times'
+    'and each counts until a day after its end: give them shorter times, and use them again'
   if (parents.length >= limits.accessTokens)
     return `there are ${limits.accessTokens} tokens, ${advice}`
+  // The admin of one folder must not be able to keep root from making tokens, or people from logging in.
+  const madeMax = (3 * limits.accessTokens) / 4
+  if (parent !== null && parents.filter((each) => each !== undefined).length >= madeMax)
+    return `tokens have made ${madeMax} others, ${advice}. Root on a node can still make one`
   if (parents.filter((each) => each === parent).length >= limits.tokensPerToken)
     return `this token has made ${limits.tokensPerToken} others, ${advice}`
   return undefined

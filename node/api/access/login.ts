@@ -113,6 +113,13 @@ class Logins {
         'forbidden',
         `${grant.name} has ${accessLimits.loginsPerPerson} tokens: use one of them, or have an admin revoke some`,
       )
+    // Ended tokens take room for a day, and a person can end his own as fast as he logs in.
+    const day = this.#backend.view().time() - 86_400_000
+    if (own.filter(({ expiresAt }) => expiresAt > day).length >= 4 * accessLimits.loginsPerPerson)
+      throw new RequestProblem(
+        'forbidden',
+        `${grant.name} has logged in too often today: keep a token until it ends`,
+      )
     const terms = { ttl: this.#settings!.ttl, parent: null, copies: null }
     const made = await issueToken(this.#backend, grant, terms)
     this.#audit.add({ ...headOf(request), who: made.name, id: made.id, names: [], status: 200 })

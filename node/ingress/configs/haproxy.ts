@@ -35,7 +35,7 @@ interface Server {
   readonly settings: string
 }
 
-/** These are the headers of ../proxy/headers.ts. One regular expression for all would cost more than the rest of a request. */
+/** These are the headers of ../proxy/headers.ts. A regular expression for all of them would be slower. */
 const believed = [
   'x-forwarded -m beg',
   'x_forwarded -m beg',

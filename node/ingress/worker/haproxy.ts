@@ -7,21 +7,23 @@ import { once } from 'node:events'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 import { haproxyConfig, type Running, serversOf } from '../configs/haproxy.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'
 import { type Engine, ingressUser, type ToWorker, type WorkerOptions } from './messages.ts'
+import { Spool } from './spool.ts'
 
 const startMs = 20_000
 const answerMs = 5000
 const lookMs = 25
+/** These are the defaults of a server in the file. One that is added later has none, and keeps no connection open. */
+const pooling = 'pool-max-conn -1 pool-purge-delay 5s'
 
 export class Haproxy implements Engine {
   readonly #options: WorkerOptions
-  readonly #log: (lines: string) => void
+  readonly #spool: Spool | undefined
   readonly #socket: string
   /** The one that listens, and earlier ones that still have connections. */
   readonly #children = new Set<ChildProcess>()
@@ -33,7 +35,7 @@ export class Haproxy implements Engine {
 
   constructor(options: WorkerOptions, log: (lines: string) => void) {
     this.#options = options
-    this.#log = log
+    this.#spool = options.logs ? new Spool(this.#file('access.log'), log) : undefined
     this.#socket = this.#file('haproxy.sock')
     process.once('exit', () => {
       for (const child of this.#children) child.kill()
@@ -67,6 +69,7 @@ export class Haproxy implements Engine {
     this.#current = undefined
     current?.kill('SIGUSR1')
     await Promise.all([...this.#children].map((child) => once(child, 'close')))
+    this.#spool?.look()
   }
 
   #file(name: string): string {
@@ -81,7 +84,8 @@ export class Haproxy implements Engine {
       const known = this.#weights.get(name)
       if (known === weight) continue
       const isThere =
-        known !== undefined || /registered/.test(await this.#ask(`add server ${name} ${settings}`))
+        known !== undefined ||
+        /registered/.test(await this.#ask(`add server ${name} ${settings} ${pooling}`))
       const said =
         isThere && (await this.#ask(`set server ${name} weight ${weight}; enable server ${name}`))
       if (said === '') this.#weights.set(name, weight)
@@ -121,7 +125,7 @@ export class Haproxy implements Engine {
     const takeOver =
       this.#current === undefined ? [] : ['-x', this.#socket, '-sf', `${this.#current.pid}`]
     const child = spawn('haproxy', ['-db', '-f', this.#file('haproxy.cfg'), ...takeOver], {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', this.#spool?.descriptor ?? 'ignore', 'pipe'],
     })
     const before = this.#current
     this.#current = undefined
@@ -140,10 +144,6 @@ export class Haproxy implements Engine {
     }
     this.#children.add(child)
     child.on('error', note).stderr!.on('data', note)
-    createInterface({ input: child.stdout! }).on(
-      'line',
-      (line) => line.startsWith('{') && this.#log(`${line}\n`),
-    )
     child.once('close', () => {
       this.#children.delete(child)
       // The agent starts this process again.

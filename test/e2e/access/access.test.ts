@@ -313,7 +313,7 @@ access(
   async () => {
     const account = '/api/v1/namespaces/bank/serviceaccounts/default'
     const { token } = (await teams.must(`POST ${account}/token`, {})).json.status
-    assert.is((await teams.ask(token, `GET ${account}`)).status, 403)
+    assert.is.not((await teams.ask(token, `GET ${account}`)).status, 401)
     const { uid } = (await teams.must(`DELETE ${account}`)).json.metadata
     assert.is.not((await teams.must(`GET ${account}`)).json.metadata.uid, uid)
     assert.is((await teams.ask(token, `GET ${account}`)).status, 401)

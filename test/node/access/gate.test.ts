@@ -10,7 +10,9 @@ import { AuditLog } from '../../../node/access/audit-log.ts'
 import { Gate, type GateOptions } from '../../../node/access/gate.ts'
 import { Buckets, Guesses } from '../../../node/access/rates.ts'
 import { accessLimits } from '../../../node/base/limits.ts'
+import { accessTokenRules } from '../../../protocol/commands/access-token.ts'
 import type { AccessRole } from '../../../protocol/records/access-token.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { Agents } from '../../protocol/worlds/agents.ts'
 import { statusAt } from './asking.ts'
 
@@ -45,6 +47,29 @@ gates('a token ends at its time, and with the one that has made it', () => {
   agents.ask('a', { type: 'revoke-access-token', id: admin.id, copies: null })
   agents.advance(3000)
   assert.equal(statuses(), [401, 401, 401, 401])
+})
+
+gates('the tokens that tokens have made leave room for root', () => {
+  const kept = new Map<string, object>()
+  const keyOf = (i: number) => kinds.accessToken.key(i.toString(16).padStart(12, '0'))
+  const grant = { name: 'a', role: 'read', folders: null, hostAccess: false } as const
+  const { id, digest } = newAccessToken()
+  for (let i = 0; i < 3072; i++)
+    kept.set(keyOf(i), {
+      body: { ...grant, digest, parent: `${i}`.padStart(12, 'f'), isRevoked: true, expiresAt: 1 },
+    })
+  const facts = {
+    stamp: () => 1,
+    keys: () => [...kept.keys()],
+    record: (key: string) => kept.get(key),
+  }
+  const isMade = (parent: string | null) =>
+    'writes' in
+    accessTokenRules['create-access-token'].decide(
+      { type: 'create-access-token', id, digest, grant, parent, ttlMs: hour, copies: null },
+      facts as never,
+    )
+  assert.equal([isMade('0123456789ab'), isMade(null)], [false, true])
 })
 
 gates('where no token is needed, one that has a role still has only that role', () => {

@@ -144,4 +144,15 @@ identities(
     }),
 )
 
+identities('a node that has run before gets no new identity when its file is lost', () =>
+  inFolder(async (data) => {
+    const settings = { data, key: undefined, join: [] }
+    const { journal } = await openDataDirectory(settings)
+    await journal.write([{ key: 'a', value: 1 }])
+    await journal.close()
+    rmSync(join(data, 'identity.key'))
+    assert.is(await codeOf(openDataDirectory(settings)), 'data-unusable')
+  }),
+)
+
 identities.run()
