@@ -28,6 +28,7 @@ import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import { doctorRoutes } from './doctor/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
+import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
@@ -118,7 +119,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
-  const doors = [serve]
+  const doors = [serve, dcosDoor({ backend, cluster: keyring.cluster, admitJob, onError })]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)
     keyring.follow(note)

@@ -76,6 +76,11 @@ export function noteSubjects({ raw }: FastifyRequest, names: readonly string[]):
   subjects.set(raw, names)
 }
 
+/** Whether `admitJob` has to be asked, which loads the door of Kubernetes. */
+export function needsAdmission(job: JobSpec): boolean {
+  return accountsOf(job.id, job.tasks).length > 0 || job.services.some(({ nodePort }) => nodePort)
+}
+
 export class Gate {
   /** The name or address that the server listens on. */
   host = 'localhost'
@@ -138,9 +143,7 @@ export class Gate {
       throw error
     }
     const job = isAlmighty(caller) ? undefined : jobOf(need.subject, asked, view)
-    if (job === undefined) return
-    if (accountsOf(job.id, job.tasks).length > 0 || job.services.some(({ nodePort }) => nodePort))
-      await this.#options.admitJob?.(caller, job)
+    if (job !== undefined && needsAdmission(job)) await this.#options.admitJob?.(caller, job)
   }
 
   close(): void {

@@ -75,8 +75,18 @@ export function isForeign(
 }
 
 export function tokenIn(headers: IncomingMessage['headers']): string | undefined {
-  const [, bearer] = /^Bearer +(\S+) *$/i.exec(headers.authorization ?? '') ?? []
-  return bearer ?? tokenInProtocols(headers['sec-websocket-protocol'])
+  const { authorization = '' } = headers
+  // The clients of DC/OS write `token=`.
+  const [, bearer] = /^(?:Bearer +|token=)(\S+) *$/i.exec(authorization) ?? []
+  return (
+    bearer ?? tokenInProtocols(headers['sec-websocket-protocol']) ?? tokenAsPassword(authorization)
+  )
+}
+
+/** Many clients of Marathon can send only a name and a password. Any other password may be meant for a proxy. */
+function tokenAsPassword(authorization: string): string | undefined {
+  const [, encoded = ''] = /^Basic +(\S+) *$/i.exec(authorization) ?? []
+  return /:(stl_\S+)$/.exec(Buffer.from(encoded, 'base64').toString())?.[1]
 }
 
 /**

@@ -9,7 +9,16 @@ export interface Digest {
   readonly bytes: number
 }
 
-export async function digestOfSource(source: string, machine = thisMachine): Promise<Digest> {
+export interface Bounds {
+  readonly bytesMax?: number
+  readonly signal?: AbortSignal
+}
+
+export async function digestOfSource(
+  source: string,
+  machine = thisMachine,
+  { bytesMax = Infinity, signal }: Bounds = {},
+): Promise<Digest> {
   const { content, size, from } = await download(
     await locate(source, undefined, machine),
     machine.env,
@@ -19,6 +28,9 @@ export async function digestOfSource(source: string, machine = thisMachine): Pro
   for await (const part of content) {
     hash.update(part as Buffer)
     bytes += (part as Buffer).length
+    signal?.throwIfAborted()
+    if (bytes > bytesMax)
+      throw new ArtifactFailure('artifact-unreachable', `${from} has more than ${bytesMax} bytes`)
   }
   if (size !== undefined && bytes < size)
     throw new ArtifactFailure('artifact-unreachable', `${from} broke off`)

@@ -60,7 +60,7 @@ export function kubernetesDoor(backend: Backend, onError: OnError) {
       backend
         .view()
         .documents()
-        .some(({ author }) => author === backend.self)
+        .some(({ name, author }) => author === backend.self && !name.startsWith('dcos:'))
     const timer = setInterval(() => {
       if (!backend.ready()) return
       clearInterval(timer)

@@ -1,0 +1,46 @@
+/** Errors in the form that Marathon has: a message, and for a body that is not valid the fields with their reasons. */
+import type { Issue } from '../../../../protocol/base/schema.ts'
+import type { Note } from '../../conversion.ts'
+
+export class Refusal extends Error {
+  override name = 'Refusal'
+  readonly status: number
+  /** What the body of the answer has besides the message. */
+  readonly more: object
+
+  constructor(status: number, message: string, more: object = {}) {
+    super(message)
+    this.status = status
+    this.more = more
+  }
+}
+
+export function invalid(notes: readonly Note[]): Refusal {
+  return new Refusal(422, 'Object is not valid', { details: detailsOf(notes) })
+}
+
+export function invalidField(path: string, text: string): Refusal {
+  return invalid([{ path, text }])
+}
+
+export function notesOf(issues: readonly Issue[]): Note[] {
+  return issues.map(({ path, message }) => ({ path, text: `This ${message}.`, isRefusal: true }))
+}
+
+export function detailsOf(notes: readonly Note[]) {
+  return [...Map.groupBy(notes, ({ path }) => pathText(path))].map(([path, ofField]) => ({
+    path,
+    errors: ofField.map(({ text }) => text),
+  }))
+}
+
+/** Marathon writes `/container/volumes(0)` for `container.volumes[0]`. */
+export function pathText(path: string): string {
+  return `/${path.replaceAll('.', '/').replace(/\[(\d+)\]/g, '($1)')}`
+}
+
+/** Returns the notes with the path of the definition within the body before their own. */
+export function within(place: string, notes: readonly Note[]): Note[] {
+  const joined = (path: string) => [place, path].filter(Boolean).join('.')
+  return notes.map((note) => ({ ...note, path: joined(note.path) }))
+}

@@ -1,0 +1,136 @@
+/** `/v2/apps`: lists, writes, restarts, and versions. */
+import { anything, list } from '../../../../protocol/base/schema.ts'
+import { bodyOf, type Call, flag, type Routes, read, timeText } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import { batchOf, prepare } from '../store/batch.ts'
+import { planAction, planWrite } from '../store/plan.ts'
+import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { versionsOf } from '../store/versions.ts'
+import { appDialect } from '../translate/app.ts'
+import type { Dialect } from '../translate/dialect.ts'
+import { appWishes, type Given, readApp } from './app-wishes.ts'
+import { deploy, isDryRun } from './deploy.ts'
+import { idIn, isInGroup, requireUsable } from './ids.ts'
+import { selectorOf } from './label-selector.ts'
+import { embedsOf, shownApp, shownDefinition } from './shown-apps.ts'
+
+/** One request writes so many apps at most. */
+export const appsMax = 500
+
+export const appRoutes: Routes = [
+  [/^\/v2\/apps$/, { GET: listApps, POST: create, PUT: writeMany, PATCH: writeMany }],
+  [/^\/v2\/apps\/(.*)\*$/, { GET: listApps }],
+  [/^\/v2\/apps\/(.+)\/restart$/, { POST: (call) => act(call, 'Restart') }],
+  [/^\/v2\/apps\/(.+)\/versions$/, { GET: listVersions }],
+  [/^\/v2\/apps\/(.+)\/versions\/([^/]+)$/, { GET: getVersion }],
+  [
+    /^\/v2\/apps\/(.+)$/,
+    { GET: get, PUT: write, PATCH: write, DELETE: (call) => act(call, 'Stop') },
+  ],
+]
+
+export function existing<T extends object>(site: Site, dialect: Dialect<T>, id: string): Entry<T> {
+  const entry = site.entry(dialect, id)
+  if (entry !== undefined) return entry
+  throw new Refusal(404, `${dialect.kind === 'pod' ? 'Pod' : 'App'} '/${id}' does not exist`)
+}
+
+export function versionNamed<T extends object>(site: Site, entry: Entry<T>, version: string) {
+  const found = versionsOf(site, entry).find(({ at }) => at === Date.parse(version))
+  if (found !== undefined) return found
+  throw new Refusal(404, `'/${entry.id}' does not exist in version ${version}`)
+}
+
+function listApps(call: Call) {
+  const site = siteOf(call)
+  const has = (name: string, text = '') =>
+    text.toLowerCase().includes(call.query.get(name)?.toLowerCase() ?? '')
+  const selects = selectorOf(call.query.get('label') ?? '')
+  const embeds = embedsOf(call)
+  const apps = site
+    .entries(appDialect, (id) => isInGroup(idIn(call), id) && has('id', `/${id}`))
+    .filter(({ definition }) => has('cmd', definition.cmd) && selects(definition.labels))
+  return { apps: apps.map((entry) => shownApp(site, entry, embeds)) }
+}
+
+function get(call: Call) {
+  const site = siteOf(call, idIn(call))
+  const embeds = embedsOf(call, 'tasks', 'lastTaskFailure')
+  return { app: shownApp(site, existing(site, appDialect, idIn(call)), embeds) }
+}
+
+function listVersions(call: Call) {
+  const site = siteOf(call, idIn(call))
+  const versions = versionsOf(site, existing(site, appDialect, idIn(call)))
+  return { versions: versions.map(({ at }) => timeText(at)) }
+}
+
+function getVersion(call: Call) {
+  const site = siteOf(call, idIn(call))
+  const entry = existing(site, appDialect, idIn(call))
+  const { definition, at } = versionNamed(site, entry, call.params[1]!)
+  return shownDefinition(definition, at)
+}
+
+/** Throws 409 if there is such an app. */
+export async function planNewApp(call: Call, given: Given) {
+  const { batch, wishes } = await prepare(call, [given.id], ({ site }) => {
+    if (site.entry(appDialect, given.id) === undefined) return appWishes(site, [given], false)
+    throw new Refusal(409, `An app with id [/${given.id}] already exists.`)
+  })
+  return { batch, change: planWrite(batch, wishes[0]!) }
+}
+
+async function create(call: Call) {
+  const given = readApp(bodyOf(call))
+  const { batch, change } = await planNewApp(call, given)
+  const result = await deploy(call, batch, [change], 201)
+  if (isDryRun(call)) return result
+  const site = siteOf(call)
+  const shown = shownApp(site, existing(site, appDialect, given.id), embedsOf(call, 'tasks'))
+  call.reply.header('location', `/v2/apps/${given.id}`)
+  // Clients read the id of the deployment here, even if that is over at once.
+  return { ...shown, deployments: [{ id: batch.deployment }] }
+}
+
+function write(call: Call) {
+  const id = idIn(call)
+  if (siteOf(call, id).view.job(id) === undefined) requireUsable(id)
+  return writeAll(call, [readApp(bodyOf(call), { id })], 201)
+}
+
+function writeMany(call: Call) {
+  const { value } = read(list(anything(), appsMax), bodyOf(call))
+  const all = value.map((each, i) => readApp(each, { place: `[${i}]` }))
+  return writeAll(call, all, 200)
+}
+
+async function writeAll(call: Call, all: readonly Given[], statusOfNew: number) {
+  const isPatch = call.request.method === 'PATCH'
+  const isPartial = isPatch || flag(call, 'partialUpdate', true)
+  const ids = all.map(({ id }) => id)
+  const { batch, wishes } = await prepare(call, ids, ({ site }) => {
+    for (const id of isPatch ? ids : []) existing(site, appDialect, id)
+    const returns = all.filter(isReturn).map((given) => returnOf(site, given))
+    const others = all.filter((given) => !isReturn(given))
+    return [...appWishes(site, returns, false), ...appWishes(site, others, isPartial)]
+  })
+  const changes = wishes.map((wish) => planWrite(batch, wish))
+  return await deploy(call, batch, changes, changes[0]?.action === 'Start' ? statusOfNew : 200)
+}
+
+/** A version with nothing else asks for that version again. Beside other fields it only tells where they are from. */
+function isReturn({ update: { id: _, version, ...rest } }: Given): boolean {
+  return version !== undefined && Object.keys(rest).length === 0
+}
+
+function returnOf(site: Site, given: Given): Given {
+  const entry = existing(site, appDialect, given.id)
+  return { ...given, update: versionNamed(site, entry, given.update.version!).definition }
+}
+
+function act(call: Call, action: 'Restart' | 'Stop') {
+  const batch = batchOf(call, idIn(call))
+  const entry = existing(batch.site, appDialect, idIn(call))
+  return deploy(call, batch, [planAction(batch, entry, action)])
+}

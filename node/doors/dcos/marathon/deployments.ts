@@ -1,0 +1,64 @@
+/** `/v2/deployments`: those that go on, and the two ways to end one. */
+import { type Call, flag, type Routes, withStatus } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import { prepare } from '../store/batch.ts'
+import { commit } from '../store/commit.ts'
+import { type Content, storedAs } from '../store/documents.ts'
+import { planAction, planCancel, planWrite, type Wish } from '../store/plan.ts'
+import { type Site, siteOf } from '../store/site.ts'
+import { versionsOf } from '../store/versions.ts'
+import { deployAnyway, isDryRun } from './deploy.ts'
+import { deploymentsIn, dialects, type Progress, serviceOf, shownDeployment } from './progress.ts'
+
+export const deploymentRoutes: Routes = [
+  [
+    /^\/v2\/deployments$/,
+    { GET: (call) => [...deploymentsIn(siteOf(call)).values()].map(shownDeployment) },
+  ],
+  [/^\/v2\/deployments\/([^/]+)$/, { DELETE: end }],
+]
+
+function end(call: Call) {
+  const deployment = call.params[0]!
+  const parts = deploymentsIn(siteOf(call)).get(deployment)
+  if (parts === undefined) throw new Refusal(404, `DeploymentPlan ${deployment} does not exist`)
+  return flag(call, 'force') ? cancel(call, parts) : rollBack(call, parts)
+}
+
+async function cancel(call: Call, parts: readonly Progress[]) {
+  const site = siteOf(call, ...parts.map(({ id }) => id))
+  const changes = parts.flatMap(({ id, deployment }) => {
+    const entry = serviceOf(site, id)
+    return entry ? planCancel({ site, deployment }, entry) : []
+  })
+  await commit(call, changes, isDryRun(call))
+  return withStatus(call, 202)
+}
+
+/** What the deployment has created is stopped, and all else gets the version that it had before. */
+async function rollBack(call: Call, parts: readonly Progress[]) {
+  const ids = parts.map(({ id }) => id)
+  const { batch, wishes } = await prepare(call, ids, ({ site }) =>
+    parts.flatMap((part) => earlierOf(site, part) ?? []),
+  )
+  const created = ids.filter((id) => !wishes.some((wish) => wish.id === id))
+  const stops = created.flatMap((id) => serviceOf(batch.site, id) ?? [])
+  return await deployAnyway(call, batch, [
+    ...wishes.map((wish) => planWrite(batch, wish)),
+    ...stops.map((entry) => planAction(batch, entry, 'Stop')),
+  ])
+}
+
+/** Returns undefined for what the deployment has created. */
+function earlierOf(site: Site, { id, kind, at }: Progress): Wish<object> | undefined {
+  const dialect = dialects.find((each) => each.kind === kind)!
+  const entry = site.entry(dialect, id)
+  if (entry === undefined) {
+    const { definition } = storedAs<Content<object>>(site.view, kind, id)!.content
+    return { id, dialect, definition, needs: site.view.stoppedJob(id)?.spec.needs }
+  }
+  const before = versionsOf(site, entry).find((version) => version.at < at)
+  if (before !== undefined) return { id, dialect, definition: before.definition }
+  if (site.bornAt(id) === at) return undefined
+  throw new Refusal(409, `The version that /${id} had before is not known. Send its definition.`)
+}

@@ -1,0 +1,92 @@
+/** `/v2/events`: server-sent events. As in Marathon nothing is kept, so a client reads the state anew when it connects. */
+import type { ServerResponse } from 'node:http'
+import { callerOf, covers } from '../../../access/caller.ts'
+import { httpLimits } from '../../../base/limits.ts'
+import { begin } from '../../../http/stream.ts'
+import { type Agent, type Call, timeText } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import { type Happening, Happenings } from './happenings.ts'
+
+const lookEveryMs = 250
+/** Proxies keep a connection on which something comes so often. */
+const keepAliveMs = 15_000
+
+interface Listener {
+  readonly response: ServerResponse
+  /** It wants all if this is empty. */
+  readonly types: readonly string[]
+  sees(id: string): boolean
+}
+
+export class EventStreams {
+  readonly #agent: Agent
+  readonly #listeners = new Set<Listener>()
+  #stop: (() => void) | undefined
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+  }
+
+  add({ request, reply, query }: Call) {
+    if (request.method === 'HEAD') return reply.type('text/event-stream').send()
+    if (this.#listeners.size >= httpLimits.eventClients)
+      throw new Refusal(503, 'Too many clients follow the events of this agent. Ask another one.')
+    this.#stop ??= this.#start()
+    const caller = callerOf(request)
+    const sees = (id: string) => covers(caller, id)
+    const listener = { response: reply.raw, types: query.getAll('event_type'), sees }
+    begin(reply, 200, { 'content-type': 'text/event-stream; charset=utf-8' })
+    this.#listeners.add(listener)
+    reply.raw.once('close', () => {
+      this.#listeners.delete(listener)
+      if (this.#listeners.size === 0) this.close()
+    })
+    const fieldsFor = () => ({ remoteAddress: request.raw.socket.remoteAddress })
+    this.#tell([{ eventType: 'event_stream_attached', fieldsFor }], [listener])
+    return reply
+  }
+
+  close(): void {
+    this.#stop?.()
+    this.#stop = undefined
+  }
+
+  #start(): () => void {
+    const { backend, onError } = this.#agent
+    const happenings = new Happenings(backend.view())
+    const tell = (find: () => Happening[]) => {
+      try {
+        this.#tell(find(), this.#listeners)
+      } catch (error) {
+        onError(error, 'the events of Marathon')
+      }
+    }
+    const unsubscribe = backend.subscribe(({ notification }) =>
+      tell(() => happenings.ofNotification(backend.view(), notification)),
+    )
+    const keepAlive = () => {
+      for (const { response } of this.#listeners) response.write(':\r\n')
+    }
+    const timers = [
+      setInterval(() => tell(() => happenings.look(backend.view())), lookEveryMs).unref(),
+      setInterval(keepAlive, keepAliveMs).unref(),
+    ]
+    return () => {
+      unsubscribe()
+      timers.forEach(clearInterval)
+    }
+  }
+
+  /** Some clients split the stream only at these line ends, which Marathon has. */
+  #tell(happenings: readonly Happening[], listeners: Iterable<Listener>): void {
+    const timestamp = timeText(this.#agent.backend.view().time())
+    for (const { response, types, sees } of listeners) {
+      for (const { eventType, fieldsFor } of happenings) {
+        const fields = (types.length === 0 || types.includes(eventType)) && fieldsFor(sees)
+        const data = fields && JSON.stringify({ ...fields, eventType, timestamp })
+        if (data) response.write(`event: ${eventType}\r\ndata: ${data}\r\n\r\n`)
+      }
+      if (response.writableLength > httpLimits.eventClientBytes) response.destroy()
+    }
+  }
+}

@@ -1,0 +1,190 @@
+/** Finds the events of Marathon in what happens to jobs and allocations, whoever has caused it. */
+import type { Notification } from '../../../../protocol/contract/effect.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import { everything } from '../../../access/caller.ts'
+import { timeText } from '../http/call.ts'
+import type { App } from '../schema/app.ts'
+import { idsOn, nameOf, storedAs } from '../store/documents.ts'
+import { type Entry, Site } from '../store/site.ts'
+import { appDialect } from '../translate/app.ts'
+import type { Group } from './app-wishes.ts'
+import { dialects, type Progress, progressOf, serviceOf, stepsOf, stopOf } from './progress.ts'
+import { shownApp } from './shown-apps.ts'
+import { addressesOf, healthOf, shownTask, stateOf, versionOf } from './shown-tasks.ts'
+
+export interface Happening {
+  readonly eventType: string
+  /** Returns the fields for a client with these rights, or undefined if the event is not for it. */
+  fieldsFor(sees: (id: string) => boolean): object | undefined
+}
+
+function about(id: string, eventType: string, fields: object): Happening {
+  return { eventType, fieldsFor: (sees) => (sees(id) ? fields : undefined) }
+}
+
+function ofPlan(eventType: string, all: readonly Progress[]): Happening {
+  return {
+    eventType,
+    fieldsFor(sees) {
+      const parts = all.filter(({ id, kind }) => sees(kind === 'group' ? `${id}/` : id))
+      if (parts.length === 0) return undefined
+      const steps = stepsOf(parts.filter(({ kind }) => kind !== 'group'))
+      const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps }
+      const hasStep = /info|step/.test(eventType)
+      return { plan, ...(hasStep ? { currentStep: steps.at(-1) } : { id: plan.id }) }
+    },
+  }
+}
+
+const conditions: { readonly [state: string]: string } = {
+  ...{ TASK_STAGING: 'Staging', TASK_STARTING: 'Starting', TASK_RUNNING: 'Running' },
+  ...{ TASK_KILLING: 'Killing', TASK_KILLED: 'Killed', TASK_FAILED: 'Failed' },
+  TASK_UNREACHABLE: 'Unreachable',
+}
+
+/** It remembers what it has last seen, and that only while somebody listens. */
+export class Happenings {
+  #digest = ''
+  /** The stamps of the last changes, by job and by `folder/`. */
+  #stamps: Map<string, number>
+  /** The deployments that have not ended. */
+  readonly #open = new Map<string, Progress[]>()
+  /** What was last told of each allocation that has not ended. */
+  readonly #told = new Map<string, { state: string; health: boolean | undefined }>()
+
+  constructor(view: ClusterView) {
+    const site = siteWith(view)
+    this.#stamps = stampsIn(view)
+    const all = [...this.#stamps.keys()].flatMap((id) => lastOf(site, id) ?? [])
+    for (const [deployment, parts] of Map.groupBy(all, (each) => each.deployment))
+      if (parts.some(({ isActive }) => isActive)) this.#open.set(deployment, parts)
+  }
+
+  /** Returns what has happened to definitions and deployments since the last look. */
+  look(view: ClusterView): Happening[] {
+    if (view.digest() === this.#digest && this.#open.size === 0) return []
+    this.#digest = view.digest()
+    const [site, before] = [siteWith(view), this.#stamps]
+    this.#stamps = stampsIn(view)
+    const ids = new Set([...before.keys(), ...this.#stamps.keys()])
+    const changed = [...ids].filter((id) => before.get(id) !== this.#stamps.get(id))
+    const parts = changed.flatMap((id) => lastOf(site, id) ?? [])
+    const begun = [...Map.groupBy(parts, ({ deployment }) => deployment)].flatMap(([id, own]) => {
+      const known = this.#open.get(id)
+      const others = known?.filter((part) => !own.some((each) => each.id === part.id)) ?? []
+      this.#open.set(id, [...others, ...own])
+      return known ? [] : ofPlan('deployment_info', own)
+    })
+    const written = changed.flatMap((id) => writesOf(site, id, before.has(id)))
+    return [...written, ...begun, ...this.#ends(site)]
+  }
+
+  #ends(site: Site): Happening[] {
+    return [...this.#open].flatMap(([deployment, parts]) => {
+      const own = parts.filter(({ kind }) => kind !== 'group')
+      const now = own.map(({ id }) => lastOf(site, id))
+      const isCut = now.some((each) => each?.deployment !== deployment || each.isCancelled)
+      if (!isCut && now.some((each) => each?.isActive)) return []
+      this.#open.delete(deployment)
+      if (isCut) return [ofPlan('deployment_failed', parts)]
+      return [ofPlan('deployment_step_success', parts), ofPlan('deployment_success', parts)]
+    })
+  }
+
+  ofNotification(view: ClusterView, notification: Notification): Happening[] {
+    if (notification.type !== 'allocation-changed') return []
+    const site = siteWith(view)
+    const allocation = view.allocation(notification.allocation)
+    const type = (view.job(notification.job) ?? view.stoppedJob(notification.job))?.spec.type
+    if (allocation === undefined || type !== 'service') return []
+    const { member, body } = allocation
+    const [state, health] = [stateOf(allocation), healthOf(allocation)]
+    const told = this.#told.get(body.id)
+    if (isEnded(body.state)) this.#told.delete(body.id)
+    else this.#told.set(body.id, { state, health })
+    const entry = site.entry(appDialect, body.job)
+    const [path, version, host] = [
+      `/${body.job}`,
+      versionOf(site, allocation),
+      site.node(member)?.host,
+    ]
+    const ofInstance = { instanceId: body.id, runSpecId: path, runSpecVersion: version }
+    const ofTask = { taskId: body.id, appId: path, version }
+    const ports = entry ? shownTask(site, entry, allocation).ports : Object.values(body.ports)
+    const status = {
+      ...{ ...ofTask, slaveId: member, taskStatus: state, message: body.reason ?? '' },
+      ...{ host, ports, ipAddresses: addressesOf(site, allocation) },
+    }
+    const instance = { ...ofInstance, condition: conditions[state], agentId: member, host }
+    const hasChecks = view.job(body.job)?.spec.tasks.some(({ checks }) => checks.length > 0)
+    const events = {
+      ...(told?.state !== state && {
+        status_update_event: status,
+        instance_changed_event: instance,
+      }),
+      ...(hasChecks &&
+        health !== undefined &&
+        health !== told?.health && {
+          health_status_changed_event: { ...ofTask, instanceId: body.id, alive: health },
+          instance_health_changed_event: { ...ofInstance, healthy: health },
+        }),
+    }
+    return Object.entries(events).map(([eventType, fields]) => about(body.job, eventType, fields))
+  }
+}
+
+function siteWith(view: ClusterView): Site {
+  return new Site(view, { name: '', ...everything })
+}
+
+/** A change of a document alone is told by no notification, so the records are compared. */
+function stampsIn(view: ClusterView): Map<string, number> {
+  const stampOf = (key: string) => view.record(key)?.stamp ?? 0
+  const ofJob = (id: string) => {
+    const documents = dialects.map(({ kind }) => kinds.document.key(nameOf(kind, id)))
+    return Math.max(...[kinds.spec.key(id), kinds.count.key(id), ...documents].map(stampOf))
+  }
+  const isService = (id: string) =>
+    kinds.spec.read(view.record(kinds.spec.key(id))?.body ?? null)?.spec.type === 'service'
+  return new Map([
+    ...view
+      .jobIds()
+      .filter(isService)
+      .map((id) => [id, ofJob(id)] as const),
+    ...idsOn(view, 'group').map((id) => [`${id}/`, storedAs(view, 'group', id)!.stamp] as const),
+  ])
+}
+
+function lastOf(site: Site, id: string): Progress | undefined {
+  if (id.endsWith('/')) {
+    const group = id.slice(0, -1)
+    const { deployment } = storedAs<Group>(site.view, 'group', group)?.content ?? {}
+    const rest = { at: site.now, action: 'Scale', isActive: false } as const
+    return deployment ? { id: group, kind: 'group', deployment, ...rest } : undefined
+  }
+  const entry = serviceOf(site, id)
+  if (entry !== undefined) return progressOf(site, entry)
+  return dialects.map((dialect) => stopOf(site, dialect, id)).find(Boolean)
+}
+
+function writesOf(site: Site, id: string, wasThere: boolean): Happening[] {
+  const [path, clientIp] = [`/${id}`, '']
+  if (id.endsWith('/'))
+    return [
+      about(id, 'group_change_success', {
+        groupId: `/${id.slice(0, -1)}`,
+        version: timeText(site.now),
+      }),
+    ]
+  const entry = serviceOf(site, id)
+  const kind = entry?.dialect.kind ?? lastOf(site, id)?.kind
+  if (kind === 'pod') {
+    const what = entry === undefined ? 'deleted' : wasThere ? 'updated' : 'created'
+    return [about(id, `pod_${what}_event`, { clientIp, uri: `/v2/pods${path}` })]
+  }
+  if (entry === undefined) return [about(id, 'app_terminated_event', { appId: path })]
+  const appDefinition = shownApp(site, entry as Entry<App>, new Set())
+  return [about(id, 'api_post_event', { clientIp, uri: `/v2/apps${path}`, appDefinition })]
+}

@@ -1,0 +1,119 @@
+/**
+ * Deployments. Nothing is recorded while one goes on: the last change of a job is a deployment for as long as the
+ * instances have not caught up with it.
+ */
+import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { uidOf } from '../../kubernetes/objects/object.ts'
+import { timeText } from '../http/call.ts'
+import { type Content, idsOn, storedAs, timeOf } from '../store/documents.ts'
+import type { Action, Change } from '../store/plan.ts'
+import type { Entry, Site } from '../store/site.ts'
+import { appDialect } from '../translate/app.ts'
+import type { Dialect } from '../translate/dialect.ts'
+import { podDialect } from '../translate/pod.ts'
+
+/** The part of a deployment that is about one app or pod. */
+export interface Progress extends Pick<Change, 'id' | 'kind'> {
+  readonly deployment: string
+  readonly at: number
+  readonly action: Action
+  readonly isActive: boolean
+  readonly isCancelled?: boolean
+}
+
+export const dialects = [appDialect, podDialect] as Dialect<object>[]
+
+/** The records of ended instances are forgotten, and then a slot that has failed looks like one that never ran. */
+const scaleMs = 30 * 60_000
+
+export function servicesIn(site: Site, isWanted?: (id: string) => boolean): Entry<object>[] {
+  return dialects.flatMap((dialect) => site.entries(dialect, isWanted))
+}
+
+export function serviceOf(site: Site, id: string): Entry<object> | undefined {
+  return dialects.map((dialect) => site.entry(dialect, id)).find(Boolean)
+}
+
+export function progressOf<T>(site: Site, entry: Entry<T>): Progress {
+  const { id, job, stored, changedAt: at, dialect } = entry
+  const own = stored && timeOf(stored) === at ? stored.content : undefined
+  const deployment = own?.deployment ?? uidOf(`${id} ${at}`)
+  const isCancelled = own?.cancelled !== undefined
+  const about = { id, kind: dialect.kind, deployment, at, isCancelled }
+  const state = job.deployment?.state ?? 'successful'
+  const isRolling = !['successful', 'reverted'].includes(state) && job.count + job.live > 0
+  const isActive = !isCancelled && (isRolling || isScaling(site, entry))
+  if (!isRolling) return { ...about, action: 'Scale', isActive }
+  return { ...about, action: site.view.deployments(id).length > 1 ? 'Restart' : 'Start', isActive }
+}
+
+function isScaling<T>(site: Site, { id, job }: Entry<T>): boolean {
+  if (site.now > site.timesOf(id).countAt + scaleMs) return false
+  const all = site.view.allocations({ job: id })
+  const isSurplus = all.some(
+    ({ state, body }) => body.slot >= job.count && state !== 'lost' && !isEnded(state),
+  )
+  const [, before] = site.view.history(id).filter(({ field }) => field === 'count')
+  const firstNew = Number(before?.value ?? 0)
+  const { countAt } = site.timesOf(id)
+  const served = all.filter(
+    ({ body }) => body.healthy || (body.wasHealthy && (body.runningSince ?? 0) >= countAt),
+  )
+  const slots = new Set(served.map(({ body }) => body.slot))
+  for (let slot = firstNew; slot < job.count; slot++) if (!slots.has(slot)) return true
+  return isSurplus
+}
+
+/** Returns the deployment that has stopped the job, if it was stopped here. */
+export function stopOf(site: Site, { kind }: Dialect<object>, id: string): Progress | undefined {
+  if (!site.sees(id) || site.view.job(id) !== undefined) return undefined
+  const stored = storedAs<Content<object>>(site.view, kind, id)
+  if (stored === undefined || timeOf(stored) !== site.timesOf(id).specAt) return undefined
+  const isActive = site.view
+    .allocations({ job: id })
+    .some(({ state }) => state !== 'lost' && !isEnded(state))
+  const { deployment } = stored.content
+  return { id, kind, deployment, at: timeOf(stored), action: 'Stop', isActive }
+}
+
+/** Returns the deployments that go on, by their ids, each with the parts that the caller may see. */
+export function deploymentsIn(site: Site): Map<string, Progress[]> {
+  const stops = dialects.flatMap((dialect) =>
+    idsOn(site.view, dialect.kind).flatMap((id) => stopOf(site, dialect, id) ?? []),
+  )
+  const all = [...servicesIn(site).map((entry) => progressOf(site, entry)), ...stops]
+  const byId = Map.groupBy(all, ({ deployment }) => deployment)
+  return new Map([...byId].filter(([, parts]) => parts.some(({ isActive }) => isActive)))
+}
+
+type Part = Pick<Change, 'id' | 'kind' | 'action'>
+
+function actionOf({ id, kind }: Part, action: Action) {
+  if (kind === 'pod') return { action: `${action}Pod`, pod: `/${id}` }
+  return { action: `${action}Application`, app: `/${id}` }
+}
+
+/** Marathon first starts an app without tasks, and then scales it. */
+function laterActionOf(part: Part) {
+  return part.action ? [actionOf(part, part.action === 'Start' ? 'Scale' : part.action)] : []
+}
+
+export function stepsOf(parts: readonly Part[]) {
+  const starts = parts.flatMap((each) => (each.action === 'Start' ? actionOf(each, 'Start') : []))
+  const steps = [starts, parts.flatMap(laterActionOf)]
+  return steps.filter((actions) => actions.length > 0).map((actions) => ({ actions }))
+}
+
+export function shownDeployment(parts: readonly Progress[]) {
+  const pathsOf = (of: string) => parts.flatMap(({ id, kind }) => (kind === of ? `/${id}` : []))
+  const steps = stepsOf(parts)
+  return {
+    ...{ id: parts[0]!.deployment, version: timeText(parts[0]!.at) },
+    ...{ affectedApps: pathsOf('app'), affectedPods: pathsOf('pod'), steps },
+    currentActions: parts
+      .filter(({ isActive }) => isActive)
+      .flatMap(laterActionOf)
+      .map((action) => ({ ...action, readinessCheckResults: [] })),
+    ...{ currentStep: steps.length, totalSteps: steps.length },
+  }
+}

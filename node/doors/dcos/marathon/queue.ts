@@ -1,0 +1,111 @@
+/**
+ * `/v2/queue`: what waits, and why. Starling has no offers. Each node that would be asked for a waiting slot now is
+ * shown as one, and `message` has the reason in the words of `starling why`.
+ */
+import type { WhyCandidate, WhySlot } from '../../../../protocol/contract/view.ts'
+import { type Call, type Routes, timeText } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import type { App } from '../schema/app.ts'
+import type { Pod } from '../schema/pod.ts'
+import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { idIn } from './ids.ts'
+import { shownPod } from './pods.ts'
+import { serviceOf, servicesIn } from './progress.ts'
+import { shownApp } from './shown-apps.ts'
+
+export const queueRoutes: Routes = [
+  [/^\/v2\/queue$/, { GET: listQueue }],
+  [/^\/v2\/queue\/(.+)\/delay$/, { DELETE: resetDelay }],
+]
+
+/** Marathon checks them in this order. What is none of the others counts as a constraint. */
+const reasons = {
+  UnfulfilledRole: /^label\.role like/,
+  UnfulfilledConstraint: undefined,
+  InsufficientCpus: /(^|, )cpu: needs/,
+  InsufficientMemory: /(^|, )memory: needs/,
+  InsufficientDisk: /(^|, )disk: needs/,
+  InsufficientGpus: /(^|, )gpu: needs/,
+  InsufficientPorts: /^ports?\b/,
+}
+
+function reasonsOf({ refusal = '' }: WhyCandidate): string[] {
+  const found = Object.entries(reasons).filter(([, pattern]) => pattern?.test(refusal))
+  return found.length > 0 ? found.map(([name]) => name) : ['UnfulfilledConstraint']
+}
+
+function listQueue(call: Call) {
+  const site = siteOf(call)
+  const withOffers = call.query.getAll('embed').includes('lastUnusedOffers')
+  const queue = servicesIn(site)
+    .filter(({ job }) => job.waiting > 0 || job.deployment?.state === 'running')
+    .flatMap((entry) => itemOf(site, entry, withOffers))
+  return { queue }
+}
+
+function itemOf(site: Site, entry: Entry<object>, withOffers: boolean) {
+  const { slots = [], note } = site.view.why(entry.id) ?? {}
+  const waiting = slots.filter(({ state }) => state !== 'placed')
+  const [first] = waiting
+  if (first === undefined) return []
+  const refused = first.candidates.filter(({ refusal }) => refusal !== undefined)
+  const timeLeftSeconds = Math.ceil(Math.max(0, (first.until ?? 0) - site.now) / 1000)
+  const what =
+    entry.dialect.kind === 'pod'
+      ? { pod: shownPod(entry as Entry<Pod>) }
+      : { app: shownApp(site, entry as Entry<App>, new Set()) }
+  const processedOffersSummary = {
+    ...summaryOf(first, refused),
+    lastUnusedOfferAt: refused.length > 0 ? timeText(site.now) : undefined,
+    message: first.reason ?? note ?? refused[0]?.refusal,
+  }
+  return [
+    {
+      ...{ ...what, count: waiting.length, since: timeText(entry.changedAt) },
+      ...{ delay: { timeLeftSeconds, overdue: timeLeftSeconds === 0 }, processedOffersSummary },
+      lastUnusedOffers: withOffers ? refused.map((each) => offerOf(site, each)) : undefined,
+    },
+  ]
+}
+
+/** Each node counts for the first reason that it has, so the numbers make a funnel. */
+function summaryOf({ candidates }: WhySlot, refused: readonly WhyCandidate[]) {
+  let processed = candidates.length
+  const funnel = Object.keys(reasons).map((reason) => {
+    const declined = refused.filter((each) => reasonsOf(each)[0] === reason).length
+    processed -= declined
+    return { reason, declined, processed: processed + declined }
+  })
+  return {
+    ...{ processedOffersCount: candidates.length, unusedOffersCount: refused.length },
+    ...{ rejectSummaryLastOffers: funnel, rejectSummaryLaunchAttempt: funnel },
+  }
+}
+
+function offerOf(site: Site, candidate: WhyCandidate) {
+  const { member, refusal: message } = candidate
+  const { body, committed } = site.view.node(member) ?? {}
+  const free = (name: string, of: 'cpu' | 'memory' | 'disk' | 'gpu', unit = 1) => {
+    const scalar = Math.max(0, (body?.capacity[of] ?? 0) - (committed?.[of] ?? 0)) / unit
+    return { name, role: '*', scalar }
+  }
+  const offer = {
+    ...{ id: member, agentId: member, hostname: body?.host ?? '' },
+    resources: [
+      free('cpus', 'cpu', 1000),
+      free('mem', 'memory'),
+      free('disk', 'disk'),
+      free('gpus', 'gpu'),
+    ],
+    attributes: Object.entries(body?.labels ?? {}).map(([name, text]) => ({ name, text })),
+  }
+  return { offer, reason: reasonsOf(candidate), message, timestamp: timeText(site.now) }
+}
+
+/** The delay follows from the records of the failures, which only their nodes write. */
+function resetDelay(call: Call) {
+  const id = idIn(call)
+  if (serviceOf(siteOf(call, id), id) === undefined)
+    throw new Refusal(404, `Application /${id} not found in tasks queue.`)
+  throw new Refusal(501, 'Starling cannot reset a delay. Restart the app, with force=true.')
+}

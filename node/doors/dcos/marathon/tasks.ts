@@ -1,0 +1,143 @@
+/** `/v2/tasks`, and the tasks of one app: lists, and kills. */
+import { list } from '../../../../protocol/base/schema.ts'
+import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import { bodyOf, type Call, flag, plainText, type Routes, read } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import type { App } from '../schema/app.ts'
+import { fields, word } from '../schema/parts.ts'
+import { batchOf } from '../store/batch.ts'
+import { request } from '../store/commit.ts'
+import { planWrite } from '../store/plan.ts'
+import { type Entry, type Site, siteOf } from '../store/site.ts'
+import { appDialect, portsOf } from '../translate/app.ts'
+import { existing } from './apps.ts'
+import { deploy, isDryRun } from './deploy.ts'
+import { idIn, isInGroup } from './ids.ts'
+import { presentOf, shownTask, stateOf } from './shown-tasks.ts'
+
+export const taskIds = list(word, 1000)
+
+export const taskRoutes: Routes = [
+  [/^\/v2\/tasks$/, { GET: listOfGroup }],
+  [/^\/v2\/tasks\/delete$/, { POST: killNamed }],
+  [/^\/v2\/apps\/(.*)\*\/tasks$/, { GET: listOfGroup }],
+  [/^\/v2\/apps\/(.+)\/tasks$/, { GET: listOfApp, DELETE: killOfApp }],
+  // The id of a task ends with its slot and eight digits, so an app may be in a group that is called `tasks`.
+  [/^\/v2\/apps\/(.+)\/tasks\/([^/]+\.\d+\.[0-9a-f]{8})$/, { DELETE: killOfApp }],
+]
+
+interface Task {
+  readonly entry: Entry<App>
+  readonly allocation: AllocationView
+}
+
+function tasksOf(site: Site, entries: readonly Entry<App>[]): Task[] {
+  return entries.flatMap((entry) =>
+    presentOf(site, entry).map((allocation) => ({ entry, allocation })),
+  )
+}
+
+function listOfGroup(call: Call) {
+  const site = siteOf(call)
+  const entries = site.entries(appDialect, (id) => isInGroup(idIn(call), id))
+  return listed(call, site, entries)
+}
+
+function listOfApp(call: Call) {
+  const site = siteOf(call, idIn(call))
+  return listed(call, site, [existing(site, appDialect, idIn(call))])
+}
+
+function listed(call: Call, site: Site, entries: readonly Entry<App>[]) {
+  if (/^text\/plain/.test(call.request.headers.accept ?? ''))
+    return plainText(call, entries.map((entry) => linesOf(site, entry)).join(''))
+  const asked = [...call.query.getAll('status'), ...call.query.getAll('status[]')]
+  const states = asked.map((status) => `TASK_${status.toUpperCase()}`)
+  const tasks = tasksOf(site, entries).filter(
+    ({ allocation }) => states.length === 0 || states.includes(stateOf(allocation)),
+  )
+  return { tasks: tasks.map(({ entry, allocation }) => shownTask(site, entry, allocation)) }
+}
+
+/** Scripts for load balancers read a line for each service port, with the places of the tasks that run. */
+function linesOf(site: Site, entry: Entry<App>): string {
+  const running = presentOf(site, entry).filter((each) => stateOf(each) === 'TASK_RUNNING')
+  const lines = portsOf(entry.definition).map(({ name, service }) => {
+    const places = running.map(
+      ({ member, body }) => `${site.node(member)?.host}:${body.ports[name]}`,
+    )
+    return `${[entry.id.replaceAll('/', '_'), service, ...places].join('\t')}\n`
+  })
+  return lines.join('')
+}
+
+async function killOfApp(call: Call) {
+  const site = siteOf(call, idIn(call))
+  const [wanted, host] = [call.params[1], call.query.get('host') ?? '*']
+  const isThere = (member: string) =>
+    [site.node(member)?.host, site.node(member)?.name, '*'].includes(host)
+  const tasks = tasksOf(site, [existing(site, appDialect, idIn(call))]).filter(
+    ({ allocation: { member, body } }) => (wanted ?? body.id) === body.id && isThere(member),
+  )
+  if (wanted && tasks.length === 0) throw new Refusal(404, `Task '${wanted}' does not exist`)
+  const answer = await kill(call, tasks)
+  return wanted && 'tasks' in answer ? { task: answer.tasks[0] } : answer
+}
+
+/** Marathon passes over tasks that are not there. To the caller, those of other folders are not. */
+function killNamed(call: Call) {
+  const { ids } = read(fields({ ids: taskIds }), bodyOf(call)).value
+  const site = siteOf(call)
+  const jobs = new Set(ids.map((id) => site.allocation(id)?.body.job))
+  const tasks = tasksOf(
+    site,
+    site.entries(appDialect, (id) => jobs.has(id)),
+  )
+  return kill(
+    call,
+    tasks.filter(({ allocation }) => ids.includes(allocation.body.id)),
+  )
+}
+
+async function kill(call: Call, tasks: readonly Task[]) {
+  const byApp = Map.groupBy(tasks, ({ entry }) => entry)
+  const batch = batchOf(call, ...[...byApp.keys()].map(({ id }) => id))
+  const allocations = tasks.map(({ allocation }) => allocation)
+  if (!flag(call, 'scale')) {
+    const shown = tasks.map(({ entry, allocation }) => shownTask(batch.site, entry, allocation))
+    await stopAll(call, allocations)
+    return { tasks: shown }
+  }
+  if (flag(call, 'wipe')) throw new Refusal(400, 'You cannot use scale and wipe at the same time.')
+  const displaced: AllocationView[] = []
+  const changes = [...byApp].map(([{ id, definition }, own]) => {
+    const slots = new Set(own.map(({ allocation }) => allocation.body.slot))
+    const instances =
+      definition.instances - [...slots].filter((slot) => slot < definition.instances).length
+    const lower = own.filter(({ allocation }) => allocation.body.slot < instances)
+    displaced.push(...lower.map(({ allocation }) => allocation))
+    const text = 'A scale stops the highest slots, so the task that was named is replaced as well.'
+    const notes = lower.length > 0 ? [{ path: 'instances', text }] : []
+    return planWrite(batch, {
+      id,
+      dialect: appDialect,
+      definition: { ...definition, instances },
+      notes,
+    })
+  })
+  const result = await deploy(call, batch, changes)
+  await stopAll(call, displaced)
+  return result
+}
+
+/** With `wipe` the next instance of each slot begins with empty volumes. */
+export async function stopAll(call: Call, allocations: readonly AllocationView[]): Promise<void> {
+  const isWiping = flag(call, 'wipe')
+  if (isDryRun(call)) return
+  for (const { member, body, state } of allocations) {
+    const how = { isForced: state === 'lost', isDeferred: state !== 'lost', copies: null }
+    for (const volume of isWiping ? Object.values(body.volumes ?? {}) : [])
+      await request(call, { type: 'delete-volume', member, volume, ...how })
+    await request(call, { type: 'stop-allocation', allocation: body.id })
+  }
+}

@@ -1,0 +1,63 @@
+/** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { adminRoutes } from '../cluster/admin-router.ts'
+import { dnsRoutes } from '../cluster/mesos-dns.ts'
+import { mesosRoutes } from '../cluster/mesos-state.ts'
+import { sandboxRoutes } from '../cluster/sandbox.ts'
+import type { Agent, Routes } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import { appRoutes } from '../marathon/apps.ts'
+import { deploymentRoutes } from '../marathon/deployments.ts'
+import { EventStreams } from '../marathon/events.ts'
+import { groupRoutes } from '../marathon/groups.ts'
+import { infoRoutes } from '../marathon/info.ts'
+import { podRoutes } from '../marathon/pods.ts'
+import { queueRoutes } from '../marathon/queue.ts'
+import { taskRoutes } from '../marathon/tasks.ts'
+
+export class Door {
+  readonly #agent: Agent
+  readonly #events: EventStreams
+  /** The first pattern that matches is taken off the path. */
+  readonly #services: readonly (readonly [RegExp, Routes])[]
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+    this.#events = new EventStreams(agent)
+    const marathon: Routes = [
+      [/^\/v2\/events$/, { GET: (call) => this.#events.add(call) }],
+      ...[taskRoutes, appRoutes, groupRoutes, podRoutes].flat(),
+      ...[deploymentRoutes, queueRoutes, infoRoutes].flat(),
+    ]
+    this.#services = [
+      [/^(\/service)?\/marathon(?=\/)|^(?=\/v2\/|\/ping$)/, marathon],
+      [/^\/mesos_dns/, dnsRoutes],
+      [/^/, [...adminRoutes, ...mesosRoutes, ...sandboxRoutes]],
+    ]
+  }
+
+  close(): void {
+    this.#events.close()
+  }
+
+  /** Returns the body of the answer, or `reply` if it has answered by itself. */
+  answer(request: FastifyRequest, reply: FastifyReply): unknown {
+    // An agent that has not read its journal would say that everything is gone.
+    if (!this.#agent.backend.ready())
+      throw new Refusal(503, 'This agent is starting or leaving. Try again, or ask another one.')
+    const [written = '', ...rest] = request.url.split('?')
+    // Clients write `/v2/apps//web` and `/v2/apps/`. The server has refused what cannot be decoded.
+    const whole = decodeURIComponent(written).replace(/\/+/g, '/').replace(/\/$/, '')
+    const [prefix, routes] = this.#services.find(([each]) => each.test(whole))!
+    const path = whole.replace(prefix, '')
+    const [pattern, handlers] = routes.find(([each]) => each.test(path)) ?? []
+    if (!pattern || !handlers) throw new Refusal(404, `Starling does not serve ${whole}.`)
+    const handler = handlers[request.method === 'HEAD' ? 'GET' : request.method]
+    if (handler === undefined) {
+      reply.header('allow', Object.keys(handlers).join(', '))
+      throw new Refusal(405, `Only ${Object.keys(handlers).join(', ')} can be used here.`)
+    }
+    const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
+    return handler({ ...this.#agent, request, reply, query, params })
+  }
+}

@@ -1,0 +1,101 @@
+/** Checks what a request has planned against the rights of its caller, and writes it. */
+import { stampAt } from '../../../../protocol/base/id.ts'
+import type { Command, Problem } from '../../../../protocol/contract/request.ts'
+import { cycleOf } from '../../../../protocol/placement/job/dependencies.ts'
+import { callerOf, requireCovered } from '../../../access/caller.ts'
+import { needsAdmission } from '../../../access/gate.ts'
+import { requireJobAllowed } from '../../../access/job-reach.ts'
+import { fromCore } from '../../../http/problem.ts'
+import { type Call, warn } from '../http/call.ts'
+import { invalid, invalidField } from '../http/refusal.ts'
+import { type Change, noteOfIssue } from './plan.ts'
+import { siteOf } from './site.ts'
+
+/** One write has at most 256 records, and the deletion of a job takes up to 8. */
+const changesTogether = 24
+/** One write has at most 512 KiB, and a job and its document take up to 64 KiB each. */
+const bytesTogether = 320 * 1024
+
+/** Nothing is written unless the core would take all of it now. Many changes are written in several batches. */
+export async function commit(call: Call, changes: readonly Change[], isDryRun = false) {
+  await authorize(call, changes)
+  const view = call.backend.view()
+  const submitted = new Map(changes.flatMap(({ id, job }) => (job ? [[id, job] as const] : [])))
+  for (const job of submitted.values()) {
+    const cycle = cycleOf(job, (id) => submitted.get(id) ?? view.job(id)?.spec)
+    if (cycle) throw invalidField('dependencies', `These lead in a circle: ${cycle}.`)
+  }
+  const commands = batchesOf(changes).map(commandOf)
+  const foreseen = commands.map((each) => view.foresee(each)).find(Boolean)
+  if (foreseen !== undefined) throw refusalOf(foreseen)
+  warn(
+    call,
+    changes.flatMap(({ warnings = [] }) => warnings),
+  )
+  if (isDryRun) return
+  for (const command of commands) await request(call, command)
+  await sweep(call)
+}
+
+async function authorize(call: Call, changes: readonly Change[]): Promise<void> {
+  const caller = callerOf(call.request)
+  for (const { id, kind, job } of changes) {
+    requireCovered(caller, kind === 'group' ? `${id}/` : id)
+    if (job === undefined) continue
+    requireJobAllowed(caller, job)
+    if (needsAdmission(job)) await call.admitJob(caller, job)
+  }
+}
+
+function batchesOf(changes: readonly Change[]): Change[][] {
+  const batches: Change[][] = []
+  let bytes = 0
+  for (const change of changes) {
+    const own = JSON.stringify([change.documents, change.steps]).length
+    const isFull = bytes + own > bytesTogether || batches.at(-1)?.length === changesTogether
+    if (batches.length === 0 || isFull) batches.push([])
+    bytes = (isFull ? 0 : bytes) + own
+    batches.at(-1)!.push(change)
+  }
+  return batches
+}
+
+function commandOf(changes: readonly Change[]): Command {
+  const documents = changes.flatMap((each) => each.documents)
+  const steps = changes.flatMap((each) => each.steps)
+  return { type: 'write-together', documents, steps, copies: null }
+}
+
+/** Resolves with the id of what the command has made. Throws what the core has refused. */
+export async function request(call: Call, command: Command): Promise<string> {
+  const reply = await call.backend.request(command, call.request.headers)
+  if (!reply.ok) throw refusalOf(reply.problem)
+  return reply.id
+}
+
+function refusalOf(problem: Problem): Error {
+  if (problem.code !== 'invalid') return fromCore(problem)
+  return invalid(problem.issues?.map(noteOfIssue) ?? [{ path: '', text: problem.detail }])
+}
+
+/** A stopped job can be started again for an hour, and then it finds its document. */
+const keptMs = 3_600_000
+const sweptTogether = 64
+
+/** Deletes the documents of jobs that are gone. The deletion loses to whatever somebody writes meanwhile. */
+async function sweep(call: Call): Promise<void> {
+  const site = siteOf(call)
+  const { view, now } = site
+  const jobs = new Set(view.jobIds())
+  const litter = view.documents().filter(({ name, stamp }) => {
+    const [, id] = /^dcos:(?:app|pod|metronome|chronos):(.+)$/.exec(name) ?? []
+    if (id === undefined || jobs.has(id) || !site.sees(id)) return false
+    return stamp < stampAt(now - keptMs) && site.timesOf(id).specAt < now - keptMs
+  })
+  if (litter.length === 0) return
+  const documents = litter
+    .slice(0, sweptTogether)
+    .map(({ name, stamp }) => ({ name, body: null, ifStamp: stamp }))
+  const rest = { steps: [], isRewording: true, copies: null }
+  await call.backend.request({ type: 'write-together', documents, ...rest })
+}

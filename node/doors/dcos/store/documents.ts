@@ -1,0 +1,76 @@
+/**
+ * What clients have to get back word for word is in replicated documents, as compressed JSON. The document that has the
+ * id of a job is that of Kubernetes, so these have names of their own, and one job can have both.
+ */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { millisOf, type Stamp } from '../../../../protocol/base/id.ts'
+import { limits } from '../../../../protocol/base/limits.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { DocumentBody } from '../../../../protocol/records/document.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Note } from '../../conversion.ts'
+import { Refusal } from '../http/refusal.ts'
+import type { Written } from '../translate/change.ts'
+import type { Kind } from '../translate/dialect.ts'
+
+export type Shelf = Kind | 'group' | 'cosmos'
+
+/** The document of an app, a pod, or a job of Metronome or Chronos. */
+export interface Content<T> extends Written<T> {
+  /** The id of the deployment that has written this. All apps of one request have the same. */
+  readonly deployment: string
+  readonly warnings: readonly Note[]
+  /** The versions before this one, the newest first. */
+  readonly earlier: readonly (Written<T> & { readonly at: number })[]
+  /** Somebody has cancelled the deployment of this time. The document is younger, and yet it is no new version. */
+  readonly cancelled?: number
+}
+
+export interface Stored<C> {
+  readonly stamp: Stamp
+  readonly content: C
+}
+
+export function nameOf(shelf: Shelf, id: string): string {
+  return `dcos:${shelf}:${id}`
+}
+
+const unpacked = remembered(({ text }: DocumentBody): unknown =>
+  JSON.parse(inflateRawSync(Buffer.from(text, 'base64')).toString()),
+)
+
+export function storedAs<C>(view: ClusterView, shelf: Shelf, id: string): Stored<C> | undefined {
+  const record = view.record(kinds.document.key(nameOf(shelf, id)))
+  const body = kinds.document.read(record?.body ?? null)
+  return record && body && { stamp: record.stamp, content: unpacked(body) as C }
+}
+
+export function idsOn(view: ClusterView, shelf: Shelf): string[] {
+  const prefix = nameOf(shelf, '')
+  return view
+    .documents()
+    .flatMap(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : []))
+}
+
+export function timeOf({ stamp, content }: Stored<Content<unknown>>): number {
+  return content.cancelled ?? millisOf(stamp)
+}
+
+/** Returns the change that puts the content in the place of what the view has. The oldest versions make room. */
+export function put<C extends object>(
+  view: ClusterView,
+  shelf: Shelf,
+  id: string,
+  content: (C & { readonly earlier?: readonly unknown[] }) | null,
+): DocumentChange {
+  const [name, ifStamp] = [nameOf(shelf, id), storedAs(view, shelf, id)?.stamp ?? 0]
+  if (content === null) return { name, body: null, ifStamp }
+  const text = deflateRawSync(JSON.stringify(content)).toString('base64')
+  if (text.length <= limits.documentLength) return { name, body: { text }, ifStamp }
+  const { earlier = [] } = content
+  if (earlier.length === 0)
+    throw new Refusal(413, `The definition of /${id} is too large. Move long texts into files.`)
+  return put(view, shelf, id, { ...content, earlier: earlier.slice(0, earlier.length >> 1) })
+}

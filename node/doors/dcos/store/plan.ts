@@ -1,0 +1,161 @@
+/** Turns what a client asks for into the writes of a job and of its document. Nothing is written here. */
+import { check, type Issue } from '../../../../protocol/base/schema.ts'
+import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
+import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Note } from '../../conversion.ts'
+import { isEqual } from '../../kubernetes/schema/json.ts'
+import { invalid, Refusal, within } from '../http/refusal.ts'
+import { changedJob } from '../translate/change.ts'
+import { asJson, type Dialect, type Kind, type Surroundings } from '../translate/dialect.ts'
+import { type Content, put, timeOf } from './documents.ts'
+import type { Entry, Site } from './site.ts'
+
+export type Action = 'Start' | 'Scale' | 'Restart' | 'Stop'
+
+/** What a request does to one job. */
+export interface Change {
+  readonly id: string
+  readonly kind: Kind | 'group'
+  /** It is undefined if nothing has to be done about the instances. */
+  readonly action?: Action | undefined
+  readonly documents: readonly DocumentChange[]
+  readonly steps: readonly Step[]
+  /** The job that is submitted, if one is. */
+  readonly job?: JobSpec | undefined
+  readonly warnings?: readonly Note[]
+}
+
+/** What all changes of one request share. */
+export interface Batch {
+  readonly site: Site
+  readonly deployment: string
+  /** The SHA-256 of the files that the jobs do not have yet, by their URLs. */
+  readonly digests?: ReadonlyMap<string, string>
+}
+
+export interface Wish<T> {
+  readonly id: string
+  readonly dialect: Dialect<T>
+  readonly definition: T
+  /** Where the body of the request has it. */
+  readonly place?: string
+  /** What was said of it while it was read. */
+  readonly notes?: readonly Note[]
+  /** If this is left out, the job keeps those that it has. */
+  readonly needs?: readonly string[] | undefined
+}
+
+/** A job keeps eight versions of its spec and eight of its count. */
+const earlierMax = 15
+
+export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change {
+  const { site } = batch
+  const { id, dialect, definition, place = '' } = wish
+  const held = site.entry(dialect, id)
+  if (held === undefined && site.view.job(id) !== undefined)
+    throw new Refusal(409, `The id ${id} belongs to a job of another kind. Choose another one.`)
+  const around = surroundingsOf(batch, wish, held?.spec)
+  const { job: draft, notes } = changedJob(dialect, held?.definition, definition, around)
+  const refusals = notes.filter(({ isRefusal }) => isRefusal)
+  if (refusals.length > 0) throw invalid(within(place, refusals))
+  const checked = check(submittedJobSchema, draft)
+  if (!checked.ok) throw invalid(within(place, checked.issues.map(noteOfIssue)))
+  const job = checked.value
+  const warnings = [...(wish.notes ?? []), ...notes]
+  const content: Content<T> = {
+    ...{ definition, picture: dialect.picture(job), deployment: batch.deployment, warnings },
+    earlier: earlierOf(held),
+  }
+  return {
+    ...{ id, kind: dialect.kind, warnings: within(place, warnings) },
+    documents: [put(site.view, dialect.kind, id, content)],
+    ...stepsTo(job, held),
+  }
+}
+
+function surroundingsOf<T>(
+  { site, digests }: Batch,
+  { id, needs }: Wish<T>,
+  held: JobSpec | undefined,
+): Surroundings {
+  const named = (host: string) => site.view.nodes().filter(({ body }) => body?.host === host)
+  return {
+    ...{ id, held, needs: needs ?? held?.needs ?? [] },
+    digestOf: (uri) => digestIn(held, uri) ?? digests?.get(uri),
+    nameOfHost: (host) => (named(host).length === 1 ? named(host)[0]!.body!.name : host),
+  }
+}
+
+export function digestIn(job: JobSpec | undefined, uri: string): string | undefined {
+  const all = job?.tasks.flatMap(({ artifacts = [] }) => artifacts)
+  return all?.find(({ source }) => source === uri)?.sha256
+}
+
+/** Only these fields have the same name in a job as in a definition. */
+const sameField = /^(?:tasks\[0\]\.(env\b.*)|(id|labels\b.*|constraints\b.*))$/
+
+export function noteOfIssue({ path, message }: Issue): Note {
+  const [, ofTask, ofJob] = sameField.exec(path) ?? []
+  const text = `This makes no valid job: its ${path} ${message}.`
+  return { path: ofTask ?? ofJob ?? '', text, isRefusal: true }
+}
+
+function earlierOf<T>(held: Entry<T> | undefined): Content<T>['earlier'] {
+  if (held?.stored === undefined) return []
+  const { definition, picture, earlier } = held.stored.content
+  return [{ at: timeOf(held.stored), definition, picture }, ...earlier].slice(0, earlierMax)
+}
+
+function guardOf(held: Entry<unknown> | undefined) {
+  return { ifMatch: held?.job.revision ?? '0', copies: null }
+}
+
+function stepsTo<T>(job: JobSpec, held: Entry<T> | undefined) {
+  const submit: Step = { type: 'submit-job', spec: job, mode: 'upsert', ...guardOf(held) }
+  if (held === undefined) return { action: 'Start', job, steps: [submit] } as const
+  const { count } = job
+  const isSame = isEqual(asJson({ ...held.spec, count }), asJson(job))
+  if (isSame && count !== held.spec.count) {
+    const scale: Step = { type: 'scale-job', job: job.id, count, ...guardOf(held) }
+    return { action: 'Scale', steps: [scale] } as const
+  }
+  // A version that has failed is tried again if somebody submits it again.
+  const hasFailed = ['failed', 'reverted'].includes(held.job.deployment?.state ?? '')
+  return isSame && !hasFailed
+    ? { steps: [] }
+    : ({ action: 'Restart', job, steps: [submit] } as const)
+}
+
+/** The document gets the id of the deployment. That of a stopped job stays for a while, for a way back. */
+export function planAction<T extends object>(
+  { site, deployment }: Batch,
+  held: Entry<T>,
+  action: 'Restart' | 'Stop',
+): Change {
+  const { id, dialect } = held
+  const type = action === 'Stop' ? 'delete-job' : 'restart-job'
+  const content = { ...contentOf(held), deployment, earlier: earlierOf(held) }
+  return {
+    ...{ id, kind: dialect.kind, action, steps: [{ type, job: id, ...guardOf(held) }] },
+    documents: [put(site.view, dialect.kind, id, content)],
+  }
+}
+
+/** Instances of the version before stay as they are, as they do in Marathon. */
+export function planCancel<T extends object>({ site, deployment }: Batch, held: Entry<T>): Change {
+  const { id, dialect, changedAt } = held
+  const isNewer = held.stored !== undefined && timeOf(held.stored) < changedAt
+  const earlier = isNewer ? earlierOf(held) : (held.stored?.content.earlier ?? [])
+  const content = { ...contentOf(held), deployment, earlier, cancelled: changedAt }
+  const isMixed = site.view
+    .allocations({ job: id })
+    .some(({ isCurrent, state }) => !isCurrent && state === 'running')
+  const pause: Step = { type: 'pause-job', job: id, paused: true, ...guardOf(held) }
+  const documents = [put(site.view, dialect.kind, id, content)]
+  return { id, kind: dialect.kind, documents, steps: isMixed ? [pause] : [] }
+}
+
+function contentOf<T>({ definition, dialect, spec, stored }: Entry<T>) {
+  return { definition, picture: dialect.picture(spec), warnings: stored?.content.warnings ?? [] }
+}

@@ -1,0 +1,54 @@
+/** What each kind of definition has to bring: the way to a job, and the way back. */
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Note } from '../../conversion.ts'
+import type { Json, JsonObject } from '../../kubernetes/schema/json.ts'
+
+/** The label whose value says as which kind a job was created here. */
+export const markLabel = 'dcos.kind'
+
+export type Kind = 'app' | 'pod' | 'metronome' | 'chronos'
+
+export interface Surroundings {
+  readonly id: string
+  /** What the job is now. It is undefined for a new one. */
+  readonly held?: JobSpec | undefined
+  /** The jobs that the dependencies stand for. */
+  readonly needs: readonly string[]
+  /** Returns the SHA-256 of what is at a URL, or undefined if nobody has looked yet. */
+  digestOf(uri: string): string | undefined
+  /** Marathon knows a node by its address, and a constraint of a job by its name. */
+  nameOfHost(host: string): string
+}
+
+export interface Dialect<T> {
+  readonly kind: Kind
+  /** Returns a job even if a note refuses it, because a change of a native job is the difference of two. */
+  translate(definition: T, around: Surroundings, notes: Notes): object
+  /** Returns those fields of a definition that the job tells. */
+  picture(job: JobSpec): Partial<T>
+  /** Returns the definition of a job that nobody has written in this dialect. */
+  ofNative(job: JobSpec): T
+  scaled?(definition: T, count: number): T
+  urisOf(definition: T): string[]
+}
+
+export class Notes {
+  readonly all: Note[] = []
+
+  warn(path: string, text: string): undefined {
+    this.all.push({ path, text })
+  }
+
+  refuse(path: string, text: string): undefined {
+    this.all.push({ path, text, isRefusal: true })
+  }
+}
+
+/** Leaves out what is undefined. */
+export function asJson(value: object): JsonObject {
+  return JSON.parse(JSON.stringify(value))
+}
+
+export function fromJson<T>(value: Json | undefined): T {
+  return value as T
+}

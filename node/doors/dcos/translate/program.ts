@@ -1,0 +1,167 @@
+/** Makes a task. An app, a container of a pod, and a job of Metronome or Chronos all say the same in other words. */
+import { variableOf } from '../../../../protocol/records/job/placeholder.ts'
+import { toDuration } from '../../values.ts'
+import type { App } from '../schema/app.ts'
+import type { Environment, Fetched, Secrets } from '../schema/parts.ts'
+import type { Notes, Surroundings } from './dialect.ts'
+import { dockerOptionsOf } from './docker-parameters.ts'
+import { type Mount, type Mounted, mountedOf, secretNamed } from './mounts.ts'
+
+export interface Image {
+  readonly image: string
+  readonly forcePullImage?: boolean | undefined
+  readonly privileged?: boolean | undefined
+  readonly parameters?: readonly { key: string; value: string }[] | undefined
+  readonly pullConfig?: { secret: string } | undefined
+  readonly credential?: unknown
+}
+
+export interface Program {
+  readonly name: string
+  /** Where the definition has these fields, for the notes. */
+  readonly paths: { readonly [field in 'command' | 'image' | 'env' | 'fetch' | 'own']: string }
+  readonly cmd?: string | undefined
+  readonly args?: readonly string[] | undefined
+  readonly overridesEntrypoint?: boolean | undefined
+  readonly image?: Image | undefined
+  readonly network: 'host' | 'bridge' | 'group' | 'none'
+  readonly resources: { cpus: number; mem: number; disk: number; gpus?: number }
+  readonly limits?: App['resourceLimits']
+  readonly linuxInfo?: NonNullable<App['container']>['linuxInfo']
+  readonly user?: string | undefined
+  readonly env: Environment
+  readonly secrets: Secrets
+  readonly fetch: readonly Fetched[]
+  readonly mounts: readonly Mount[]
+  readonly graceSeconds?: number | undefined
+  readonly tty?: boolean | undefined
+}
+
+export const shell = ['/bin/sh', '-c']
+/** Only the task knows where its directory is. */
+export const sandboxLine = 'export MESOS_SANDBOX="$PWD"; '
+/** The first argument of a shell that links volumes, and then becomes the program. */
+export const linker = 'link-volumes'
+
+export function durationOfSeconds(seconds: number): string {
+  return toDuration(Math.round(1000 * seconds))
+}
+
+export function taskOf(program: Program, around: Surroundings, notes: Notes) {
+  const { name, paths, cmd, args, image, resources, graceSeconds } = program
+  if (cmd && args?.length) notes.refuse(paths.command, 'Give either a command or arguments.')
+  if (!cmd && !args?.length && image === undefined)
+    notes.refuse(paths.command, 'Give a command, arguments or an image.')
+  const mounted = mountedOf(program.mounts, image !== undefined, program.secrets, notes)
+  const runs: { env?: object } = image
+    ? containerOf(program, image, mounted, notes)
+    : processOf(program, mounted, notes)
+  return {
+    name,
+    ...runs,
+    env: { ...runs.env, ...envOf(program, notes) },
+    resources: {
+      cpu: Math.round(1000 * resources.cpus),
+      ...{ memory: Math.ceil(resources.mem), disk: Math.ceil(resources.disk) },
+      gpu: resources.gpus ?? 0,
+    },
+    files: unlessEmpty(mounted.files),
+    artifacts: unlessEmpty(artifactsOf(program, around, notes)),
+    stopGrace: graceSeconds === undefined ? undefined : durationOfSeconds(graceSeconds),
+  }
+}
+
+export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
+  return list.length === 0 ? undefined : list
+}
+
+function scriptOf(cmd: string): string {
+  return cmd.includes('MESOS_SANDBOX') ? sandboxLine + cmd : cmd
+}
+
+function processOf(program: Program, { links }: Mounted, notes: Notes) {
+  const { cmd, args = [], user, paths } = program
+  for (const field of ['limits', 'linuxInfo', 'tty'] as const)
+    if (program[field]) {
+      const path =
+        paths.own + { limits: 'resourceLimits', linuxInfo: 'linuxInfo', tty: 'tty' }[field]
+      if (program.linuxInfo?.seccomp?.profileName && field === 'linuxInfo')
+        notes.refuse(path, noProfiles)
+      else notes.warn(path, 'Starling has this only for a container with an image.')
+    }
+  const own = cmd ? [...shell, scriptOf(cmd)] : args
+  const lines = links.map(
+    ({ name }) => `ln -sfn -- "$${variableOf(`volume.${name}`)}" "$1" || exit; shift; `,
+  )
+  const before = [...shell, `${lines.join('')}exec "$@"`, linker, ...links.map(({ at }) => at)]
+  const command = links.length === 0 ? own : [...before, ...own]
+  // Mesos signals all processes of a task, so few commands `exec` their program.
+  return { process: { command, user: user || undefined }, stopSignalTo: 'all' } as object
+}
+
+const noProfiles = 'Starling has no profiles of seccomp, so it cannot enforce this one.'
+
+function containerOf(program: Program, image: Image, mounted: Mounted, notes: Notes) {
+  const { cmd, args, paths, linuxInfo, limits, secrets } = program
+  if (image.privileged)
+    notes.refuse(
+      `${paths.image}.privileged`,
+      'Starling runs no privileged containers. Name what it needs by the parameter cap-add.',
+    )
+  if (image.credential !== undefined)
+    notes.refuse(
+      `${paths.image}.credential`,
+      'Everybody who reads the app would see this password. Use pullConfig with a secret.',
+    )
+  const { profileName, unconfined } = linuxInfo?.seccomp ?? {}
+  if (profileName) notes.refuse(`${paths.own}linuxInfo.seccomp`, noProfiles)
+  else if (unconfined)
+    notes.warn(`${paths.own}linuxInfo.seccomp`, 'The usual profile of the engine stays in force.')
+  const { env, ...options } = dockerOptionsOf(
+    image.parameters ?? [],
+    `${paths.image}.parameters`,
+    notes,
+  )
+  const given = unlessEmpty(args ?? [])
+  const login = image.pullConfig?.secret
+  const amount = (of: number | 'unlimited' | undefined, unit: number) =>
+    of === 'unlimited' ? 0 : of && Math.ceil(of * unit)
+  const docker = {
+    ...{ image: image.image, network: program.network, user: program.user || undefined },
+    shmSize: linuxInfo?.ipcInfo?.shmSize,
+    ...options,
+    ...(program.overridesEntrypoint ? { entrypoint: given } : { args: given }),
+    ...(cmd && { entrypoint: shell, args: [scriptOf(cmd)] }),
+    pull: image.forcePullImage ? 'always' : 'missing',
+    logins: login && [secretNamed(login, secrets, `${paths.image}.pullConfig`, notes)],
+    limits: limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) },
+    ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined },
+  }
+  return { docker, ...(env && { env }) }
+}
+
+function envOf({ env, secrets, paths }: Program, notes: Notes) {
+  const entries = Object.entries(env).map(([name, value]) =>
+    typeof value === 'string'
+      ? [name, value]
+      : [name, { secret: secretNamed(value.secret, secrets, `${paths.env}.${name}`, notes) }],
+  )
+  return Object.fromEntries(entries) as Environment
+}
+
+function artifactsOf({ fetch, paths }: Program, around: Surroundings, notes: Notes) {
+  return fetch.flatMap(({ uri, extract, executable, destPath }, i) => {
+    const [path, sha256] = [`${paths.fetch}[${i}]`, around.digestOf(uri)]
+    if (sha256 === undefined) {
+      const text =
+        'Starling fetches only by http and https here. `starling push` takes other files.'
+      return notes.refuse(path, text) ?? []
+    }
+    const name = destPath ?? uri.replace(/[?#].*/, '')
+    const unpack = extract && !executable && /\.(tar|tar\.gz|tgz|tar\.xz|zip)$/.test(name)
+    if (extract && !executable && !unpack && /\.(gz|bz2|tbz2|txz)$/.test(name))
+      notes.warn(path, 'Starling does not unpack this format, so the task gets the archive.')
+    // Mesos unpacks into the sandbox, whatever the archive is called there.
+    return [{ source: uri, sha256, unpack, destination: unpack ? undefined : destPath }]
+  })
+}

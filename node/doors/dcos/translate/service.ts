@@ -1,0 +1,113 @@
+/** What an app and a pod say about their instances together: networks, roll-outs, restarts, and lost nodes. */
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { App } from '../schema/app.ts'
+import type { Labels } from '../schema/parts.ts'
+import { type Kind, markLabel, type Notes } from './dialect.ts'
+import { durationOfSeconds } from './program.ts'
+
+/** Marathon waits without an end, for a deployment as for a node. This is ten years. */
+export const never = '87600h'
+const allAtOnce = 1000
+
+export type Policies = Pick<
+  App,
+  | 'instances'
+  | 'upgradeStrategy'
+  | 'unreachableStrategy'
+  | 'killSelection'
+  | 'backoffSeconds'
+  | 'backoffFactor'
+  | 'maxLaunchDelaySeconds'
+>
+
+/** `pathOf` says where the definition has a field. */
+export function policiesOf(
+  policies: Policies,
+  hasVolumes: boolean,
+  pathOf: (field: keyof Policies) => string,
+  notes: Notes,
+) {
+  const { unreachableStrategy: lost, killSelection, backoffFactor } = policies
+  if (![1.15, 2].includes(backoffFactor))
+    notes.warn(pathOf('backoffFactor'), 'Starling doubles the delay after each failure.')
+  const isOldestFirst = killSelection === 'OLDEST_FIRST'
+  if (isOldestFirst)
+    notes.warn(
+      pathOf('killSelection'),
+      'This decides between two tasks of one slot. A scale always stops the highest slots.',
+    )
+  if (lost !== 'disabled' && lost.expungeAfterSeconds > lost.inactiveAfterSeconds)
+    notes.warn(
+      `${pathOf('unreachableStrategy')}.expungeAfterSeconds`,
+      'Of a task that comes back and its replacement, one is stopped at once.',
+    )
+  return {
+    count: policies.instances,
+    update: {
+      ...updateOf(policies, hasVolumes),
+      ...{ minHealthyTime: '0s', healthyDeadline: never, progressDeadline: never },
+      autoRevert: false,
+    },
+    restart: {
+      delay: durationOfSeconds(policies.backoffSeconds),
+      delayMax: durationOfSeconds(policies.maxLaunchDelaySeconds),
+    },
+    lostAfter: lost === 'disabled' ? never : durationOfSeconds(lost.inactiveAfterSeconds),
+    onHeal: isOldestFirst ? 'keep-replacement' : 'keep-original',
+  }
+}
+
+function updateOf({ upgradeStrategy, instances }: Policies, hasVolumes: boolean) {
+  const { minimumHealthCapacity: least, maximumOverCapacity: over } = upgradeStrategy
+  const minHealthy = `${Math.ceil(Number((100 * least).toFixed(6)))}%`
+  const spare = instances - Math.ceil(instances * least)
+  // Where the two numbers leave no way, Marathon goes beyond one of them by one task.
+  if (hasVolumes && spare === 0) return { order: 'stop-first', parallel: 1 }
+  if (over === 0 && least === 0) return { order: 'stop-all-first', parallel: allAtOnce, minHealthy }
+  if (hasVolumes || (over === 0 && spare > 0))
+    return { order: 'stop-first', parallel: Math.min(spare, allAtOnce), minHealthy }
+  const surge = over === 1 ? allAtOnce : Math.max(1, Math.floor(instances * over))
+  return { order: 'start-first', parallel: Math.min(surge, allAtOnce), minHealthy }
+}
+
+/** Returns the one mode of the networks. */
+export function modeOf(networks: App['networks'], hasImages: boolean, notes: Notes) {
+  const { mode = 'host' } = networks[0] ?? {}
+  if (networks.some((each) => each.mode !== mode))
+    notes.refuse('networks', 'All networks must have the same mode.')
+  if (mode !== 'host' && !hasImages)
+    notes.refuse('networks', 'A task without an image has the network of its node. Write host.')
+  networks.forEach(({ name, labels = {} }, i) => {
+    if (name === undefined && Object.keys(labels).length === 0) return
+    const text =
+      'Starling has one network for all. Each task gets an address at which all others reach its ports, and these ' +
+      'are also published on its node.'
+    notes.warn(`networks[${i}]`, text)
+  })
+  return mode
+}
+
+/** Other doors and the packages keep their own notes in such labels. */
+const reserved = /^(package($|\.)|kubernetes\.(object|template|job)$|dcos\.kind$)/
+const labelLength = 256
+
+/** A long value is cut and not left out, because the ingress refuses a port whose labels it does not know. */
+export function jobLabelsOf(labels: Labels, kind: Kind, notes: Notes, path = 'labels'): Labels {
+  const kept = Object.entries(labels).flatMap(([name, value]) => {
+    if (!reserved.test(name))
+      return [[name, value.length > labelLength ? `${value.slice(0, labelLength - 1)}…` : value]]
+    return (
+      notes.warn(`${path}.${name}`, 'Starling uses this name, so the job does not get it.') ?? []
+    )
+  })
+  return { ...Object.fromEntries(kept), [markLabel]: kind }
+}
+
+export function pictureOfLabels({ labels }: JobSpec): Labels {
+  return Object.fromEntries(Object.entries(labels).filter(([name]) => !reserved.test(name)))
+}
+
+export function warnOfRole(role: string, id: string, notes: Notes): void {
+  if (!['*', 'slave_public', id.split('/')[0]].includes(role))
+    notes.warn('role', 'Starling has no roles of Mesos, and no quotas.')
+}
