@@ -4,6 +4,7 @@ import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryData } from './trials/data/trial.ts'
+import { tryDcos } from './trials/dcos/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryDoctor } from './trials/doctor/trial.ts'
 import { tryImage } from './trials/image.ts'
@@ -34,6 +35,7 @@ const trials = {
   disasters: tryDisasters,
   doctor: tryDoctor,
   clients: tryClients,
+  dcos: tryDcos,
   compose: tryCompose,
   together: tryTogether,
   pods: tryPods,
@@ -71,6 +73,10 @@ doctor: a cluster of three machines is broken and mended in many ways, and starl
   the cure of each. It needs root and nft. $ONLY selects causes by a pattern.
 clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaScript use three machines over TLS. Then
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
+dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaScript use two agents. One app is changed
+  through Marathon, kubectl and starling run in turn. It needs kubectl, micromamba and pip, and keeps the clients in
+  .starling/clients/. With a checkout of marathon-lb in $MARATHON_LB it also tries that with haproxy. $ONLY selects
+  parts by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.

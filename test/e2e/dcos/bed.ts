@@ -11,7 +11,7 @@ export interface Answer {
   readonly json: Any
 }
 
-export const patienceMs = 120_000
+export const patienceMs = 60_000
 
 export function sleeping(id: string, more: object = {}) {
   return { id, cmd: 'echo "$MARATHON_APP_ID at $PORT0"; sleep 3600', cpus: 0.01, mem: 32, ...more }

@@ -12,6 +12,7 @@ import { idIn } from './ids.ts'
 import { shownPod } from './pods.ts'
 import { serviceOf, servicesIn } from './progress.ts'
 import { shownApp } from './shown-apps.ts'
+import { presentOf } from './shown-tasks.ts'
 
 export const queueRoutes: Routes = [
   [/^\/v2\/queue$/, { GET: listQueue }],
@@ -45,7 +46,12 @@ function listQueue(call: Call) {
 
 function itemOf(site: Site, entry: Entry<object>, withOffers: boolean) {
   const { slots = [], note } = site.view.why(entry.id) ?? {}
-  const waiting = slots.filter(({ state }) => state !== 'placed')
+  const current = presentOf(site, entry).filter(({ isCurrent }) => isCurrent)
+  const done = new Set(current.map(({ body }) => body.slot))
+  // A slot also waits while its old instance runs, if the new one fits nowhere.
+  const isStuck = ({ slot, candidates }: WhySlot) =>
+    !done.has(slot) && candidates.length > 0 && candidates.every(({ refusal }) => refusal)
+  const waiting = slots.filter((each) => each.state !== 'placed' || isStuck(each))
   const [first] = waiting
   if (first === undefined) return []
   const refused = first.candidates.filter(({ refusal }) => refusal !== undefined)

@@ -1,0 +1,103 @@
+/** What the command line of DC/OS is asked, and what it has to say. Each case begins when all deployments have ended. */
+
+/** With `hangs` a deployment is left that cannot end, so the next case does not wait. */
+export type Case = readonly [script: string, said: RegExp, hangs?: 'hangs']
+
+const small = { cpus: 0.05, mem: 32 }
+const sleeper = { cmd: 'echo "I am $MARATHON_APP_ID"; sleep 3600', ...small }
+const container = (name: string) => ({
+  ...{ name, resources: small },
+  exec: { command: { shell: 'sleep 3600' } },
+})
+
+export const files = {
+  'app.json': { id: '/web', ...sleeper, instances: 2, constraints: [['hostname', 'GROUP_BY']] },
+  'big.json': { id: '/big', ...sleeper, cpus: 64 },
+  'bad.json': { id: '/bad', container: { docker: { image: 'busybox', privileged: true } } },
+  'own.json': { id: '/shop/own', instances: 0, networks: [{ mode: 'container/bridge' }], container: { docker: { image: 'busybox' } } },
+  'group.json': { id: '/team', apps: [{ id: 'a', ...sleeper }] },
+  'pod.json': { id: '/pair', containers: [container('one'), container('two')] },
+}
+
+const firstTask = `$(dcos marathon task list -q /web | head -1)`
+const deployment = `$(dcos marathon deployment list -q)`
+const created = /Created deployment [0-9a-f-]{36}/
+const nothing = /^$/
+
+// biome-ignore format: one case a line
+export const clusterCases: Case[] = [
+  ['dcos cluster setup $API', nothing],
+  ['dcos cluster list', /AVAILABLE +1\.11/],
+  ['dcos node', /(?=.*n1 .* agent)(?=.*n2 .* agent)/s],
+]
+
+// biome-ignore format: one case a line
+export const marathonCases: Case[] = [
+  ['dcos marathon about', /"name": "marathon"/],
+  ['dcos marathon app add app.json', created],
+  ['dcos marathon app list', /\/web +32 +0.05 +2\/2/],
+  ['dcos marathon app update /web cpus=0.1', created],
+  ['dcos marathon app show /web', /"cpus": 0.1,/],
+  ['dcos marathon app stop /web', created],
+  ['dcos marathon app start /web 2', created],
+  ['dcos marathon app restart /web', created],
+  ['dcos marathon app version list /web | wc -l', /^7\n/],
+  ['dcos marathon app show /web --app-version=-4', /"cpus": 0.05,/],
+  ['dcos marathon task list', /\/web +True .* web\.1\./],
+  [`dcos marathon task show ${firstTask}`, /TASK_RUNNING/],
+  ['dcos task', /web +n1 +R .*web +n2 +R |web +n2 +R .*web +n1 +R /s],
+  ['dcos task log web', /(I am \/web.*){2}/s],
+  [`dcos task ls ${firstTask}`, /stderr +stdout/],
+  ['dcos service', /marathon .* True +2 /],
+  [`dcos marathon task stop ${firstTask}`, /"appId": "\/web"/],
+  ['dcos marathon app kill /web', /Killed tasks/],
+  ['dcos marathon app remove /web', nothing],
+  ['! dcos marathon app add bad.json', /container\/docker\/privileged/],
+  ['dcos marathon app add big.json', created, 'hangs'],
+  ['dcos marathon deployment list', /\/big +- +scale/, 'hangs'],
+  ['dcos marathon debug list', /\/big .* 1 +True +2 +2 /, 'hangs'],
+  ['dcos marathon debug summary /big', /CPUS +64 +0 \/ 2/, 'hangs'],
+  ['dcos marathon debug details /big', /ok +ok +- +ok/, 'hangs'],
+  ['! dcos marathon app update /big mem=64', /deployment already in progress/, 'hangs'],
+  [`dcos marathon deployment stop ${deployment}`, nothing],
+  ['dcos marathon app update /big cpus=65', created, 'hangs'],
+  [`dcos marathon deployment rollback ${deployment}`, /deploymentId/, 'hangs'],
+  ['dcos marathon app remove --force /big', nothing],
+  ['dcos marathon group add group.json', created],
+  ['dcos marathon group scale /team 2', created],
+  ['dcos marathon group list', /\/team +1/],
+  ['dcos marathon group show /team', /"tasksRunning": 2/],
+  ['dcos marathon group remove /team', nothing],
+  ['dcos marathon pod add pod.json', created],
+  ['dcos marathon pod list', /\/pair +1 .* STABLE/],
+  ['dcos marathon pod show /pair', /"name": "two"/],
+  ['dcos marathon pod remove /pair', nothing],
+]
+
+const guarded = 'export DCOS_DIR=$PWD/guarded;'
+
+// biome-ignore format: one case a line
+export const loginCases: Case[] = [
+  [`${guarded} ! dcos cluster setup $GUARDED --username=a --password=wrong`, /invalid|Authentication failed/],
+  [`${guarded} starling token --role submit --folder shop >token 2>/dev/null; dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
+  [`${guarded} dcos marathon app add own.json`, created],
+  [`${guarded} ! dcos marathon app add app.json`, /not authorized/],
+]
+
+const kubectl = 'KUBECONFIG=kubeconfig kubectl'
+const says = 'echo "$A $B $C $D"; sleep 3600'
+const turns = { id: '/turns', cmd: says, ...small, env: { A: 'marathon' }, labels: { TEAM: 'a b' } }
+
+/** The last instance has what each side has set, and each side still shows its own and that of the others. */
+// biome-ignore format: one case a line
+export const turnCases: Case[] = [
+  [`echo '${JSON.stringify(turns)}' >turns.json; dcos marathon app add turns.json`, created],
+  [`starling kubeconfig >kubeconfig; ${kubectl} set env deploy/turns B=kubectl; ${kubectl} scale deploy/turns --replicas=2`, /scaled/],
+  [`curl -sf $API/v1/jobs/turns/file | sed 's/^\\( *\\)A: marathon/&\\n\\1C: starling/; $a priority: 70' >turns.yaml; starling run turns.yaml`, /turns/],
+  [`dcos marathon app show /turns | python3 -c 'import json,sys; a=json.load(sys.stdin); print(json.dumps({"env": {**a["env"], "D": "again"}}))' | dcos marathon app update /turns`, created],
+  ['dcos marathon app show /turns', /"B": "kubectl",\s+"C": "starling".*"instances": 2.*"TEAM": "a b"/s],
+  [`${kubectl} set env deploy/turns --list`, /(?=.*B=kubectl)(?=.*C=starling)(?=.*D=again)/s],
+  ['curl -sf $API/v1/jobs/turns/file', /priority: 70/],
+  ['starling logs turns', /(marathon kubectl starling again.*){2}/s],
+  ['dcos marathon app remove /turns', nothing],
+]

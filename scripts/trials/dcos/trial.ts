@@ -1,0 +1,59 @@
+/** The real clients of DC/OS, Marathon, Metronome and Chronos against two agents. */
+import assert from 'node:assert/strict'
+import { DcosBed } from './bed.ts'
+import { type Case, clusterCases, files, loginCases, marathonCases, turnCases } from './cases.ts'
+import { tryMarathonLb, tryPrometheus } from './discovery.ts'
+
+/** Goes on after a failure. Resolves with whether all has passed. */
+export async function tryDcos(): Promise<boolean> {
+  const bed = new DcosBed()
+  try {
+    await bed.start()
+    bed.write(files)
+    return await tryAll(bed)
+  } finally {
+    await bed.stop()
+  }
+}
+
+async function tryAll(bed: DcosBed): Promise<boolean> {
+  const counts = { passed: 0, failed: 0 }
+  const attempt = async (name: string, act: () => Promise<unknown>) => {
+    const failure = await act().then(
+      () => undefined,
+      (error: Error) => error,
+    )
+    process.stdout.write(failure ? `FAIL ${name}\n${failure.message}\n` : `ok   ${name}\n`)
+    counts[failure ? 'failed' : 'passed']++
+  }
+  const tryCases = async (cases: readonly Case[]) => {
+    for (const [script, said, hangs] of cases)
+      await attempt(script.slice(0, 110), async () => {
+        assert.match(await bed.shell(script), said)
+        if (!hangs) await bed.settle()
+      })
+  }
+  const tryScript = (line: string) =>
+    attempt(line, async () => process.stdout.write((await bed.shell(line)).replace(/^(?=.)/gm, '     ')))
+  const parts = {
+    marathon: () => tryCases(marathonCases),
+    login: () => tryCases(loginCases),
+    turns: () => tryCases(turnCases),
+    python: () => tryScript('python3 $SCRIPTS/marathon_client.py'),
+    javascript: () => tryScript('node $SCRIPTS/javascript.cjs'),
+    prometheus: () => attempt('Prometheus scrapes the tasks', () => tryPrometheus(bed)),
+    balancer: async () =>
+      process.env.MARATHON_LB
+        ? await attempt('marathon-lb and HAProxy lead to the tasks', () => tryMarathonLb(bed))
+        : process.stdout.write('skipped: marathon-lb is in no registry, and $MARATHON_LB is not set\n'),
+  }
+  await tryCases(clusterCases)
+  for (const [name, part] of Object.entries(parts))
+    if (new RegExp(process.env.ONLY ?? '').test(name)) await part()
+  const logs = bed.cluster.agents.map((agent) => agent.log()).join('\n')
+  await attempt('no agent has logged a failure', async () =>
+    assert.equal(logs.match(/.*a request failed.*/)?.[0], undefined),
+  )
+  process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`)
+  return counts.failed === 0
+}
