@@ -11,7 +11,8 @@ import type { Door } from './server/door.ts'
 
 const paths = [
   ...['/v2/*', '/ping', '/marathon/*', '/service/*'],
-  ...['/metadata', '/dcos-metadata/*', '/pkgpanda/*', '/acs/*'],
+  ...['/v1/scheduler/*', '/scheduler/*', '/capabilities', '/package/*'],
+  ...['/metadata', '/pkgpanda/*', '/acs/*'],
   ...['/mesos/*', '/mesos_dns/*', '/slave/*', '/agent/*'],
 ]
 
@@ -19,6 +20,8 @@ const paths = [
 const reads: Access = { need: { role: 'read', subject: 'own' } }
 const writes: Access = { need: { role: 'submit', subject: 'own' } }
 const login: Access = { open: true, isLogin: true }
+/** Cosmos takes all its calls by POST, also these, which change nothing. */
+const questions = ['search', 'describe', 'list', 'list-versions', 'render', 'repository/list']
 
 export function dcosDoor(agent: Agent) {
   let door: Promise<Door> | undefined
@@ -54,6 +57,10 @@ export function dcosDoor(agent: Agent) {
       config: login,
       bodyLimit: 8192,
     })
+    for (const name of questions)
+      app.post(`/package/${name}`, { config: { ...reads, isAudited: false } }, handler)
+    // The command line asks for this constant without its token.
+    app.get('/dcos-metadata/dcos-version.json', { config: { open: true } }, handler)
     app.addHook('onClose', async () => (await door)?.close())
   }
 }

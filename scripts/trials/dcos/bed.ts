@@ -13,7 +13,15 @@ const old = ['dcoscli==0.6.1', 'dcos==0.6.1', 'marathon==0.13.0', 'dcos-metronom
 const needed = [
   ...['chronos-python==1.2.1', 'jsonschema==3.2.0', 'prettytable==0.7.2', 'protobuf==3.20.3'],
   ...['docopt', 'pager', 'pygments', 'requests', 'requests-toolbelt', 'retrying', 'six', 'toml'],
-  ...['sseclient', 'PyJWT', 'cryptography', 'pkginfo', 'pycurl', 'python-dateutil', 'setuptools<80'],
+  ...[
+    'sseclient',
+    'PyJWT',
+    'cryptography',
+    'pkginfo',
+    'pycurl',
+    'python-dateutil',
+    'setuptools<80',
+  ],
 ]
 const forJavaScript = ['marathon-node@1.1.0', 'marathon-event-bus-client@0.1.7']
 
@@ -52,6 +60,7 @@ export class DcosBed {
     this.#env = {
       PATH: [join(python, 'bin'), dirname(program), process.env.PATH].join(':'),
       ...{ HOME: directory, LANG: 'C.UTF-8', PYTHONPATH: directory, PYTHONWARNINGS: 'ignore' },
+      PYTHONDONTWRITEBYTECODE: '1',
       ...{ API: first.api, STARLING_API: first.api, GUARDED: second.api },
       ...{ NODE_PATH: join(javascript, 'node_modules'), SCRIPTS: import.meta.dirname },
       MARATHON_LB: process.env.MARATHON_LB,

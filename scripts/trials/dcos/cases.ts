@@ -14,12 +14,25 @@ export const files = {
   'app.json': { id: '/web', ...sleeper, instances: 2, constraints: [['hostname', 'GROUP_BY']] },
   'big.json': { id: '/big', ...sleeper, cpus: 64 },
   'bad.json': { id: '/bad', container: { docker: { image: 'busybox', privileged: true } } },
-  'own.json': { id: '/shop/own', instances: 0, networks: [{ mode: 'container/bridge' }], container: { docker: { image: 'busybox' } } },
+  'own.json': {
+    id: '/shop/own',
+    instances: 0,
+    networks: [{ mode: 'container/bridge' }],
+    container: { docker: { image: 'busybox' } },
+  },
   'group.json': { id: '/team', apps: [{ id: 'a', ...sleeper }] },
+  'job.json': {
+    ...{ id: 'team.nightly', run: { cmd: 'sleep $FOR', env: { FOR: '3600' }, ...small } },
+    schedules: [{ id: 'night', cron: '0 0 1 1 *' }],
+  },
+  'short.json': { id: 'team.nightly', run: { cmd: 'true', ...small } },
+  'schedule.json': { id: 'night', cron: '0 3 * * *', enabled: false },
+  'options.json': { service: { name: 'cache' }, redis: { memory: 32 } },
+  'greeting.json': { greeting: { text: 'a "quoted" hello' } },
   'pod.json': { id: '/pair', containers: [container('one'), container('two')] },
 }
 
-const firstTask = `$(dcos marathon task list -q /web | head -1)`
+const firstTask = `$(dcos marathon task list -q /web | sed -n 1p)`
 const deployment = `$(dcos marathon deployment list -q)`
 const created = /Created deployment [0-9a-f-]{36}/
 const nothing = /^$/
@@ -47,7 +60,8 @@ export const marathonCases: Case[] = [
   [`dcos marathon task show ${firstTask}`, /TASK_RUNNING/],
   ['dcos task', /web +n1 +R .*web +n2 +R |web +n2 +R .*web +n1 +R /s],
   ['dcos task log web', /(I am \/web.*){2}/s],
-  [`dcos task ls ${firstTask}`, /stderr +stdout/],
+  [`dcos task ls ${firstTask}`, /stdout +stderr/],
+  ['curl -sf $API/mesos_dns/v1/services/_web._tcp.marathon.mesos', /("ip":"127.0.0.1","port":"\d+".*){2}/],
   ['dcos service', /marathon .* True +2 /],
   [`dcos marathon task stop ${firstTask}`, /"appId": "\/web"/],
   ['dcos marathon app kill /web', /Killed tasks/],
@@ -74,14 +88,64 @@ export const marathonCases: Case[] = [
   ['dcos marathon pod remove /pair', nothing],
 ]
 
+const until = (condition: string) => `until ${condition}; do sleep 1; done`
+
+// biome-ignore format: one case a line
+export const jobCases: Case[] = [
+  ['dcos job add job.json', nothing],
+  ['dcos job list', /team.nightly +Scheduled +N\/A/],
+  ['dcos job show team.nightly', /"FOR": "3600"/],
+  ['dcos job schedule show team.nightly', /night +0 0 1 1 \* +True +ALLOW +20\d\d-01-01T/],
+  ['dcos job schedule update team.nightly schedule.json; starling jobs team/', /team\/nightly .*paused/],
+  ['dcos job run team.nightly', /Run ID: \w+/],
+  ['dcos job show runs team.nightly', /\w+ +team.nightly +20/],
+  ['! dcos job remove team.nightly', /Unable to remove/],
+  ['dcos job kill team.nightly --all', /killed/],
+  ['dcos job update short.json; dcos job run team.nightly', /Run ID/],
+  [`${until('[ -n "$(dcos job history -q team.nightly)" ]')}; dcos job list`, /Scheduled +Success/],
+  ['dcos job schedule remove team.nightly night; dcos job list', /Unscheduled/],
+  ['dcos job remove team.nightly --stop-current-job-runs', nothing],
+]
+
+const template =
+  '{"id":"/greeting","cpus":0.05,"mem":32,"cmd":"echo $TEXT; sleep 3600","env":{"TEXT":"{{greeting.text}}"}}'
+const greeting = { properties: { text: { type: 'string', default: 'hello' } } }
+
+/** It has the form of the Universe. */
+export const repository = {
+  packages: [
+    {
+      ...{ packagingVersion: '3.0', name: 'greeting', version: '1.0', description: 'Says hello' },
+      ...{ config: { properties: { greeting } }, postInstallNotes: 'It greets now.' },
+      marathon: { v2AppMustacheTemplate: btoa(template) },
+    },
+  ],
+}
+
+// biome-ignore format: one case a line
+export const packageCases: Case[] = [
+  ['dcos package search redis', /redis +8\./],
+  ['dcos package describe redis --config', /MiB for the data/],
+  ['dcos package install --yes --options=options.json redis', /Installing Marathon app/],
+  ['starling exec cache -- sh commands/cli config get maxmemory', /33554432/],
+  ['dcos package list', /redis +8\.\S+ +\/cache/],
+  ['dcos package uninstall --yes redis', /Uninstalled package \[redis\]/],
+  ['dcos package repo add mine $(cat repository.url); dcos package repo list', /mine: http/],
+  ['dcos package describe greeting --app --render', /"TEXT": "hello"/],
+  ['dcos package install --yes --options=greeting.json greeting', /It greets now/],
+  ['dcos task log greeting', /a "quoted" hello/],
+  ['dcos package uninstall --yes greeting', /Uninstalled package \[greeting\]/],
+  ['dcos package repo remove mine; ! dcos package describe greeting', /not found/],
+]
+
 const guarded = 'export DCOS_DIR=$PWD/guarded;'
 
 // biome-ignore format: one case a line
 export const loginCases: Case[] = [
   [`${guarded} ! dcos cluster setup $GUARDED --username=a --password=wrong`, /invalid|Authentication failed/],
-  [`${guarded} starling token --role submit --folder shop >token 2>/dev/null; dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
+  [`${guarded} umask 077; starling token --role submit --folder shop >token 2>/dev/null; dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
   [`${guarded} dcos marathon app add own.json`, created],
-  [`${guarded} ! dcos marathon app add app.json`, /not authorized/],
+  [`${guarded} ! dcos marathon app add app.json`, /the token is for shop/],
 ]
 
 const kubectl = 'KUBECONFIG=kubeconfig kubectl'
@@ -93,7 +157,7 @@ const turns = { id: '/turns', cmd: says, ...small, env: { A: 'marathon' }, label
 export const turnCases: Case[] = [
   [`echo '${JSON.stringify(turns)}' >turns.json; dcos marathon app add turns.json`, created],
   [`starling kubeconfig >kubeconfig; ${kubectl} set env deploy/turns B=kubectl; ${kubectl} scale deploy/turns --replicas=2`, /scaled/],
-  [`curl -sf $API/v1/jobs/turns/file | sed 's/^\\( *\\)A: marathon/&\\n\\1C: starling/; $a priority: 70' >turns.yaml; starling run turns.yaml`, /turns/],
+  [`curl -sf $API/v1/jobs/turns/file | sed 's/^\\( *\\)A: marathon/&\\n\\1C: starling/; $a priority: 70' >turns.yaml; starling run --yes turns.yaml`, /turns/],
   [`dcos marathon app show /turns | python3 -c 'import json,sys; a=json.load(sys.stdin); print(json.dumps({"env": {**a["env"], "D": "again"}}))' | dcos marathon app update /turns`, created],
   ['dcos marathon app show /turns', /"B": "kubectl",\s+"C": "starling".*"instances": 2.*"TEAM": "a b"/s],
   [`${kubectl} set env deploy/turns --list`, /(?=.*B=kubectl)(?=.*C=starling)(?=.*D=again)/s],

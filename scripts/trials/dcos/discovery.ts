@@ -12,7 +12,11 @@ async function serve(bed: DcosBed, id: string, instances: number, labels = {}): 
   const [agent] = bed.cluster.agents
   const files = 'echo $MESOS_TASK_ID >index.html; echo "answer 42" >metrics.txt'
   const app = {
-    ...{ cmd: `${files}; exec python3 -m http.server --bind 127.0.0.1 $PORT0`, cpus: 0.05, mem: 64 },
+    ...{
+      cmd: `${files}; exec python3 -m http.server --bind 127.0.0.1 $PORT0`,
+      cpus: 0.05,
+      mem: 64,
+    },
     ...{ instances, labels, healthChecks: [{ protocol: 'MESOS_HTTP', delaySeconds: 0 }] },
     constraints: [['hostname', 'IS', 'n1']],
   }
@@ -29,7 +33,7 @@ const textAt = (url: string) =>
   )
 
 export async function tryPrometheus(bed: DcosBed): Promise<void> {
-  const program = join(fromConda('prometheus', '3'), 'prometheus')
+  const program = join(fromConda('prometheus', '2.34'), 'prometheus')
   const [port] = await freePorts(1)
   const scrape = {
     ...{ job_name: 'marathon', metrics_path: '/metrics.txt', scrape_interval: '1s' },
@@ -49,24 +53,35 @@ export async function tryPrometheus(bed: DcosBed): Promise<void> {
 
 /** Its own head of the configuration needs its image, and its frontend by app would listen on all addresses. */
 const templates = {
-  HAPROXY_HEAD: 'defaults\n  timeout connect 3s\n  timeout client 30s\n  timeout server 30s\n',
+  HAPROXY_HEAD: `global
+  stats socket unix@stats.sock expose-fd listeners
+defaults
+  timeout connect 3s
+  timeout client 30s
+  timeout server 30s
+`,
   HAPROXY_HTTP_FRONTEND_APPID_HEAD: '\nfrontend by_app\n  bind unix@by-app.sock\n  mode http\n',
 }
 
-/** marathon-lb follows the events, so it has to learn of an app that comes after its start. */
+/** marathon-lb follows the events, so it has to learn of a task that comes after its start. */
 export async function tryMarathonLb(bed: DcosBed): Promise<void> {
   await bed.shell('mkdir -p templates; : >haproxy.cfg')
   bed.write(templates)
+  const labels = { HAPROXY_GROUP: 'external', HAPROXY_0_BIND_ADDR: '127.0.0.1' }
+  await serve(bed, 'balanced', 1, labels)
   await bed.shell('mv HAPROXY_* templates')
-  const options = '--sse --health-check --group external --skip-validation --dont-bind-http-https'
+  const options =
+    '--sse --health-check --group external --skip-validation --dont-bind-http-https --syslog-socket /dev/null'
   bed.background(
     `python3 $MARATHON_LB/marathon_lb.py -m $API ${options} --haproxy-config $PWD/haproxy.cfg --command true >lb.log 2>&1`,
   )
   const config = () => readFileSync(join(bed.directory, 'haproxy.cfg'), 'utf8')
-  await until(() => config().includes('by_app'), 'the first configuration', patienceMs)
-  const labels = { HAPROXY_GROUP: 'external', HAPROXY_0_BIND_ADDR: '127.0.0.1' }
+  const hasBackends = (count: number) => () => config().match(/^ +server /gm)?.length === count
+  await until(hasBackends(1), 'the first backend', patienceMs / 4).catch(async (error: Error) => {
+    throw new Error(`${error.message}\n${await bed.shell('tail -n 30 lb.log')}`)
+  })
   const tasks = await serve(bed, 'balanced', 2, labels)
-  await until(() => config().match(/^ +server /gm)?.length === 2, 'both backends', patienceMs)
+  await until(hasBackends(2), 'both backends', patienceMs)
   assert.doesNotMatch(config(), /bind \*/)
   bed.background('haproxy -db -f haproxy.cfg')
   const [, address] = /bind (127\S+)/.exec(config())!

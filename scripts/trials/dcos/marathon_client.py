@@ -1,24 +1,13 @@
 """The library `marathon` from PyPI. Each step checks what it gets."""
-import os, threading, time
+import os, threading
 from marathon import MarathonClient
 from marathon.exceptions import MarathonHttpError, NotFoundError
 from marathon.models import MarathonApp, MarathonGroup, MarathonHealthCheck
 from marathon.models.constraint import MarathonConstraint
+from steps import step, wait
 
 client = MarathonClient(os.environ['API'] + '/service/marathon')
 events = []
-
-
-def wait(condition):
-    end = time.time() + 120
-    while not condition():
-        assert time.time() < end, 'not in time'
-        time.sleep(0.2)
-
-
-def step(name, holds):
-    assert holds, name
-    print('ok', name)
 
 
 def fails(act, kind):
@@ -29,8 +18,7 @@ def fails(act, kind):
 
 
 def deployed(result):
-    wait(lambda: any(e.event_type == 'deployment_success' and e.id == result['deploymentId'] for e in events))
-    return True
+    return wait(lambda: any(e.event_type == 'deployment_success' and e.id == result['deploymentId'] for e in events))
 
 
 threading.Thread(target=lambda: [events.append(e) for e in client.event_stream()], daemon=True).start()

@@ -1,7 +1,18 @@
 /** The real clients of DC/OS, Marathon, Metronome and Chronos against two agents. */
 import assert from 'node:assert/strict'
+import { freePorts } from '../../cluster/ports.ts'
 import { DcosBed } from './bed.ts'
-import { type Case, clusterCases, files, loginCases, marathonCases, turnCases } from './cases.ts'
+import {
+  type Case,
+  clusterCases,
+  files,
+  jobCases,
+  loginCases,
+  marathonCases,
+  packageCases,
+  repository,
+  turnCases,
+} from './cases.ts'
 import { tryMarathonLb, tryPrometheus } from './discovery.ts'
 
 /** Goes on after a failure. Resolves with whether all has passed. */
@@ -9,7 +20,10 @@ export async function tryDcos(): Promise<boolean> {
   const bed = new DcosBed()
   try {
     await bed.start()
-    bed.write(files)
+    const [port] = await freePorts(1)
+    const url = `http://127.0.0.1:${port}/repository.json`
+    bed.write({ ...files, 'repository.json': repository, 'repository.url': url })
+    bed.background(`python3 -m http.server --bind 127.0.0.1 ${port}`)
     return await tryAll(bed)
   } finally {
     await bed.stop()
@@ -34,9 +48,14 @@ async function tryAll(bed: DcosBed): Promise<boolean> {
       })
   }
   const tryScript = (line: string) =>
-    attempt(line, async () => process.stdout.write((await bed.shell(line)).replace(/^(?=.)/gm, '     ')))
+    attempt(line, async () =>
+      process.stdout.write((await bed.shell(line)).replace(/^(?=.)/gm, '     ')),
+    )
   const parts = {
     marathon: () => tryCases(marathonCases),
+    jobs: () => tryCases(jobCases),
+    packages: () => tryCases(packageCases),
+    cron: () => tryScript('python3 $SCRIPTS/cron_clients.py'),
     login: () => tryCases(loginCases),
     turns: () => tryCases(turnCases),
     python: () => tryScript('python3 $SCRIPTS/marathon_client.py'),
@@ -45,7 +64,9 @@ async function tryAll(bed: DcosBed): Promise<boolean> {
     balancer: async () =>
       process.env.MARATHON_LB
         ? await attempt('marathon-lb and HAProxy lead to the tasks', () => tryMarathonLb(bed))
-        : process.stdout.write('skipped: marathon-lb is in no registry, and $MARATHON_LB is not set\n'),
+        : process.stdout.write(
+            'skipped: marathon-lb is in no registry, and $MARATHON_LB is not set\n',
+          ),
   }
   await tryCases(clusterCases)
   for (const [name, part] of Object.entries(parts))

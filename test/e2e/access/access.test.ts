@@ -13,6 +13,7 @@ import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
 import { bindingAttacks } from './bindings.ts'
 import { squat } from './squatter.ts'
+import { dcosAttacks, dcosLists } from './dcos.ts'
 import { container, pod, Teams } from './teams.ts'
 
 const access = suite('e2e/access')
@@ -130,6 +131,7 @@ access('each attack has its outcome', async () => {
   const all = [
     ...attacks(teams, tokens, podOf),
     ...(await bindingAttacks(teams, tokens, podOf.shop)),
+    ...(await dcosAttacks(teams, tokens)),
   ]
   for (const [name, token, line, sent, status, said] of all) {
     const answer = await teams.ask(token, line, sent)
@@ -187,6 +189,15 @@ access('no list, stream or figure tells a team or its tasks of the other', async
   assert.ok(telling.length >= 20, telling.join('\n'))
   for (const line of ['GET /v1/jobs', 'GET /v1/usage', 'GET /v1/artifacts', 'GET /api/v1/secrets'])
     assert.match((await teams.ask(tokens.shop, line)).text, 'shop', line)
+})
+
+access('no list of DC/OS tells a team of the other', async () => {
+  for (const line of dcosLists((await teams.must('GET /v1/cluster')).json.self)) {
+    const body = line.startsWith('POST') ? {} : undefined
+    assert.match((await teams.must(line, body)).text, 'bank', line)
+    const { status, text } = await teams.ask(tokens.reader, line, { body })
+    assert.equal([status, text.includes('bank')], [200, false], line)
+  }
 })
 
 access("a page of the owner's list of Kubernetes is not given to a team", async () => {
@@ -282,6 +293,7 @@ access(
         'n2 mallory 403 GET bank/db',
         'n1 wrong token 401 GET ',
       ],
+      ...['n1 alice 201 POST shop/app', 'n1 mallory 403 POST bank/new'],
       'n1 cluster token 201 PUT bank/key',
       'n1 mallory 403 POST shop/a,bank/key',
       `n1 cluster token 201 POST token ${idOf(tokens.plain)} (operate),shop/`,

@@ -12,7 +12,7 @@ const release = '1.11.0'
 export const adminRoutes: Routes = [
   [
     /^\/metadata$/,
-    { GET: (call) => ({ CLUSTER_ID: uidOf(call.cluster), PUBLIC_IPV4: ownHost(call) }) },
+    { GET: (call) => ({ CLUSTER_ID: clusterIdOf(call), PUBLIC_IPV4: ownHost(call) }) },
   ],
   [
     /^\/dcos-metadata\/dcos-version\.json$/,
@@ -23,6 +23,11 @@ export const adminRoutes: Routes = [
   [/^\/acs\/api\/v1\/auth\/providers$/, { GET: () => ({}) }],
   [/^\/acs\/api\/v1\/auth\/login$/, { POST: logIn }],
 ]
+
+/** The command line lists only clusters whose id looks like a UUID of version 4. */
+function clusterIdOf({ cluster }: Call): string {
+  return uidOf(cluster).replace(/^(.{14})./, (_, before) => `${before}4`)
+}
 
 export function ownHost({ backend }: Call): string {
   return backend.view().node(backend.self)?.body?.host ?? ''

@@ -1,5 +1,6 @@
 /** `/v2/events`: server-sent events. As in Marathon nothing is kept, so a client reads the state anew when it connects. */
 import type { ServerResponse } from 'node:http'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../access/caller.ts'
 import { httpLimits } from '../../../base/limits.ts'
 import { begin } from '../../../http/stream.ts'
@@ -21,6 +22,7 @@ interface Listener {
 export class EventStreams {
   readonly #agent: Agent
   readonly #listeners = new Set<Listener>()
+  #happenings: Happenings | undefined
   #stop: (() => void) | undefined
 
   constructor(agent: Agent) {
@@ -46,34 +48,42 @@ export class EventStreams {
     return reply
   }
 
+  /** A write has to come after this, or a deployment that has just ended would count as cut short by it. */
+  look(): void {
+    this.#find((happenings, view) => happenings.look(view))
+  }
+
   close(): void {
     this.#stop?.()
     this.#stop = undefined
+    this.#happenings = undefined
   }
 
   #start(): () => void {
-    const { backend, onError } = this.#agent
-    const happenings = new Happenings(backend.view())
-    const tell = (find: () => Happening[]) => {
-      try {
-        this.#tell(find(), this.#listeners)
-      } catch (error) {
-        onError(error, 'the events of Marathon')
-      }
-    }
+    const { backend } = this.#agent
+    this.#happenings = new Happenings(backend.view())
     const unsubscribe = backend.subscribe(({ notification }) =>
-      tell(() => happenings.ofNotification(backend.view(), notification)),
+      this.#find((happenings, view) => happenings.ofNotification(view, notification)),
     )
     const keepAlive = () => {
       for (const { response } of this.#listeners) response.write(':\r\n')
     }
     const timers = [
-      setInterval(() => tell(() => happenings.look(backend.view())), lookEveryMs).unref(),
-      setInterval(keepAlive, keepAliveMs).unref(),
+      setInterval(() => this.look(), lookEveryMs),
+      setInterval(keepAlive, keepAliveMs),
     ]
     return () => {
       unsubscribe()
       timers.forEach(clearInterval)
+    }
+  }
+
+  #find(find: (happenings: Happenings, view: ClusterView) => Happening[]): void {
+    const { backend, onError } = this.#agent
+    try {
+      if (this.#happenings) this.#tell(find(this.#happenings, backend.view()), this.#listeners)
+    } catch (error) {
+      onError(error, 'the events of Marathon')
     }
   }
 

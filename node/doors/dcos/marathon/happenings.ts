@@ -31,7 +31,9 @@ function ofPlan(eventType: string, all: readonly Progress[]): Happening {
       const parts = all.filter(({ id, kind }) => sees(kind === 'group' ? `${id}/` : id))
       if (parts.length === 0) return undefined
       const steps = stepsOf(parts.filter(({ kind }) => kind !== 'group'))
-      const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps }
+      // Marathon has all apps of the cluster in these two, unless a client asks for less. One client needs their names.
+      const roots = { original: { id: '/' }, target: { id: '/' } }
+      const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps, ...roots }
       const hasStep = /info|step/.test(eventType)
       return { plan, ...(hasStep ? { currentStep: steps.at(-1) } : { id: plan.id }) }
     },
@@ -43,6 +45,9 @@ const conditions: { readonly [state: string]: string } = {
   ...{ TASK_KILLING: 'Killing', TASK_KILLED: 'Killed', TASK_FAILED: 'Failed' },
   TASK_UNREACHABLE: 'Unreachable',
 }
+
+/** An allocation whose node is lost never ends. When all are forgotten, some events come twice. */
+const toldMax = 200_000
 
 /** It remembers what it has last seen, and that only while somebody listens. */
 export class Happenings {
@@ -64,7 +69,7 @@ export class Happenings {
 
   /** Returns what has happened to definitions and deployments since the last look. */
   look(view: ClusterView): Happening[] {
-    if (view.digest() === this.#digest && this.#open.size === 0) return []
+    if (view.digest() === this.#digest) return this.#ends(siteWith(view))
     this.#digest = view.digest()
     const [site, before] = [siteWith(view), this.#stamps]
     this.#stamps = stampsIn(view)
@@ -102,6 +107,7 @@ export class Happenings {
     const { member, body } = allocation
     const [state, health] = [stateOf(allocation), healthOf(allocation)]
     const told = this.#told.get(body.id)
+    if (this.#told.size >= toldMax) this.#told.clear()
     if (isEnded(body.state)) this.#told.delete(body.id)
     else this.#told.set(body.id, { state, health })
     const entry = site.entry(appDialect, body.job)

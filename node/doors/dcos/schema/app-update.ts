@@ -49,8 +49,10 @@ function modernized(update: AppUpdate): AppUpdate {
   const { network, portMappings, ...docker } = container?.docker ?? {}
   // No newer field can say that a container has no network.
   const kept = network === 'NONE' && { network }
+  if (container) next.container = { type: 'MESOS', ...container }
   if (container?.docker)
     next.container = {
+      type: 'DOCKER',
       ...(portMappings && { portMappings }),
       ...container,
       docker: { ...docker, ...kept } as typeof container.docker,

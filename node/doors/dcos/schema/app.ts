@@ -133,7 +133,7 @@ export const volume = fields({
 })
 
 const container = fields({
-  type: withDefault(literal('DOCKER', 'MESOS'), 'DOCKER'),
+  type: optional(literal('DOCKER', 'MESOS')),
   docker: optional(
     fields({
       image: text({ min: 1, max: 1024 }),

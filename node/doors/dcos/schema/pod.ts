@@ -48,7 +48,7 @@ const endpoint = fields({
   name,
   containerPort: optional(port),
   hostPort: optional(port),
-  protocol: withDefault(list(literal('tcp', 'udp'), 2, 1), ['tcp']),
+  protocol: withDefault(list(word, 8, 1), ['tcp']),
   labels: withDefault(labels, {}),
 })
 

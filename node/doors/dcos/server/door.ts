@@ -1,9 +1,13 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { isRead } from '../../../http/auth.ts'
 import { adminRoutes } from '../cluster/admin-router.ts'
 import { dnsRoutes } from '../cluster/mesos-dns.ts'
 import { mesosRoutes } from '../cluster/mesos-state.ts'
 import { sandboxRoutes } from '../cluster/sandbox.ts'
+import { cosmosRoutes } from '../cosmos/cosmos.ts'
+import { chronosRoutes } from '../cron/chronos.ts'
+import { metronomeRoutes } from '../cron/metronome.ts'
 import type { Agent, Routes } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import { appRoutes } from '../marathon/apps.ts'
@@ -31,8 +35,10 @@ export class Door {
     ]
     this.#services = [
       [/^(\/service)?\/marathon(?=\/)|^(?=\/v2\/|\/ping$)/, marathon],
+      [/^\/service\/metronome/, metronomeRoutes],
+      [/^(\/service\/chronos)?(\/v1)?\/scheduler/, chronosRoutes],
       [/^\/mesos_dns/, dnsRoutes],
-      [/^/, [...adminRoutes, ...mesosRoutes, ...sandboxRoutes]],
+      [/^/, [...adminRoutes, ...mesosRoutes, ...sandboxRoutes, ...cosmosRoutes]],
     ]
   }
 
@@ -45,7 +51,7 @@ export class Door {
     // An agent that has not read its journal would say that everything is gone.
     if (!this.#agent.backend.ready())
       throw new Refusal(503, 'This agent is starting or leaving. Try again, or ask another one.')
-    const [written = '', ...rest] = request.url.split('?')
+    const [written = '', ...rest] = request.url.replace(/#.*/, '').split('?')
     // Clients write `/v2/apps//web` and `/v2/apps/`. The server has refused what cannot be decoded.
     const whole = decodeURIComponent(written).replace(/\/+/g, '/').replace(/\/$/, '')
     const [prefix, routes] = this.#services.find(([each]) => each.test(whole))!
@@ -58,6 +64,7 @@ export class Door {
       throw new Refusal(405, `Only ${Object.keys(handlers).join(', ')} can be used here.`)
     }
     const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
+    if (!isRead(request.method, request.headers)) this.#events.look()
     return handler({ ...this.#agent, request, reply, query, params })
   }
 }

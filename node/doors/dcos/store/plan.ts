@@ -79,11 +79,10 @@ function surroundingsOf<T>(
   { id, needs }: Wish<T>,
   held: JobSpec | undefined,
 ): Surroundings {
-  const named = (host: string) => site.view.nodes().filter(({ body }) => body?.host === host)
   return {
     ...{ id, held, needs: needs ?? held?.needs ?? [] },
     digestOf: (uri) => digestIn(held, uri) ?? digests?.get(uri),
-    nameOfHost: (host) => (named(host).length === 1 ? named(host)[0]!.body!.name : host),
+    nameOfHost: (host) => site.nameOfHost(host),
   }
 }
 

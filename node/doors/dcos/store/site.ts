@@ -39,6 +39,7 @@ export class Site {
   readonly caller: Grant
   readonly now: number
   readonly #nodes = new Map<string, NodeBody | undefined>()
+  #byHost: Map<string, NodeBody[]> | undefined
 
   constructor(view: ClusterView, caller: Grant) {
     this.view = view
@@ -72,6 +73,16 @@ export class Site {
   node(member: string): NodeBody | undefined {
     if (!this.#nodes.has(member)) this.#nodes.set(member, this.view.node(member)?.body)
     return this.#nodes.get(member)
+  }
+
+  /** Returns the text as it is, unless it is the address of exactly one node. */
+  nameOfHost(host: string): string {
+    this.#byHost ??= Map.groupBy(
+      this.view.nodes().flatMap(({ body }) => body ?? []),
+      (body) => body.host,
+    )
+    const [first, second] = this.#byHost.get(host) ?? []
+    return first && !second ? first.name : host
   }
 
   bornAt(id: string): number {

@@ -1,4 +1,5 @@
 /** What a task sees besides its own files: paths of the node, volumes of its job, and secrets. */
+import { idProblem } from '../../../../protocol/records/job/job-id.ts'
 import type { Volume } from '../schema/app.ts'
 import type { Secrets } from '../schema/parts.ts'
 import type { Notes } from './dialect.ts'
@@ -23,7 +24,7 @@ export interface Mounted {
 }
 
 /** Where Mesos has the directory of a task within its container. */
-const sandbox = '/mnt/mesos/sandbox'
+export const sandbox = '/mnt/mesos/sandbox'
 
 export function mountedOf(
   all: readonly Mount[],
@@ -62,9 +63,14 @@ const onlyLinks =
 
 /** `name` is a key of `secrets`. Returns the name that the secret has in the cluster. */
 export function secretNamed(name: string, secrets: Secrets, path: string, notes: Notes): string {
-  if (Object.hasOwn(secrets, name)) return secrets[name]!.source.replace(/^\//, '')
-  notes.refuse(path, `The field secrets has no ${name}. Add it there, with its source.`)
-  return name
+  if (!Object.hasOwn(secrets, name))
+    return (
+      notes.refuse(path, `The field secrets has no ${name}. Add it there, with its source.`) ?? name
+    )
+  const source = secrets[name]!.source.replace(/^\//, '')
+  const problem = idProblem(source, 'secret')
+  if (problem !== undefined) notes.refuse(`secrets.${name}.source`, `In Starling ${problem}.`)
+  return source
 }
 
 /** Returns the volume of a job for a persistent one. */

@@ -11,6 +11,7 @@ import { type App, type AppUpdate, appDefaults, type HealthCheck } from '../sche
 import type { Environment, Secrets } from '../schema/parts.ts'
 import { pictureOfConstraints } from './constraints.ts'
 import { asJson, fromJson, markLabel } from './dialect.ts'
+import { sandbox } from './mounts.ts'
 import { linker, sandboxLine, unlessEmpty } from './program.ts'
 import { never, pictureOfLabels } from './service.ts'
 
@@ -85,7 +86,7 @@ function commandOf({ process: program, docker }: TaskSpec) {
 }
 
 /** The door has added these to the jobs that it has made. */
-const told = /^(MARATHON_|METRONOME_|CHRONOS_|MESOS_TASK_ID$)/
+const told = /^(MARATHON_|METRONOME_|CHRONOS_|MESOS_(TASK_ID|SANDBOX)$)/
 
 function environmentOf({ env }: TaskSpec, { labels }: JobSpec) {
   const shown: { env: Environment; secrets: Secrets } = { env: {}, secrets: {} }
@@ -107,7 +108,7 @@ function volumesOf({ volumes = [] }: JobSpec, { docker }: TaskSpec) {
     return [
       { containerPath: name, mode: 'RW', persistent: { type: 'root', size } },
       ...mounts
-        .filter(({ target }) => target !== `/mnt/mesos/sandbox/${name}`)
+        .filter(({ target }) => target !== `${sandbox}/${name}`)
         .map(({ target }) => ({ containerPath: target, hostPath: name, mode: 'RW' })),
     ]
   })

@@ -99,8 +99,17 @@ function programOf(pod: Pod, i: number, isOnHost: boolean, notes: Notes): Progra
 function portsOf({ endpoints }: PodContainer, i: number, isOnHost: boolean): Port[] {
   return endpoints.map(({ name, hostPort = 0, containerPort = 0, protocol, labels }, k) => ({
     ...{ path: `containers[${i}].endpoints[${k}]`, name: toName(name), labels, service: 0 },
-    ...{ host: hostPort, container: isOnHost ? 0 : containerPort, protocols: protocol },
+    ...{
+      host: hostPort,
+      container: isOnHost ? 0 : containerPort,
+      protocols: transportsOf(protocol),
+    },
   }))
+}
+
+/** An endpoint may name a protocol such as `http`. */
+function transportsOf(protocols: readonly string[]): string[] {
+  return [...new Set(protocols.map((each) => (each.toLowerCase() === 'udp' ? 'udp' : 'tcp')))]
 }
 
 function checksOf({ healthCheck, endpoints }: PodContainer, path: string, notes: Notes): object[] {

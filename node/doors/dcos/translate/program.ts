@@ -5,7 +5,7 @@ import type { App } from '../schema/app.ts'
 import type { Environment, Fetched, Secrets } from '../schema/parts.ts'
 import type { Notes, Surroundings } from './dialect.ts'
 import { dockerOptionsOf } from './docker-parameters.ts'
-import { type Mount, type Mounted, mountedOf, secretNamed } from './mounts.ts'
+import { type Mount, type Mounted, mountedOf, sandbox, secretNamed } from './mounts.ts'
 
 export interface Image {
   readonly image: string
@@ -129,15 +129,32 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
   const docker = {
     ...{ image: image.image, network: program.network, user: program.user || undefined },
     shmSize: linuxInfo?.ipcInfo?.shmSize,
+    directory: directoryOf(program, options.directory, notes),
     ...options,
     ...(program.overridesEntrypoint ? { entrypoint: given } : { args: given }),
-    ...(cmd && { entrypoint: shell, args: [scriptOf(cmd)] }),
+    ...(cmd && { entrypoint: shell, args: [cmd] }),
     pull: image.forcePullImage ? 'always' : 'missing',
     logins: login && [secretNamed(login, secrets, `${paths.image}.pullConfig`, notes)],
     limits: limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) },
     ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined },
   }
-  return { docker, ...(env && { env }) }
+  return { docker, env: { ...(namesSandbox(program) && { MESOS_SANDBOX: sandbox }), ...env } }
+}
+
+function namesSandbox({ cmd, args, env }: Program): boolean {
+  return /MESOS_SANDBOX|\/mnt\/mesos\/sandbox/.test(JSON.stringify([cmd, args, env]))
+}
+
+/** Starling puts fetched files into the working directory of a container, and Mesos into the sandbox. */
+function directoryOf(program: Program, given: string | undefined, notes: Notes) {
+  if (program.fetch.length === 0) return undefined
+  const isMoved = given === undefined && namesSandbox(program)
+  const where = isMoved ? `, which therefore is ${sandbox}` : ` and not in ${sandbox}`
+  notes.warn(
+    program.paths.fetch,
+    `The files are in the working directory of the container${where}.`,
+  )
+  return isMoved ? sandbox : undefined
 }
 
 function envOf({ env, secrets, paths }: Program, notes: Notes) {

@@ -1,0 +1,47 @@
+/** What the jobs of Metronome and Chronos have in common: each is a batch that runs only at its times, or on demand. */
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { toName } from '../../values.ts'
+import type { Volume } from '../schema/app.ts'
+import { markLabel, type Notes, type Surroundings } from './dialect.ts'
+import type { Mount } from './mounts.ts'
+import { mainTaskOf } from './picture.ts'
+import { type Program, taskOf } from './program.ts'
+
+/** The name `shop.nightly` is the job `nightly` in the folder `shop`. */
+export function idOfName(name: string): string {
+  return name.split('.').map(toName).join('/')
+}
+
+export function nameOfId(id: string): string {
+  return id.replaceAll('/', '.')
+}
+
+/** `told` are the variables that the scheduler gives to its tasks. A native job does not expect them. */
+export function runsOf(
+  program: Omit<Program, 'name'>,
+  told: { readonly [name: string]: string },
+  around: Surroundings,
+  notes: Notes,
+) {
+  const { id, held } = around
+  const task = taskOf({ ...program, name: held ? mainTaskOf(held).name : 'main' }, around, notes)
+  const isMarked = held === undefined || held.labels[markLabel] !== undefined
+  const env = { ...(isMarked && { ...told, MESOS_TASK_ID: '{starling.allocation}' }), ...task.env }
+  return { id, type: 'batch', parameters: { payload: 'forbidden' }, tasks: [{ ...task, env }] }
+}
+
+export function mountsOfRun(volumes: readonly Volume[], path: string, notes: Notes): Mount[] {
+  return volumes.flatMap(({ containerPath: target, mode, hostPath, secret, ...rest }, i) => {
+    const at = `${path}[${i}]`
+    if (rest.persistent === undefined && rest.external === undefined)
+      return [{ path: at, target, readOnly: mode === 'RO', hostPath, secret }]
+    return notes.refuse(at, 'A run can have only paths of its node, and secrets.') ?? []
+  })
+}
+
+export function pictureOfMounts(job: JobSpec) {
+  return (mainTaskOf(job).docker?.mounts ?? []).map(({ source, target, readOnly }) => ({
+    ...{ containerPath: target, hostPath: source },
+    mode: readOnly ? 'RO' : 'RW',
+  }))
+}
