@@ -75,8 +75,8 @@ clients: kubectl's streams, helm 3 and 4, and the libraries for Python and JavaS
   their agent is killed. It needs root, docker, micromamba and pip, and keeps the clients in .starling/clients/.
 dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaScript use two agents. One app is changed
   through Marathon, kubectl and starling run in turn. It needs kubectl, micromamba and pip, and keeps the clients in
-  .starling/clients/. With a checkout of marathon-lb in $MARATHON_LB it also tries that with haproxy. $ONLY selects
-  parts by a pattern.
+  .starling/clients/. The part with containers needs root and docker. With a checkout of marathon-lb in $MARATHON_LB it
+  also tries that with haproxy. $ONLY selects parts by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.

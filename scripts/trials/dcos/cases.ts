@@ -1,4 +1,6 @@
-/** What the command line of DC/OS is asked, and what it has to say. Each case begins when all deployments have ended. */
+/**
+ * What the command line of DC/OS is asked, and what it has to say. Each case begins when all deployments have ended.
+ */
 
 /** With `hangs` a deployment is left that cannot end, so the next case does not wait. */
 export type Case = readonly [script: string, said: RegExp, hangs?: 'hangs']
@@ -143,7 +145,8 @@ const guarded = 'export DCOS_DIR=$PWD/guarded;'
 // biome-ignore format: one case a line
 export const loginCases: Case[] = [
   [`${guarded} ! dcos cluster setup $GUARDED --username=a --password=wrong`, /invalid|Authentication failed/],
-  [`${guarded} umask 077; starling token --role submit --folder shop >token 2>/dev/null; dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
+  ['umask 077; starling token --role submit --folder shop >token; cut -c1-4 token', /stl_/],
+  [`${guarded} dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
   [`${guarded} dcos marathon app add own.json`, created],
   [`${guarded} ! dcos marathon app add app.json`, /the token is for shop/],
 ]
@@ -152,13 +155,18 @@ const kubectl = 'KUBECONFIG=kubeconfig kubectl'
 const says = 'echo "$A $B $C $D"; sleep 3600'
 const turns = { id: '/turns', cmd: says, ...small, env: { A: 'marathon' }, labels: { TEAM: 'a b' } }
 
+const edit = String.raw`s/^\( *\)A: marathon/&\n\1C: starling/; $a priority: 70`
+const addOne =
+  'import json, sys; print(json.dumps({"env": {**json.load(sys.stdin)["env"], "D": "again"}}))'
+
 /** The last instance has what each side has set, and each side still shows its own and that of the others. */
 // biome-ignore format: one case a line
 export const turnCases: Case[] = [
   [`echo '${JSON.stringify(turns)}' >turns.json; dcos marathon app add turns.json`, created],
-  [`starling kubeconfig >kubeconfig; ${kubectl} set env deploy/turns B=kubectl; ${kubectl} scale deploy/turns --replicas=2`, /scaled/],
-  [`curl -sf $API/v1/jobs/turns/file | sed 's/^\\( *\\)A: marathon/&\\n\\1C: starling/; $a priority: 70' >turns.yaml; starling run --yes turns.yaml`, /turns/],
-  [`dcos marathon app show /turns | python3 -c 'import json,sys; a=json.load(sys.stdin); print(json.dumps({"env": {**a["env"], "D": "again"}}))' | dcos marathon app update /turns`, created],
+  [`starling kubeconfig >kubeconfig; ${kubectl} set env deploy/turns B=kubectl`, /env updated/],
+  [`${kubectl} scale deploy/turns --replicas=2`, /scaled/],
+  [`curl -sf $API/v1/jobs/turns/file | sed '${edit}' >turns.yaml; starling run --yes turns.yaml`, /turns/],
+  [`dcos marathon app show /turns | python3 -c '${addOne}' | dcos marathon app update /turns`, created],
   ['dcos marathon app show /turns', /"B": "kubectl",\s+"C": "starling".*"instances": 2.*"TEAM": "a b"/s],
   [`${kubectl} set env deploy/turns --list`, /(?=.*B=kubectl)(?=.*C=starling)(?=.*D=again)/s],
   ['curl -sf $API/v1/jobs/turns/file', /priority: 70/],

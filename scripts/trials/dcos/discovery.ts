@@ -72,9 +72,8 @@ export async function tryMarathonLb(bed: DcosBed): Promise<void> {
   await bed.shell('mv HAPROXY_* templates')
   const options =
     '--sse --health-check --group external --skip-validation --dont-bind-http-https --syslog-socket /dev/null'
-  bed.background(
-    `python3 $MARATHON_LB/marathon_lb.py -m $API ${options} --haproxy-config $PWD/haproxy.cfg --command true >lb.log 2>&1`,
-  )
+  const places = '-m $API --haproxy-config $PWD/haproxy.cfg --command true'
+  bed.background(`python3 $MARATHON_LB/marathon_lb.py ${places} ${options} >lb.log 2>&1`)
   const config = () => readFileSync(join(bed.directory, 'haproxy.cfg'), 'utf8')
   const hasBackends = (count: number) => () => config().match(/^ +server /gm)?.length === count
   await until(hasBackends(1), 'the first backend', patienceMs / 4).catch(async (error: Error) => {

@@ -13,7 +13,23 @@ import {
   repository,
   turnCases,
 } from './cases.ts'
+import { tryContainers } from './containers.ts'
 import { tryMarathonLb, tryPrometheus } from './discovery.ts'
+
+const counts = { passed: 0, failed: 0 }
+
+async function attempt(name: string, act: () => Promise<unknown>): Promise<void> {
+  const failure = await act().then(
+    () => undefined,
+    (error: Error) => error,
+  )
+  process.stdout.write(failure ? `FAIL ${name}\n${failure.message}\n` : `ok   ${name}\n`)
+  counts[failure ? 'failed' : 'passed']++
+}
+
+function isWanted(part: string): boolean {
+  return new RegExp(process.env.ONLY ?? '').test(part)
+}
 
 /** Goes on after a failure. Resolves with whether all has passed. */
 export async function tryDcos(): Promise<boolean> {
@@ -24,22 +40,16 @@ export async function tryDcos(): Promise<boolean> {
     const url = `http://127.0.0.1:${port}/repository.json`
     bed.write({ ...files, 'repository.json': repository, 'repository.url': url })
     bed.background(`python3 -m http.server --bind 127.0.0.1 ${port}`)
-    return await tryAll(bed)
+    await tryClients(bed)
   } finally {
     await bed.stop()
   }
+  if (isWanted('containers')) await attempt('apps and a pod in containers', tryContainers)
+  process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`)
+  return counts.failed === 0
 }
 
-async function tryAll(bed: DcosBed): Promise<boolean> {
-  const counts = { passed: 0, failed: 0 }
-  const attempt = async (name: string, act: () => Promise<unknown>) => {
-    const failure = await act().then(
-      () => undefined,
-      (error: Error) => error,
-    )
-    process.stdout.write(failure ? `FAIL ${name}\n${failure.message}\n` : `ok   ${name}\n`)
-    counts[failure ? 'failed' : 'passed']++
-  }
+async function tryClients(bed: DcosBed): Promise<void> {
   const tryCases = async (cases: readonly Case[]) => {
     for (const [script, said, hangs] of cases)
       await attempt(script.slice(0, 110), async () => {
@@ -69,12 +79,9 @@ async function tryAll(bed: DcosBed): Promise<boolean> {
           ),
   }
   await tryCases(clusterCases)
-  for (const [name, part] of Object.entries(parts))
-    if (new RegExp(process.env.ONLY ?? '').test(name)) await part()
+  for (const [name, part] of Object.entries(parts)) if (isWanted(name)) await part()
   const logs = bed.cluster.agents.map((agent) => agent.log()).join('\n')
   await attempt('no agent has logged a failure', async () =>
     assert.equal(logs.match(/.*a request failed.*/)?.[0], undefined),
   )
-  process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`)
-  return counts.failed === 0
 }

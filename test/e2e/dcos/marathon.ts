@@ -48,7 +48,10 @@ export function testApps(test: Test, bedOf: () => Bed): void {
     const { deploymentId: id } = await bed.must('PUT /v2/apps/shop/web', huge)
     const refused = await bed.ask('PUT /v2/apps/shop/web?force=False', { instances: 3 })
     assert.equal([refused.status, refused.json.deployments], [409, [{ id }]])
-    const { queue } = await bed.until('GET /v2/queue?embed=lastUnusedOffers', ({ queue }) => queue[0])
+    const { queue } = await bed.until(
+      'GET /v2/queue?embed=lastUnusedOffers',
+      ({ queue }) => queue[0],
+    )
     assert.equal(queue[0].lastUnusedOffers[0].reason, ['InsufficientCpus'])
     await bed.deploy(`DELETE /v2/deployments/${id}`)
     await gets({ id })
@@ -71,6 +74,19 @@ export function testApps(test: Test, bedOf: () => Bed): void {
     assert.equal((await bed.ask('GET /v2/apps/big')).json, { message: "App '/big' does not exist" })
   })
 
+  test('an app that fails tells how, and a reset of its delay starts it at once', async () => {
+    const bed = bedOf()
+    await bed.must('POST /v2/apps', sleeping('fails', { cmd: 'exit 3', backoffSeconds: 300 }))
+    const { app } = await bed.until('GET /v2/apps/fails', ({ app }) => app.lastTaskFailure)
+    assert.match(app.lastTaskFailure.message, '3')
+    await bed.must('DELETE /v2/queue/fails/delay')
+    await bed.until(
+      'GET /v2/apps/fails/tasks',
+      ({ tasks }) => tasks[0] && tasks[0].id !== app.tasks[0].id,
+    )
+    await bed.deploy('DELETE /v2/apps/fails?force=true')
+  })
+
   test('a refusal names its field, and a warning stays with the app', async () => {
     const bed = bedOf()
     const refused = await bed.ask('POST /v2/apps', sleeping('odd', { constraints: [['a', 'B']] }))
@@ -85,7 +101,9 @@ export function testApps(test: Test, bedOf: () => Bed): void {
     const bed = bedOf()
     const server = createServer((_, response) => response.end('#!/bin/sh\necho x >> data/runs'))
     await new Promise<void>((resolve) => server.unref().listen(0, '127.0.0.1', resolve))
-    const fetch = [{ uri: `http://127.0.0.1:${(server.address() as AddressInfo).port}/note`, executable: true }]
+    const fetch = [
+      { uri: `http://127.0.0.1:${(server.address() as AddressInfo).port}/note`, executable: true },
+    ]
     const volumes = [{ containerPath: 'data', mode: 'RW', persistent: { size: 1 } }]
     const cmd = '$MESOS_SANDBOX/note; wc -l < data/runs; sleep 3600'
     const more = { cmd, fetch, portDefinitions: [], container: { type: 'MESOS', volumes } }
@@ -111,7 +129,13 @@ export function testOthers(test: Test, bedOf: () => Bed): void {
     const portMappings = [{ containerPort: 80, name: 'http', labels: { own: 'label' } }]
     const container = { docker: { image: 'nginx:1' }, portMappings }
     const networks = [{ mode: 'container/bridge' }]
-    await bed.deploy('POST /v2/apps', { id: 'turns', instances: 0, container, networks, env: { A: '1' } })
+    await bed.deploy('POST /v2/apps', {
+      id: 'turns',
+      instances: 0,
+      container,
+      networks,
+      env: { A: '1' },
+    })
     const { spec } = await bed.must('GET /v1/jobs/turns')
     spec.tasks[0].env.B = '2'
     await bed.must('PUT /v1/jobs/turns', { ...spec, priority: 70 })
@@ -131,13 +155,17 @@ export function testOthers(test: Test, bedOf: () => Bed): void {
   test('a group starts in the order of its dependencies, and a new body drops only its own apps', async () => {
     const bed = bedOf()
     const groups = [
-      { id: 'front', dependencies: ['/product/back'], apps: [sleeping('web')] },
+      { id: 'front', dependencies: ['../back'], apps: [sleeping('web')] },
       { id: 'back', apps: [sleeping('db')] },
     ]
     await bed.deploy('POST /v2/groups', { id: '/product', groups })
-    const [web, db] = await Promise.all(['front/web', 'back/db'].map((id) => bed.app(`product/${id}`)))
+    const [web, db] = await Promise.all(
+      ['front/web', 'back/db'].map((id) => bed.app(`product/${id}`)),
+    )
     assert.ok(web.tasks[0].stagedAt >= db.tasks[0].startedAt)
-    assert.equal((await bed.must('GET /v1/jobs/product%2Ffront%2Fweb')).spec.needs, ['product/back/db'])
+    assert.equal((await bed.must('GET /v1/jobs/product%2Ffront%2Fweb')).spec.needs, [
+      'product/back/db',
+    ])
     await bed.deploy('PUT /v2/groups/product', { scaleBy: 0 })
     const tasks = [{ name: 'a', process: { command: ['true'] } }]
     await bed.must('POST /v1/jobs', { id: 'product/back/native', count: 0, tasks })

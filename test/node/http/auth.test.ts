@@ -75,6 +75,12 @@ const cases: Case[] = [
   { host: '0.0.0.0', tokens: ['other'], headers: bearer, expected: 401 },
   {
     host: '0.0.0.0',
+    tokens: ['secret'],
+    headers: { authorization: 'token=secret' },
+    expected: 200,
+  },
+  {
+    host: '0.0.0.0',
     tokens: ['other', 'secret'],
     headers: { ...bearer, host: 'n1.example' },
     expected: 200,

@@ -1,6 +1,6 @@
 /**
- * The state of a master of Mesos, as far as `dcos task`, `node` and `service` read it. The agent that is asked plays the
- * master. Services and system jobs belong to the framework `marathon`, and batches to `metronome`.
+ * The state of a master of Mesos, as far as `dcos task`, `node` and `service` read it. The agent that is asked plays
+ * the master. Services and system jobs belong to the framework `marathon`, and batches to `metronome`.
  */
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'

@@ -127,7 +127,7 @@ async function download(uri: string): Promise<Definition[]> {
   const headers = { accept, 'user-agent': 'cosmos/0.6.0 dcos/1.11' }
   const answer = await fetch(uri, { headers, signal: AbortSignal.timeout(answerMs) })
   if (!answer.ok || answer.body === null) throw new Error(`it answers ${answer.status}`)
-  const bytes = await readBytes(Readable.fromWeb(answer.body), bytesMax)
+  const bytes = await readBytes(Readable.from(answer.body, { objectMode: false }), bytesMax)
   const checked = check(repositorySchema, JSON.parse(bytes.toString()))
   if (!checked.ok) throw new Error('it has no list of packages')
   return checked.value.packages

@@ -28,9 +28,11 @@ export interface Group {
   readonly deployment?: string
 }
 
-/** `id` is that of the path, if the path has one. */
+/** `id` is that of the path, if the path has one. `group` is the one that the body has the app in. */
 export function readApp(body: unknown, { place = '', group = '', id = '' } = {}): Given {
-  const { value: update, notes } = read(appUpdateSchema, body, place)
+  const { value, notes } = read(appUpdateSchema, body, place)
+  const dependencies = value.dependencies?.map((path) => `/${resolved(path, group)}`)
+  const update = { ...value, ...(dependencies && { dependencies }) }
   const field = [place, 'id'].filter(Boolean).join('.')
   if (!id && !update.id) throw invalidField(field, 'This is required.')
   if (id && update.id && ![resolved(update.id), resolved(update.id, folderOf(id))].includes(id))
@@ -54,8 +56,7 @@ export function appWishes(
     // Somebody may have scaled it by hand.
     const counted = { ...(before && { instances: before.instances }), ...update }
     const app = updatedApp(id, counted, isPartial ? before : undefined)
-    const dependencies = app.dependencies.map((path) => `/${resolved(path, folderOf(id))}`)
-    return { ...given, before, definition: ports.assign({ ...app, dependencies }, before) }
+    return { ...given, before, definition: ports.assign(app, before) }
   })
   let known: Map<string, number> | undefined
   const counts = () =>

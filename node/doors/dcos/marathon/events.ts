@@ -1,4 +1,6 @@
-/** `/v2/events`: server-sent events. As in Marathon nothing is kept, so a client reads the state anew when it connects. */
+/**
+ * `/v2/events`: server-sent events. As in Marathon nothing is kept, so a client reads the state anew when it connects.
+ */
 import type { ServerResponse } from 'node:http'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../access/caller.ts'
@@ -6,7 +8,9 @@ import { httpLimits } from '../../../base/limits.ts'
 import { begin } from '../../../http/stream.ts'
 import { type Agent, type Call, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
-import { type Happening, Happenings } from './happenings.ts'
+import { DeploymentEvents } from './deployment-events.ts'
+import type { Happening } from './happening.ts'
+import { TaskEvents } from './task-events.ts'
 
 const lookEveryMs = 250
 /** Proxies keep a connection on which something comes so often. */
@@ -22,7 +26,7 @@ interface Listener {
 export class EventStreams {
   readonly #agent: Agent
   readonly #listeners = new Set<Listener>()
-  #happenings: Happenings | undefined
+  #deployments: DeploymentEvents | undefined
   #stop: (() => void) | undefined
 
   constructor(agent: Agent) {
@@ -50,20 +54,21 @@ export class EventStreams {
 
   /** A write has to come after this, or a deployment that has just ended would count as cut short by it. */
   look(): void {
-    this.#find((happenings, view) => happenings.look(view))
+    this.#find((view) => this.#deployments?.look(view) ?? [])
   }
 
   close(): void {
     this.#stop?.()
     this.#stop = undefined
-    this.#happenings = undefined
+    this.#deployments = undefined
   }
 
   #start(): () => void {
     const { backend } = this.#agent
-    this.#happenings = new Happenings(backend.view())
+    this.#deployments = new DeploymentEvents(backend.view())
+    const tasks = new TaskEvents()
     const unsubscribe = backend.subscribe(({ notification }) =>
-      this.#find((happenings, view) => happenings.ofNotification(view, notification)),
+      this.#find((view) => tasks.of(view, notification)),
     )
     const keepAlive = () => {
       for (const { response } of this.#listeners) response.write(':\r\n')
@@ -78,10 +83,10 @@ export class EventStreams {
     }
   }
 
-  #find(find: (happenings: Happenings, view: ClusterView) => Happening[]): void {
+  #find(find: (view: ClusterView) => Happening[]): void {
     const { backend, onError } = this.#agent
     try {
-      if (this.#happenings) this.#tell(find(this.#happenings, backend.view()), this.#listeners)
+      this.#tell(find(backend.view()), this.#listeners)
     } catch (error) {
       onError(error, 'the events of Marathon')
     }

@@ -47,7 +47,7 @@ export function readGroups(body: unknown, around: string, place = ''): GivenGrou
     throw invalidField(join(given.place, 'id'), `This must name an app within /${id}.`)
   })
   const inner = value.groups?.map((each, i) => readGroups(each, id, join(place, `groups[${i}]`)))
-  const dependencies = value.dependencies?.map((path) => `/${resolved(path, folderOf(id))}`)
+  const dependencies = value.dependencies?.map((path) => `/${resolved(path, id)}`)
   const own = { id, apps, groups: inner?.map(([first]) => first!.id), dependencies }
   const all = [{ ...own, notes: within(place, notes) }, ...(inner?.flat() ?? [])]
   if (all.length + all.flatMap((each) => each.apps ?? []).length <= appsMax) return all

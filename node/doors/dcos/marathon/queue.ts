@@ -3,7 +3,8 @@
  * shown as one, and `message` has the reason in the words of `starling why`.
  */
 import type { WhyCandidate, WhySlot } from '../../../../protocol/contract/view.ts'
-import { type Call, type Routes, timeText } from '../http/call.ts'
+import { isBackingOff } from '../../../../protocol/records/allocation.ts'
+import { type Call, type Routes, timeText, withStatus } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import type { Pod } from '../schema/pod.ts'
@@ -13,6 +14,7 @@ import { shownPod } from './pods.ts'
 import { serviceOf, servicesIn } from './progress.ts'
 import { shownApp } from './shown-apps.ts'
 import { presentOf } from './shown-tasks.ts'
+import { stopAll } from './tasks.ts'
 
 export const queueRoutes: Routes = [
   [/^\/v2\/queue$/, { GET: listQueue }],
@@ -108,10 +110,25 @@ function offerOf(site: Site, candidate: WhyCandidate) {
   return { offer, reason: reasonsOf(candidate), message, timestamp: timeText(site.now) }
 }
 
-/** The delay follows from the records of the failures, which only their nodes write. */
-function resetDelay(call: Call) {
+/**
+ * A task that waits for its next start is replaced. A slot that waits does so by records that only their nodes write.
+ */
+async function resetDelay(call: Call) {
   const id = idIn(call)
-  if (serviceOf(siteOf(call, id), id) === undefined)
-    throw new Refusal(404, `Application /${id} not found in tasks queue.`)
-  throw new Refusal(501, 'Starling cannot reset a delay. Restart the app, with force=true.')
+  const site = siteOf(call, id)
+  const entry = serviceOf(site, id)
+  if (entry === undefined) throw new Refusal(404, `Application /${id} not found in tasks queue.`)
+  const delayed = site.view.why(id)?.slots.find(({ state }) => state === 'backing-off')
+  if (delayed !== undefined) {
+    const when = timeText(delayed.until ?? site.now)
+    throw new Refusal(
+      501,
+      `Starling cannot shorten the delay of slot ${delayed.slot}, which ends at ${when}.`,
+    )
+  }
+  await stopAll(
+    call,
+    presentOf(site, entry).filter(({ body }) => isBackingOff(body)),
+  )
+  return withStatus(call, 204)
 }

@@ -1,4 +1,6 @@
-/** The versions of an app or a pod: each time that somebody has changed its job or its document, from whichever side. */
+/**
+ * The versions of an app or a pod: each time that somebody has changed its job or its document, from whichever side.
+ */
 import { limits } from '../../../../protocol/base/limits.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { definitionOf } from '../translate/change.ts'

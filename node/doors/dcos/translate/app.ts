@@ -144,7 +144,9 @@ function readinessOf(
   }
 }
 
-/** Marathon has a persistent volume in the sandbox, and a second entry whose `hostPath` names it mounts it elsewhere. */
+/**
+ * Marathon has a persistent volume in the sandbox, and a second entry whose `hostPath` names it mounts it elsewhere.
+ */
 function volumesOf({ container }: App, notes: Notes) {
   const all = container?.volumes ?? []
   const isKept = (name: string | undefined) =>

@@ -1,66 +1,39 @@
-/** Finds the events of Marathon in what happens to jobs and allocations, whoever has caused it. */
-import type { Notification } from '../../../../protocol/contract/effect.ts'
+/** Finds the events of Marathon in what happens to jobs, whoever has caused it. */
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
-import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { everything } from '../../../access/caller.ts'
 import { timeText } from '../http/call.ts'
 import type { App } from '../schema/app.ts'
 import { idsOn, nameOf, storedAs } from '../store/documents.ts'
-import { type Entry, Site } from '../store/site.ts'
-import { appDialect } from '../translate/app.ts'
+import type { Entry, Site } from '../store/site.ts'
 import type { Group } from './app-wishes.ts'
+import { about, type Happening, wholeSite } from './happening.ts'
 import { dialects, type Progress, progressOf, serviceOf, stepsOf, stopOf } from './progress.ts'
 import { shownApp } from './shown-apps.ts'
-import { addressesOf, healthOf, shownTask, stateOf, versionOf } from './shown-tasks.ts'
-
-export interface Happening {
-  readonly eventType: string
-  /** Returns the fields for a client with these rights, or undefined if the event is not for it. */
-  fieldsFor(sees: (id: string) => boolean): object | undefined
-}
-
-function about(id: string, eventType: string, fields: object): Happening {
-  return { eventType, fieldsFor: (sees) => (sees(id) ? fields : undefined) }
-}
 
 function ofPlan(eventType: string, all: readonly Progress[]): Happening {
-  return {
-    eventType,
-    fieldsFor(sees) {
-      const parts = all.filter(({ id, kind }) => sees(kind === 'group' ? `${id}/` : id))
-      if (parts.length === 0) return undefined
-      const steps = stepsOf(parts.filter(({ kind }) => kind !== 'group'))
-      // Marathon has all apps of the cluster in these two, unless a client asks for less. One client needs their names.
-      const roots = { original: { id: '/' }, target: { id: '/' } }
-      const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps, ...roots }
-      const hasStep = /info|step/.test(eventType)
-      return { plan, ...(hasStep ? { currentStep: steps.at(-1) } : { id: plan.id }) }
-    },
+  const fieldsFor = (sees: (id: string) => boolean) => {
+    const parts = all.filter(({ id, kind }) => sees(kind === 'group' ? `${id}/` : id))
+    if (parts.length === 0) return undefined
+    const steps = stepsOf(parts.filter(({ kind }) => kind !== 'group'))
+    // Marathon has all apps of the cluster in these two, unless a client asks for less. One client needs their names.
+    const roots = { original: { id: '/' }, target: { id: '/' } }
+    const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps, ...roots }
+    const hasStep = /info|step/.test(eventType)
+    return { plan, ...(hasStep ? { currentStep: steps.at(-1) } : { id: plan.id }) }
   }
+  return { eventType, fieldsFor }
 }
-
-const conditions: { readonly [state: string]: string } = {
-  ...{ TASK_STAGING: 'Staging', TASK_STARTING: 'Starting', TASK_RUNNING: 'Running' },
-  ...{ TASK_KILLING: 'Killing', TASK_KILLED: 'Killed', TASK_FAILED: 'Failed' },
-  TASK_UNREACHABLE: 'Unreachable',
-}
-
-/** An allocation whose node is lost never ends. When all are forgotten, some events come twice. */
-const toldMax = 200_000
 
 /** It remembers what it has last seen, and that only while somebody listens. */
-export class Happenings {
+export class DeploymentEvents {
   #digest = ''
   /** The stamps of the last changes, by job and by `folder/`. */
   #stamps: Map<string, number>
   /** The deployments that have not ended. */
   readonly #open = new Map<string, Progress[]>()
-  /** What was last told of each allocation that has not ended. */
-  readonly #told = new Map<string, { state: string; health: boolean | undefined }>()
 
   constructor(view: ClusterView) {
-    const site = siteWith(view)
+    const site = wholeSite(view)
     this.#stamps = stampsIn(view)
     const all = [...this.#stamps.keys()].flatMap((id) => lastOf(site, id) ?? [])
     for (const [deployment, parts] of Map.groupBy(all, (each) => each.deployment))
@@ -69,9 +42,9 @@ export class Happenings {
 
   /** Returns what has happened to definitions and deployments since the last look. */
   look(view: ClusterView): Happening[] {
-    if (view.digest() === this.#digest) return this.#ends(siteWith(view))
+    if (view.digest() === this.#digest) return this.#ends(wholeSite(view))
     this.#digest = view.digest()
-    const [site, before] = [siteWith(view), this.#stamps]
+    const [site, before] = [wholeSite(view), this.#stamps]
     this.#stamps = stampsIn(view)
     const ids = new Set([...before.keys(), ...this.#stamps.keys()])
     const changed = [...ids].filter((id) => before.get(id) !== this.#stamps.get(id))
@@ -97,52 +70,6 @@ export class Happenings {
       return [ofPlan('deployment_step_success', parts), ofPlan('deployment_success', parts)]
     })
   }
-
-  ofNotification(view: ClusterView, notification: Notification): Happening[] {
-    if (notification.type !== 'allocation-changed') return []
-    const site = siteWith(view)
-    const allocation = view.allocation(notification.allocation)
-    const type = (view.job(notification.job) ?? view.stoppedJob(notification.job))?.spec.type
-    if (allocation === undefined || type !== 'service') return []
-    const { member, body } = allocation
-    const [state, health] = [stateOf(allocation), healthOf(allocation)]
-    const told = this.#told.get(body.id)
-    if (this.#told.size >= toldMax) this.#told.clear()
-    if (isEnded(body.state)) this.#told.delete(body.id)
-    else this.#told.set(body.id, { state, health })
-    const entry = site.entry(appDialect, body.job)
-    const [path, version, host] = [
-      `/${body.job}`,
-      versionOf(site, allocation),
-      site.node(member)?.host,
-    ]
-    const ofInstance = { instanceId: body.id, runSpecId: path, runSpecVersion: version }
-    const ofTask = { taskId: body.id, appId: path, version }
-    const ports = entry ? shownTask(site, entry, allocation).ports : Object.values(body.ports)
-    const status = {
-      ...{ ...ofTask, slaveId: member, taskStatus: state, message: body.reason ?? '' },
-      ...{ host, ports, ipAddresses: addressesOf(site, allocation) },
-    }
-    const instance = { ...ofInstance, condition: conditions[state], agentId: member, host }
-    const hasChecks = view.job(body.job)?.spec.tasks.some(({ checks }) => checks.length > 0)
-    const events = {
-      ...(told?.state !== state && {
-        status_update_event: status,
-        instance_changed_event: instance,
-      }),
-      ...(hasChecks &&
-        health !== undefined &&
-        health !== told?.health && {
-          health_status_changed_event: { ...ofTask, instanceId: body.id, alive: health },
-          instance_health_changed_event: { ...ofInstance, healthy: health },
-        }),
-    }
-    return Object.entries(events).map(([eventType, fields]) => about(body.job, eventType, fields))
-  }
-}
-
-function siteWith(view: ClusterView): Site {
-  return new Site(view, { name: '', ...everything })
 }
 
 /** A change of a document alone is told by no notification, so the records are compared. */
