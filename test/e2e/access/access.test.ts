@@ -12,8 +12,8 @@ import { until } from '../../../scripts/cluster/cluster.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
 import { bindingAttacks } from './bindings.ts'
-import { squat } from './squatter.ts'
 import { dcosAttacks, dcosLists } from './dcos.ts'
+import { squat } from './squatter.ts'
 import { container, pod, Teams } from './teams.ts'
 
 const access = suite('e2e/access')

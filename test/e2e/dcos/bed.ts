@@ -40,7 +40,12 @@ export class Bed {
     const answer = await fetch(this.api + path, { method, headers: all, ...sent })
     const text = await answer.text()
     const isJson = /json/.test(answer.headers.get('content-type') ?? '') && text !== ''
-    return { status: answer.status, headers: answer.headers, text, json: isJson && JSON.parse(text) }
+    return {
+      status: answer.status,
+      headers: answer.headers,
+      text,
+      json: isJson && JSON.parse(text),
+    }
   }
 
   /** Expects success, and resolves with the body. */
@@ -85,7 +90,8 @@ export class Bed {
       for await (const text of answer.body!.pipeThrough(new TextDecoderStream())) {
         const lines = (rest + text).split('\r\n')
         rest = lines.pop()!
-        for (const line of lines) if (line.startsWith('data: ')) events.push(JSON.parse(line.slice(6)))
+        for (const line of lines)
+          if (line.startsWith('data: ')) events.push(JSON.parse(line.slice(6)))
       }
     }
     collect().catch(() => {})
