@@ -178,6 +178,13 @@ export function testOthers(test: Test, bedOf: () => Bed): void {
     assert.is((await bed.ask('GET /v2/groups/product')).status, 404)
   })
 
+  test('the labels of marathon-lb give routes of the ingress', async () => {
+    const bed = bedOf()
+    const labels = { HAPROXY_GROUP: 'external', HAPROXY_0_VHOST: 'shop.example.com' }
+    await bed.deploy('POST /v2/apps', sleeping('routed', { instances: 0, labels }))
+    assert.match(JSON.stringify(await bed.must('GET /v1/routes')), '"host":"shop.example.com"')
+  })
+
   test('the containers of a pod share a volume', async () => {
     const bed = bedOf()
     const containerOf = (name: string, shell: string) => ({

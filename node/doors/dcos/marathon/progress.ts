@@ -2,7 +2,8 @@
  * Deployments. Nothing is recorded while one goes on: the last change of a job is a deployment for as long as the
  * instances have not caught up with it.
  */
-import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { isEnded, isLive } from '../../../../protocol/records/allocation.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { uidOf } from '../../kubernetes/objects/object.ts'
 import { timeText } from '../http/call.ts'
 import { type Content, idsOn, storedAs, timeOf } from '../store/documents.ts'
@@ -47,21 +48,22 @@ export function progressOf<T>(site: Site, entry: Entry<T>): Progress {
   return { ...about, action: site.view.deployments(id).length > 1 ? 'Restart' : 'Start', isActive }
 }
 
+/** A scale goes on until each new slot has been healthy once, and each one too many is stopping. */
 function isScaling<T>(site: Site, { id, job }: Entry<T>): boolean {
-  if (site.now > site.timesOf(id).countAt + scaleMs) return false
-  const all = site.view.allocations({ job: id })
-  const isSurplus = all.some(
-    ({ state, body }) => body.slot >= job.count && state !== 'lost' && !isEnded(state),
-  )
-  const [, before] = site.view.history(id).filter(({ field }) => field === 'count')
-  const firstNew = Number(before?.value ?? 0)
   const { countAt } = site.timesOf(id)
+  if (site.now > countAt + scaleMs) return false
+  const all = site.view.allocations({ job: id })
+  const before = site.view.history(id).find(({ at }) => at < countAt)?.value as
+    | JobSpec
+    | number
+    | null
+  const firstNew = typeof before === 'number' ? before : (before?.count ?? job.count)
   const served = all.filter(
     ({ body }) => body.healthy || (body.wasHealthy && (body.runningSince ?? 0) >= countAt),
   )
   const slots = new Set(served.map(({ body }) => body.slot))
   for (let slot = firstNew; slot < job.count; slot++) if (!slots.has(slot)) return true
-  return isSurplus
+  return all.some(({ state, body }) => body.slot >= job.count && state !== 'lost' && isLive(state))
 }
 
 /** Returns the deployment that has stopped the job, if it was stopped here. */

@@ -41,7 +41,7 @@ function listQueue(call: Call) {
   const site = siteOf(call)
   const withOffers = call.query.getAll('embed').includes('lastUnusedOffers')
   const queue = servicesIn(site)
-    .filter(({ job }) => job.waiting > 0 || job.deployment?.state === 'running')
+    .filter(({ job }) => job.waiting > 0 || job.proven < job.count)
     .flatMap((entry) => itemOf(site, entry, withOffers))
   return { queue }
 }

@@ -1,5 +1,4 @@
 /** Checks what a request has planned against the rights of its caller, and writes it. */
-import { stampAt } from '../../../../protocol/base/id.ts'
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import { cycleOf } from '../../../../protocol/placement/job/dependencies.ts'
 import { callerOf, requireCovered } from '../../../access/caller.ts'
@@ -10,6 +9,7 @@ import { type Call, warn } from '../http/call.ts'
 import { invalid, invalidField } from '../http/refusal.ts'
 import { type Change, noteOfIssue } from './plan.ts'
 import { siteOf } from './site.ts'
+import { sweepOf } from './sweep.ts'
 
 /** One write has at most 256 records, and the deletion of a job takes up to 8. */
 const changesTogether = 24
@@ -34,7 +34,8 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   )
   if (isDryRun) return
   for (const command of commands) await request(call, command)
-  await sweep(call)
+  const sweep = sweepOf(siteOf(call))
+  if (sweep !== undefined) await call.backend.request(sweep)
 }
 
 async function authorize(call: Call, changes: readonly Change[]): Promise<void> {
@@ -60,7 +61,7 @@ function batchesOf(changes: readonly Change[]): Change[][] {
   return batches
 }
 
-function commandOf(changes: readonly Change[]): Command {
+export function commandOf(changes: readonly Change[]): Command {
   const documents = changes.flatMap((each) => each.documents)
   const steps = changes.flatMap((each) => each.steps)
   return { type: 'write-together', documents, steps, copies: null }
@@ -76,26 +77,4 @@ export async function request(call: Call, command: Command): Promise<string> {
 function refusalOf(problem: Problem): Error {
   if (problem.code !== 'invalid') return fromCore(problem)
   return invalid(problem.issues?.map(noteOfIssue) ?? [{ path: '', text: problem.detail }])
-}
-
-/** A stopped job can be started again for an hour, and then it finds its document. */
-const keptMs = 3_600_000
-const sweptTogether = 64
-
-/** Deletes the documents of jobs that are gone. The deletion loses to whatever somebody writes meanwhile. */
-async function sweep(call: Call): Promise<void> {
-  const site = siteOf(call)
-  const { view, now } = site
-  const jobs = new Set(view.jobIds())
-  const litter = view.documents().filter(({ name, stamp }) => {
-    const [, id] = /^dcos:(?:app|pod|metronome|chronos):(.+)$/.exec(name) ?? []
-    if (id === undefined || jobs.has(id) || !site.sees(id)) return false
-    return stamp < stampAt(now - keptMs) && site.timesOf(id).specAt < now - keptMs
-  })
-  if (litter.length === 0) return
-  const documents = litter
-    .slice(0, sweptTogether)
-    .map(({ name, stamp }) => ({ name, body: null, ifStamp: stamp }))
-  const rest = { steps: [], isRewording: true, copies: null }
-  await call.backend.request({ type: 'write-together', documents, ...rest })
 }
