@@ -27,7 +27,7 @@ function translate(job: MetronomeJob, around: Surroundings, notes: Notes): objec
   if (docker && ucr) notes.refuse('run.ucr', 'Give either docker or ucr.')
   const image =
     docker ?? (ucr && { ...ucr, image: ucr.image.id, forcePullImage: ucr.image.forcePull })
-  const mode = modeOf(run.networks ?? [], image !== undefined, notes)
+  const mode = modeOf(run.networks ?? [], image !== undefined, notes, 'run.networks')
   const paths = {
     ...{ command: 'run.cmd', image: docker ? 'run.docker' : 'run.ucr', own: 'run.' },
     ...{ env: 'run.env', fetch: 'run.artifacts' },

@@ -81,14 +81,12 @@ function scriptOf(cmd: string): string {
 
 function processOf(program: Program, { links }: Mounted, notes: Notes) {
   const { cmd, args = [], user, paths } = program
-  for (const field of ['limits', 'linuxInfo', 'tty'] as const)
-    if (program[field]) {
-      const path =
-        paths.own + { limits: 'resourceLimits', linuxInfo: 'linuxInfo', tty: 'tty' }[field]
-      if (program.linuxInfo?.seccomp?.profileName && field === 'linuxInfo')
-        notes.refuse(path, noProfiles)
-      else notes.warn(path, 'Starling has this only for a container with an image.')
-    }
+  const needsImage = 'Starling has this only for a container with an image.'
+  if (program.limits) notes.warn(`${paths.own}resourceLimits`, needsImage)
+  if (program.tty) notes.warn(`${paths.own}tty`, needsImage)
+  if (program.linuxInfo?.seccomp?.profileName)
+    notes.refuse(`${linuxPathOf(program)}.seccomp`, noProfiles)
+  else if (program.linuxInfo) notes.warn(linuxPathOf(program), needsImage)
   const own = cmd ? [...shell, scriptOf(cmd)] : args
   const lines = links.map(
     ({ name }) => `ln -sfn -- "$${variableOf(`volume.${name}`)}" "$1" || exit; shift; `,
@@ -97,6 +95,11 @@ function processOf(program: Program, { links }: Mounted, notes: Notes) {
   const command = links.length === 0 ? own : [...before, ...own]
   // Mesos signals all processes of a task, so few commands `exec` their program.
   return { process: { command, user: user || undefined }, stopSignalTo: 'all' } as object
+}
+
+/** An app has this field within its container. */
+function linuxPathOf({ paths }: Program): string {
+  return `${paths.own || 'container.'}linuxInfo`
 }
 
 const noProfiles = 'Starling has no profiles of seccomp, so it cannot enforce this one.'
@@ -114,9 +117,11 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
       'Everybody who reads the app would see this password. Use pullConfig with a secret.',
     )
   const { profileName, unconfined } = linuxInfo?.seccomp ?? {}
-  if (profileName) notes.refuse(`${paths.own}linuxInfo.seccomp`, noProfiles)
+  if (profileName) notes.refuse(`${linuxPathOf(program)}.seccomp`, noProfiles)
   else if (unconfined)
-    notes.warn(`${paths.own}linuxInfo.seccomp`, 'The usual profile of the engine stays in force.')
+    notes.warn(`${linuxPathOf(program)}.seccomp`, 'The usual profile of the engine stays in force.')
+  if (linuxInfo?.ipcInfo?.mode === 'SHARE_PARENT')
+    notes.warn(`${linuxPathOf(program)}.ipcInfo`, 'Each container has shared memory of its own.')
   const { env, ...options } = dockerOptionsOf(
     image.parameters ?? [],
     `${paths.image}.parameters`,

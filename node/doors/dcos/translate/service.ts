@@ -71,19 +71,21 @@ function updateOf({ upgradeStrategy, instances }: Policies, hasVolumes: boolean)
 }
 
 /** Returns the one mode of the networks. */
-export function modeOf(networks: App['networks'], hasImages: boolean, notes: Notes) {
+export function modeOf(
+  networks: App['networks'],
+  hasImages: boolean,
+  notes: Notes,
+  path = 'networks',
+) {
   const { mode = 'host' } = networks[0] ?? {}
   if (networks.some((each) => each.mode !== mode))
-    notes.refuse('networks', 'All networks must have the same mode.')
+    notes.refuse(path, 'All networks must have the same mode.')
   if (mode !== 'host' && !hasImages)
-    notes.refuse('networks', 'A task without an image has the network of its node. Write host.')
-  networks.forEach(({ name, labels = {} }, i) => {
-    if (name === undefined && Object.keys(labels).length === 0) return
-    const text =
-      'Starling has one network for all. Each task gets an address at which all others reach its ports, and these ' +
-      'are also published on its node.'
-    notes.warn(`networks[${i}]`, text)
-  })
+    notes.refuse(path, 'A task without an image has the network of its node. Write host.')
+  const text = 'Starling has one network for all, and publishes each port of a task on its node.'
+  for (const [i, { name, labels = {} }] of networks.entries())
+    if (mode === 'container' || name !== undefined || Object.keys(labels).length > 0)
+      notes.warn(`${path}[${i}]`, text)
   return mode
 }
 

@@ -115,7 +115,7 @@ const refused: [object, string][] = [
   [docker({ privileged: true }), 'container.docker.privileged'],
   [docker({ credential: { principal: 'a' } }), 'container.docker.credential'],
   [parameter('security-opt', 'apparmor=strict'), 'container.docker.parameters[0]'],
-  [docker({}, { linuxInfo: { seccomp: { profileName: 'strict' } } }), 'linuxInfo.seccomp'],
+  [docker({}, { linuxInfo: { seccomp: { profileName: 'strict' } } }), 'container.linuxInfo.seccomp'],
   [docker({}, { volumes: [{ containerPath: '/a', external: { name: 'a' } }] }), 'container.volumes[0].external'],
 ]
 
@@ -128,8 +128,10 @@ apps('each field becomes one of the job, or is reported', () => {
 })
 
 apps('what would not hold is refused with its path', () => {
-  for (const [body, path] of refused)
-    assert.equal(translated(appDialect, appOf(body)).notes, [`!${path}`], JSON.stringify(body))
+  for (const [body, path] of refused) {
+    const refusals = translated(appDialect, appOf(body)).notes.filter((each) => each[0] === '!')
+    assert.equal(refusals, [`!${path}`], JSON.stringify(body))
+  }
 })
 
 apps('a wrong type names its field, and an unknown field is reported unless it is empty', () => {
