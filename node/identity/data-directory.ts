@@ -70,14 +70,14 @@ export async function openDataDirectory(
   }
 }
 
-/** With a new identity and the old journal the node would be refused by the others, and run all their jobs by itself. */
+/** The others would refuse a node with a new identity and the old journal, and it would run all their jobs. */
 function requireIdentity(directory: string): void {
   const file = join(directory, 'identity.key')
   if (existsSync(file)) return
   throw new AgentError(
     'data-unusable',
     `${file} is missing, though this node has run before: put it back. ` +
-      `To begin as a new node, remove ${join(directory, 'journal')}, too, and use a new line of \`starling join-command\``,
+      `To begin as a new node, remove ${join(directory, 'journal')}, too, and give it a new --join-token`,
   )
 }
 
