@@ -114,7 +114,7 @@ function createPolicy(settings: Settings, logger: Logger): NodePolicy {
   const api = isApiOpen(settings) ? 'open' : 'closed'
   return new NodePolicy({
     ...{ node: name, policy, own: { data, key, socket } },
-    hidden: ['/etc/starling/agent.env', oidc ?? [], outlets ?? [], certificate?.key ?? []].flat(),
+    hidden: ['/etc/starling', oidc ?? [], outlets ?? [], certificate?.key ?? []].flat(),
     api: runtime === 'docker' ? undefined : api,
     log: (level, text) => logger[level](text),
   })

@@ -23,8 +23,9 @@ export function nodePortIssues(
   return spec.services.flatMap(({ nodePort }, i) => {
     if (nodePort === undefined || had.includes(nodePort)) return []
     const isRival = (other: Job) =>
-      folderOf(other.id) !== folderOf(spec.id) && nodePortsOf(other).includes(nodePort)
-    const message = 'is that of a service in another folder: choose another one'
+      folderOf(other.id) !== folderOf(spec.id) &&
+      [...nodePortsOf(other), ...hostPortsOf(other)].includes(nodePort)
+    const message = 'is that of a service or a task in another folder: choose another one'
     return [...jobs()].some(isRival) ? [{ path: `services[${i}].nodePort`, message }] : []
   })
 }
@@ -43,4 +44,9 @@ export function nodePortOwners(jobs: readonly Job[]): ReadonlyMap<number, string
 function nodePortsOf(job: Job): number[] {
   const specs = [job.spec, newestVersionOf(job).spec, job.proven?.spec]
   return specs.flatMap((spec) => spec?.services.flatMap(({ nodePort }) => nodePort ?? []) ?? [])
+}
+
+/** A node would open the `nodePort` in the moment in which such a task is restarted. */
+function hostPortsOf({ spec }: Job): number[] {
+  return spec.tasks.flatMap(({ ports }) => ports.flatMap(({ host }) => host ?? []))
 }

@@ -71,6 +71,9 @@ export class Provider {
       } catch (error) {
         const word = error instanceof oidc.ResponseBodyError ? error.error : undefined
         if (word === 'authorization_pending' || word === 'slow_down') return word
+        // The person may be confirming the code just now, so a provider that is busy is asked again.
+        const { cause } = error as Error
+        if (cause instanceof Response && cause.status === 503) return 'slow_down'
         throw error
       }
     })

@@ -45,7 +45,7 @@ export interface Seen {
   readonly volumes: readonly string[]
   /** The directory in /dev/shm that has the task's files with secrets. */
   readonly secrets: string | undefined
-  /** Files outside of the data directory that are empty for the task. */
+  /** Files and directories outside of the data directory that are empty for the task. */
   readonly hidden: readonly string[]
   readonly resolverFile: string | undefined
 }
@@ -58,7 +58,7 @@ export async function mountsOf(seen: Seen): Promise<string[]> {
   const covers = await Promise.all(places.map(coverOf))
   return [
     dataDir,
-    ...seen.hidden.flatMap((file) => ['file', '/dev/null', file]),
+    ...(await Promise.all(seen.hidden.map(hiding))).flat(),
     ...['file', own(paths.passwd), '/etc/passwd', 'file', own(paths.group), '/etc/group'],
     ...(resolverFile ? ['file', own(resolverFile), '/etc/resolv.conf'] : []),
     ...temporary.flatMap((path) => ['directory', own(paths.tmp), path]),
@@ -67,6 +67,12 @@ export async function mountsOf(seen: Seen): Promise<string[]> {
     ...[paths.work, ...seen.volumes].flatMap((path) => ['directory', own(path), path]),
     ...(secrets ? ['directory', `/proc/self/fd/8/${relative(memory, secrets)}`, secrets] : []),
   ]
+}
+
+/** A directory is covered as a whole, so that files which are put there later are hidden, too. */
+async function hiding(path: string): Promise<string[]> {
+  const isDirectory = (await stat(path).catch(() => undefined))?.isDirectory()
+  return isDirectory ? ['cover', '755', path] : ['file', '/dev/null', path]
 }
 
 /**

@@ -41,6 +41,20 @@ ports('a port of one folder is refused to another, also for an older job', () =>
   assert.equal(answers(agents), ['ok'])
 })
 
+ports('the fixed port of a task is refused to another folder', () => {
+  const agents = cluster()
+  const task = {
+    name: 'main',
+    process: { command: ['true'] },
+    ports: [{ name: 'a', host: 30_500 }],
+  }
+  const spec = { id: 'bank/fixed', count: 0, tasks: [task] }
+  agents.ask('a', { type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: 1 })
+  assert.equal(answers(agents), ['ok'])
+  submit(agents, 'b', 'shop/web', 30_500)
+  assert.equal(answers(agents), ['services[0].nodePort'])
+})
+
 ports('of two that have got it at the same time, one has it everywhere', () => {
   const agents = cluster()
   submit(agents, 'a', 'shop/web', 30_080)
