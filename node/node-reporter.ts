@@ -26,6 +26,7 @@ export interface NodeReporterInit {
   readonly network: Network
   readonly runtimes: Runtimes
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
+  readonly trust: { troubles(): readonly string[] }
   readonly usage: Pick<UsageSampler, 'total'>
   readonly names: Pick<Names, 'troubles'>
   readonly upgrader: Pick<Upgrader, 'installation' | 'unreadableJobs'>
@@ -72,8 +73,8 @@ export class NodeReporter {
   }
 
   #describe(): NodeBody {
-    const { settings, network, runtimes, secrets, names, upgrader } = this.#init
-    const sources = [runtimes, network, secrets, names, upgrader.unreadableJobs]
+    const { settings, network, runtimes, secrets, trust, names, upgrader } = this.#init
+    const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs]
     const troubles = sources.flatMap((each) => each.troubles())
     return describeNode(settings, {
       addresses: network.addresses(),

@@ -4,14 +4,12 @@
  */
 
 import type { Agent, IncomingMessage } from 'node:http'
-import { connect, type NetConnectOpts, type Socket } from 'node:net'
-import { hostname, networkInterfaces } from 'node:os'
+import type { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { localAccessTo } from '../access/local-token.ts'
-import { http, httpFor } from '../base/http.ts'
+import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
-import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
 import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
@@ -54,15 +52,11 @@ export class Client {
   readonly api: URL
   /** The token that the user has given. */
   readonly givenToken: string | undefined
-  readonly #agent: Agent | undefined
+  #agent: Promise<Agent | undefined> | undefined
 
   constructor(api: URL, token: string | undefined) {
     this.api = api
     this.givenToken = token
-    this.#agent =
-      token !== undefined && api.protocol === 'http:' && isOfThisMachine(api)
-        ? waryAgent()
-        : undefined
   }
 
   /** The local token is read for each request, because an agent that is restarted has another one. */
@@ -127,7 +121,7 @@ export class Client {
     const headers = this.#authorization()
     const socket = new WebSocket(url, protocol, {
       headers,
-      agent: this.#agent,
+      agent: await this.#waryAgent(),
       perMessageDeflate: false,
       handshakeTimeout: 2 * connectMs,
     })
@@ -145,12 +139,21 @@ export class Client {
     })
   }
 
+  /** Most commands have no token to lose, and do not load this. */
+  async #waryAgent(): Promise<Agent | undefined> {
+    if (this.givenToken === undefined || this.api.protocol !== 'http:') return undefined
+    this.#agent ??= import('./access/wary-agent.ts').then(({ waryAgentFor }) =>
+      waryAgentFor(this.api),
+    )
+    return await this.#agent
+  }
+
   #authorization(): { authorization?: string } {
     const { token } = this
     return token === undefined ? {} : { authorization: `Bearer ${token}` }
   }
 
-  #send({
+  async #send({
     method = 'GET',
     path,
     query = {},
@@ -163,12 +166,12 @@ export class Client {
     for (const [name, value] of Object.entries(query))
       if (value !== undefined) url.searchParams.set(name, String(value))
     const text = body === undefined ? undefined : JSON.stringify(body)
-    const { request } = httpFor(url.protocol)
-    return new Promise((resolve, reject) => {
+    const [{ request }, agent] = [httpFor(url.protocol), await this.#waryAgent()]
+    return await new Promise((resolve, reject) => {
       const asked = request(url, {
         method,
         signal,
-        agent: this.#agent,
+        agent,
         headers: {
           ...(text !== undefined && {
             'content-type': 'application/json',
@@ -208,28 +211,6 @@ function limitConnecting(socket: Socket): void {
   const timer = setTimeout(giveUp, connectMs).unref()
   for (const event of ['encrypted' in socket ? 'secureConnect' : 'connect', 'close'])
     socket.once(event, () => clearTimeout(timer))
-}
-
-function isOfThisMachine({ hostname: host }: URL): boolean {
-  const own = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
-  return (
-    /^(127\.|localhost$|0\.0\.0\.0$)/.test(host) ||
-    host === hostname() ||
-    own.some(({ address }) => host === address || host === `[${address}]`)
-  )
-}
-
-/** Without TLS nothing else shows who is at the other end, so this keeps a token from the tasks of this machine. */
-function waryAgent(): Agent {
-  const agent = new http.Agent({ keepAlive: true, timeout: 5000 })
-  agent.createConnection = (options) => {
-    const socket = connect(options as NetConnectOpts).once('connect', () => {
-      if (leadsToSquatter(socket))
-        socket.destroy(new Error('a task has taken that port, so the token was not sent'))
-    })
-    return socket
-  }
-  return agent
 }
 
 /** A pipeline that is traced names its span in these variables, as OpenTelemetry specifies for programs. */

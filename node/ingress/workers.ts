@@ -1,22 +1,21 @@
 /** Starts the processes of the ingress, starts them again if they end, and lets them take over from earlier ones. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
-import { integer, list } from '../../protocol/base/schema.ts'
 import { AgentError } from '../base/errors.ts'
 import { LogFile } from '../base/log-file.ts'
 import type { Logger } from '../base/logger.ts'
-import { readNote, writeNote } from '../base/note-file.ts'
 import { within } from '../base/within.ts'
 import type { HostPort } from '../network/wire/address.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../runtime/command.ts'
 import type { IngressSettings } from './settings.ts'
+import { isWorker, workersOf } from './worker/find.ts'
 import {
   beatMs,
   type FromWorker,
@@ -41,12 +40,10 @@ const missedBeatsMax = 5
 const retryMs = 10_000
 /** With the file before it, that is about 700,000 requests. */
 const logFileBytes = 64 * 2 ** 20
-const pidsSchema = list(integer(1, 2 ** 22), 1024)
 
 export class Workers {
   readonly #init: WorkersInit
   readonly #log: LogFile
-  readonly #note: string
   readonly #children = new Set<ChildProcess>()
   /** By the number of the process. It is missing until that listens or fails. */
   readonly #troubles = new Map<number, readonly string[]>()
@@ -56,7 +53,6 @@ export class Workers {
 
   constructor(init: WorkersInit) {
     this.#init = init
-    this.#note = join(init.data, 'ingress.json')
     const onError = (err: unknown) =>
       init.logger.warn({ err }, 'ingress.log cannot be written, so requests are not noted')
     this.#log = new LogFile(join(init.data, 'ingress.log'), logFileBytes, onError)
@@ -71,7 +67,7 @@ export class Workers {
   async open(): Promise<void> {
     const { http, https, proxy } = this.#init.settings
     if (proxy === 'haproxy') await requireHaproxy()
-    this.#predecessors = (readNote(this.#note, pidsSchema) ?? []).filter((pid) => this.#isOurs(pid))
+    this.#predecessors = workersOf(this.#init.data)
     if (this.hasPredecessors) return
     if (http !== undefined) await requireFree(http, '--ingress')
     if (https !== undefined) await requireFree(https, '--ingress-tls')
@@ -154,7 +150,6 @@ export class Workers {
     })
     this.#children.add(child)
     if (child.connected) child.send(this.#told!, () => undefined)
-    this.#notePids()
   }
 
   #setTroubles(index: number, troubles: readonly string[]): void {
@@ -164,31 +159,9 @@ export class Workers {
     this.#troubles.set(index, troubles)
   }
 
-  #notePids(): void {
-    try {
-      writeNote(this.#note, [
-        ...this.#predecessors,
-        ...[...this.#children].flatMap(({ pid }) => pid ?? []),
-      ])
-    } catch {
-      // With a full disk the ingress has to serve all the same. The next agent then waits until these have ended.
-    }
-  }
-
   #signalPredecessors(signal: NodeJS.Signals): void {
-    for (const pid of this.#predecessors) if (this.#isOurs(pid)) send(pid, signal)
+    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) send(pid, signal)
     this.#predecessors = []
-  }
-
-  /** After a reboot the number is that of any process. */
-  #isOurs(pid: number): boolean {
-    try {
-      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(
-        `\0{"data":${JSON.stringify(this.#init.data)},`,
-      )
-    } catch {
-      return false
-    }
   }
 }
 

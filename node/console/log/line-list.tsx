@@ -33,7 +33,9 @@ export function LineList({ lines, sought, isPaused, pause, nameOf }: LineListPro
     else if (gone > 0) element.scrollTop -= gone * rowHeight
   }, [lines, isPaused])
   const look = () => {
-    const { scrollTop, scrollHeight, clientHeight } = box.current!
+    // A browser tells of a scroll in its next frame, when the list may be gone.
+    if (box.current === null) return
+    const { scrollTop, scrollHeight, clientHeight } = box.current
     const isAtEnd = scrollHeight - scrollTop - clientHeight < rowHeight
     // Whoever pauses the log at its end has not scrolled.
     if (isAtEnd !== wasAtEnd.current) pause(!isAtEnd)

@@ -26,9 +26,9 @@ export function TimeChart({ title, times, values, least, write }: TimeChartProps
     let isGone = false
     const draw = async () => {
       const { plot } = await import('./plot.ts')
-      if (isGone) return
+      if (isGone || place.current === null) return
       take()
-      const width = place.current!.clientWidth
+      const width = place.current.clientWidth
       const init = {
         times,
         values,
@@ -39,7 +39,7 @@ export function TimeChart({ title, times, values, least, write }: TimeChartProps
         height,
         onPoint: setPointed,
       }
-      take = plot(place.current!, init)
+      take = plot(place.current, init)
     }
     const observer = new ResizeObserver(() => void draw())
     observer.observe(place.current!)

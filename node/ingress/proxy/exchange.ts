@@ -29,6 +29,7 @@ export interface Exchange {
   onClose(listener: () => void): void
 }
 
+const lingerMs = 2000
 const absoluteUrl = /^https?:\/\/([^/?]*)\/?(.*)$/i
 
 export class Http1Exchange implements Exchange {
@@ -61,9 +62,7 @@ export class Http1Exchange implements Exchange {
 
   respond(status: number, headers: Headers, isEnd: boolean): void {
     const response = this.#response
-    // Nobody would read the rest of a body that is refused.
-    if (status >= 400 && this.body !== undefined && !response.req.complete)
-      response.shouldKeepAlive = false
+    if (status >= 400 && this.body !== undefined && !response.req.complete) closeAfter(response)
     response.writeHead(status, http.STATUS_CODES[status] ?? '', withLengthLast(headers))
     if (isEnd) response.end()
     // Node.js holds the head back until the body begins, which in a stream of events may take long.
@@ -167,6 +166,19 @@ export class Http2Exchange implements Exchange {
     } catch {
       this.abort()
     }
+  }
+}
+
+/**
+ * Nobody wants the rest of a body that is refused. But a connection that is closed while that still comes is reset, and
+ * the client may then miss the answer. So it has a moment to close the connection by itself.
+ */
+function closeAfter(response: ServerResponse): void {
+  const { socket } = response.req
+  response.shouldKeepAlive = false
+  socket.destroySoon = () => {
+    socket.end()
+    setTimeout(() => socket.destroy(), lingerMs).unref()
   }
 }
 

@@ -3,11 +3,12 @@
  * The client, the proxies and the server share the cores of this machine. So the figure is the requests for each second
  * of CPU that a proxy has used, and that of an ingress includes its agent. Each round measures all of them in turn.
  */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { workersOf } from '../../../node/ingress/worker/find.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { freePorts } from '../../cluster/ports.ts'
 import { atLeast, type Figure, median } from '../figure.ts'
@@ -97,7 +98,7 @@ async function measure({ port, pids }: Proxy): Promise<Measurement> {
 
 /** The agent comes first. A process of the ingress may have a HAProxy as its child. */
 function processesOf({ pid, data }: LocalAgent): number[] {
-  const workers: number[] = JSON.parse(readFileSync(join(data, 'ingress.json'), 'utf8'))
+  const workers = workersOf(data)
   const childrenOf = (of: number) =>
     readFileSync(`/proc/${of}/task/${of}/children`, 'utf8').split(' ').filter(Boolean).map(Number)
   return [pid, ...workers, ...workers.flatMap(childrenOf)]

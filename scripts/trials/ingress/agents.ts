@@ -1,4 +1,5 @@
 /** The life of an ingress beside its agent, and certificates from pebble, which is an authority of ACME for tests. */
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -6,6 +7,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import * as assert from 'uvu/assert'
 import type { ShownRoute } from '../../../node/ingress/routes.ts'
+import { workersOf } from '../../../node/ingress/worker/find.ts'
 import { said } from '../../../test/e2e/command-line.ts'
 import { isProcess } from '../../../test/e2e/shapes.ts'
 import { ask } from '../../../test/node/ingress/clients.ts'
@@ -14,12 +16,8 @@ import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { freePorts, isFree } from '../../cluster/ports.ts'
 import { beside, holds, patienceMs, step, web, write } from './bed.ts'
 
-function pidsOf(agent: LocalAgent): number[] {
-  return JSON.parse(readFileSync(join(agent.data, 'ingress.json'), 'utf8'))
-}
-
 function childrenOf(agent: LocalAgent): string[] {
-  const living = pidsOf(agent).filter(isProcess)
+  const living = workersOf(agent.data).filter(isProcess)
   return living.map((pid) => spawnSync('pgrep', ['-P', `${pid}`], { encoding: 'utf8' }).stdout)
 }
 
@@ -73,10 +71,10 @@ export async function tryLife(proxy: string): Promise<void> {
     until(() => hasNoted(agent, 'b.test'), 'it is there', patienceMs),
   )
   await step(`${proxy}: processes that are killed come back`, async () => {
-    const killed = pidsOf(agent)
+    const killed = workersOf(agent.data)
     for (const pid of killed) process.kill(pid, 'SIGKILL')
     await until(
-      () => !pidsOf(agent).some((pid) => killed.includes(pid)),
+      () => !workersOf(agent.data).some((pid) => killed.includes(pid)),
       'others are started',
       patienceMs,
     )
@@ -87,7 +85,7 @@ export async function tryLife(proxy: string): Promise<void> {
     () => outlive(agent, http, routes),
   )
   await step(`${proxy}: an agent that stops leaves nothing`, async () => {
-    const pids = pidsOf(agent)
+    const pids = workersOf(agent.data)
     await agent.terminate()
     assert.equal([pids.filter(isProcess), await isFree(http), await isFree(port)], [[], true, true])
   })
@@ -107,7 +105,7 @@ async function outlive(agent: LocalAgent, http: number, routes: readonly object[
 }
 
 async function takeOver(agent: LocalAgent, http: number, flags: readonly string[]): Promise<void> {
-  const earlier = pidsOf(agent)
+  const earlier = workersOf(agent.data)
   assert.is((await ask(http, 'a.test')).text, 'one')
   agent.start(flags)
   const hasTakenOver = async () => {

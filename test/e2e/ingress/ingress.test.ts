@@ -1,8 +1,10 @@
 /** An agent with an ingress. `scripts/trial.ts ingress` has roll-outs under load, HAProxy and ACME. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { workersOf } from '../../../node/ingress/worker/find.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { freePorts, isFree } from '../../../scripts/cluster/ports.ts'
 import { holds, patienceMs, web, write } from '../../../scripts/trials/ingress/bed.ts'
@@ -61,7 +63,7 @@ ingress('the route of a job is served by a process that is not root', async () =
   await write(agent(), 'POST', '/v1/jobs', web('one', [{ host: 'shop.test' }], { id: 'shop/web' }))
   await serves(http, 'shop.test')
   if (process.platform !== 'linux') return
-  const [pid] = JSON.parse(readFileSync(join(agent().data, 'ingress.json'), 'utf8'))
+  const [pid] = workersOf(agent().data)
   assert.match(readFileSync(`/proc/${pid}/status`, 'utf8'), /^Uid:\s+[1-9]/m)
 })
 
@@ -125,12 +127,12 @@ ingress('the routes are there for another proxy, too', async () => {
 })
 
 ingress('a process that hangs is replaced', async () => {
-  const pids = (): number[] => JSON.parse(readFileSync(join(agent().data, 'ingress.json'), 'utf8'))
-  const [frozen] = pids()
+  if (process.platform !== 'linux') return
+  const [frozen] = workersOf(agent().data)
   process.kill(frozen!, 'SIGSTOP')
-  await until(() => !pids().includes(frozen!), 'another one is started', patienceMs)
+  await until(() => /it hung/.test(agent().log()), 'it is killed', patienceMs)
   await serves(http, 'shop.test')
-  assert.match(agent().log(), 'it hung')
+  assert.not(workersOf(agent().data).includes(frozen!))
 })
 
 ingress('an agent that stops has noted the requests, and frees its ports', async () => {

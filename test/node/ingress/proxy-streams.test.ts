@@ -8,12 +8,16 @@ import * as assert from 'uvu/assert'
 import { Streams } from '../../../node/ingress/proxy/streams.ts'
 import type { RoutingTable } from '../../../node/ingress/table/table.ts'
 import { freePorts } from '../../../scripts/cluster/ports.ts'
-import { tableOfDuties } from './duties.ts'
 import { at, listening, target } from './instances.ts'
 
 const ports = suite('ingress ports')
 const [port] = (await freePorts(1)) as [number]
-const table = await tableOfDuties()
+const table = {
+  nodes: { here: { name: 'here', host: '127.0.0.1' } },
+  rules: [],
+  streams: [],
+  secureHosts: [],
+}
 
 ports('TCP and UDP are passed on at a port while it has a route', async () => {
   const tcp = await listening(
@@ -36,7 +40,6 @@ ports('TCP and UDP are passed on at a port while it has a route', async () => {
   client.send('ping', port, '127.0.0.1')
   assert.is(`${(await once(client, 'message'))[0]}`, 'ping')
   await streams.update(table)
-  streams.close()
   const [error] = await once(connect(port, '127.0.0.1'), 'error')
   assert.is(error.code, 'ECONNREFUSED')
 })
