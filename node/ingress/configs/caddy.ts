@@ -72,6 +72,16 @@ function routesOf(rules: readonly Rule[], place: Place, isSecure: boolean): stri
   ]
 }
 
+/** Caddy blames the instance for a body that it cuts off, so one that tells its length is refused before. */
+function limitOf(bytes: number): string[] {
+  const length = '{header.Content-Length}'
+  return [
+    `@large expression \`${length} != '' && int(${length}) > ${bytes}\``,
+    'respond @large 413',
+    ...block('request_body', [`max_size ${bytes}`]),
+  ]
+}
+
 function handlerOf({
   path,
   stripsPath,
@@ -94,7 +104,7 @@ function handlerOf({
     ...(protocol === 'http2' ? ['versions h2c'] : []),
   ]
   return [
-    ...(maxBodyBytes ? block('request_body', [`max_size ${maxBodyBytes}`]) : []),
+    ...(maxBodyBytes ? limitOf(maxBodyBytes) : []),
     ...(stripsPath ? [`uri strip_prefix ${path}`] : []),
     ...block(`reverse_proxy ${instances.map(addressOf).join(' ')}`, [
       // Without `fail_duration` each try may go to the same instance.

@@ -39,7 +39,7 @@ export async function tryLife(proxy: string): Promise<void> {
   const flags = [
     ...['--ingress', `127.0.0.1:${http}`, '--ingress-tls', `127.0.0.1:${https}`],
     ...['--ingress-ports', `${port}-${port}`, '--ingress-proxy', proxy],
-    ...['--ingress-certificate', 'usual'],
+    ...['--ingress-certificate', 'usual', '--ports', '11000-11999'],
   ]
   const cluster = await LocalCluster.start({ agents: 1, flags })
   const agent = cluster.agents[0]!

@@ -16,5 +16,7 @@ export async function tryIngress(minutes: number): Promise<boolean> {
   }
   for (const [name, part] of Object.entries(parts)) if (new RegExp(only).test(name)) await part()
   say(`${results.filter(Boolean).length} of ${results.length} passed`)
+  // The server of gRPC would keep this process.
+  setTimeout(() => process.exit(), 1000).unref()
   return results.length > 0 && results.every(Boolean)
 }
