@@ -43,6 +43,9 @@ export class Http1Exchange implements Exchange {
   readonly upgraded: Duplex | undefined
   readonly #response: ServerResponse
   #isBegun = false
+  #length = Number.NaN
+  /** It is the body of an answer that has come in one piece. */
+  #whole: Buffer | string | undefined
 
   constructor(request: IncomingMessage, response: ServerResponse, upgraded?: Duplex) {
     const { method = '', url = '', headers, socket } = request
@@ -64,6 +67,7 @@ export class Http1Exchange implements Exchange {
     const response = this.#response
     if (status >= 400 && this.body !== undefined && !response.req.complete) closeAfter(response)
     response.writeHead(status, http.STATUS_CODES[status] ?? '', withLengthLast(headers))
+    this.#length = Number(headers['content-length'])
     if (isEnd) response.end()
     // Node.js holds the head back until the body begins, which in a stream of events may take long.
     else if (headers['content-length'] === undefined)
@@ -71,8 +75,10 @@ export class Http1Exchange implements Exchange {
   }
 
   write(chunk: Buffer | string, resume: () => void): boolean {
+    const isWhole = !this.#isBegun && chunk.length === this.#length
     this.#isBegun = true
-    if (this.#response.write(chunk)) return true
+    if (isWhole) this.#whole = chunk
+    if (isWhole || this.#response.write(chunk)) return true
     this.#response.once('drain', resume)
     return false
   }
@@ -80,7 +86,9 @@ export class Http1Exchange implements Exchange {
   end(trailers?: Headers): void {
     this.#isBegun = true
     if (trailers !== undefined) this.#response.addTrailers(trailers)
-    this.#response.end()
+    // The short answers of one turn of the event loop are written together, which costs less than one after each read.
+    if (this.#whole !== undefined) setImmediate(() => this.#response.end(this.#whole))
+    else this.#response.end()
   }
 
   abort(): void {
