@@ -164,9 +164,13 @@ async function judge(
         lines.map((line) => JSON.parse(line)).map(({ path, instance }) => [path, instance]),
       )
       const unexplained = failed.filter(({ sentAt, ms, path, method, failure }) => {
+        // HAProxy hangs up without a line in its log when a connection that it has used before breaks.
+        const isUnnoted = proxy === 'haproxy' && !instances.has(path) && ms > 1000
         const death = deaths.find(
           ({ at, host, mendedAt }) =>
-            sentAt + ms >= at && sentAt <= mendedAt && instances.get(path)?.startsWith(`${host}:`),
+            sentAt + ms >= at &&
+            sentAt <= mendedAt &&
+            (isUnnoted || instances.get(path)?.startsWith(`${host}:`)),
         )
         if (death)
           say(`     ${method} ${failure}, sent ${sentAt - death.at} ms after the cut began`)
