@@ -165,7 +165,7 @@ parted(
     bed.heal()
     Object.assign(wanted, { early: 1, lonely: 2, 'left-new': 2 })
     delete wanted['right-new']
-    await settles(cluster.agents, wanted, 15_000)
+    await settles(cluster.agents, wanted, 60_000)
   },
 )
 
@@ -195,7 +195,7 @@ parted('one direction of one link lost: nobody is declared dead', async () => {
     30_000,
   )
   bed.unmute(1, 2)
-  await settles(cluster.agents, wanted, 15_000)
+  await settles(cluster.agents, wanted, 60_000)
   // Whoever is declared dead, and is not, comes back with another.
   assert.equal(await incarnations(), before)
 })
