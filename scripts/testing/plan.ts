@@ -26,7 +26,7 @@ export function isReal(file: string): boolean {
 
 /** Whether the file may share a process with others: it leaves nothing behind that they could notice. */
 export function isShared(file: string): boolean {
-  return /^test\/(protocol|sim(?!\/cli))\//.test(file)
+  return /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map))\//.test(file)
 }
 
 export function inOrder(files: readonly string[]): string[] {

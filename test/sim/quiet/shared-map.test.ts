@@ -33,6 +33,25 @@ function contents(map: { keys(): Iterable<string>; get(key: string): Claim | und
   return [...map.keys()].sort().map((each) => [each, map.get(each)])
 }
 
+// This comes first, because which nodes collide in the cache depends on how many the process has made before.
+maps('the same changes in another order meet in the same nodes, nearly always', () => {
+  const random = new Random(3)
+  const shared = new SharedMaps()
+  const settled = shared.create<Claim>('claims')
+  for (let i = 0; i <= 5000; i++) settled.set(`member-${i}`, claims[0]!)
+  let met = 0
+  const rounds = 200
+  for (let round = 0; round < rounds; round++) {
+    const keys = Array.from({ length: 20 }, () => `member-${random.below(5000)}`)
+    const [one, other] = [shared.copy(settled), shared.copy(settled)]
+    for (const each of keys) one.set(each, claims[1]!)
+    for (const each of random.shuffle(keys)) other.set(each, claims[1]!)
+    assert.equal(contents(one), contents(other))
+    if (one.identity === other.identity) met++
+  }
+  assert.ok(met >= 0.9 * rounds, `${met} of ${rounds}`)
+})
+
 maps('do what plain maps do, and copies are independent', () => {
   fc.assert(
     fc.property(fc.boolean(), fc.array(act, { maxLength: 200 }), (isWide, acts) => {
@@ -59,24 +78,6 @@ maps('do what plain maps do, and copies are independent', () => {
       })
     }),
   )
-})
-
-maps('the same changes in another order meet in the same nodes, nearly always', () => {
-  const random = new Random(3)
-  const shared = new SharedMaps()
-  const settled = shared.create<Claim>('claims')
-  for (let i = 0; i <= 5000; i++) settled.set(`member-${i}`, claims[0]!)
-  let met = 0
-  const rounds = 200
-  for (let round = 0; round < rounds; round++) {
-    const keys = Array.from({ length: 20 }, () => `member-${random.below(5000)}`)
-    const [one, other] = [shared.copy(settled), shared.copy(settled)]
-    for (const each of keys) one.set(each, claims[1]!)
-    for (const each of random.shuffle(keys)) other.set(each, claims[1]!)
-    assert.equal(contents(one), contents(other))
-    if (one.identity === other.identity) met++
-  }
-  assert.ok(met >= 0.9 * rounds, `${met} of ${rounds}`)
 })
 
 maps('values that are alike are one, and only those', () => {
