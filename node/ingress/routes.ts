@@ -13,7 +13,7 @@ import { type HostPort, parseHostPort } from '../network/wire/address.ts'
 import type { IngressSettings } from './settings.ts'
 
 const shownSchema = object({
-  /** Who asks for it, and where in its text. */
+  /** These name the job or the Ingress that asks for the route, and the field that has it. */
   kind: literal('job', 'ingress'),
   name: anyText,
   field: anyText,

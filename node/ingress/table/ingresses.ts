@@ -35,7 +35,7 @@ function closedBy(stored: Stored): string[] {
   return (object.spec?.rules ?? [{}]).map(({ host }: Fields) => `${folder} ${host || '*'}`)
 }
 
-/** As with ingress-nginx, the certificate of one object holds for the paths that others add to its host. */
+/** The certificate of one object holds for the paths that others add to its host, as it does in ingress-nginx. */
 function securedBy(stored: Stored): string[] {
   const { object } = stored.content()
   const secure = readIngress(object).routes.filter(

@@ -27,7 +27,7 @@ interface Measurement {
 }
 
 const seconds = 2
-/** By then the built-in proxy has been compiled. */
+/** Node.js has compiled the built-in proxy after so many requests. */
 const warmUpRequests = 100_000
 
 export async function benchIngress(rounds: number): Promise<Figure[]> {

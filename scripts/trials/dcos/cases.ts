@@ -2,7 +2,7 @@
  * What the command line of DC/OS is asked, and what it has to say. Each case begins when all deployments have ended.
  */
 
-/** With `hangs` a deployment is left that cannot end, so the next case does not wait. */
+/** A case that `hangs` leaves a deployment that cannot end, so the next case does not wait for it. */
 export type Case = readonly [script: string, said: RegExp, hangs?: 'hangs']
 
 const small = { cpus: 0.05, mem: 32 }

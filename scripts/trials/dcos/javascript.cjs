@@ -29,9 +29,15 @@ async function main() {
   step('info.get', (await client.info.get()).name === 'marathon')
   const app = await client.apps.create({ id: '/js', cmd: 'sleep 3600', cpus: 0.05, mem: 32 })
   step('apps.create, and its event', await deployed(app.deployments[0].id))
-  step('apps.getList', (await client.apps.getList()).apps.some(({ id }) => id === '/js'))
+  step(
+    'apps.getList',
+    (await client.apps.getList()).apps.some(({ id }) => id === '/js'),
+  )
   step('app.getOne', (await client.app.getOne('/js')).app.tasksRunning === 1)
-  step('tasks.getList', (await client.tasks.getList()).tasks.some(({ appId }) => appId === '/js'))
+  step(
+    'tasks.getList',
+    (await client.tasks.getList()).tasks.some(({ appId }) => appId === '/js'),
+  )
   step('deployments.getList', (await client.deployments.getList()).length === 0)
   step('app.destroy, and its event', await deployed((await client.app.destroy('/js')).deploymentId))
   process.exit()

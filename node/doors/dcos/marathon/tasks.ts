@@ -130,7 +130,7 @@ async function kill(call: Call, tasks: readonly Task[]) {
   return result
 }
 
-/** With `wipe` the next instance of each slot begins with empty volumes. */
+/** The next instance of each slot begins with empty volumes if the request says `wipe`. */
 export async function stopAll(call: Call, allocations: readonly AllocationView[]): Promise<void> {
   const isWiping = flag(call, 'wipe')
   if (isDryRun(call)) return
