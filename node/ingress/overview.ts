@@ -29,9 +29,7 @@ export class Overview {
 
   /** They are in the order of their keys. */
   routes(): { key: SortKey; shown: ShownRoute }[] {
-    const view = this.#backend.view()
-    const offers = readOffers(view, this.#documents.read(view))
-    const built = buildTable(offers.filter(isOffer), view.reservations())
+    const { offers, built } = this.#read()
     const secure = this.#certifiedHosts(built)
     return offers
       .map((offer, i) => ({
@@ -43,10 +41,14 @@ export class Overview {
 
   /** Returns a sentence for each fault of a host's certificate. */
   certificateProblems(): string[] {
-    const view = this.#backend.view()
-    const offers = readOffers(view, this.#documents.read(view)).filter(isOffer)
-    const hosts = this.#certifiedHosts(buildTable(offers, view.reservations()))
+    const hosts = this.#certifiedHosts(this.#read().built)
     return [...hosts].flatMap(([host, { problems }]) => problems.map((each) => `${host}: ${each}`))
+  }
+
+  #read(): { offers: (Offer | Refused)[]; built: Built } {
+    const view = this.#backend.view()
+    const offers = readOffers(view, this.#documents.read(view))
+    return { offers, built: buildTable(offers.filter(isOffer), view.reservations()) }
   }
 
   #certifiedHosts({ secureHosts }: Built): Map<string, Certified> {
