@@ -124,6 +124,8 @@ export class Workers {
       detached: true,
       env: { PATH: searchPath() },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      // The access log is full of quotes, which JSON would have to escape.
+      serialization: 'advanced',
     })
     let said = ''
     let hasListened = false

@@ -1,7 +1,7 @@
 /** The connections to an instance that speaks HTTP/1.1. */
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { type Dispatcher, Pool } from 'undici'
+import { Client, type Dispatcher } from 'undici'
 import { dial } from '../../names/dial.ts'
 import type { Instance } from '../../names/table.ts'
 import { ingressLimits } from '../table/limits.ts'
@@ -17,10 +17,13 @@ const unreachable = new Error('the instance takes no connection')
 const cancelled = new Error('the request is cancelled')
 
 export class Http1Upstream implements Upstream {
-  readonly #pool: Pool
+  readonly #options: Client.Options
+  /** Each has one connection at most. The pool of undici would look through all of them twice for each request. */
+  readonly #idle: Client[] = []
+  #isClosed = false
 
   constructor(instance: Instance) {
-    this.#pool = new Pool('http://instance', {
+    this.#options = {
       connect: (_, done) =>
         void dial(instance).then((socket) =>
           socket ? done(null, readingOn(socket)) : done(unreachable, null),
@@ -29,7 +32,7 @@ export class Http1Upstream implements Upstream {
       maxHeaderSize: ingressLimits.headerBytes,
       // The proxy has its own clock for these.
       ...{ headersTimeout: 0, bodyTimeout: 0 },
-    })
+    }
   }
 
   send(
@@ -37,17 +40,34 @@ export class Http1Upstream implements Upstream {
     listener: AnswerListener,
   ): () => void {
     const handler = new Handler(listener)
+    const client = this.#idle.pop() ?? this.#newClient()
     headers.host = authority
     const upgrade = isWebSocket ? 'websocket' : null
-    this.#pool.dispatch(
-      { method, path: url, headers, body: body?.open() ?? null, upgrade },
-      handler,
-    )
+    const request = {
+      method,
+      path: url,
+      headers,
+      body: body?.open() ?? null,
+      upgrade,
+      blocking: false,
+    }
+    client.dispatch(request, handler)
     return () => handler.cancel()
   }
 
   close(): void {
-    this.#pool.close().catch(() => undefined)
+    this.#isClosed = true
+    for (const client of this.#idle.splice(0)) this.#takeBack(client)
+  }
+
+  #newClient(): Client {
+    const client: Client = new Client('http://instance', this.#options)
+    return client.on('drain', () => this.#takeBack(client))
+  }
+
+  #takeBack(client: Client): void {
+    if (this.#isClosed) client.close().catch(() => undefined)
+    else this.#idle.push(client)
   }
 }
 
@@ -64,12 +84,12 @@ function readingOn(socket: Socket): Socket {
 
 /** undici reads a file at its first connection, which a process that has given up root may not be able to do. */
 export async function loadParser(): Promise<void> {
-  const pool = new Pool('http://nobody', {
+  const client = new Client('http://nobody', {
     connect: (_, done) => setImmediate(done, null, new Socket()),
   })
-  pool.request({ method: 'GET', path: '/' }).catch(() => undefined)
-  await new Promise((resolve) => pool.once('connect', resolve))
-  await pool.destroy()
+  client.request({ method: 'GET', path: '/' }).catch(() => undefined)
+  await new Promise((resolve) => client.once('connect', resolve))
+  await client.destroy()
 }
 
 type Controller = Dispatcher.DispatchController

@@ -39,6 +39,8 @@ export class Passage implements AnswerListener {
   bytes = 0
   attempts = 0
   problem: Refusal | undefined
+  /** The router notes here where it is in the list of those that are open. */
+  index = 0
   readonly #around: Surroundings
   readonly #body: RequestBody | undefined
   #tried: string[] = []

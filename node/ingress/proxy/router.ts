@@ -30,7 +30,11 @@ const placeOfRule = remembered(({ host, path }: Rule) => host + path)
 export class Router implements Surroundings {
   readonly instances = new Instances()
   readonly #init: RouterInit
-  readonly #open = new Set<Passage>()
+  /**
+   * It is no set, because a set replaces its table often, and the old tables keep requests that have ended from being
+   * collected young. A sixth of all that was allocated then went to the old generation.
+   */
+  readonly #open: Passage[] = []
   /** How many requests are under way, by host and path. */
   readonly #loads = new Map<string, number>()
   #table: RoutingTable | undefined
@@ -77,7 +81,9 @@ export class Router implements Surroundings {
   }
 
   onOver(passage: Passage): void {
-    this.#open.delete(passage)
+    const last = this.#open.pop()!
+    last.index = passage.index
+    if (last !== passage) this.#open[last.index] = last
     const key = placeOfRule(passage.rule)
     const left = this.#loads.get(key)! - 1
     if (left === 0) this.#loads.delete(key)
@@ -89,7 +95,7 @@ export class Router implements Surroundings {
     const key = placeOfRule(rule)
     const load = this.#loads.get(key) ?? 0
     const isBusy =
-      this.#open.size >= ingressLimits.requests || load >= ingressLimits.requestsPerRule
+      this.#open.length >= ingressLimits.requests || load >= ingressLimits.requestsPerRule
     const isTooLarge =
       Number(exchange.headers['content-length']) > (rule.maxBodyBytes ?? Number.POSITIVE_INFINITY)
     const refusal = isTooLarge
@@ -100,7 +106,7 @@ export class Router implements Surroundings {
     if (refusal) return void this.#refuse(exchange, refusal)
     const passage = new Passage(exchange, rule, this)
     this.#loads.set(key, load + 1)
-    this.#open.add(passage)
+    passage.index = this.#open.push(passage) - 1
     passage.begin()
   }
 
@@ -152,13 +158,13 @@ export class Router implements Surroundings {
   }
 
   #checkTimes(now: number): void {
-    for (const passage of this.#open) passage.checkTime(now)
+    for (const passage of [...this.#open]) passage.checkTime(now)
   }
 
   #silentNodes(): Set<string> {
     const since = performance.now() - suspiciousMs
     return new Set(
-      [...this.#open].flatMap(({ activeAt, instance }) =>
+      this.#open.flatMap(({ activeAt, instance }) =>
         instance && activeAt < since ? instance.node : [],
       ),
     )

@@ -84,6 +84,11 @@ function figuresOf([builtIn, installed, plain]: Measurement[][], kind: string): 
       unit: 'processes',
     }),
     atLeast(1, beside('installed HAProxy', installed!)),
+    {
+      name: `installed HAProxy, ${kind}: beside what the same HAProxy uses, without the agent`,
+      value: median(installed!.map(({ used }) => used.at(-1)! / used.reduce((a, b) => a + b))),
+      unit: '×',
+    },
   ]
 }
 
