@@ -216,6 +216,9 @@ function monitoringRoutes(backend: Backend): Route[] {
       summary: 'Figures for Prometheus',
       answers: { 200: { mediaType: 'text/plain' } },
       async handle({ request, reply }) {
+        // Only the clients of Marathon ask for JSON here.
+        if (request.headers.accept === 'application/json')
+          return reply.redirect('/marathon/metrics', 307)
         reply.type('text/plain; version=0.0.4; charset=utf-8')
         return visibleMetrics(callerOf(request), await backend.metrics())
       },

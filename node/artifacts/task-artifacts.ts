@@ -164,7 +164,7 @@ export function isUnpacked({ source, unpack }: ArtifactSpec): boolean {
   return isArchiveName(fileNameOf(source))
 }
 
-/** Where the task finds it, relative to its directory. */
+/** Where the task finds it. Only in a container that can be an absolute path. */
 export function placeOf(artifact: ArtifactSpec): string {
   const { source, destination = './' } = artifact
   const isDirectory = /(^|\/)\.?$/.test(destination)

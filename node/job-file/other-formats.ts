@@ -15,11 +15,18 @@ const sentences: { readonly [format in OtherFormat]: string } = {
   nomad: `This is a Nomad job, and not one of Starling. ${convert}`,
 }
 
+const ofMetronome = 'This is a job of Metronome. Each agent takes it at /service/metronome/v1/jobs.'
+const ofMarathon = 'This is an app of Marathon, and not a job. Each agent takes it at /v2/apps.'
+
 /** Throws if this is a file of another program. */
 export function refuseOtherFormats(content: unknown): void {
   if (!isObject(content)) return
   const format = formatOf((name) => name in content, isObject(content.services))
   if (format !== undefined) throw new RequestProblem('invalid', sentences[format])
+  if ('tasks' in content) return
+  if (isObject(content.run) && 'cpus' in content.run)
+    throw new RequestProblem('invalid', ofMetronome)
+  if ('cpus' in content && 'mem' in content) throw new RequestProblem('invalid', ofMarathon)
 }
 
 /** The same for a text that may be HCL. */

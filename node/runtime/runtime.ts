@@ -83,7 +83,7 @@ export interface GivenGpus {
 /** A file or directory that the node keeps, and that a task shares with others. */
 export interface NodeFile {
   readonly path: string
-  /** Where the task finds it, relative to its own directory. */
+  /** Where the task finds it, relative to its own directory. In a container it may be absolute. */
   readonly place: string
 }
 

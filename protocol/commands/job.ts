@@ -84,7 +84,8 @@ function withDocument(outcome: Outcome, spec: JobSpec, facts: Facts): Outcome {
 function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
   const { schedule } = spec
   const clocks = millisOf(facts.stamp()) - facts.scheduleLag()
-  const found = schedule === undefined ? [] : scheduleIssues(schedule, clocks)
+  const found =
+    schedule === undefined ? [] : scheduleIssues(schedule, clocks, spec.parameters !== undefined)
   const issues = [
     ...found.map(({ path, message }) => ({ path: `schedule.${path}`, message })),
     ...relationIssues(spec, (id) => specOf(facts.job(id))),

@@ -10,7 +10,7 @@ import { Refusal } from './http/refusal.ts'
 import type { Door } from './server/door.ts'
 
 const paths = [
-  ...['/v2/*', '/ping', '/marathon/*', '/service/*'],
+  ...['/v2/*', '//v2/*', '/ping', '/marathon/*', '/service/*'],
   ...['/v1/scheduler/*', '/scheduler/*', '/capabilities', '/package/*'],
   ...['/metadata', '/pkgpanda/*', '/acs/*'],
   ...['/mesos/*', '/mesos_dns/*', '/slave/*', '/agent/*'],

@@ -76,10 +76,18 @@ function leadingFirst(a: Offer, b: Offer): number {
 function sharesIn(group: readonly Offer[]): [Offer, number][] {
   const able = group.filter(({ endpoints }) => endpoints.some(({ healthy }) => healthy))
   const given = able.flatMap(({ route }) => route.weight ?? [])
-  const rest = Math.max(0, 100 - sumOf(given)) / (able.length - given.length)
-  const parts = group.map((offer) => (able.includes(offer) ? (offer.route.weight ?? rest) : 0))
+  const sizes = able.filter(({ route }) => route.weight === undefined).map(sizeOf)
+  const rest = Math.max(0, 100 - sumOf(given)) / sumOf(sizes)
+  const parts = group.map((offer) =>
+    able.includes(offer) ? (offer.route.weight ?? rest * sizeOf(offer)) : 0,
+  )
   const sum = sumOf(parts) || 1
   return group.map((offer, i) => [offer, parts[i]! / sum])
+}
+
+/** marathon-lb takes turns among the tasks of both colours of an app, so one new task beside nine gets a tenth. */
+function sizeOf({ field, endpoints }: Offer): number {
+  return field.startsWith('HAPROXY_') ? endpoints.filter(({ healthy }) => healthy).length : 1
 }
 
 function sumOf(numbers: readonly number[]): number {

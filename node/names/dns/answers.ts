@@ -27,6 +27,7 @@ const any = 255
 const keptMax = 16_384
 /** Applications that ran on DC/OS ask for names in this domain. There may be such a cluster as well. */
 const mesosDomain = 'mesos'
+const virtualDomain = 'marathon.l4lb.thisdcos.directory'
 /** Whoever makes a job in a folder of this name must not stand in for `github.com`. */
 const publicDomains: readonly string[] = ['com', 'edu', 'gov', 'int', 'io', 'mil', 'net', 'org']
 
@@ -66,6 +67,8 @@ export class Answers {
     const path = labels.slice(0, -1)
     if (labels.at(-1) === domain) return this.#zone.find(path) ?? 'no such name'
     if (labels.at(-1) === mesosDomain) return this.#zone.find(path) ?? 'elsewhere'
+    if (labels.slice(1).join('.') === virtualDomain)
+      return this.#zone.findVirtual(folder, labels[0]!) ?? 'elsewhere'
     if (labels.at(-1) === 'arpa') return this.#nameOf(labels.join('.'))
     const findIn = (of: string, path: readonly string[]) =>
       this.#zone.findIn(of, path) ?? (mayBeAlias ? this.#follow(of, path) : undefined)

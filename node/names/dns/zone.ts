@@ -9,6 +9,7 @@
  * - `api.starling`: the API, at an address that each node has for it; `_http._tcp.api.starling`: where agents have it
  * - `kubernetes.service.starling`, and so `kubernetes.default.svc`: the same address, for clients in pods
  * - `cart-shop.marathon.starling`, `_cart-shop._tcp.marathon.starling`: the job `shop/cart` as Mesos-DNS calls it
+ * - `shopdb.marathon.l4lb.thisdcos.directory`: the service `shop/db` as DC/OS calls a virtual address
  *
  * A label has no dot and no slash, so the folder `shop/eu` is `shop--eu`, and the node `a.b` is `a-b`.
  */
@@ -51,6 +52,9 @@ export class Zone {
   /** The jobs by the names that Mesos-DNS would give them. */
   readonly #tasks = lazily(
     () => new Map(Object.entries(this.#table.jobs).map(([id, slots]) => [mesosLabel(id), slots])),
+  )
+  readonly #virtual = lazily(() =>
+    Map.groupBy(this.#table.services, ({ name }) => toLabel(name.replaceAll('/', ''))),
   )
   readonly #aliases = lazily(
     () =>
@@ -106,6 +110,15 @@ export class Zone {
   /** `folder` is a label, and empty for services that are in none. */
   findIn(folder: string, path: readonly string[]): Records {
     return this.#findService(folder === '' ? path : [...path, folder])
+  }
+
+  /** Such a name has lost its slashes. If two services have it, neither gets the requests that are meant for one. */
+  findVirtual(folder: string, label: string): Records {
+    const [only, second] = this.#virtual().get(label) ?? []
+    return (
+      this.findIn(folder, [label]) ??
+      (only && !second ? serviceRecords(only, this.#table) : undefined)
+    )
   }
 
   #findService(path: readonly string[]): Records {

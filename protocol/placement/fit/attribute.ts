@@ -3,7 +3,8 @@ import type { MemberId } from '../../base/id.ts'
 import type { NodeBody } from '../../records/node.ts'
 
 /**
- * Returns the value of `node.name`, `node.id`, `label.<key>` or a label's key alone. Undefined if the node has none.
+ * Returns the value of `node.name`, `node.id`, `node.address`, `label.<key>` or a label's key alone. Undefined if the
+ * node has none.
  */
 export function attributeOf(
   attribute: string,
@@ -12,6 +13,7 @@ export function attributeOf(
 ): string | undefined {
   if (attribute === 'node.name') return node.name
   if (attribute === 'node.id') return member
+  if (attribute === 'node.address') return node.host
   const key = attribute.startsWith('label.') ? attribute.slice('label.'.length) : attribute
   return Object.hasOwn(node.labels, key) ? node.labels[key] : undefined
 }

@@ -1,7 +1,7 @@
 /** What becomes of a task that has ended: it is done, it is started again, or its allocation gives up. */
-import type { AllocationBody } from '../../records/allocation.ts'
+import type { AllocationBody, TaskStatus } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
-import { roleOf, type WithRole } from '../../records/job/role.ts'
+import { roleOf } from '../../records/job/role.ts'
 import { repeatPolicy, triesOf } from '../job/batch.ts'
 import { neverRestart, type RestartPolicy, restartPolicy } from '../job/restart.ts'
 
@@ -14,13 +14,13 @@ export interface EndRule {
 }
 
 export function endRuleOf(
-  task: WithRole,
+  task: TaskStatus,
   spec: JobSpec | undefined,
   body: Pick<AllocationBody, 'tries' | 'tasks'>,
 ): EndRule {
   const role = roleOf(task)
   const isBatch = spec?.type === 'batch'
-  const runsToEnd = role === 'main' ? isBatch : role !== 'sidecar'
+  const runsToEnd = role === 'main' ? isBatch || mayFinish(task, spec, body) : role !== 'sidecar'
   const always = (restart: RestartPolicy) => ({ runsToEnd, restart, restartUnstarted: restart })
   if (spec === undefined || role === 'last') return always(neverRestart)
   if (!isBatch) return always(restartPolicy(spec))
@@ -29,4 +29,16 @@ export function endRuleOf(
   // Another node may have what the task lacks here, and a batch has only so many repeats.
   const restart = repeatPolicy(spec, triesOf(body))
   return { runsToEnd, restart, restartUnstarted: neverRestart }
+}
+
+/** The last main task of a service has to go on, or the instance would end and be placed again without a pause. */
+function mayFinish(
+  { name }: TaskStatus,
+  spec: JobSpec | undefined,
+  { tasks }: Pick<AllocationBody, 'tasks'>,
+): boolean {
+  if (!spec?.tasks.some((each) => each.name === name && each.mayFinish)) return false
+  return tasks.some(
+    (each) => each.name !== name && roleOf(each) === 'main' && each.state !== 'exited',
+  )
 }

@@ -51,8 +51,15 @@ export function nextTimes(schedule: ScheduleSpec, moment: Millis, count: number)
   return times
 }
 
-/** Says what is wrong with a schedule that was submitted at this moment. */
-export function scheduleIssues(schedule: ScheduleSpec, moment: Millis): Issue[] {
+/**
+ * Says what is wrong with a schedule that was submitted at this moment. An interval may be used up if the job can also
+ * be dispatched.
+ */
+export function scheduleIssues(
+  schedule: ScheduleSpec,
+  moment: Millis,
+  isOnDemand = false,
+): Issue[] {
   const { cron, after, timezone } = schedule
   if (after !== undefined) return []
   if (timezone !== undefined && !isTimezone(timezone))
@@ -61,7 +68,7 @@ export function scheduleIssues(schedule: ScheduleSpec, moment: Millis): Issue[] 
     ]
   const path = cron === undefined ? 'every' : 'cron'
   try {
-    if (made(schedule).after(moment) !== undefined) return []
+    if (made(schedule).after(moment) !== undefined || (isOnDemand && cron === undefined)) return []
     return [{ path, message: 'has no time to come' }]
   } catch (error) {
     return [{ path, message: (error as Error).message.replace(/^Cron\w*: /, '') }]

@@ -41,6 +41,9 @@ export const sourceSchema = text({
     'npm:NAME@VERSION or conda:CHANNEL/PLATFORM/FILE, with one exact version',
 })
 
+export const outsideOfTask =
+  "must be within the task's directory: no `..`, and no `/` first unless the task is a container"
+
 export const artifactSchema = refine(
   object({
     source: described(
@@ -66,17 +69,15 @@ export const artifactSchema = refine(
     destination: described(
       "Where the task finds it, within the task's directory, or the working directory of its container. What is in " +
         'an archive goes into this directory. A file gets this name, or with a `/` at the end goes into this ' +
-        "directory. If it is left out, all goes directly into the task's directory.",
+        "directory. If it is left out, all goes directly into the task's directory. In a container it may also be an " +
+        'absolute path.',
       optional(text({ min: 1, max: 1024 })),
       'lib/',
     ),
   }),
   ({ source, unpack, destination }, path, complain) => {
-    if (destination !== undefined && leadsOutside(destination))
-      complain(
-        join(path, 'destination'),
-        "must be within the task's directory: no `..`, and no `/` first",
-      )
+    if (destination !== undefined && leadsOutside(destination.replace(/^\/+(?=[^/])/, '')))
+      complain(join(path, 'destination'), outsideOfTask)
     const isNamed = source !== undefined || unpack === true
     if (!isNamed && (destination === undefined || /(^|\/)\.?$/.test(destination)))
       complain(join(path, 'destination'), 'must name the file, as there is no source that does')

@@ -12,7 +12,7 @@ import {
 } from '../../base/schema.ts'
 
 const attribute = described(
-  'What to look at: `node.name`, `node.id`, or a label of the nodes, such as `label.zone`.',
+  'What to look at: `node.name`, `node.id`, `node.address`, or a label of the nodes, such as `label.zone`.',
   text({ min: 1, max: 128 }),
   'label.zone',
 )

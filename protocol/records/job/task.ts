@@ -18,7 +18,7 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
-import { artifactSchema } from './artifact.ts'
+import { artifactSchema, outsideOfTask } from './artifact.ts'
 import { checkSchema } from './check.ts'
 import { dockerSchema } from './docker.ts'
 import { duration, durationMs } from './duration.ts'
@@ -177,6 +177,10 @@ export const taskSchema = refine(
         'main tasks, start when it runs and its checks for `startup` have passed.',
       optional(boolean()),
     ),
+    mayFinish: described(
+      'For one of several main tasks of a service: if it ends with 0 while another one goes on, it is not started again.',
+      optional(boolean()),
+    ),
     withoutEnv: described(
       'Environment variables of Starling that the task does not get. `own` are those such as `HOST` and ' +
         '`PORT_HTTP`, whose names do not begin with `STARLING_`. `services` are those such as `DB_SERVICE_HOST`. ' +
@@ -197,6 +201,10 @@ export const taskSchema = refine(
       complain(`${path}.startsFirst`, 'is only for a task with role: sidecar')
     for (const name of value.process ? Object.keys(value.env) : [])
       if (!shellName.test(name)) complain(`${path}.env.${name}`, 'is not a valid name')
+    value.artifacts?.forEach(({ destination }, i) => {
+      if (value.process && destination?.startsWith('/'))
+        complain(`${path}.artifacts[${i}].destination`, outsideOfTask)
+    })
     value.files?.forEach((file, i) => {
       const problem = pathProblem(file, value.docker !== undefined)
       if (problem !== undefined) complain(`${path}.files[${i}].path`, problem)

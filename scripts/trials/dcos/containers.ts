@@ -34,7 +34,9 @@ const server = {
 
 const client = {
   ...{ id: '/shop/client', ...small, dependencies: ['web'], networks: [{ mode: 'container' }] },
-  cmd: again(`$(hostname) $(${get('web 80')}) $(${get('front 8080')})`),
+  cmd: again(
+    `$(hostname) $(${get('web 80')}) $(${get('shopfront.marathon.l4lb.thisdcos.directory 8080')})`,
+  ),
   container: { docker: { image, parameters: [{ key: 'hostname', value: 'asker' }] } },
 }
 
@@ -50,6 +52,19 @@ const pod = {
     inPod('client', `echo shared >/shared/index.html; ${again(`got $(${get('127.0.0.1 80')})`)}`),
   ],
 }
+
+/** The file is in the sandbox, and also in a directory of the image, which keeps its owner. */
+const fetching = (uri: string) => ({
+  ...{
+    id: '/fetches',
+    ...small,
+    uris: [uri],
+    user: '1000',
+    networks: [{ mode: 'container/bridge' }],
+  },
+  cmd: again('$(cat $MESOS_SANDBOX/ping) $(cat /etc/settings) $(stat -c %u /etc) $PWD'),
+  container: { docker: { image }, volumes: [{ containerPath: '/etc/settings', hostPath: 'ping' }] },
+})
 
 /** Resolves when the containers have said that they have reached each other. */
 export async function tryContainers(): Promise<void> {
@@ -71,6 +86,8 @@ export async function tryContainers(): Promise<void> {
     await write('POST', '/v2/pods', pod)
     await says('shop%2Fclient', 'asker sesame sesame')
     await says('pair', 'got shared')
+    await write('POST', '/v2/apps', fetching(`${agent.api}/ping`))
+    await says('fetches', 'pong pong 0 /')
   } finally {
     await bed.stop()
   }

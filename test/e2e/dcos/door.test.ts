@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert'
 import { Bed } from './bed.ts'
 import { testApps, testOthers } from './marathon.ts'
 import { testSchedulers } from './schedulers.ts'
+import { testVersions } from './versions.ts'
 
 const door = suite('e2e/dcos')
 let bed: Bed
@@ -14,7 +15,7 @@ door.before(async () => {
 
 door.after(() => bed.cluster.stop())
 
-for (const add of [testApps, testOthers, testSchedulers]) add(door, () => bed)
+for (const add of [testApps, testOthers, testSchedulers, testVersions]) add(door, () => bed)
 
 door('the agent has logged no failure of a request', () => {
   assert.not.match(bed.cluster.agents[0]!.log(), 'a request failed')

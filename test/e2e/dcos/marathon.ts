@@ -79,6 +79,7 @@ export function testApps(test: Test, bedOf: () => Bed): void {
     await bed.must('POST /v2/apps', sleeping('fails', { cmd: 'exit 3', backoffSeconds: 300 }))
     const { app } = await bed.until('GET /v2/apps/fails', ({ app }) => app.lastTaskFailure)
     assert.match(app.lastTaskFailure.message, '3')
+    await bed.until('GET /v2/queue', ({ queue }) => queue[0]?.delay.overdue === false)
     await bed.must('DELETE /v2/queue/fails/delay')
     await bed.until(
       'GET /v2/apps/fails/tasks',
@@ -185,18 +186,20 @@ export function testOthers(test: Test, bedOf: () => Bed): void {
     assert.match(JSON.stringify(await bed.must('GET /v1/routes')), '"host":"shop.example.com"')
   })
 
-  test('the containers of a pod share a volume', async () => {
+  test('the containers of a pod share a volume, and one may finish', async () => {
     const bed = bedOf()
     const containerOf = (name: string, shell: string) => ({
       ...{ name, exec: { command: { shell } }, resources: { cpus: 0.01, mem: 32 } },
       volumeMounts: [{ name: 'shared', mountPath: 'at' }],
     })
     const containers = [
-      containerOf('writer', 'echo hello > at/file; sleep 3600'),
+      containerOf('writer', 'echo hello > at/file'),
       containerOf('reader', 'until [ -s at/file ]; do sleep 0.1; done; cat at/file; sleep 3600'),
     ]
     await bed.deploy('POST /v2/pods', { id: '/pair', containers, volumes: [{ name: 'shared' }] })
-    const { status, instances } = await bed.must('GET /v2/pods/pair::status')
+    const hasFinished = ({ instances }: Any) =>
+      instances[0].containers[0].status === 'TASK_FINISHED'
+    const { status, instances } = await bed.until('GET /v2/pods/pair::status', hasFinished)
     assert.equal([status, instances[0].containers.length], ['STABLE', 2])
     await bed.until('GET /v1/jobs/pair/logs', (text) => text.includes('hello'))
     assert.is((await bed.ask('GET /v2/apps/pair')).status, 404)

@@ -51,6 +51,28 @@ export function testSchedulers(test: Test, bedOf: () => Bed): void {
     )
     await bed.until('GET /v1/scheduler/jobs/search?name=second', ([job]) => job.successCount === 1)
     assert.match(await bed.must('GET /scheduler/graph/csv'), 'link,First_Job,second')
+    await bed.must('DELETE /v1/scheduler/job/First_Job')
+    const heir = await bed.must('GET /v1/scheduler/job/second')
+    assert.equal([heir.parents, heir.schedule.slice(0, 3)], [undefined, 'R1/'])
+  })
+
+  test('a job of Chronos that is used up runs by hand, and a new one has no history', async () => {
+    const bed = bedOf()
+    const schedule = 'R10/2012-10-01T05:52:00Z/PT2S'
+    const job = { name: 'By Hand', command: 'true', schedule, cpus: '0.01', mem: '32', disk: 0 }
+    const path = '/v1/scheduler/job/By%20Hand'
+    const { headers } = await bed.ask('POST /v1/scheduler/iso8601', job)
+    assert.match(headers.get('warning')!, 'only by hand')
+    await bed.must(`PUT ${path}`)
+    await bed.until(`GET ${path}`, ({ successCount }) => successCount === 1)
+    await bed.must(`DELETE ${path}`)
+    await bed.must('POST /v1/scheduler/iso8601', job)
+    assert.is((await bed.must(`GET ${path}`)).successCount, 0)
+    await bed.must('POST /service/metronome/v1/jobs', {
+      id: 'both',
+      run: { cmd: 'true', ...small },
+    })
+    assert.is((await bed.ask('POST /v1/scheduler/iso8601', { ...job, name: 'both' })).status, 409)
   })
 
   test('Cosmos installs a package of a repository, refuses a framework, and renders one of ours', async () => {

@@ -102,6 +102,17 @@ table('the most exact host and the longest path count', () => {
   for (const [url, job] of Object.entries(expected)) assert.is(world.jobsAt(url).join(), job, url)
 })
 
+table('the colours of marathon-lb get requests by their instances', () => {
+  const world = new World()
+  const labels = { HAPROXY_GROUP: 'external', HAPROXY_0_VHOST: shop.host }
+  world.run('s/blue', [], { labels, count: 3 })
+  world.run('s/green', [], { labels })
+  assert.equal(
+    world.rules()[0]!.targets.map(({ share }) => share),
+    [0.75, 0.25],
+  )
+})
+
 table('no folder takes the host of another, not with an older job and not by labels', () => {
   const world = new World()
   world.run('thief/old', [])

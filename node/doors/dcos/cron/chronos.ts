@@ -1,25 +1,19 @@
 /** Chronos' `/v1/scheduler`. A write is answered with 204, and an update is the same request as the first. */
 import type { RunView } from '../../../../protocol/contract/view.ts'
-import {
-  bodyOf,
-  type Call,
-  plainText,
-  type Routes,
-  read,
-  timeText,
-  withStatus,
-} from '../http/call.ts'
-import { invalidField, Refusal } from '../http/refusal.ts'
-import { type ChronosJob, chronosCounts, chronosSchema } from '../schema/cron.ts'
+import { type Call, plainText, type Routes, timeText, withStatus } from '../http/call.ts'
+import { Refusal } from '../http/refusal.ts'
+import type { ChronosJob } from '../schema/cron.ts'
 import { type Entry, type Site, siteOf } from '../store/site.ts'
 import { chronosDialect } from '../translate/chronos.ts'
-import { deleteJob, isActive, jobIn, resultsOf, startRun, stopRuns, writeJob } from './jobs.ts'
+import { remove, write } from './chronos-writes.ts'
+import { isActive, jobIn, resultsOf, startRun, stopRuns } from './jobs.ts'
 
 export const chronosRoutes: Routes = [
   [/^\/(iso8601|dependency)$/, { POST: write, PUT: write }],
   [/^\/jobs(?:\/search)?$/, { GET: search }],
   [/^\/jobs\/summary$/, { GET: (call) => ({ jobs: all(call, summaryOf) }) }],
   [/^\/job\/stat\/([^/]+)$/, { GET: (call) => statsOf(...jobIn(call, chronosDialect)) }],
+  [/^\/job\/success\/([^/]+)$/, { PUT: markSuccess }],
   [
     /^\/job\/([^/]+)$/,
     { GET: (call) => shownJob(...jobIn(call, chronosDialect)), PUT: run, DELETE: remove },
@@ -32,34 +26,6 @@ export const chronosRoutes: Routes = [
 function all<T>(call: Call, show: (site: Site, entry: Entry<ChronosJob>) => T): T[] {
   const site = siteOf(call)
   return site.entries(chronosDialect).map((entry) => show(site, entry))
-}
-
-/** The first run of an interval without a beginning is so far away, that the job is written before it. */
-const beginningMs = 2000
-
-async function write(call: Call) {
-  const { value, notes } = read(chronosSchema, bodyOf(call))
-  const { name, schedule, parents = [], disabled } = value
-  const field = call.params[0] === 'iso8601' ? 'schedule' : 'parents'
-  if (!value[field]?.length) throw invalidField(field, 'This is required.')
-  const now = timeText(siteOf(call).now + beginningMs).replace(/\.\d+/, '')
-  const begun = schedule?.includes('//') && {
-    schedule: schedule.replace('//', `/${now}/`),
-    scheduleTimeZone: '',
-  }
-  const asked = Object.entries({ ...value, ...begun }).filter(
-    ([key]) => !Object.hasOwn(chronosCounts, key),
-  )
-  const definition = { ...Object.fromEntries(asked), disabled: false } as ChronosJob
-  await writeJob(call, chronosDialect, name, (held) => {
-    if (held?.stored && held.definition.name !== name)
-      throw new Refusal(
-        409,
-        `The jobs ${name} and ${held.definition.name} would both be ${held.id}.`,
-      )
-    return { definition, notes, after: { field: 'parents', names: parents }, isPaused: disabled }
-  })
-  return withStatus(call, 204)
 }
 
 function shownJob(site: Site, { id, definition, job }: Entry<ChronosJob>) {
@@ -115,14 +81,16 @@ async function run(call: Call) {
   return withStatus(call, 204)
 }
 
+function markSuccess(): never {
+  throw new Refusal(
+    501,
+    'Starling counts only runs that have succeeded. Start the jobs that follow by hand.',
+  )
+}
+
 async function kill(call: Call) {
   const [{ view }, { id }] = jobIn(call, chronosDialect)
   await stopRuns(call, view.runs(id))
-  return withStatus(call, 204)
-}
-
-async function remove(call: Call) {
-  await deleteJob(call, chronosDialect)
   return withStatus(call, 204)
 }
 

@@ -70,6 +70,15 @@ function parentNamed(site: Site, name: string, field: string): string {
   throw invalidField(field, `There is no job ${name}. Add that first.`)
 }
 
+/** Returns the jobs in the folders of the caller that run after this one. */
+export function followersOf<T extends object>(
+  site: Site,
+  dialect: Dialect<T>,
+  id: string,
+): Entry<T>[] {
+  return site.entries(dialect).filter(({ spec }) => spec.schedule?.after?.includes(id))
+}
+
 export function isActive({ state }: RunView): boolean {
   return state === 'pending' || state === 'running'
 }
@@ -95,8 +104,10 @@ export async function deleteJob<T extends object>(call: Call, dialect: Dialect<T
 }
 
 /** Returns the runs that are still known and have ended, the newest first. A cancelled one counts as failed. */
-export function resultsOf({ view }: Site, id: string) {
-  const ended = view.runs(id).filter((run) => !isActive(run) && run.state !== 'skipped')
+export function resultsOf(site: Site, id: string) {
+  // The runs of a deleted job of the same name may still be known.
+  const own = site.view.runs(id).filter(({ begunAt }) => begunAt >= site.bornAt(id))
+  const ended = own.filter((run) => !isActive(run) && run.state !== 'skipped')
   const all = ended.map((run) => ({ ...run, endedAt: run.endedAt ?? run.begunAt }))
   const isGood = ({ state }: RunView) => state === 'complete'
   return { all, good: all.filter(isGood), bad: all.filter((run) => !isGood(run)) }

@@ -22,6 +22,7 @@ import { type Entry, type Site, siteOf } from '../store/site.ts'
 import { metronomeDialect } from '../translate/metronome.ts'
 import {
   deleteJob,
+  followersOf,
   isActive,
   jobIn,
   resultsOf,
@@ -123,8 +124,8 @@ function heldSchedules(held: Entry<MetronomeJob> | undefined): Schedule[] {
 async function write(call: Call) {
   const { value, notes } = read(metronomeSchema, bodyOf(call))
   const isNew = call.request.method === 'POST'
-  if (!isNew && found(call)[1].definition.id !== value.id)
-    throw invalidField('id', `This must be ${call.params[0]}, as in the path.`)
+  const known = isNew ? value.id : found(call)[1].definition.id
+  if (known !== value.id) throw invalidField('id', `This must be ${known}, which the path names.`)
   const entry = await writeJob(call, metronomeDialect, value.id, (held) => {
     if (isNew && held) throw new Refusal(409, 'Job with this id already exists')
     const next = wanted(value, value.schedules ?? heldSchedules(held))
@@ -141,6 +142,9 @@ async function write(call: Call) {
 async function remove(call: Call) {
   if (activeOf(...found(call)).length > 0 && !flag(call, 'stopCurrentJobRuns'))
     throw new Refusal(409, 'There are active job runs. Override with stopCurrentJobRuns=true')
+  const [site, { id }] = found(call)
+  const names = followersOf(site, metronomeDialect, id).map(({ definition }) => definition.id)
+  if (names.length > 0) throw new Refusal(409, `Other jobs depend on this one: ${names.join(', ')}`)
   await deleteJob(call, metronomeDialect)
   return withStatus(call, 200)
 }

@@ -24,6 +24,8 @@ export interface Call extends Agent {
   readonly query: URLSearchParams
   /** What the groups of the route's pattern have matched. */
   readonly params: readonly string[]
+  /** Sends the events of a deployment that had nothing to do, and so is in no record. */
+  tellOfEmpty(deployment: string): void
 }
 
 /** Returns the body of the answer, or `reply` if it has answered by itself. */
@@ -71,14 +73,14 @@ const warningsMax = 20
 /** The bodies of these APIs have no place for warnings, and strict clients refuse fields that they do not know. */
 export function warn({ reply }: Call, notes: readonly Note[]): void {
   const lines = notes.map(({ path, text }) => `${pathText(path)}: ${text}`)
-  const rest = lines.length - warningsMax
-  if (rest > 0) lines.splice(warningsMax, rest, `There are ${rest} more warnings.`)
+  const earlier = [reply.getHeader('warning') ?? []].flat().map(String)
+  const room = warningsMax - earlier.length
+  if (room < 0) return
+  const rest = lines.length - room
+  if (rest > 0) lines.splice(room, rest, `There are ${rest} more warnings.`)
   const plain = (line: string) => line.slice(0, 340).replace(/[^ !#-[\]-~]/g, '?')
   if (lines.length > 0)
-    reply.header(
-      'warning',
-      lines.map((line) => `299 - "${plain(line)}"`),
-    )
+    reply.header('warning', [...earlier, ...lines.map((line) => `299 - "${plain(line)}"`)])
 }
 
 export function withStatus<T>({ reply }: Call, status: number, body?: T): T | FastifyReply {

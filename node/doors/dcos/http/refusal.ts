@@ -15,6 +15,13 @@ export class Refusal extends Error {
   }
 }
 
+/** Somebody else has changed what the request was about, and nothing of the request is written. */
+export class Overtaken extends Refusal {
+  constructor() {
+    super(409, 'Others keep changing this at the same time. Try again.')
+  }
+}
+
 export function invalid(notes: readonly Note[]): Refusal {
   return new Refusal(422, 'Object is not valid', { details: detailsOf(notes) })
 }

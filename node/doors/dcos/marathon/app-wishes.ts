@@ -1,18 +1,18 @@
 /** Completes what a client has said of an app with what only the cluster knows: service ports, and dependencies. */
-import { createHash } from 'node:crypto'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { requireCovered } from '../../../access/caller.ts'
 import type { Note } from '../../conversion.ts'
 import { isEqual } from '../../kubernetes/schema/json.ts'
 import { read } from '../http/call.ts'
-import { invalidField, Refusal } from '../http/refusal.ts'
+import { invalidField } from '../http/refusal.ts'
 import { type App, type AppUpdate, appUpdateSchema } from '../schema/app.ts'
 import { updatedApp } from '../schema/app-update.ts'
-import { type Content, idsOn, storedAs } from '../store/documents.ts'
+import { storedAs } from '../store/documents.ts'
 import type { Wish } from '../store/plan.ts'
 import type { Site } from '../store/site.ts'
-import { appDialect, portsOf } from '../translate/app.ts'
+import { appDialect } from '../translate/app.ts'
 import { groupsAround, isInGroup, requireUsable, resolved } from './ids.ts'
+import { ServicePorts } from './service-ports.ts'
 
 /** An app as the body of a request has it. */
 export interface Given {
@@ -56,7 +56,8 @@ export function appWishes(
     // Somebody may have scaled it by hand.
     const counted = { ...(before && { instances: before.instances }), ...update }
     const app = updatedApp(id, counted, isPartial ? before : undefined)
-    return { ...given, before, definition: ports.assign(app, before) }
+    const notes = [...given.notes, ...ports.notesOn(app, before)]
+    return { ...given, notes, before, definition: ports.assign(app, before) }
   })
   let known: Map<string, number> | undefined
   const counts = () =>
@@ -99,60 +100,4 @@ function needsOf(
     return ids
   })
   return { needs: [...new Set(needs)].sort(), notes }
-}
-
-/** Marathon's range. */
-export const servicePortRange = { first: 10_000, count: 10_001 }
-
-/** Two agents that cannot see each other begin at other numbers for other apps, so they seldom give out the same. */
-class ServicePorts {
-  readonly #site: Site
-  #taken: Set<number> | undefined
-
-  constructor(site: Site) {
-    this.#site = site
-  }
-
-  assign(app: App, before: App | undefined): App {
-    const numbersOf = (of: App | undefined) => (of ? portsOf(of).map(({ service }) => service) : [])
-    const [asked, had] = [numbersOf(app), numbersOf(before)]
-    // A native job has ports without a number, and gets none only because something else of it changes.
-    if (isEqual(asked, had) || (app.requirePorts && app.portDefinitions)) return app
-    const kept = asked.map((port, i) => port || (asked.includes(had[i]!) ? 0 : (had[i] ?? 0)))
-    const numbers = kept.map((port, i) => port || this.#free(`${app.id} ${i}`, kept))
-    const { portDefinitions, container, networks } = app
-    if (networks[0]?.mode === 'host')
-      return {
-        ...app,
-        portDefinitions: portDefinitions!.map((each, i) => ({ ...each, port: numbers[i]! })),
-      }
-    const portMappings = container?.portMappings?.map((each, i) => ({
-      ...each,
-      servicePort: numbers[i]!,
-    }))
-    return portMappings ? { ...app, container: { ...container!, portMappings } } : app
-  }
-
-  #free(seed: string, own: readonly number[]): number {
-    const { view } = this.#site
-    this.#taken ??= new Set(
-      idsOn(view, 'app').flatMap((id) =>
-        portsOf(storedAs<Content<App>>(view, 'app', id)!.content.definition).map(
-          (each) => each.service,
-        ),
-      ),
-    )
-    const { first, count } = servicePortRange
-    const start = createHash('sha256').update(seed).digest().readUInt32BE()
-    for (let i = 0; i < count; i++) {
-      const port = first + ((start + i) % count)
-      if (this.#taken.has(port) || own.includes(port)) continue
-      this.#taken.add(port)
-      return port
-    }
-    throw new Refusal(
-      409,
-      'All service ports are given out. Name one that is outside of the range.',
-    )
-  }
 }

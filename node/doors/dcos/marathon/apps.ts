@@ -2,11 +2,13 @@
 import { anything, list } from '../../../../protocol/base/schema.ts'
 import { bodyOf, type Call, flag, type Routes, read, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
+import type { App } from '../schema/app.ts'
 import { batchOf, prepare } from '../store/batch.ts'
-import { planAction, planWrite } from '../store/plan.ts'
+import { planAction, planWrite, type Wish } from '../store/plan.ts'
 import { type Entry, type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { appDialect } from '../translate/app.ts'
+import { digestIn } from '../translate/change.ts'
 import type { Dialect } from '../translate/dialect.ts'
 import { appWishes, type Given, readApp } from './app-wishes.ts'
 import { deploy, isDryRun } from './deploy.ts'
@@ -20,13 +22,10 @@ export const appsMax = 500
 export const appRoutes: Routes = [
   [/^\/v2\/apps$/, { GET: listApps, POST: create, PUT: writeMany, PATCH: writeMany }],
   [/^\/v2\/apps\/(.*)\*$/, { GET: listApps }],
-  [/^\/v2\/apps\/(.+)\/restart$/, { POST: (call) => act(call, 'Restart') }],
+  [/^\/v2\/apps\/(.+)\/restart$/, { POST: restart }],
   [/^\/v2\/apps\/(.+)\/versions$/, { GET: listVersions }],
   [/^\/v2\/apps\/(.+)\/versions\/([^/]+)$/, { GET: getVersion }],
-  [
-    /^\/v2\/apps\/(.+)$/,
-    { GET: get, PUT: write, PATCH: write, DELETE: (call) => act(call, 'Stop') },
-  ],
+  [/^\/v2\/apps\/(.+)$/, { GET: get, PUT: write, PATCH: write, DELETE: stop }],
 ]
 
 export function existing<T extends object>(site: Site, dialect: Dialect<T>, id: string): Entry<T> {
@@ -55,7 +54,7 @@ function listApps(call: Call) {
 
 function get(call: Call) {
   const site = siteOf(call, idIn(call))
-  const embeds = embedsOf(call, 'tasks', 'lastTaskFailure')
+  const embeds = embedsOf(call, 'tasks', 'lastTaskFailure', 'readiness')
   return { app: shownApp(site, existing(site, appDialect, idIn(call)), embeds) }
 }
 
@@ -113,7 +112,7 @@ async function writeAll(call: Call, all: readonly Given[], statusOfNew: number) 
     for (const id of isPatch ? ids : []) existing(site, appDialect, id)
     const returns = all.filter(isReturn).map((given) => returnOf(site, given))
     const others = all.filter((given) => !isReturn(given))
-    return [...appWishes(site, returns, false), ...appWishes(site, others, isPartial)]
+    return [...returns, ...appWishes(site, others, isPartial)]
   })
   const changes = wishes.map((wish) => planWrite(batch, wish))
   return await deploy(call, batch, changes, changes[0]?.action === 'Start' ? statusOfNew : 200)
@@ -124,13 +123,29 @@ function isReturn({ update: { id: _, version, ...rest } }: Given): boolean {
   return version !== undefined && Object.keys(rest).length === 0
 }
 
-function returnOf(site: Site, given: Given): Given {
+function returnOf(site: Site, given: Given): Wish<App> {
   const entry = existing(site, appDialect, given.id)
-  return { ...given, update: versionNamed(site, entry, given.update.version!).definition }
+  const { definition: update, spec } = versionNamed(site, entry, given.update.version!)
+  return { ...appWishes(site, [{ ...given, update }], false)[0]!, filesOf: spec }
 }
 
-function act(call: Call, action: 'Restart' | 'Stop') {
+/** If a fetched file has changed, the new version of the job replaces the tasks. */
+async function restart(call: Call) {
+  const id = idIn(call)
+  const { batch, wishes } = await prepare(call, [id], ({ site }) => {
+    const { definition } = existing(site, appDialect, id)
+    return [{ id, dialect: appDialect, definition, isRestart: true }]
+  })
+  const entry = existing(batch.site, appDialect, id)
+  const hasNewFile = [...(batch.digests ?? [])].some(
+    ([uri, sha256]) => sha256 !== digestIn(entry.spec, uri),
+  )
+  const change = hasNewFile ? planWrite(batch, wishes[0]!) : planAction(batch, entry, 'Restart')
+  return await deploy(call, batch, [change])
+}
+
+function stop(call: Call) {
   const batch = batchOf(call, idIn(call))
   const entry = existing(batch.site, appDialect, idIn(call))
-  return deploy(call, batch, [planAction(batch, entry, action)])
+  return deploy(call, batch, [planAction(batch, entry, 'Stop')])
 }

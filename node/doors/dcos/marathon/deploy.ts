@@ -1,10 +1,9 @@
 /** What all writes of Marathon have in common: the lock of a deployment, `force`, `dryRun`, and the answer. */
 
-import { millisOf } from '../../../../protocol/base/id.ts'
 import { type Call, flag, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import { commit } from '../store/commit.ts'
-import { storedAs } from '../store/documents.ts'
+import { type Content, storedAs, timeOf } from '../store/documents.ts'
 import type { Batch, Change } from '../store/plan.ts'
 import { progressOf, serviceOf, stepsOf } from './progress.ts'
 
@@ -31,9 +30,11 @@ export async function deployAnyway(
   await commit(call, changes, isDryRun(call))
   if (isDryRun(call)) return { steps: stepsOf(changes) }
   const [first] = changes
-  const stored = first && storedAs(call.backend.view(), first.kind, first.id)
+  const stored = first && storedAs<Content<unknown>>(call.backend.view(), first.kind, first.id)
+  const isRecorded = changes.some(({ documents }) => documents.some(({ body }) => body !== null))
+  if (!isRecorded) call.tellOfEmpty(deployment)
   call.reply.code(status).header('marathon-deployment-id', deployment)
-  return { version: timeText(stored ? millisOf(stored.stamp) : site.now), deploymentId: deployment }
+  return { version: timeText(stored ? timeOf(stored) : site.now), deploymentId: deployment }
 }
 
 function requireUnlocked({ site }: Batch, changes: readonly Change[]): void {

@@ -10,13 +10,19 @@ import { about, type Happening, wholeSite } from './happening.ts'
 import { dialects, type Progress, progressOf, serviceOf, stepsOf, stopOf } from './progress.ts'
 import { shownApp } from './shown-apps.ts'
 
+/** Marathon has all apps of the cluster in these two, unless a client asks for less. One client needs their names. */
+const roots = { original: { id: '/' }, target: { id: '/' } }
+
+export function successOfEmpty(id: string, at: number): Happening {
+  const plan = { id, version: timeText(at), steps: [], ...roots }
+  return { eventType: 'deployment_success', fieldsFor: () => ({ id, plan }) }
+}
+
 function ofPlan(eventType: string, all: readonly Progress[]): Happening {
   const fieldsFor = (sees: (id: string) => boolean) => {
     const parts = all.filter(({ id, kind }) => sees(kind === 'group' ? `${id}/` : id))
     if (parts.length === 0) return undefined
     const steps = stepsOf(parts.filter(({ kind }) => kind !== 'group'))
-    // Marathon has all apps of the cluster in these two, unless a client asks for less. One client needs their names.
-    const roots = { original: { id: '/' }, target: { id: '/' } }
     const plan = { id: parts[0]!.deployment, version: timeText(parts[0]!.at), steps, ...roots }
     const hasStep = /info|step/.test(eventType)
     return { plan, ...(hasStep ? { currentStep: steps.at(-1) } : { id: plan.id }) }
@@ -63,8 +69,10 @@ export class DeploymentEvents {
     return [...this.#open].flatMap(([deployment, parts]) => {
       const own = parts.filter(({ kind }) => kind !== 'group')
       const now = own.map(({ id }) => lastOf(site, id))
-      const isCut = now.some((each) => each?.deployment !== deployment || each.isCancelled)
-      if (!isCut && now.some((each) => each?.isActive)) return []
+      // The next deployment may be known here before the end of this one is.
+      const left = now.filter((each) => each?.deployment === deployment || !each?.isUnforced)
+      const isCut = left.some((each) => each?.deployment !== deployment || each.isCancelled)
+      if (!isCut && left.some((each) => each?.isActive)) return []
       this.#open.delete(deployment)
       if (isCut) return [ofPlan('deployment_failed', parts)]
       return [ofPlan('deployment_step_success', parts), ofPlan('deployment_success', parts)]

@@ -4,7 +4,15 @@ import { Refusal } from '../http/refusal.ts'
 import { prepare } from '../store/batch.ts'
 import { commit } from '../store/commit.ts'
 import { type Content, storedAs } from '../store/documents.ts'
-import { planAction, planCancel, planWrite, type Wish } from '../store/plan.ts'
+import {
+  type Batch,
+  type Change,
+  planAction,
+  planCancel,
+  planEndOfRestart,
+  planWrite,
+  type Wish,
+} from '../store/plan.ts'
 import { type Site, siteOf } from '../store/site.ts'
 import { versionsOf } from '../store/versions.ts'
 import { deployAnyway, isDryRun } from './deploy.ts'
@@ -38,15 +46,24 @@ async function cancel(call: Call, parts: readonly Progress[]) {
 /** What the deployment has created is stopped, and all else gets the version that it had before. */
 async function rollBack(call: Call, parts: readonly Progress[]) {
   const ids = parts.map(({ id }) => id)
-  const { batch, wishes } = await prepare(call, ids, ({ site }) =>
+  const { batch: begun, wishes } = await prepare(call, ids, ({ site }) =>
     parts.flatMap((part) => earlierOf(site, part) ?? []),
   )
+  const batch = { ...begun, isUnforced: false }
   const created = ids.filter((id) => !wishes.some((wish) => wish.id === id))
   const stops = created.flatMap((id) => serviceOf(batch.site, id) ?? [])
   return await deployAnyway(call, batch, [
-    ...wishes.map((wish) => planWrite(batch, wish)),
+    ...wishes.map((wish) => planReturn(batch, wish, parts)),
     ...stops.map((entry) => planAction(batch, entry, 'Stop')),
   ])
+}
+
+/** A restart has changed no definition, so to write the earlier one would not end it. */
+function planReturn(batch: Batch, wish: Wish<object>, parts: readonly Progress[]): Change {
+  const change = planWrite(batch, wish)
+  const isRestart = parts.some(({ id, action }) => id === wish.id && action === 'Restart')
+  if (!isRestart || change.steps.length > 0) return change
+  return planEndOfRestart(batch, serviceOf(batch.site, wish.id)!)
 }
 
 /** Returns undefined for what the deployment has created. */
@@ -58,7 +75,8 @@ function earlierOf(site: Site, { id, kind, at }: Progress): Wish<object> | undef
     return { id, dialect, definition, needs: site.view.stoppedJob(id)?.spec.needs }
   }
   const before = versionsOf(site, entry).find((version) => version.at < at)
-  if (before !== undefined) return { id, dialect, definition: before.definition }
+  if (before !== undefined)
+    return { id, dialect, definition: before.definition, filesOf: before.spec }
   if (site.bornAt(id) === at) return undefined
   throw new Refusal(409, `The version that /${id} had before is not known. Send its definition.`)
 }

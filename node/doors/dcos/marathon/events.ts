@@ -8,7 +8,7 @@ import { httpLimits } from '../../../base/limits.ts'
 import { begin } from '../../../http/stream.ts'
 import { type Agent, type Call, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
-import { DeploymentEvents } from './deployment-events.ts'
+import { DeploymentEvents, successOfEmpty } from './deployment-events.ts'
 import type { Happening } from './happening.ts'
 import { TaskEvents } from './task-events.ts'
 
@@ -55,6 +55,10 @@ export class EventStreams {
   /** A write has to come after this, or a deployment that has just ended would count as cut short by it. */
   look(): void {
     this.#find((view) => this.#deployments?.look(view) ?? [])
+  }
+
+  tellOfEmpty(deployment: string): void {
+    this.#find((view) => [successOfEmpty(deployment, view.time())])
   }
 
   close(): void {

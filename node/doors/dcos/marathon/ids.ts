@@ -18,7 +18,11 @@ export function idIn({ params }: Call): string {
 
 /** Throws 422 unless a new job can have the id. `field` is where the body has it. */
 export function requireUsable(id: string, field = 'id'): string {
-  const problem = idProblem(id) ?? newIdProblem(id)
+  const isPartOfUrl = /\/(tasks|versions|restart)$/.test(id)
+  const problem =
+    idProblem(id) ??
+    newIdProblem(id) ??
+    (isPartOfUrl ? 'must not end as a URL of another app does' : undefined)
   if (problem === undefined) return id
   throw invalidField(field, `Starling cannot use this id: ${problem.replace(/^must/, 'it must')}.`)
 }

@@ -2,8 +2,8 @@
 import { type Call, plainText, type Routes } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import { siteOf } from '../store/site.ts'
-import { servicePortRange } from './app-wishes.ts'
 import { deploymentsIn, servicesIn } from './progress.ts'
+import { servicePortRange } from './service-ports.ts'
 
 /** The last release, whose API this is. */
 const release = '1.11.30'

@@ -20,6 +20,8 @@ export interface Progress extends Pick<Change, 'id' | 'kind'> {
   readonly action: Action
   readonly isActive: boolean
   readonly isCancelled?: boolean
+  /** The deployment before it was over when it began. */
+  readonly isUnforced?: boolean | undefined
 }
 
 export const dialects = [appDialect, podDialect] as Dialect<object>[]
@@ -40,7 +42,7 @@ export function progressOf<T>(site: Site, entry: Entry<T>): Progress {
   const own = stored && timeOf(stored) === at ? stored.content : undefined
   const deployment = own?.deployment ?? uidOf(`${id} ${at}`)
   const isCancelled = own?.cancelled !== undefined
-  const about = { id, kind: dialect.kind, deployment, at, isCancelled }
+  const about = { id, kind: dialect.kind, deployment, at, isCancelled, isUnforced: own?.isUnforced }
   const state = job.deployment?.state ?? 'successful'
   const isRolling = !['successful', 'reverted'].includes(state) && job.count + job.live > 0
   const isActive = !isCancelled && (isRolling || isScaling(site, entry))
@@ -74,8 +76,8 @@ export function stopOf(site: Site, { kind }: Dialect<object>, id: string): Progr
   const isActive = site.view
     .allocations({ job: id })
     .some(({ state }) => state !== 'lost' && !isEnded(state))
-  const { deployment } = stored.content
-  return { id, kind, deployment, at: timeOf(stored), action: 'Stop', isActive }
+  const { deployment, isUnforced } = stored.content
+  return { id, kind, deployment, at: timeOf(stored), action: 'Stop', isActive, isUnforced }
 }
 
 /** Returns the deployments that go on, by their ids, each with the parts that the caller may see. */

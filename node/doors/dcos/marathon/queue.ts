@@ -53,7 +53,10 @@ function itemOf(site: Site, entry: Entry<object>, withOffers: boolean) {
   // A slot also waits while its old instance runs, if the new one fits nowhere.
   const isStuck = ({ slot, candidates }: WhySlot) =>
     !done.has(slot) && candidates.length > 0 && candidates.every(({ refusal }) => refusal)
-  const waiting = slots.filter((each) => each.state !== 'placed' || isStuck(each))
+  const delayed = new Set(current.flatMap(({ body }) => (isBackingOff(body) ? body.slot : [])))
+  const waiting = slots.filter(
+    (each) => each.state !== 'placed' || isStuck(each) || delayed.has(each.slot),
+  )
   const [first] = waiting
   if (first === undefined) return []
   const refused = first.candidates.filter(({ refusal }) => refusal !== undefined)
@@ -70,7 +73,10 @@ function itemOf(site: Site, entry: Entry<object>, withOffers: boolean) {
   return [
     {
       ...{ ...what, count: waiting.length, since: timeText(entry.changedAt) },
-      ...{ delay: { timeLeftSeconds, overdue: timeLeftSeconds === 0 }, processedOffersSummary },
+      ...{
+        delay: { timeLeftSeconds, overdue: timeLeftSeconds === 0 && !delayed.has(first.slot) },
+        processedOffersSummary,
+      },
       lastUnusedOffers: withOffers ? refused.map((each) => offerOf(site, each)) : undefined,
     },
   ]

@@ -5,7 +5,7 @@ import { detailsOf } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import type { Entry, Site } from '../store/site.ts'
 import { progressOf } from './progress.ts'
-import { countsOf, lastFailureOf, presentOf, shownTask } from './shown-tasks.ts'
+import { countsOf, lastFailureOf, presentOf, readinessOf, shownTask } from './shown-tasks.ts'
 
 /** Marathon takes `app.tasks` and `apps.tasks` alike. */
 export function embedsOf({ query }: Call, ...usual: string[]): Set<string> {
@@ -35,6 +35,9 @@ export function shownApp(site: Site, entry: Entry<App>, embeds: ReadonlySet<stri
       const { isActive, deployment } = progressOf(site, entry)
       return { deployments: isActive ? [{ id: deployment }] : [] }
     },
+    readiness: () => ({
+      readinessCheckResults: progressOf(site, entry).isActive ? readinessOf(app, present) : [],
+    }),
     tasks: () => ({ tasks: present.map((each) => shownTask(site, entry, each)) }),
     lastTaskFailure: () => ({ lastTaskFailure: lastFailureOf(site, entry) }),
     taskStats: () => ({ taskStats: statsOf(site, app, present, countAt) }),

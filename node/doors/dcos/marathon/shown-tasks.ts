@@ -77,6 +77,14 @@ export function shownTask(site: Site, { definition: app }: Entry<App>, allocatio
   }
 }
 
+/** Marathon has these only while a deployment goes on. Load balancers leave out the tasks that are not ready. */
+export function readinessOf({ readinessChecks }: App, present: readonly AllocationView[]) {
+  const running = present.filter(({ state, isCurrent }) => state === 'running' && isCurrent)
+  return running.flatMap(({ body: { id: taskId, healthy, wasHealthy } }) =>
+    readinessChecks.map(({ name }) => ({ name, taskId, ready: healthy || wasHealthy === true })),
+  )
+}
+
 export function countsOf({ healthChecks }: App, present: readonly AllocationView[]) {
   const inState = (...wanted: string[]) =>
     present.filter((each) => wanted.includes(stateOf(each))).length

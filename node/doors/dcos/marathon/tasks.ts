@@ -72,11 +72,13 @@ function linesOf(site: Site, entry: Entry<App>): string {
 }
 
 async function killOfApp(call: Call) {
-  const site = siteOf(call, idIn(call))
   const [wanted, host] = [call.params[1], call.query.get('host') ?? '*']
+  // Some clients make the path of the app from the id of the task, and take its slot for a part of that.
+  const id = (wanted && siteOf(call).allocation(wanted)?.body.job) || idIn(call)
+  const site = siteOf(call, id)
   const isThere = (member: string) =>
     [site.node(member)?.host, site.node(member)?.name, '*'].includes(host)
-  const tasks = tasksOf(site, [existing(site, appDialect, idIn(call))]).filter(
+  const tasks = tasksOf(site, [existing(site, appDialect, id)]).filter(
     ({ allocation: { member, body } }) => (wanted ?? body.id) === body.id && isThere(member),
   )
   if (wanted && tasks.length === 0) throw new Refusal(404, `Task '${wanted}' does not exist`)

@@ -12,6 +12,7 @@ import {
   withDefault,
 } from '../../../../protocol/base/schema.ts'
 import {
+  anyCase,
   commandWords,
   cores,
   decimal,
@@ -38,8 +39,8 @@ const share = decimal(0, 1)
 const limit = (amount: typeof cores) => optional(textOr(literal('unlimited'), amount))
 
 export const instances = integer(0, limits.slotsPerJob)
-export const scheme = withDefault(literal('HTTP', 'HTTPS'), 'HTTP')
-export const killSelection = literal('YOUNGEST_FIRST', 'OLDEST_FIRST')
+export const scheme = withDefault(anyCase(literal('HTTP', 'HTTPS')), 'HTTP')
+export const killSelection = anyCase(literal('YOUNGEST_FIRST', 'OLDEST_FIRST'))
 export const resourceLimits = fields({ cpus: limit(cores), mem: limit(mebibytes) })
 export const pullConfig = fields({ secret: word })
 
@@ -169,7 +170,7 @@ export const computedNames = Object.keys(computed)
 
 export const appUpdateSchema = someOf({
   ...{ id: word, version: word, cmd: longText, args: commandWords, user: word, executor: word },
-  ...{ instances, cpus: decimal(0.001, 1_000_000), mem: mebibytes, disk: mebibytes },
+  ...{ instances, cpus: cores, mem: mebibytes, disk: mebibytes },
   ...{ gpus: integer(0, 1024), resourceLimits, env: environment, secrets, labels },
   ...{ constraints: list(list(word, 3, 2), 32), acceptedResourceRoles: words, role: word },
   ...{ dependencies: words, container, networks, requirePorts: boolean(), tty: boolean() },

@@ -8,6 +8,7 @@ import {
   literal,
   omittable,
   optional,
+  type Schema,
   text,
   withDefault,
 } from '../../../../protocol/base/schema.ts'
@@ -34,6 +35,12 @@ const name = text({
   max: 128,
   pattern: /^[\w.-]+$/,
   hint: 'must be letters, digits, _, - and .',
+})
+const chronosName = text({
+  min: 1,
+  max: 128,
+  pattern: /^[\w .#-]+$/,
+  hint: 'must be letters, digits, blanks, _, -, # and .',
 })
 const flag = optional(boolean())
 
@@ -114,22 +121,35 @@ export const chronosCounts = {
   errorsSinceLastSuccess: optional(anything()),
 }
 
+/** The examples of Chronos have numbers in quotes. */
+function evenQuoted(number: Schema<number>): Schema<number> {
+  const isQuoted = (value: unknown) => typeof value === 'string' && /^\d+(\.\d+)?$/.test(value)
+  return {
+    ...number,
+    read: (value, path, issues) =>
+      number.read(isQuoted(value) ? Number(value) : value, path, issues),
+  }
+}
+
 export const chronosSchema = fields({
-  name,
+  name: chronosName,
   ...{ command: withDefault(longText, ''), arguments: withDefault(commandWords, []) },
   ...{ shell: withDefault(boolean(), true), runAsUser: optional(word) },
   ...{ schedule: optional(word), scheduleTimeZone: optional(word), epsilon: optional(word) },
-  ...{ parents: optional(list(name, 32)), disabled: off, concurrent: off },
-  ...{ retries: withDefault(integer(0, 1000), 2), maxCompletionTime: optional(seconds) },
+  ...{ parents: optional(list(chronosName, 32)), disabled: off, concurrent: off },
+  ...{
+    retries: withDefault(evenQuoted(integer(0, 1000)), 2),
+    maxCompletionTime: optional(seconds),
+  },
   ...{
     description: withDefault(longText, ''),
     owner: withDefault(word, ''),
     ownerName: withDefault(word, ''),
   },
   ...{
-    cpus: withDefault(cores, 0.1),
-    mem: withDefault(mebibytes, 128),
-    disk: withDefault(mebibytes, 256),
+    cpus: withDefault(evenQuoted(cores), 0.1),
+    mem: withDefault(evenQuoted(mebibytes), 128),
+    disk: withDefault(evenQuoted(mebibytes), 256),
   },
   ...{ uris: withDefault(words, []), fetch: withDefault(list(fetched, 32), []) },
   environmentVariables: withDefault(list(fields({ name: word, value: longText }), 256), []),

@@ -73,6 +73,15 @@ export function textOr<A, B>(ofText: Schema<A>, other: Schema<B>): Schema<A | B>
   }
 }
 
+/** Marathon takes the words of these in any case. */
+export function anyCase<T>(ofCapitals: Schema<T>): Schema<T> {
+  return {
+    ...ofCapitals,
+    read: (value, path, issues) =>
+      ofCapitals.read(typeof value === 'string' ? value.toUpperCase() : value, path, issues),
+  }
+}
+
 export const word = text({ max: 1024 })
 /** The document of an app has at most 60 KiB once it is compressed. */
 export const longText = text({ max: 256 * 1024 })
@@ -83,7 +92,13 @@ export const seconds = integer(0, 999_999_999)
 export const cores = decimal(0, 1_000_000)
 export const mebibytes = decimal(0, 1_000_000_000)
 export const labels = dictionary(longText, 256)
-export const environment = dictionary(textOr(longText, fields({ secret: word })), 256)
+const valueOrSecret = textOr(longText, fields({ secret: word }))
+const variable: typeof valueOrSecret = {
+  ...valueOrSecret,
+  read: (value, path, issues) =>
+    (isObject(value) ? valueOrSecret : longText).read(value, path, issues),
+}
+export const environment = dictionary(variable, 256)
 export const secrets = dictionary(fields({ source: word }), 256)
 export const off = withDefault(boolean(), false)
 

@@ -8,8 +8,8 @@ import { sandboxRoutes } from '../cluster/sandbox.ts'
 import { cosmosRoutes } from '../cosmos/cosmos.ts'
 import { chronosRoutes } from '../cron/chronos.ts'
 import { metronomeRoutes } from '../cron/metronome.ts'
-import type { Agent, Routes } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
+import type { Agent, Call, Handler, Routes } from '../http/call.ts'
+import { Overtaken, Refusal } from '../http/refusal.ts'
 import { appRoutes } from '../marathon/apps.ts'
 import { deploymentRoutes } from '../marathon/deployments.ts'
 import { EventStreams } from '../marathon/events.ts'
@@ -65,6 +65,21 @@ export class Door {
     }
     const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
     if (!isRead(request.method, request.headers)) this.#events.look()
-    return handler({ ...this.#agent, request, reply, query, params })
+    const tellOfEmpty = (deployment: string) => this.#events.tellOfEmpty(deployment)
+    return inTurn(handler, { ...this.#agent, request, reply, query, params, tellOfEmpty })
+  }
+}
+
+/** One of the requests that meet gets through in each round. */
+const roundsMax = 16
+
+/** Marathon takes one write after the other. Here the one that has come second begins anew. */
+async function inTurn(handler: Handler, call: Call, round = 1): Promise<unknown> {
+  try {
+    return await handler(call)
+  } catch (error) {
+    if (!(error instanceof Overtaken) || round === roundsMax) throw error
+    call.reply.removeHeader('warning')
+    return await inTurn(handler, call, round + 1)
   }
 }

@@ -6,7 +6,7 @@ import { needsAdmission } from '../../../access/gate.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { fromCore } from '../../../http/problem.ts'
 import { type Call, warn } from '../http/call.ts'
-import { invalid, invalidField } from '../http/refusal.ts'
+import { invalid, invalidField, Overtaken } from '../http/refusal.ts'
 import { type Change, noteOfIssue } from './plan.ts'
 import { siteOf } from './site.ts'
 import { sweepOf } from './sweep.ts'
@@ -27,13 +27,13 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   }
   const commands = batchesOf(changes).map(commandOf)
   const foreseen = commands.map((each) => view.foresee(each)).find(Boolean)
-  if (foreseen !== undefined) throw refusalOf(foreseen)
+  if (foreseen !== undefined) throw refusalOf(foreseen, true)
   warn(
     call,
     changes.flatMap(({ warnings = [] }) => warnings),
   )
   if (isDryRun) return
-  for (const command of commands) await request(call, command)
+  for (const [i, command] of commands.entries()) await request(call, command, i === 0)
   const sweep = sweepOf(siteOf(call))
   if (sweep !== undefined) await call.backend.request(sweep)
 }
@@ -67,14 +67,18 @@ export function commandOf(changes: readonly Change[]): Command {
   return { type: 'write-together', documents, steps, copies: null }
 }
 
-/** Resolves with the id of what the command has made. Throws what the core has refused. */
-export async function request(call: Call, command: Command): Promise<string> {
+/**
+ * Resolves with the id of what the command has made. Throws what the core has refused. `isFirst` says that nothing of
+ * the request is written yet.
+ */
+export async function request(call: Call, command: Command, isFirst = false): Promise<string> {
   const reply = await call.backend.request(command, call.request.headers)
-  if (!reply.ok) throw refusalOf(reply.problem)
+  if (!reply.ok) throw refusalOf(reply.problem, isFirst)
   return reply.id
 }
 
-function refusalOf(problem: Problem): Error {
+function refusalOf(problem: Problem, isFirst: boolean): Error {
+  if (isFirst && problem.code === 'version-mismatch') return new Overtaken()
   if (problem.code !== 'invalid') return fromCore(problem)
   return invalid(problem.issues?.map(noteOfIssue) ?? [{ path: '', text: problem.detail }])
 }

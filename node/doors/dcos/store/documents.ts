@@ -26,6 +26,10 @@ export interface Content<T> extends Written<T> {
   readonly earlier: readonly (Written<T> & { readonly at: number })[]
   /** Somebody has cancelled the deployment of this time. The document is younger, and yet it is no new version. */
   readonly cancelled?: number
+  /** Somebody has sent the version of this time again, which makes no new one either. */
+  readonly repeated?: number
+  /** The write has respected the lock, so the deployment before it was over. */
+  readonly isUnforced?: boolean
 }
 
 export interface Stored<C> {
@@ -55,7 +59,7 @@ export function idsOn(view: ClusterView, shelf: Shelf): string[] {
 }
 
 export function timeOf({ stamp, content }: Stored<Content<unknown>>): number {
-  return content.cancelled ?? millisOf(stamp)
+  return content.cancelled ?? content.repeated ?? millisOf(stamp)
 }
 
 /** Returns the change that puts the content in the place of what the view has. The oldest versions make room. */

@@ -6,10 +6,11 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Note } from '../../conversion.ts'
 import { isEqual } from '../../kubernetes/schema/json.ts'
 import { invalid, Refusal, within } from '../http/refusal.ts'
-import { changedJob } from '../translate/change.ts'
+import { changedJob, digestIn } from '../translate/change.ts'
 import { asJson, type Dialect, type Kind, type Surroundings } from '../translate/dialect.ts'
 import { type Content, put, timeOf } from './documents.ts'
 import type { Entry, Site } from './site.ts'
+import { notesOnVolumes, volumesStay } from './volumes.ts'
 
 export type Action = 'Start' | 'Scale' | 'Restart' | 'Stop'
 
@@ -30,7 +31,8 @@ export interface Change {
 export interface Batch {
   readonly site: Site
   readonly deployment: string
-  /** The SHA-256 of the files that the jobs do not have yet, by their URLs. */
+  readonly isUnforced?: boolean
+  /** The SHA-256 of the files that have just been read, by their URLs. */
   readonly digests?: ReadonlyMap<string, string>
 }
 
@@ -44,10 +46,14 @@ export interface Wish<T> {
   readonly notes?: readonly Note[]
   /** If this is left out, the job keeps those that it has. */
   readonly needs?: readonly string[] | undefined
+  /** The earlier version to which this goes back. Its files count, whatever is at their URLs now. */
+  readonly filesOf?: JobSpec
+  readonly isRestart?: boolean
 }
 
 /** A job keeps eight versions of its spec and eight of its count. */
 const earlierMax = 15
+const scalesMax = 7
 
 export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change {
   const { site } = batch
@@ -57,38 +63,41 @@ export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change
     throw new Refusal(409, `The id ${id} belongs to a job of another kind. Choose another one.`)
   const around = surroundingsOf(batch, wish, held?.spec)
   const { job: draft, notes } = changedJob(dialect, held?.definition, definition, around)
+  notes.push(...notesOnVolumes(site, id, held?.spec, draft))
   const refusals = notes.filter(({ isRefusal }) => isRefusal)
   if (refusals.length > 0) throw invalid(within(place, refusals))
   const checked = check(submittedJobSchema, draft)
   if (!checked.ok) throw invalid(within(place, checked.issues.map(noteOfIssue)))
   const job = checked.value
   const warnings = [...(wish.notes ?? []), ...notes]
+  const steps = stepsTo(job, held)
+  const isRepeated =
+    held?.stored !== undefined &&
+    steps.steps.length === 0 &&
+    isEqual(asJson(held.definition), asJson(definition))
   const content: Content<T> = {
-    ...{ definition, picture: dialect.picture(job), deployment: batch.deployment, warnings },
-    earlier: earlierOf(held),
+    ...{ definition, picture: dialect.picture(job), warnings, ...authorOf(batch) },
+    ...(isRepeated
+      ? { earlier: keptOf(held), repeated: held.changedAt }
+      : { earlier: earlierOf(held) }),
   }
   return {
     ...{ id, kind: dialect.kind, warnings: within(place, warnings) },
     documents: [put(site.view, dialect.kind, id, content)],
-    ...stepsTo(job, held),
+    ...steps,
   }
 }
 
 function surroundingsOf<T>(
   { site, digests }: Batch,
-  { id, needs }: Wish<T>,
+  { id, needs, filesOf }: Wish<T>,
   held: JobSpec | undefined,
 ): Surroundings {
   return {
     ...{ id, held, needs: needs ?? held?.needs ?? [] },
-    digestOf: (uri) => digestIn(held, uri) ?? digests?.get(uri),
+    digestOf: (uri) => digestIn(filesOf, uri) ?? digests?.get(uri) ?? digestIn(held, uri),
     nameOfHost: (host) => site.nameOfHost(host),
   }
-}
-
-export function digestIn(job: JobSpec | undefined, uri: string): string | undefined {
-  const all = job?.tasks.flatMap(({ artifacts = [] }) => artifacts)
-  return all?.find(({ source }) => source === uri)?.sha256
 }
 
 /** Only these fields have the same name in a job as in a definition. */
@@ -96,14 +105,34 @@ const sameField = /^(?:tasks\[0\]\.(env\b.*)|(id|labels\b.*|constraints\b.*))$/
 
 export function noteOfIssue({ path, message }: Issue): Note {
   const [, ofTask, ofJob] = sameField.exec(path) ?? []
-  const text = `This makes no valid job: its ${path} ${message}.`
-  return { path: ofTask ?? ofJob ?? '', text, isRefusal: true }
+  const text = `This makes no valid job: its ${path} ${message.replace(/\.$/, '')}.`
+  return {
+    path: ofTask ?? ofJob ?? (/^schedule\b/.test(path) ? 'schedule' : ''),
+    text,
+    isRefusal: true,
+  }
 }
 
 function earlierOf<T>(held: Entry<T> | undefined): Content<T>['earlier'] {
   if (held?.stored === undefined) return []
   const { definition, picture, earlier } = held.stored.content
-  return [{ at: timeOf(held.stored), definition, picture }, ...earlier].slice(0, earlierMax)
+  const all = [{ at: timeOf(held.stored), definition, picture }, ...earlier]
+  const unscaled = all.map((each) =>
+    asJson({ is: held.dialect.scaled?.(each.definition, 0) ?? each }),
+  )
+  // Scales must not push out the versions to which somebody may want to go back.
+  const isKept = (i: number) => i < scalesMax || !isEqual(unscaled[i], unscaled[i + 1])
+  return all.filter((_, i) => isKept(i)).slice(0, earlierMax)
+}
+
+/** Returns the earlier versions for a write that makes no new one. */
+function keptOf<T>(held: Entry<T>): Content<T>['earlier'] {
+  const isChangedElsewhere = held.stored !== undefined && timeOf(held.stored) < held.changedAt
+  return isChangedElsewhere ? earlierOf(held) : (held.stored?.content.earlier ?? [])
+}
+
+function authorOf({ deployment, isUnforced = false }: Batch) {
+  return { deployment, isUnforced }
 }
 
 function guardOf(held: Entry<unknown> | undefined) {
@@ -128,25 +157,31 @@ function stepsTo<T>(job: JobSpec, held: Entry<T> | undefined) {
 
 /** The document gets the id of the deployment. That of a stopped job stays for a while, for a way back. */
 export function planAction<T extends object>(
-  { site, deployment }: Batch,
+  batch: Batch,
   held: Entry<T>,
   action: 'Restart' | 'Stop',
 ): Change {
   const { id, dialect } = held
   const type = action === 'Stop' ? 'delete-job' : 'restart-job'
-  const content = { ...contentOf(held), deployment, earlier: earlierOf(held) }
+  const content = { ...contentOf(held), ...authorOf(batch), earlier: earlierOf(held) }
+  const hasVolumes = action === 'Stop' && held.spec.volumes?.some(({ keep }) => keep !== 'none')
   return {
     ...{ id, kind: dialect.kind, action, steps: [{ type, job: id, ...guardOf(held) }] },
-    documents: [put(site.view, dialect.kind, id, content)],
+    documents: [put(batch.site.view, dialect.kind, id, content)],
+    warnings: hasVolumes ? [volumesStay(id)] : [],
   }
+}
+
+/** The tasks that a restart has not replaced yet stay. */
+export function planEndOfRestart<T extends object>(batch: Batch, held: Entry<T>): Change {
+  const step: Step = { type: 'roll-back-job', job: held.id, version: null, ...guardOf(held) }
+  return { ...planAction(batch, held, 'Restart'), steps: [step] }
 }
 
 /** Instances of the version before stay as they are, as they do in Marathon. */
 export function planCancel<T extends object>({ site, deployment }: Batch, held: Entry<T>): Change {
   const { id, dialect, changedAt } = held
-  const isNewer = held.stored !== undefined && timeOf(held.stored) < changedAt
-  const earlier = isNewer ? earlierOf(held) : (held.stored?.content.earlier ?? [])
-  const content = { ...contentOf(held), deployment, earlier, cancelled: changedAt }
+  const content = { ...contentOf(held), deployment, earlier: keptOf(held), cancelled: changedAt }
   const isMixed = site.view
     .allocations({ job: id })
     .some(({ isCurrent, state }) => !isCurrent && state === 'running')

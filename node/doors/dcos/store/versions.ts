@@ -11,6 +11,7 @@ import type { Entry, Site } from './site.ts'
 export interface Version<T> {
   readonly at: number
   readonly definition: T
+  readonly spec: JobSpec
 }
 
 /** Returns those that are still known as a whole, the newest first. */
@@ -25,9 +26,10 @@ export function versionsOf<T extends object>(site: Site, entry: Entry<T>): Versi
   const written = stored
     ? [{ ...stored.content, at: timeOf(stored) }, ...stored.content.earlier]
     : []
-  const times = new Set([...history, ...written].map(({ at }) => at))
-  return [...times]
-    .filter((at) => at >= knownFrom)
+  // A version of the spec has its own count, so it is known for longer than the scales around it.
+  const specs = history.filter(({ field }) => field === 'spec')
+  const recent = [...history, ...written].filter(({ at }) => at >= knownFrom)
+  return [...new Set([...specs, ...recent].map(({ at }) => at))]
     .sort((a, b) => b - a)
     .flatMap((at) => {
       const before = history.filter((each) => each.at <= at)
@@ -36,6 +38,6 @@ export function versionsOf<T extends object>(site: Site, entry: Entry<T>): Versi
       const isForgotten = !words && stored && present.labels[markLabel] === dialect.kind
       if (spec === undefined || isForgotten) return []
       const count = before[0]!.field === 'count' ? Number(before[0]!.value) : spec.count
-      return [{ at, definition: definitionOf(dialect, { ...spec, count }, words) }]
+      return [{ at, spec, definition: definitionOf(dialect, { ...spec, count }, words) }]
     })
 }

@@ -1,13 +1,12 @@
 /** An app as a job, which is a service with one task. */
-import { toName } from '../../values.ts'
 import type { App } from '../schema/app.ts'
+import { persistentOf, volumesOf } from './app-volumes.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
-import { type Dialect, markLabel, type Notes, type Surroundings } from './dialect.ts'
-import { keptVolume, type Mount } from './mounts.ts'
+import { type Dialect, isNative, type Notes, type Surroundings } from './dialect.ts'
 import { appOfNative, mainTaskOf, pictureOfApp } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
 import { durationOfSeconds, type Program, taskOf, unlessEmpty } from './program.ts'
-import { jobLabelsOf, modeOf, policiesOf, warnOfRole } from './service.ts'
+import { jobLabelsOf, modeOf, never, policiesOf, warnOfRole } from './service.ts'
 
 export const appDialect: Dialect<App> = {
   kind: 'app',
@@ -26,9 +25,10 @@ function translate(app: App, around: Surroundings, notes: Notes): object {
   refuseForeign(app, notes)
   warnOfRole(app.role, id, notes)
   const mode = modeOf(app.networks, image !== undefined, notes)
-  const { mounts, volumes } = volumesOf(app, notes)
+  const { mounts, volumes } = volumesOf(app, held, notes)
   const program: Program = {
     ...{ name: held ? mainTaskOf(held).name : 'main', paths, image, mounts },
+    isOfMesos: app.container?.type === 'MESOS',
     ...{ cmd: app.cmd, args: app.args, user: app.user, tty: app.tty, fetch: app.fetch },
     ...{ env: app.env, secrets: app.secrets, resources: app, limits: app.resourceLimits },
     network: image?.network === 'NONE' ? 'none' : mode === 'host' ? 'host' : 'bridge',
@@ -38,17 +38,18 @@ function translate(app: App, around: Surroundings, notes: Notes): object {
   const ports = portsOf(app)
   const { checks, further } = checksOf(app, ports, notes)
   // A native job does not expect what Marathon tells its tasks.
-  const told = held === undefined || held.labels[markLabel] ? variablesOf(app, ports) : {}
+  const told = isNative(held) ? {} : variablesOf(app, ports)
   const env = { ...told, ...task.env }
+  const constraints = [
+    ...constraintsOf(app.constraints, 'constraints', around, notes),
+    ...constraintsOfRoles(app.acceptedResourceRoles, 'acceptedResourceRoles', notes),
+  ]
+  const hasVolumes = persistentOf(app).length > 0
   return {
     ...{ id, type: 'service', labels: jobLabelsOf(app.labels, 'app', notes) },
-    ...policiesOf(app, volumes.length > 0, (field) => field, notes),
+    ...policiesOf(app, { hasVolumes, constraints }, (field) => field, notes),
     tasks: [{ ...task, env, checks, ports: jobPortsOf([...ports, ...further], notes) }],
     services: servicesOf(id, ports, notes),
-    constraints: [
-      ...constraintsOf(app.constraints, 'constraints', around, notes),
-      ...constraintsOfRoles(app.acceptedResourceRoles, 'acceptedResourceRoles', notes),
-    ],
     ...{ volumes: unlessEmpty(volumes), needs: unlessEmpty(around.needs) },
     slotAddresses: mode === 'container' || undefined,
   }
@@ -134,7 +135,8 @@ function readinessOf(
   if (!ports.some(({ name }) => name === check.portName))
     notes.refuse(`${at}.portName`, `The app has no port ${check.portName}.`)
   return {
-    ...{ type: 'http', for: 'readiness', port: check.portName, path: check.path },
+    // Marathon asks only until the task is ready, and waits for that without an end.
+    ...{ type: 'http', for: 'startup', grace: never, port: check.portName, path: check.path },
     ...{
       tls: check.protocol === 'HTTPS' || undefined,
       status: from === to ? from : `${from}-${to}`,
@@ -143,28 +145,6 @@ function readinessOf(
     timeout: durationOfSeconds(check.timeoutSeconds),
   }
 }
-
-/**
- * Marathon has a persistent volume in the sandbox, and a second entry whose `hostPath` names it mounts it elsewhere.
- */
-function volumesOf({ container }: App, notes: Notes) {
-  const all = container?.volumes ?? []
-  const isKept = (name: string | undefined) =>
-    all.some(({ containerPath, persistent }) => persistent && containerPath === name)
-  const volumes: object[] = []
-  const mounts = all.flatMap((each, i): Mount[] => {
-    const { containerPath: target, hostPath, persistent, secret, external } = each
-    const at = { path: `container.volumes[${i}]`, target, readOnly: each.mode === 'RO' }
-    if (external !== undefined) return notes.refuse(`${at.path}.external`, noExternalVolumes) ?? []
-    if (persistent) volumes.push(keptVolume(toName(target), persistent, at.path, notes))
-    if (persistent) return [{ ...at, volume: toName(target) }]
-    return [isKept(hostPath) ? { ...at, volume: toName(hostPath!) } : { ...at, hostPath, secret }]
-  })
-  return { mounts, volumes }
-}
-
-const noExternalVolumes =
-  'Starling has no drivers for external volumes. Use a persistent one, or mount the storage on the nodes.'
 
 /** Marathon leaves out labels whose name or value is longer. */
 const toldLength = 512

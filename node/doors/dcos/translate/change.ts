@@ -40,9 +40,13 @@ export function changedJob<T extends object>(
   const isScale = isEqual(asJson({ is: dialect.scaled?.(before, count) }).is, asJson(after))
   const needs = held.needs ?? []
   // How a roll-out goes depends on the count, and yet a scale must not make a new version of the job.
-  if (isScale && isEqual([...needs], [...around.needs]))
+  const hasSameFiles = dialect
+    .urisOf(after)
+    .every((uri) => around.digestOf(uri) === digestIn(held, uri))
+  if (isScale && hasSameFiles && isEqual([...needs], [...around.needs]))
     return { job: asJson({ ...held, count }), notes: notes.all.filter((each) => !each.isRefusal) }
-  const from = asJson(dialect.translate(before, { ...around, needs }, earlier))
+  const digestOf = (uri: string) => digestIn(held, uri)
+  const from = asJson(dialect.translate(before, { ...around, needs, digestOf }, earlier))
   const merged = carryOver(...([asJson(held), from, to].map(keyed) as [Json, Json, Json]))
   // What a native job does by its own fields is no fault of this change.
   const isOld = ({ path, text, isRefusal }: Note) =>
@@ -51,6 +55,11 @@ export function changedJob<T extends object>(
     job: mapLists(fromJson(merged), unkeyed),
     notes: notes.all.filter((each) => !isOld(each)),
   }
+}
+
+export function digestIn(job: JobSpec | undefined, uri: string): string | undefined {
+  const all = job?.tasks.flatMap(({ artifacts = [] }) => artifacts)
+  return all?.find(({ source }) => source === uri)?.sha256
 }
 
 /** The items of these lists have no name of their own, so these fields tell them apart. */

@@ -13,6 +13,7 @@ import {
 import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
 import { durationOfSeconds, unlessEmpty } from './program.ts'
 import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
+import { plainZone } from './times.ts'
 
 const unsaid = {
   ...{ description: '', owner: '', ownerName: '', executor: '', uris: [], disabled: false },
@@ -43,6 +44,7 @@ function translate(job: ChronosJob, around: Surroundings, notes: Notes): object 
   const program = {
     ...(isScript ? { cmd: command } : { args: [...(command ? [command] : []), ...job.arguments] }),
     ...{ paths, image: container, overridesEntrypoint: command !== '', user: job.runAsUser },
+    isOfMesos: container?.type.toUpperCase() === 'MESOS',
     env: Object.fromEntries(job.environmentVariables.map(({ name, value }) => [name, value])),
     ...{ resources: job, secrets: {}, fetch: [...job.fetch, ...ofUris] },
     network: container?.network === 'HOST' ? ('host' as const) : ('bridge' as const),
@@ -86,11 +88,14 @@ function scheduleOf(job: ChronosJob, after: readonly string[], notes: Notes) {
   const late = epsilon ? secondsIn(epsilon) : undefined
   if (epsilon && !late) notes.refuse('epsilon', 'This must be a duration such as PT30M.')
   // The time zone wins over the offset of the beginning, as it does in Chronos.
-  const every = schedule.replace(/(?:\.\d+)?(Z|[+-]\d\d:\d\d)?(?=\/P)/, zone ? '' : '$1')
+  const every = schedule
+    .replace(/(?:\.\d+)?(Z|[+-]\d\d:\d\d)?(?=\/P)/, zone ? '' : '$1')
+    // What runs once at most needs no period.
+    .replace(/^(R[01]\/.*\/)P(T0S)?$/, '$1P1D')
   return {
     // A native job may have a line of cron, which is shown in place of an interval.
     ...(schedule.includes(' ') ? { cron: schedule } : { every }),
-    ...{ concurrency, timezone: zone || undefined },
+    ...{ concurrency, timezone: zone ? plainZone(zone) : undefined },
     startDeadline: late ? durationOfSeconds(late) : undefined,
   }
 }

@@ -43,11 +43,23 @@ export function constraintsOf(
       return /^[1-9]\d{0,5}$/.test(given)
         ? [{ attribute, operator, value: given }]
         : refuse(`${name} needs a whole number of at least 1.`)
-    const values = operator.endsWith('like') ? patternsOf(given) : [given]
-    const value = values?.map((each) => (isHost ? around.nameOfHost(each) : each)).join('|')
+    const values = operator.endsWith('like') ? patternsOf(withAnyNumbers(given)) : [given]
+    const isAddress = isHost && values?.every((each) => addressPattern.test(each))
+    const value = values
+      ?.map((each) => (isHost && !isAddress ? around.nameOfHost(each) : each))
+      .join('|')
     if (value === undefined || value.length > 256) return refuse(noPattern)
-    return [{ attribute, operator, value }]
+    return [{ attribute: isAddress ? 'node.address' : attribute, operator, value }]
   })
+}
+
+/** On DC/OS the hostname of an agent is its address. */
+const addressPattern = /^\d+[.?][\d.?*]*$/
+
+/** The four parts of an address are numbers anyway, so any text will do where the expression asks for any number. */
+function withAnyNumbers(expression: string): string {
+  const plain = expression.replace(/(\\d|\[0-9\])(\+|\{1,3\})/g, '.+')
+  return /^\^?\d+(\\\.(\d+|\.\+)){3}\$?$/.test(plain) ? plain : expression
 }
 
 /** An app that takes no unreserved resources runs only on the agents of its roles, such as the public ones. */
@@ -63,7 +75,9 @@ export function constraintsOfRoles(
 
 export function pictureOfConstraints(all: readonly Constraint[]): string[][] {
   return all.map(({ attribute, operator, value }) => {
-    const field = attribute === 'node.name' ? 'hostname' : attribute.replace(/^label\./, '')
+    const field = /^node\.(name|address)$/.test(attribute)
+      ? 'hostname'
+      : attribute.replace(/^label\./, '')
     const [name = 'UNLIKE'] = [...operators].find(([, each]) => each === operator) ?? []
     if (value === undefined) return [field, name]
     return [field, name, name.endsWith('LIKE') ? expressionOf(value) : value]

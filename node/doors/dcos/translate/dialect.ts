@@ -6,6 +6,11 @@ import type { Json, JsonObject } from '../../kubernetes/schema/json.ts'
 /** The label whose value says as which kind a job was created here. */
 export const markLabel = 'dcos.kind'
 
+/** Whether the job is there, and was not created through this door. */
+export function isNative(job: JobSpec | undefined): boolean {
+  return job !== undefined && job.labels[markLabel] === undefined
+}
+
 export type Kind = 'app' | 'pod' | 'metronome' | 'chronos'
 
 export interface Surroundings {

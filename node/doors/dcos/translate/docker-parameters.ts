@@ -14,6 +14,8 @@ export interface DockerOptions {
   ulimits?: { [name: string]: { soft: number; hard: number } }
   sysctls?: { [name: string]: string }
   logs?: { driver?: string; options?: { [name: string]: string } }
+  tmpfs?: { target: string; size: number | undefined }[]
+  stopSignal?: string
   env?: { [name: string]: string }
 }
 
@@ -39,6 +41,12 @@ const readers = new Map<string, Reader>(
     workdir: (directory) => ({ directory }),
     entrypoint: (program) => ({ entrypoint: [program] }),
     'read-only': (value) => ({ readOnly: value !== 'false' }),
+    'stop-signal': (name) => ({ stopSignal: name.toUpperCase().replace(/^(SIG)?/, 'SIG') }),
+    tmpfs: (value, { tmpfs = [] }) => {
+      const [, target, size] = /^(\/[^:]*)(?::(?:rw,)?size=(\w+))?$/.exec(value) ?? []
+      if (target === undefined) return undefined
+      return { tmpfs: [...tmpfs, { target, size: size === undefined ? size : toMib(size) }] }
+    },
     'cap-add': capability('add'),
     'cap-drop': capability('drop'),
     'log-driver': (driver, { logs }) => ({ logs: { ...logs, driver } }),
@@ -60,7 +68,7 @@ const readers = new Map<string, Reader>(
 )
 
 /** A container does the same without these. */
-const harmless = ['label', 'name', 'rm']
+const harmless = ['label', 'name', 'rm', 'init']
 
 export function dockerOptionsOf(
   parameters: readonly { key: string; value: string }[],
@@ -72,9 +80,10 @@ export function dockerOptionsOf(
     const [at, changed] = [`${path}[${i}]`, readers.get(key)?.(value, options)]
     if (changed !== undefined) Object.assign(options, changed)
     else if (harmless.includes(key))
-      notes.warn(at, 'Starling names, labels and removes its containers by itself.')
-    else if (readers.has(key)) notes.refuse(at, `Docker takes no such value for ${key}.`)
-    else notes.refuse(at, `Starling takes only ${[...readers.keys()].join(', ')}.`)
+      notes.warn(at, 'Starling names, labels and removes its containers, and gives each an init.')
+    else if (readers.has(key)) notes.refuse(at, `Starling takes no such value for ${key}.`)
+    else
+      notes.refuse(at, `Starling has no ${key}. It takes only ${[...readers.keys()].join(', ')}.`)
   }
   return options
 }

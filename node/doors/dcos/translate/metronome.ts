@@ -7,6 +7,7 @@ import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
 import { durationOfSeconds, unlessEmpty } from './program.ts'
 import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
 import { jobLabelsOf, modeOf, pictureOfLabels } from './service.ts'
+import { plainCron, plainZone } from './times.ts'
 
 export const metronomeDialect: Dialect<MetronomeJob> = {
   kind: 'metronome',
@@ -34,24 +35,36 @@ function translate(job: MetronomeJob, around: Surroundings, notes: Notes): objec
   }
   const program = {
     ...{ paths, image, cmd: run.cmd, args: run.args, user: run.user, env: run.env },
+    isOfMesos: ucr !== undefined,
     ...{ resources: run, secrets: run.secrets ?? {}, fetch: run.artifacts },
     network: mode === 'host' ? ('host' as const) : ('bridge' as const),
     mounts: mountsOfRun(run.volumes, 'run.volumes', notes),
     graceSeconds: run.taskKillGracePeriodSeconds,
   }
   const rows = run.placement.constraints.map((each) => [each.attribute, each.operator, each.value])
-  const deadline = restart.activeDeadlineSeconds
   return {
     ...runsOf(program, { METRONOME_JOB_ID: job.id }, around, notes),
     labels: jobLabelsOf(job.labels, 'metronome', notes),
     constraints: constraintsOf(rows, 'run.placement.constraints', around, notes),
     restart: {
-      attempts: restart.policy === 'NEVER' ? 0 : attemptsMax,
+      attempts: restart.policy === 'NEVER' ? 0 : attemptsOf(run, notes),
+      delay: '1s',
       delayMax: durationOfSeconds(run.maxLaunchDelay),
     },
-    batch: { deadline: deadline ? durationOfSeconds(deadline) : undefined },
     schedule: scheduleOf(schedules, around.needs, notes),
   }
+}
+
+/** The deadline of Metronome ends no run. It says for how long one that fails is started again. */
+function attemptsOf({ restart, maxLaunchDelay }: MetronomeJob['run'], notes: Notes): number {
+  const deadline = restart.activeDeadlineSeconds
+  if (!deadline) return attemptsMax
+  let attempts = 0
+  for (let waited = 0; waited < deadline && attempts < attemptsMax; attempts++)
+    waited += Math.min(2 ** attempts, maxLaunchDelay)
+  const text = `A run that fails is started again ${attempts} times, however long each try takes.`
+  notes.warn('run.restart.activeDeadlineSeconds', text)
+  return attempts
 }
 
 function scheduleOf(all: readonly Schedule[], after: readonly string[], notes: Notes) {
@@ -64,14 +77,14 @@ function scheduleOf(all: readonly Schedule[], after: readonly string[], notes: N
   if (first === undefined) return after.length > 0 ? { after } : undefined
   const { cron, timezone, concurrencyPolicy, startingDeadlineSeconds } = first
   return {
-    ...(cron.startsWith(every) ? { every: cron.slice(every.length) } : { cron }),
-    ...{ timezone, concurrency: concurrencyPolicy.toLowerCase() },
+    ...(cron.startsWith(every) ? { every: cron.slice(every.length) } : { cron: plainCron(cron) }),
+    ...{ timezone: plainZone(timezone), concurrency: concurrencyPolicy.toLowerCase() },
     startDeadline: durationOfSeconds(startingDeadlineSeconds),
   }
 }
 
 function picture(job: JobSpec): Partial<MetronomeJob> {
-  const { schedule, batch, restart } = job
+  const { schedule, restart } = job
   const task = mainTaskOf(job)
   const { docker, fetch, secrets, gpus, cmd, args, user, env, cpus, mem, disk } = pictureOfTask(
     task,
@@ -86,10 +99,7 @@ function picture(job: JobSpec): Partial<MetronomeJob> {
     secrets: Object.keys(secrets).length > 0 ? secrets : undefined,
     ...{ docker: docker && { image: docker.image }, volumes: pictureOfMounts(job) },
     ...{ placement: { constraints }, maxLaunchDelay: secondsOf(restart.delayMax) },
-    restart: {
-      policy: restart.attempts === 0 ? 'NEVER' : 'ON_FAILURE',
-      activeDeadlineSeconds: batch?.deadline && secondsOf(batch.deadline),
-    },
+    restart: { policy: restart.attempts === 0 ? 'NEVER' : 'ON_FAILURE' },
   }
   const cron = schedule?.cron ?? (schedule?.every && every + schedule.every)
   const { timezone = 'UTC', concurrency = 'allow', startDeadline = '15m' } = schedule ?? {}

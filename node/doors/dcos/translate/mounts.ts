@@ -9,7 +9,8 @@ export interface Mount {
   readonly path: string
   readonly target: string
   readonly readOnly: boolean
-  /** It has one of these three. */
+  /** It has one of these four. `file` is the name of one that is fetched. */
+  readonly file?: string | undefined
   readonly hostPath?: string | undefined
   readonly volume?: string | undefined
   readonly secret?: string | undefined
@@ -33,7 +34,7 @@ export function mountedOf(
   notes: Notes,
 ): Mounted {
   const mounted: Mounted = { mounts: [], volumes: [], files: [], links: [] }
-  for (const { path, target: given, readOnly, hostPath, volume, secret } of all) {
+  for (const { path, target: given, readOnly, hostPath, volume, secret, file } of all) {
     const target = isContainer && !given.startsWith('/') ? `${sandbox}/${given}` : given
     if (secret !== undefined) {
       const text = `{starling.secret.${secretNamed(secret, secrets, path, notes)}}`
@@ -44,6 +45,7 @@ export function mountedOf(
       else notes.refuse(path, onlyLinks)
     } else if (volume !== undefined)
       mounted.volumes.push({ name: volume, target, readOnly: readOnly || undefined })
+    else if (file !== undefined) continue
     else if (hostPath === undefined)
       notes.refuse(path, 'Give a path of the host, a persistent volume or a secret.')
     else
@@ -67,10 +69,17 @@ export function secretNamed(name: string, secrets: Secrets, path: string, notes:
     return (
       notes.refuse(path, `The field secrets has no ${name}. Add it there, with its source.`) ?? name
     )
-  const source = secrets[name]!.source.replace(/^\//, '')
-  const problem = idProblem(source, 'secret')
-  if (problem !== undefined) notes.refuse(`secrets.${name}.source`, `In Starling ${problem}.`)
+  const given = secrets[name]!.source.replace(/^\//, '')
+  const source = idProblem(given, 'secret') ? given.toLowerCase().replaceAll('_', '-') : given
+  const [at, problem] = [`secrets.${name}.source`, idProblem(source, 'secret')]
+  if (problem !== undefined) notes.refuse(at, `In Starling ${problem}.`)
+  else if (source !== given) notes.warn(at, `This is the secret ${source} in Starling.`)
   return source
+}
+
+/** A volume that ends with its instance has no size in Marathon. The disk of the tasks is kept free for it. */
+export function ephemeralVolume(name: string) {
+  return { name, size: 1, keep: 'none' }
 }
 
 /** Returns the volume of a job for a persistent one. */

@@ -86,7 +86,7 @@ function commandOf({ process: program, docker }: TaskSpec) {
 }
 
 /** The door has added these to the jobs that it has made. */
-const told = /^(MARATHON_|METRONOME_|CHRONOS_|MESOS_(TASK_ID|SANDBOX)$)/
+const told = /^(MARATHON_|METRONOME_|CHRONOS_|EP_(HOST|CONTAINER)_|MESOS_(TASK_ID|SANDBOX)$)/
 
 function environmentOf({ env }: TaskSpec, { labels }: JobSpec) {
   const shown: { env: Environment; secrets: Secrets } = { env: {}, secrets: {} }

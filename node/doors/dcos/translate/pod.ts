@@ -6,7 +6,7 @@ import { toName } from '../../values.ts'
 import { type Pod, type PodContainer, podSchema } from '../schema/pod.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
 import { asJson, type Dialect, fromJson, type Notes, type Surroundings } from './dialect.ts'
-import { keptVolume, type Mount } from './mounts.ts'
+import { ephemeralVolume, keptVolume, type Mount } from './mounts.ts'
 import { pictureOfTask } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
 import { type Program, taskOf, unlessEmpty } from './program.ts'
@@ -25,9 +25,6 @@ export const podDialect: Dialect<Pod> = {
     containers.flatMap(({ artifacts }) => artifacts.map(({ uri }) => uri)),
 }
 
-/** A volume that ends with its instance has no size in Marathon. The disk of the containers is kept free for it. */
-const ephemeralSize = 1
-
 function translate(pod: Pod, around: Surroundings, notes: Notes): object {
   const { backoff, upgrade, placement, ...scheduling } = pod.scheduling
   warnOfRole(pod.role, around.id, notes)
@@ -36,7 +33,7 @@ function translate(pod: Pod, around: Surroundings, notes: Notes): object {
   const ports = pod.containers.map((each, i) => portsOf(each, i, mode === 'host'))
   const volumes = pod.volumes.flatMap(({ name, host, secret, persistent }, i) => {
     if (persistent) return keptVolume(toName(name), persistent, `volumes[${i}]`, notes)
-    return (host ?? secret) ? [] : { name: toName(name), size: ephemeralSize, keep: 'none' }
+    return (host ?? secret) ? [] : ephemeralVolume(toName(name))
   })
   const policies = {
     ...{ ...scheduling, instances: pod.scaling.instances, upgradeStrategy: upgrade },
@@ -46,25 +43,22 @@ function translate(pod: Pod, around: Surroundings, notes: Notes): object {
   const pathOf = (field: string) => `scheduling.${field.replace(/^backoff/, 'backoff.backoff')}`
   const rows = placement.constraints.map((each) => [each.fieldName, each.operator, each.value])
   const roles = 'scheduling.placement.acceptedResourceRoles'
+  const constraints = [
+    ...constraintsOf(rows, 'scheduling.placement.constraints', around, notes),
+    ...constraintsOfRoles(placement.acceptedResourceRoles, roles, notes),
+  ]
+  const hasVolumes = pod.volumes.some((each) => each.persistent)
   return {
     ...{ id: around.id, type: 'service', labels: jobLabelsOf(pod.labels, 'pod', notes) },
-    ...policiesOf(
-      policies,
-      pod.volumes.some((each) => each.persistent),
-      pathOf,
-      notes,
-    ),
+    ...policiesOf(policies, { hasVolumes, constraints }, pathOf, notes),
     tasks: pod.containers.map((container, i) => {
       const task = taskOf(programOf(pod, i, mode === 'host', notes), around, notes)
       const env = { ...variablesOf(pod, container, ports.flat()), ...task.env }
       const checks = checksOf(container, `containers[${i}].healthCheck`, notes)
-      return { ...task, env, checks, ports: jobPortsOf(ports[i]!, notes) }
+      const mayFinish = pod.containers.length > 1 || undefined
+      return { ...task, env, checks, mayFinish, ports: jobPortsOf(ports[i]!, notes) }
     }),
     services: servicesOf(around.id, ports.flat(), notes),
-    constraints: [
-      ...constraintsOf(rows, 'scheduling.placement.constraints', around, notes),
-      ...constraintsOfRoles(placement.acceptedResourceRoles, roles, notes),
-    ],
     ...{ volumes: unlessEmpty(volumes), slotAddresses: mode === 'container' || undefined },
   }
 }
@@ -89,6 +83,7 @@ function programOf(pod: Pod, i: number, isOnHost: boolean, notes: Notes): Progra
     ...{ cmd: exec?.command.shell, args: exec?.command.argv, fetch: container.artifacts },
     overridesEntrypoint: exec?.overrideEntrypoint,
     image: image && { ...image, image: image.id, forcePullImage: image.forcePull },
+    isOfMesos: true,
     ...{ resources: container.resources, limits: container.resourceLimits },
     ...{ env: { ...pod.environment, ...container.environment }, secrets: pod.secrets },
     ...{ user: container.user ?? pod.user, tty: container.tty, linuxInfo: container.linuxInfo },
@@ -129,10 +124,14 @@ function checksOf({ healthCheck, endpoints }: PodContainer, path: string, notes:
 }
 
 function variablesOf({ id }: Pod, { name }: PodContainer, ports: readonly Port[]) {
-  const endpoints = ports.map((port) => [
-    `ENDPOINT_${port.name.toUpperCase().replace(/\W/g, '_')}`,
-    `{starling.port.${port.name}}`,
-  ])
+  const endpoints = ports.flatMap((port) => {
+    const [key, number] = [
+      port.name.toUpperCase().replace(/\W/g, '_'),
+      `{starling.port.${port.name}}`,
+    ]
+    const inside = port.container > 0 ? [[`EP_CONTAINER_${key}`, `${port.container}`]] : []
+    return [[`ENDPOINT_${key}`, number], [`EP_HOST_${key}`, number], ...inside]
+  })
   return {
     ...{ MARATHON_APP_ID: id, MARATHON_CONTAINER_ID: name },
     MESOS_TASK_ID: '{starling.allocation}',

@@ -1,4 +1,5 @@
 /** The ports of a task, the services that lead to them, and the checks that ask them. */
+import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { toName } from '../../values.ts'
 import type { HealthCheck } from '../schema/app.ts'
 import type { Labels } from '../schema/parts.ts'
@@ -44,7 +45,12 @@ export function servicesOf(id: string, ports: readonly Port[], notes: Notes) {
       if (given === undefined)
         return notes.warn(at, `Starling chooses addresses by itself. Use the name ${own}.`) ?? []
       const name = toName(given.slice(given.lastIndexOf('/') + 1))
-      notes.warn(at, `Tasks of the same group reach this as ${name}:${listen}, and not by l4lb.`)
+      const known = `${folderOf(id)}/${name}`.replaceAll('/', '')
+      if (known !== given.replaceAll('/', ''))
+        notes.warn(
+          at,
+          `Other groups reach this as ${known}.marathon.l4lb.thisdcos.directory, and this one as ${name}.`,
+        )
       return [{ name, port, listen: Number(listen) }]
     })
     if (virtual.some(({ name }) => name === own)) return virtual

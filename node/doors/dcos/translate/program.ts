@@ -1,9 +1,11 @@
 /** Makes a task. An app, a container of a pod, and a job of Metronome or Chronos all say the same in other words. */
+import { posix } from 'node:path'
+import { leadsOutside } from '../../../../protocol/records/job/file.ts'
 import { variableOf } from '../../../../protocol/records/job/placeholder.ts'
 import { toDuration } from '../../values.ts'
 import type { App } from '../schema/app.ts'
 import type { Environment, Fetched, Secrets } from '../schema/parts.ts'
-import type { Notes, Surroundings } from './dialect.ts'
+import { isNative, type Notes, type Surroundings } from './dialect.ts'
 import { dockerOptionsOf } from './docker-parameters.ts'
 import { type Mount, type Mounted, mountedOf, sandbox, secretNamed } from './mounts.ts'
 
@@ -24,6 +26,8 @@ export interface Program {
   readonly args?: readonly string[] | undefined
   readonly overridesEntrypoint?: boolean | undefined
   readonly image?: Image | undefined
+  /** Mesos would run the image without Docker, and with the sandbox as its working directory. */
+  readonly isOfMesos?: boolean | undefined
   readonly network: 'host' | 'bridge' | 'group' | 'none'
   readonly resources: { cpus: number; mem: number; disk: number; gpus?: number }
   readonly limits?: App['resourceLimits']
@@ -75,8 +79,9 @@ export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
   return list.length === 0 ? undefined : list
 }
 
-function scriptOf(cmd: string): string {
-  return cmd.includes('MESOS_SANDBOX') ? sandboxLine + cmd : cmd
+/** A fetched script may name the sandbox, too. */
+function scriptOf(cmd: string, { fetch }: Program): string {
+  return cmd.includes('MESOS_SANDBOX') || fetch.length > 0 ? sandboxLine + cmd : cmd
 }
 
 function processOf(program: Program, { links }: Mounted, notes: Notes) {
@@ -87,7 +92,9 @@ function processOf(program: Program, { links }: Mounted, notes: Notes) {
   if (program.linuxInfo?.seccomp?.profileName)
     notes.refuse(`${linuxPathOf(program)}.seccomp`, noProfiles)
   else if (program.linuxInfo) notes.warn(linuxPathOf(program), needsImage)
-  const own = cmd ? [...shell, scriptOf(cmd)] : args
+  for (const name of Object.keys(program.env).filter((each) => /[.-]/.test(each)))
+    notes.refuse(paths.env, `Only a container with an image can have the variable ${name}.`)
+  const own = cmd ? [...shell, scriptOf(cmd, program)] : args
   const lines = links.map(
     ({ name }) => `ln -sfn -- "$${variableOf(`volume.${name}`)}" "$1" || exit; shift; `,
   )
@@ -122,7 +129,7 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
     notes.warn(`${linuxPathOf(program)}.seccomp`, 'The usual profile of the engine stays in force.')
   if (linuxInfo?.ipcInfo?.mode === 'SHARE_PARENT')
     notes.warn(`${linuxPathOf(program)}.ipcInfo`, 'Each container has shared memory of its own.')
-  const { env, ...options } = dockerOptionsOf(
+  const { env, stopSignal, ...options } = dockerOptionsOf(
     image.parameters ?? [],
     `${paths.image}.parameters`,
     notes,
@@ -143,23 +150,27 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
     limits: limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) },
     ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined },
   }
-  return { docker, env: { ...(namesSandbox(program) && { MESOS_SANDBOX: sandbox }), ...env } }
+  const hasSandbox = program.fetch.length > 0 || namesSandbox(program)
+  return { docker, stopSignal, env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...env } }
 }
 
 function namesSandbox({ cmd, args, env }: Program): boolean {
   return /MESOS_SANDBOX|\/mnt\/mesos\/sandbox/.test(JSON.stringify([cmd, args, env]))
 }
 
-/** Starling puts fetched files into the working directory of a container, and Mesos into the sandbox. */
+/**
+ * Mesos starts a program in its sandbox unless the image has a working directory, which is not known here. A command
+ * that names something in the sandbox shows that it expects to be there.
+ */
 function directoryOf(program: Program, given: string | undefined, notes: Notes) {
-  if (program.fetch.length === 0) return undefined
-  const isMoved = given === undefined && namesSandbox(program)
-  const where = isMoved ? `, which therefore is ${sandbox}` : ` and not in ${sandbox}`
-  notes.warn(
-    program.paths.fetch,
-    `The files are in the working directory of the container${where}.`,
-  )
-  return isMoved ? sandbox : undefined
+  const { cmd, args = [], mounts, fetch, isOfMesos, paths } = program
+  const within = mounts.flatMap(({ target }) => (target[0] === '/' ? [] : posix.normalize(target)))
+  if (!isOfMesos || given !== undefined || within.length + fetch.length === 0) return undefined
+  const line = cmd ?? args.join(' ')
+  if (line !== '' && (fetch.length > 0 || within.some((path) => line.includes(path))))
+    return sandbox
+  const text = `Fetched files and relative volumes are in ${sandbox}, and the image begins in its own directory.`
+  return notes.warn(paths.image, text)
 }
 
 function envOf({ env, secrets, paths }: Program, notes: Notes) {
@@ -171,19 +182,37 @@ function envOf({ env, secrets, paths }: Program, notes: Notes) {
   return Object.fromEntries(entries) as Environment
 }
 
-function artifactsOf({ fetch, paths }: Program, around: Surroundings, notes: Notes) {
-  return fetch.flatMap(({ uri, extract, executable, destPath }, i) => {
-    const [path, sha256] = [`${paths.fetch}[${i}]`, around.digestOf(uri)]
+/** `name` is what the sandbox calls the file, unless it is unpacked. */
+export function fetchedOf({ uri, extract, executable, destPath }: Fetched) {
+  const name = destPath ?? posix.basename(uri.replace(/[?#].*/, ''))
+  const isWanted = extract && !executable
+  const unpack = isWanted && /\.(tar|tar\.gz|tgz|tar\.xz|zip)$/.test(name)
+  return { name, unpack, staysPacked: isWanted && !unpack && /\.(gz|bz2|tbz2|txz)$/.test(name) }
+}
+
+function artifactsOf(program: Program, around: Surroundings, notes: Notes) {
+  const { fetch, paths, image, mounts } = program
+  // A native job has its files in the working directory of its container.
+  const isInSandbox = image !== undefined && !isNative(around.held)
+  return fetch.flatMap((each, i) => {
+    const [path, sha256] = [`${paths.fetch}[${i}]`, around.digestOf(each.uri)]
     if (sha256 === undefined) {
       const text =
-        'Starling fetches only by http and https here. `starling push` takes other files.'
+        'Starling fetches only by http and https here. `starling push` takes other files, and pullConfig ' +
+        'the login for a registry.'
       return notes.refuse(path, text) ?? []
     }
-    const name = destPath ?? uri.replace(/[?#].*/, '')
-    const unpack = extract && !executable && /\.(tar|tar\.gz|tgz|tar\.xz|zip)$/.test(name)
-    if (extract && !executable && !unpack && /\.(gz|bz2|tbz2|txz)$/.test(name))
+    const { name, unpack, staysPacked } = fetchedOf(each)
+    if (staysPacked)
       notes.warn(path, 'Starling does not unpack this format, so the task gets the archive.')
     // Mesos unpacks into the sandbox, whatever the archive is called there.
-    return [{ source: uri, sha256, unpack, destination: unpack ? undefined : destPath }]
+    const place = unpack ? undefined : each.destPath
+    if (place !== undefined && leadsOutside(place))
+      return notes.refuse(`${path}.destPath`, 'This must be within the sandbox.') ?? []
+    const mounted = mounts.flatMap(({ file, target }) => (file === name ? target : []))
+    return [isInSandbox ? `${sandbox}/${place ?? ''}` : place, ...mounted].map((destination) => ({
+      ...{ source: each.uri, sha256 },
+      ...{ unpack, destination },
+    }))
   })
 }

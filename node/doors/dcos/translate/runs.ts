@@ -2,7 +2,7 @@
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { toName } from '../../values.ts'
 import type { Volume } from '../schema/app.ts'
-import { markLabel, type Notes, type Surroundings } from './dialect.ts'
+import { isNative, type Notes, type Surroundings } from './dialect.ts'
 import type { Mount } from './mounts.ts'
 import { mainTaskOf } from './picture.ts'
 import { type Program, taskOf } from './program.ts'
@@ -25,8 +25,10 @@ export function runsOf(
 ) {
   const { id, held } = around
   const task = taskOf({ ...program, name: held ? mainTaskOf(held).name : 'main' }, around, notes)
-  const isMarked = held === undefined || held.labels[markLabel] !== undefined
-  const env = { ...(isMarked && { ...told, MESOS_TASK_ID: '{starling.allocation}' }), ...task.env }
+  const env = {
+    ...(!isNative(held) && { ...told, MESOS_TASK_ID: '{starling.allocation}' }),
+    ...task.env,
+  }
   return { id, type: 'batch', parameters: { payload: 'forbidden' }, tasks: [{ ...task, env }] }
 }
 

@@ -1,4 +1,5 @@
 /** What an app and a pod say about their instances together: networks, roll-outs, restarts, and lost nodes. */
+import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { App } from '../schema/app.ts'
 import type { Labels } from '../schema/parts.ts'
@@ -23,7 +24,7 @@ export type Policies = Pick<
 /** `pathOf` says where the definition has a field. */
 export function policiesOf(
   policies: Policies,
-  hasVolumes: boolean,
+  { hasVolumes, constraints }: { hasVolumes: boolean; constraints: readonly Constraint[] },
   pathOf: (field: keyof Policies) => string,
   notes: Notes,
 ) {
@@ -41,10 +42,13 @@ export function policiesOf(
       `${pathOf('unreachableStrategy')}.expungeAfterSeconds`,
       'Of a task that comes back and its replacement, one is stopped at once.',
     )
+  const isUnique = constraints.some(({ operator }) => ['unique', 'max-per'].includes(operator))
+  const update = updateOf(policies, hasVolumes, isUnique)
+  if (isUnique && update.order === 'start-first') notes.warn(pathOf('upgradeStrategy'), sideBySide)
   return {
-    count: policies.instances,
+    ...{ count: policies.instances, constraints },
     update: {
-      ...updateOf(policies, hasVolumes),
+      ...update,
       ...{ minHealthyTime: '0s', healthyDeadline: never, progressDeadline: never },
       autoRevert: false,
     },
@@ -57,14 +61,22 @@ export function policiesOf(
   }
 }
 
-function updateOf({ upgradeStrategy, instances }: Policies, hasVolumes: boolean) {
+const sideBySide =
+  'A new task may start beside the one that it replaces, in spite of UNIQUE or MAX_PER. With a lower ' +
+  'minimumHealthCapacity the old one stops first.'
+
+function updateOf(
+  { upgradeStrategy, instances }: Policies,
+  hasVolumes: boolean,
+  isUnique: boolean,
+) {
   const { minimumHealthCapacity: least, maximumOverCapacity: over } = upgradeStrategy
   const minHealthy = `${Math.ceil(Number((100 * least).toFixed(6)))}%`
   const spare = instances - Math.ceil(instances * least)
   // Where the two numbers leave no way, Marathon goes beyond one of them by one task.
   if (hasVolumes && spare === 0) return { order: 'stop-first', parallel: 1 }
   if (over === 0 && least === 0) return { order: 'stop-all-first', parallel: allAtOnce, minHealthy }
-  if (hasVolumes || (over === 0 && spare > 0))
+  if (hasVolumes || ((over === 0 || isUnique) && spare > 0))
     return { order: 'stop-first', parallel: Math.min(spare, allAtOnce), minHealthy }
   const surge = over === 1 ? allAtOnce : Math.max(1, Math.floor(instances * over))
   return { order: 'start-first', parallel: Math.min(surge, allAtOnce), minHealthy }

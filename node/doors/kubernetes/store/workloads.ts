@@ -180,12 +180,34 @@ function withControls(object: KubeObject, job: JobView): KubeObject {
 export function revisionsOf(state: State, workload: Workload): readonly Revision[] {
   return state.once(`revisions ${workload.job.id}`, () => {
     const { job, content, object, isBehind } = workload
-    const known = content?.revisions ?? fromHistory(state, job.id)
+    const known = content?.revisions
+      ? withChangesOfOthers(state, workload, content)
+      : fromHistory(state, job.id)
     const hash = hashOf(job.spec)
     if (isBehind || known.at(-1)?.hash === hash) return known
     const createdAt = timeOf(state.stampOf(kinds.spec.key(job.id)))
     return withRevision(known, { hash, template: templateIn(object), createdAt })
   })
+}
+
+/** Adds the versions that came from another side since the document was written, but for the newest one. */
+function withChangesOfOthers(
+  state: State,
+  { job }: Workload,
+  content: Content,
+): readonly Revision[] {
+  const since = millisOf(state.documents.get(job.id)!.stamp)
+  if (millisOf(state.stampOf(kinds.spec.key(job.id))) <= since) return content.revisions!
+  const later = state.view
+    .history(job.id)
+    .filter(
+      ({ field, value, at, outcome }) =>
+        field === 'spec' && value !== null && at > since && outcome !== 'lost',
+    )
+  return later.slice(1).reduceRight((known, { value, at }) => {
+    const template = templateIn(asChanged(state, content, value as JobSpec))
+    return withRevision(known, { hash: hashOf(value as JobSpec), template, createdAt: timeAt(at) })
+  }, content.revisions!)
 }
 
 /** A template that comes back gets a new number, as after `kubectl rollout undo`. */

@@ -35,6 +35,10 @@ others('the containers of a pod share a network and volumes, and show a native c
   const [first, second] = job.tasks
   assert.equal([first!.docker!.network, first!.env.A, second!.env.A], ['group', 'all', 'own'])
   assert.equal([first!.checks[0]!.port, second!.docker!.entrypoint], ['http', ['sync']])
+  assert.equal(
+    [second!.env.EP_HOST_HTTP, second!.env.EP_CONTAINER_HTTP],
+    ['{starling.port.http}', '80'],
+  )
   assert.equal([job.count, job.volumes![0]!.keep, second!.docker!.volumes], [2, 'none', []])
   const changed = {
     ...job,
@@ -63,12 +67,15 @@ others('a job of Metronome runs on demand, at its times, or after others', () =>
     ...{ cron: times.cron, timezone: times.timezone },
     ...{ concurrency: 'forbid', startDeadline: '15m' },
   })
+  const ofJava = { ...times, cron: '5/15 22-2,12 * * *', timezone: 'GMT+2' }
+  const { cron, timezone } = metronome({}, { schedules: [ofJava] }).job!.schedule!
+  assert.equal([cron, timezone], ['5-59/15 22-23,0-2,12 * * *', 'Etc/GMT-2'])
   assert.equal(metronome({}, {}, ['first']).job!.schedule, { after: ['first'] })
   const restart = { policy: 'ON_FAILURE', activeDeadlineSeconds: 120 }
   const again = metronome({ restart, ucr: { image: { id: 'busybox' } } }).job!
   assert.equal(
     [again.restart.attempts, again.batch, at(again, 'tasks.0.docker.image')],
-    [1000, { deadline: '2m' }, 'busybox'],
+    [7, undefined, 'busybox'],
   )
   assert.equal(metronome({}, { schedules: [times, times] }).notes, ['!schedules'])
   assert.equal(metronome({ ucr: { image: { id: 'a' }, privileged: true } }).notes, [

@@ -35,7 +35,7 @@ export function translated<T extends object>(
   const { job, notes } = changedJob(dialect, before, definition, {
     ...{ id: 'shop/web', held, needs },
     digestOf: (uri) => (uri.startsWith('http') ? digest : undefined),
-    nameOfHost: (host) => (host === '10.0.0.1' ? 'n1' : host),
+    nameOfHost: (host) => (host === 'n1.example' ? 'n1' : host),
   })
   const isRefused = notes.some(({ isRefusal }) => isRefusal)
   const paths = notes.map(({ path, isRefusal }) => (isRefusal ? `!${path}` : path))

@@ -106,6 +106,8 @@ names('as Mesos-DNS has them', () => {
     ['_smtp._web._tcp.marathon.starling', 'SRV', 'NXDOMAIN'],
     ['marathon.mesos', 'A', 'no data'],
     ['web.chronos.mesos', 'A', 'elsewhere'],
+    ['shopdb.marathon.l4lb.thisdcos.directory', 'A', '10.96.1.3'],
+    ['none.marathon.l4lb.thisdcos.directory', 'A', 'elsewhere'],
   ])
 })
 

@@ -42,6 +42,19 @@ function asked(machine: Machine): string[] {
   })
 }
 
+roles('a main task that may finish is left alone, unless it is the last one', () => {
+  const tasks = ['a', 'b', 'c'].map((name) => task({ name, mayFinish: true }))
+  const machine = begin([], { tasks })
+  for (const name of ['a', 'b', 'c']) machine.started(id, name)
+  machine.exited(id, 0, 'a')
+  machine.exited(id, 0, 'b')
+  machine.advance(5000)
+  assert.equal(asked(machine), [])
+  machine.exited(id, 0, 'c')
+  machine.advance(5000)
+  assert.equal(asked(machine), ['start c'])
+})
+
 roles('a sidecar that starts first takes its turn, and holds up nobody when it fails later', () => {
   const proxy = task({ name: 'proxy', role: 'sidecar', startsFirst: true })
   const [fetch, migrate] = ['fetch', 'migrate'].map((name) => task({ name, role: 'init' }))

@@ -1,0 +1,87 @@
+/** The service ports of apps, at which load balancers offer them. */
+import { createHash } from 'node:crypto'
+import type { Note } from '../../conversion.ts'
+import { Refusal } from '../http/refusal.ts'
+import type { App } from '../schema/app.ts'
+import { type Content, idsOn, storedAs } from '../store/documents.ts'
+import type { Site } from '../store/site.ts'
+import { portsOf } from '../translate/app.ts'
+import type { Port } from '../translate/ports.ts'
+
+/** Marathon's range. */
+export const servicePortRange = { first: 10_000, count: 10_001 }
+
+/** Two agents that cannot see each other begin at other numbers for other apps, so they seldom give out the same. */
+export class ServicePorts {
+  readonly #site: Site
+  #taken: Map<number, string> | undefined
+
+  constructor(site: Site) {
+    this.#site = site
+  }
+
+  assign(app: App, before: App | undefined): App {
+    const [ports, earlier] = [portsOf(app), before ? portsOf(before) : []]
+    const asked = ports.map(({ service }) => service)
+    // A port keeps its number by its name. If the name is new, it gets that of a port which has gone from its place.
+    const isGone = (old: Port | undefined) => !ports.some(({ name }) => name === old?.name)
+    const had = ports.map(
+      ({ name }, i) =>
+        earlier.find((old) => old.name === name)?.service ??
+        (isGone(earlier[i]) ? earlier[i]?.service : undefined),
+    )
+    const isSame = asked.every((port, i) => port === had[i])
+    // A native job has ports without a number, and gets none only because something else of it changes.
+    if (isSame || (app.requirePorts && app.portDefinitions)) return app
+    const kept = asked.map((port, i) => port || (asked.includes(had[i]!) ? 0 : (had[i] ?? 0)))
+    const numbers = kept.map((port, i) => port || this.#free(`${app.id} ${i}`, kept))
+    const { portDefinitions, container, networks } = app
+    if (networks[0]?.mode === 'host')
+      return {
+        ...app,
+        portDefinitions: portDefinitions!.map((each, i) => ({ ...each, port: numbers[i]! })),
+      }
+    const portMappings = container?.portMappings?.map((each, i) => ({
+      ...each,
+      servicePort: numbers[i]!,
+    }))
+    return portMappings ? { ...app, container: { ...container!, portMappings } } : app
+  }
+
+  /** marathon-lb can give a port to only one app. Others in the folders of the caller are named. */
+  notesOn(app: App, before: App | undefined): Note[] {
+    const had = before ? portsOf(before).map(({ service }) => service) : []
+    return portsOf(app).flatMap(({ service, path }) => {
+      const other = service > 0 && !had.includes(service) && this.#owners().get(service)
+      if (!other || `/${other}` === app.id || !this.#site.view.job(other)) return []
+      const name = this.#site.sees(other) ? `/${other}` : 'Another app'
+      return [{ path, text: `${name} has the service port ${service}, too.` }]
+    })
+  }
+
+  #owners(): Map<number, string> {
+    const { view } = this.#site
+    const portsIn = (id: string) =>
+      portsOf(storedAs<Content<App>>(view, 'app', id)!.content.definition)
+    this.#taken ??= new Map(
+      idsOn(view, 'app').flatMap((id) => portsIn(id).map(({ service }) => [service, id] as const)),
+    )
+    return this.#taken
+  }
+
+  #free(seed: string, own: readonly number[]): number {
+    const taken = this.#owners()
+    const { first, count } = servicePortRange
+    const start = createHash('sha256').update(seed).digest().readUInt32BE()
+    for (let i = 0; i < count; i++) {
+      const port = first + ((start + i) % count)
+      if (taken.has(port) || own.includes(port)) continue
+      taken.set(port, '')
+      return port
+    }
+    throw new Refusal(
+      409,
+      'All service ports are given out. Name one that is outside of the range.',
+    )
+  }
+}
