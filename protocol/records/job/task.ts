@@ -178,7 +178,7 @@ export const taskSchema = refine(
       optional(boolean()),
     ),
     mayFinish: described(
-      'For one of several main tasks of a service: if it ends with 0 while another one goes on, it is not started again.',
+      'For a main task of a service: if it ends with 0 while another one goes on, it is not started again.',
       optional(boolean()),
     ),
     withoutEnv: described(

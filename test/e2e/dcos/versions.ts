@@ -44,8 +44,10 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
         env: { V },
       })
     const { items } = await bed.must(`GET ${apps}/replicasets?labelSelector=app%3Dboth`)
-    const revisionOf = ({ metadata, spec }: Any) =>
-      `${metadata.annotations['deployment.kubernetes.io/revision']}:${spec.template.spec.containers[0].env?.[0].value ?? ''}`
+    const revisionOf = ({ metadata, spec }: Any) => {
+      const [{ env }] = spec.template.spec.containers
+      return `${metadata.annotations['deployment.kubernetes.io/revision']}:${env?.[0].value ?? ''}`
+    }
     assert.equal(items.map(revisionOf).sort(), ['1:', '2:1', '3:2', '4:3'])
   })
 
