@@ -32,6 +32,7 @@ import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
+import { authorityCertificate } from './identity/authority.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
 import { IngressMount } from './ingress/mount.ts'
@@ -119,7 +120,11 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
-  const doors = [serve, dcosDoor({ backend, cluster: keyring.cluster, admitJob, onError })]
+  const authority = () => authorityCertificate(keyring.keys[0])
+  const doors = [
+    serve,
+    dcosDoor({ backend, cluster: keyring.cluster, authority, admitJob, onError }),
+  ]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)
     keyring.follow(note)

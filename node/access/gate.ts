@@ -76,6 +76,10 @@ export function noteSubjects({ raw }: FastifyRequest, names: readonly string[]):
   subjects.set(raw, names)
 }
 
+export function subjectsOf({ raw }: FastifyRequest): readonly string[] {
+  return subjects.get(raw) ?? []
+}
+
 /** Whether `admitJob` has to be asked, which loads the door of Kubernetes. */
 export function needsAdmission(job: JobSpec): boolean {
   return accountsOf(job.id, job.tasks).length > 0 || job.services.some(({ nodePort }) => nodePort)

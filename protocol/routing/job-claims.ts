@@ -14,6 +14,7 @@ import { askedBy } from './wishes.ts'
 
 type Records = Pick<Facts, 'record'>
 type Known = Pick<Facts, 'record' | 'job' | 'jobs' | 'stamp' | 'reservations'>
+type Claimed = Pick<Facts, 'record' | 'reservations'> & { jobs(): Iterable<{ id: JobId }> }
 
 export function placeOfWish({ tasks }: JobSpec, { route, service }: Wish): string {
   return placeOf(route, isUdp(tasks, service))
@@ -53,16 +54,16 @@ export function reservationsIn(replica: Replica): Claim[] {
     .flatMap((id) => claimsOfJob(id, { record }))
 }
 
-function ownersAmongJobs(facts: Known): Owners {
+function ownersAmongJobs(facts: Claimed): Owners {
   const claims = [...facts.jobs()].flatMap(({ id }) => claimsOfJob(id, facts))
   return new Owners([...claims, ...facts.reservations()])
 }
 
 /** Labels are not refused, since they may be meant for another proxy. They just give no route. */
-export function takenRoutes(spec: JobSpec, facts: Known): Issue[] {
+export function takenRoutes(spec: JobSpec, facts: Claimed, withLabels = false): Issue[] {
   const written = askedBy(spec)
     .filter(isWish)
-    .filter(({ route, service }) => service.routes?.includes(route))
+    .filter(({ route, service }) => withLabels || service.routes?.includes(route))
   if (written.length === 0) return []
   const owners = ownersAmongJobs(facts)
   return written

@@ -59,8 +59,9 @@ export function dcosDoor(agent: Agent) {
     })
     for (const name of questions)
       app.post(`/package/${name}`, { config: { ...reads, isAudited: false } }, handler)
-    // The command line asks for this constant without its token.
-    app.get('/dcos-metadata/dcos-version.json', { config: { open: true } }, handler)
+    // The command line asks for these before it has a token.
+    for (const url of ['/dcos-metadata/dcos-version.json', '/ca/dcos-ca.crt'])
+      app.get(url, { config: { open: true } }, handler)
     app.addHook('onClose', async () => (await door)?.close())
   }
 }

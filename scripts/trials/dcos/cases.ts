@@ -43,7 +43,7 @@ const nothing = /^$/
 export const clusterCases: Case[] = [
   ['dcos cluster setup $API', nothing],
   ['dcos cluster list', /AVAILABLE +1\.11/],
-  ['dcos node', /(?=.*n1 .* agent)(?=.*n2 .* agent)/s],
+  ['dcos node', /(127\.0\.0\.1 .* agent.*){2}/s],
 ]
 
 // biome-ignore format: one case a line
@@ -147,6 +147,8 @@ export const loginCases: Case[] = [
   [`${guarded} ! dcos cluster setup $GUARDED --username=a --password=wrong`, /invalid|Authentication failed/],
   ['umask 077; starling token --role submit --folder shop >token; cut -c1-4 token', /stl_/],
   [`${guarded} dcos cluster setup $GUARDED --username=a --password-file=token`, nothing],
+  ['DCOS_DIR=$PWD/tls dcos cluster setup $(echo $GUARDED | sed s/p/ps/) --no-check ' +
+    '--username=a --password-file=token', nothing],
   [`${guarded} dcos marathon app add own.json`, created],
   [`${guarded} ! dcos marathon app add app.json`, /the token is for shop/],
 ]

@@ -32,11 +32,11 @@ const server = {
   },
 }
 
+const virtual = 'shopfront.marathon.l4lb.thisdcos.directory 8080'
+
 const client = {
   ...{ id: '/shop/client', ...small, dependencies: ['web'], networks: [{ mode: 'container' }] },
-  cmd: again(
-    `$(hostname) $(${get('web 80')}) $(${get('shopfront.marathon.l4lb.thisdcos.directory 8080')})`,
-  ),
+  cmd: again(`$(hostname) $(ls -d $MESOS_SANDBOX) $(${get('web 80')}) $(${get(virtual)})`),
   container: { docker: { image, parameters: [{ key: 'hostname', value: 'asker' }] } },
 }
 
@@ -84,7 +84,7 @@ export async function tryContainers(): Promise<void> {
     await write('PUT', '/v1/secrets/shop%2Fkey', { value: 'sesame' })
     await write('POST', '/v2/groups', { id: '/shop', apps: [client, server] })
     await write('POST', '/v2/pods', pod)
-    await says('shop%2Fclient', 'asker sesame sesame')
+    await says('shop%2Fclient', 'asker /mnt/mesos/sandbox sesame sesame')
     await says('pair', 'got shared')
     await write('POST', '/v2/apps', fetching(`${agent.api}/ping`))
     await says('fetches', 'pong pong 0 /')

@@ -1,4 +1,4 @@
-/** The door for DC/OS at one real agent. The trial `dcos` has the real clients, and test/e2e/access/ the attacks. */
+/** The door for DC/OS at a real agent. The trial `dcos` has the real clients, and test/e2e/access/ the attacks. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Bed } from './bed.ts'

@@ -1,4 +1,4 @@
-/** What an app keeps through many changes: its versions, its ports and its volumes. */
+/** What an app keeps through many changes and faults: its versions, its ports and its volumes. */
 import { hash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -72,20 +72,6 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     await bed.must('DELETE /v2/apps/stuck?force=true')
   })
 
-  test('writes that meet all get through', async () => {
-    const bed = bedOf()
-    await bed.must('POST /v2/apps', idle('meet'))
-    const fields = { cpus: 2, mem: 3, disk: 4, backoffSeconds: 5, maxLaunchDelaySeconds: 6 }
-    const put = ([name, value]: [string, number]) =>
-      bed.must('PUT /v2/apps/meet?force=true', { [name]: value })
-    await Promise.all(Object.entries(fields).map(put))
-    const app = await bed.app('meet')
-    assert.equal(
-      Object.keys(fields).map((name) => app[name]),
-      Object.values(fields),
-    )
-  })
-
   test('a restart gets a file that has changed, a scale does not, and a way back has the old one', async () => {
     const bed = bedOf()
     let text = 'one'
@@ -150,5 +136,55 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     assert.ok((await bed.must('GET /metrics', undefined, { accept: 'application/json' })).gauges)
     const { text } = await bed.ask('POST /v1/jobs', { id: 'a', run: { cmd: 'true', cpus: 1 } })
     assert.match(text, '/service/metronome')
+    const dry = await bed.ask('DELETE /service/metronome/v1/jobs/both?dryRun=true')
+    const labels = { HAPROXY_GROUP: 'external', HAPROXY_0_VHOST: 'a.test' }
+    await bed.must('POST /v2/apps', idle('first/site', { labels }))
+    const { headers } = await bed.ask('POST /v2/apps', idle('second/site', { labels }))
+    assert.equal([dry.status, /gives no route/.test(headers.get('warning')!)], [400, true])
+  })
+
+  test('writes that meet all get through, at whichever agent', async () => {
+    const bed = bedOf()
+    const [first, second] = [bed.cluster.agents[0]!, await bed.cluster.add()]
+    await bed.cluster.whole()
+    await bed.must('POST /v2/apps', idle('meet'))
+    const fields = { cpus: 2, mem: 3, disk: 4, backoffSeconds: 5, maxLaunchDelaySeconds: 6 }
+    const put = async ([name, value]: [string, number], i: number) => {
+      const answer = await [first, second][i % 2]!.request('PUT', '/v2/apps/meet?force=true', {
+        [name]: value,
+      })
+      assert.ok(answer.headers.has('marathon-deployment-id'), await answer.text())
+    }
+    await Promise.all(Object.entries(fields).map(put))
+    await bed.until('GET /v2/apps/meet', ({ app }) =>
+      Object.entries(fields).every(([name, value]) => app[name] === value),
+    )
+  })
+
+  test('the tasks of a node that dies are told of, and one that is wiped goes on elsewhere', async () => {
+    const bed = bedOf()
+    const constraints = [['hostname', 'CLUSTER', 'n2']]
+    const container = {
+      type: 'MESOS',
+      volumes: [{ containerPath: 'data', persistent: { size: 1 } }],
+    }
+    await bed.deploy(
+      'POST /v2/apps',
+      sleeping('waits', { constraints, unreachableStrategy: 'disabled' }),
+    )
+    await bed.deploy('POST /v2/apps', sleeping('resident', { constraints, container }))
+    await bed.deploy('PUT /v2/apps/resident', { constraints: [] })
+    const [[waits], [resident]] = [
+      (await bed.app('waits')).tasks,
+      (await bed.app('resident')).tasks,
+    ]
+    const { gets } = await bed.listen()
+    await bed.cluster.agents[1]!.killMachine()
+    await gets({ taskId: waits.id, taskStatus: 'TASK_UNREACHABLE' })
+    assert.match((await bed.ask(`DELETE /v2/apps/waits/tasks/${waits.id}`)).text, 'does not answer')
+    await bed.must('POST /v2/tasks/delete?wipe=true', { ids: [resident.id] })
+    await bed.until('GET /v2/apps/resident', ({ app }) => app.tasksRunning === 1)
+    await bed.must('PUT /v2/apps/waits?force=true', { constraints: [], unreachableStrategy: {} })
+    await bed.until('GET /v2/apps/waits', ({ app }) => app.tasksRunning === 1)
   })
 }

@@ -2,7 +2,7 @@
 
 import { optional } from '../../../../protocol/base/schema.ts'
 import { uidOf } from '../../kubernetes/objects/object.ts'
-import { bodyOf, type Call, type Routes, read } from '../http/call.ts'
+import { bodyOf, type Call, plainText, type Routes, read } from '../http/call.ts'
 import { invalidField } from '../http/refusal.ts'
 import { fields, longText } from '../schema/parts.ts'
 
@@ -18,6 +18,7 @@ export const adminRoutes: Routes = [
     /^\/dcos-metadata\/dcos-version\.json$/,
     { GET: () => ({ version: release, 'dcos-variant': 'open' }) },
   ],
+  [/^\/ca\/dcos-ca\.crt$/, { GET: (call) => plainText(call, call.authority()) }],
   // A client asks for this only to learn whether it has to log in.
   [/^\/pkgpanda\/active\.buildinfo\.full\.json$/, { GET: () => ({}) }],
   [/^\/acs\/api\/v1\/auth\/providers$/, { GET: () => ({}) }],

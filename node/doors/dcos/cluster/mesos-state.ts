@@ -70,7 +70,7 @@ function slaveOf({ id, body, state, committed }: NodeView) {
   if (body === undefined) return []
   const port = body.apiPort ?? 0
   return {
-    ...{ id, pid: `slave(1)@${body.host}:${port}`, hostname: body.name, port },
+    ...{ id, pid: `slave(1)@${body.host}:${port}`, hostname: body.host, port },
     ...{ active: isPresent(state), attributes: body.labels, domain: domainOf(body.labels) },
     ...{ resources: amountsOf(body.capacity), used_resources: amountsOf(committed) },
   }

@@ -95,7 +95,7 @@ async function search(call: Call) {
 
 async function describe(call: Call) {
   const { definition } = (await orderIn(call)).offer
-  const isOlder = /version=v[12]\b/.test(call.request.headers.accept ?? '')
+  const isOlder = /^[^,]*version=v[12]\b/.test(call.request.headers.accept ?? '')
   return isOlder ? definition : { package: definition }
 }
 

@@ -13,6 +13,8 @@ export interface Agent {
   readonly backend: Backend
   /** The name of the cluster. */
   readonly cluster: string
+  /** Returns the certificate that clients trust for TLS. */
+  authority(): string
   /** Rejects unless Kubernetes lets the caller have the service accounts and the ports that the job names. */
   admitJob(caller: Caller, job: JobSpec): Promise<void>
   onError(error: unknown, request: string): void
@@ -24,8 +26,6 @@ export interface Call extends Agent {
   readonly query: URLSearchParams
   /** What the groups of the route's pattern have matched. */
   readonly params: readonly string[]
-  /** Sends the events of a deployment that had nothing to do, and so is in no record. */
-  tellOfEmpty(deployment: string): void
 }
 
 /** Returns the body of the answer, or `reply` if it has answered by itself. */
@@ -44,7 +44,7 @@ export function flag({ query }: Call, name: string, usual = false): boolean {
 
 export function bodyOf({ request }: Call): unknown {
   try {
-    return JSON.parse(String(request.body ?? ''))
+    return JSON.parse(String(request.body ?? '').replace(/^\uFEFF/, ''))
   } catch (error) {
     const details = [{ path: '/', errors: [(error as Error).message] }]
     throw new Refusal(400, 'Invalid JSON', { details })
@@ -83,9 +83,9 @@ export function warn({ reply }: Call, notes: readonly Note[]): void {
     reply.header('warning', [...earlier, ...lines.map((line) => `299 - "${plain(line)}"`)])
 }
 
-export function withStatus<T>({ reply }: Call, status: number, body?: T): T | FastifyReply {
+export function withStatus<T>({ reply }: Call, status: number, body?: T): T | '' {
   reply.code(status)
-  return body ?? reply.send()
+  return body ?? ''
 }
 
 export function plainText({ reply }: Call, text: string): FastifyReply {

@@ -1,4 +1,5 @@
 /** Completes what a client has said of an app with what only the cluster knows: service ports, and dependencies. */
+import { join } from '../../../../protocol/base/schema.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { requireCovered } from '../../../access/caller.ts'
 import type { Note } from '../../conversion.ts'
@@ -6,7 +7,7 @@ import { isEqual } from '../../kubernetes/schema/json.ts'
 import { read } from '../http/call.ts'
 import { invalidField } from '../http/refusal.ts'
 import { type App, type AppUpdate, appUpdateSchema } from '../schema/app.ts'
-import { updatedApp } from '../schema/app-update.ts'
+import { contradictionIn, updatedApp } from '../schema/app-update.ts'
 import { storedAs } from '../store/documents.ts'
 import type { Wish } from '../store/plan.ts'
 import type { Site } from '../store/site.ts'
@@ -33,7 +34,10 @@ export function readApp(body: unknown, { place = '', group = '', id = '' } = {})
   const { value, notes } = read(appUpdateSchema, body, place)
   const dependencies = value.dependencies?.map((path) => `/${resolved(path, group)}`)
   const update = { ...value, ...(dependencies && { dependencies }) }
-  const field = [place, 'id'].filter(Boolean).join('.')
+  const field = join(place, 'id')
+  const [older, newer] = contradictionIn(update) ?? []
+  if (older)
+    throw invalidField(join(place, older), `This contradicts ${newer}. Leave one of them out.`)
   if (!id && !update.id) throw invalidField(field, 'This is required.')
   if (id && update.id && ![resolved(update.id), resolved(update.id, folderOf(id))].includes(id))
     throw invalidField(field, `This must be /${id}, as in the path.`)

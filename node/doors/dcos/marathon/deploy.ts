@@ -1,11 +1,13 @@
 /** What all writes of Marathon have in common: the lock of a deployment, `force`, `dryRun`, and the answer. */
 
+import { emptyHeader } from '../../steward.ts'
 import { type Call, flag, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import { commit } from '../store/commit.ts'
 import { type Content, storedAs, timeOf } from '../store/documents.ts'
 import type { Batch, Change } from '../store/plan.ts'
-import { progressOf, serviceOf, stepsOf } from './progress.ts'
+import type { Site } from '../store/site.ts'
+import { deploymentsIn, progressOf, serviceOf, stepsOf } from './progress.ts'
 
 const locked =
   "App is locked by one or more deployments. Override with the option '?force=true'. View details at " +
@@ -32,7 +34,7 @@ export async function deployAnyway(
   const [first] = changes
   const stored = first && storedAs<Content<unknown>>(call.backend.view(), first.kind, first.id)
   const isRecorded = changes.some(({ documents }) => documents.some(({ body }) => body !== null))
-  if (!isRecorded) call.tellOfEmpty(deployment)
+  if (!isRecorded) call.reply.header(emptyHeader, deployment)
   call.reply.code(status).header('marathon-deployment-id', deployment)
   return { version: timeText(stored ? timeOf(stored) : site.now), deploymentId: deployment }
 }
@@ -44,4 +46,11 @@ function requireUnlocked({ site }: Batch, changes: readonly Change[]): void {
     .filter(({ isActive }) => isActive)
   const ids = [...new Set(active.map(({ deployment }) => deployment))]
   if (ids.length > 0) throw new Refusal(409, locked, { deployments: ids.map((id) => ({ id })) })
+}
+
+/** Whether a refusal names only deployments that do not go on here. A client may have seen them end at this agent. */
+export function isLockOver(site: Site, refusal: Buffer): boolean {
+  const { deployments }: { deployments?: { id: string }[] } = JSON.parse(refusal.toString())
+  const active = deployments && deploymentsIn(site)
+  return deployments?.every(({ id }) => !active!.has(id)) ?? false
 }

@@ -62,7 +62,7 @@ export function shownTask(site: Site, { definition: app }: Entry<App>, allocatio
   const result = { alive, instanceId: body.id, lastFailureCause: troubleOf(body) ?? null }
   return {
     ...{ id: body.id, appId: app.id, host, slaveId: member, state: stateOf(allocation) },
-    ports: ports.flatMap(({ name }) => body.ports[name] ?? []),
+    ports: ports.flatMap(({ name, isInternal }) => (isInternal ? [] : (body.ports[name] ?? []))),
     servicePorts: ports.map(({ service }) => service),
     ipAddresses: addressesOf(site, allocation),
     stagedAt: timeText(millisOf(body.createdStamp)),

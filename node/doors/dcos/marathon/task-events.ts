@@ -1,6 +1,7 @@
 /** Finds the events of Marathon in what happens to allocations. */
+import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
-import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import type { AllocationView, ClusterView } from '../../../../protocol/contract/view.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { appDialect } from '../translate/app.ts'
 import { about, type Happening, wholeSite } from './happening.ts'
@@ -20,12 +21,26 @@ export class TaskEvents {
   readonly #told = new Map<string, { state: string; health: boolean | undefined }>()
 
   of(view: ClusterView, notification: Notification): Happening[] {
-    if (notification.type !== 'allocation-changed') return []
+    if (notification.type === 'member-changed')
+      return this.#ofMember(view, notification.update.member)
+    const allocation =
+      notification.type === 'allocation-changed' && view.allocation(notification.allocation)
+    return allocation ? this.#ofAllocation(view, allocation) : []
+  }
+
+  /** No record changes when a node dies or comes back. */
+  #ofMember(view: ClusterView, member: MemberId): Happening[] {
+    const wasLost = (id: string) => this.#told.get(id)?.state === 'TASK_UNREACHABLE'
+    return view
+      .allocations({ member })
+      .filter(({ state, body }) => state === 'lost' || wasLost(body.id))
+      .flatMap((each) => this.#ofAllocation(view, each))
+  }
+
+  #ofAllocation(view: ClusterView, allocation: AllocationView): Happening[] {
     const site = wholeSite(view)
-    const allocation = view.allocation(notification.allocation)
-    const type = (view.job(notification.job) ?? view.stoppedJob(notification.job))?.spec.type
-    if (allocation === undefined || type !== 'service') return []
     const { member, body } = allocation
+    if ((view.job(body.job) ?? view.stoppedJob(body.job))?.spec.type !== 'service') return []
     const [state, health] = [stateOf(allocation), healthOf(allocation)]
     const told = this.#told.get(body.id)
     if (this.#told.size >= toldMax) this.#told.clear()

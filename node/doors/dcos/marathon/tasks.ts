@@ -1,7 +1,7 @@
 /** `/v2/tasks`, and the tasks of one app: lists, and kills. */
 import { list } from '../../../../protocol/base/schema.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
-import { bodyOf, type Call, flag, plainText, type Routes, read } from '../http/call.ts'
+import { bodyOf, type Call, flag, plainText, type Routes, read, warn } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import { fields, word } from '../schema/parts.ts'
@@ -135,6 +135,16 @@ async function kill(call: Call, tasks: readonly Task[]) {
 /** The next instance of each slot begins with empty volumes if the request says `wipe`. */
 export async function stopAll(call: Call, allocations: readonly AllocationView[]): Promise<void> {
   const isWiping = flag(call, 'wipe')
+  const beyondReach = allocations.filter(
+    ({ state, body }) => state === 'lost' && !(isWiping && body.volumes),
+  )
+  const notes = beyondReach.map(({ body }) => ({
+    path: 'ids',
+    text: `The node of ${body.id} does not answer. To replace it, wipe its volumes or shorten unreachableStrategy.`,
+  }))
+  if (notes.length > 0 && notes.length === allocations.length && !flag(call, 'scale'))
+    throw new Refusal(409, notes[0]!.text)
+  warn(call, notes)
   if (isDryRun(call)) return
   for (const { member, body, state } of allocations) {
     const how = { isForced: state === 'lost', isDeferred: state !== 'lost', copies: null }

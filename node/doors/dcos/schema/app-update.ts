@@ -24,6 +24,39 @@ export function updatedApp(id: string, update: AppUpdate, app?: App): App {
   }
 }
 
+/** Returns the older field that says something else than the newer one beside it, and that one. */
+export function contradictionIn(update: AppUpdate): [older: string, newer: string] | undefined {
+  const { ports, portDefinitions, uris, fetch, container, networks } = update
+  const { network, portMappings } = container?.docker ?? {}
+  const differ = (older: readonly unknown[] = [], newer: readonly unknown[] = []) =>
+    older.length > 0 && newer.length > 0 && JSON.stringify(older) !== JSON.stringify(newer)
+  const mode = network === undefined || network === 'NONE' ? [] : [modes[network]]
+  if (
+    differ(
+      ports,
+      portDefinitions?.map(({ port }) => port),
+    )
+  )
+    return ['ports', 'portDefinitions']
+  if (
+    differ(
+      uris,
+      fetch?.map(({ uri }) => uri),
+    )
+  )
+    return ['uris', 'fetch']
+  if (differ(portMappings, container?.portMappings))
+    return ['container.docker.portMappings', 'container.portMappings']
+  if (
+    differ(
+      mode,
+      networks?.slice(0, 1).map((each) => each.mode),
+    )
+  )
+    return ['container.docker.network', 'networks']
+  return undefined
+}
+
 function defaultsFor({ container }: AppUpdate): AppUpdate {
   if (!container?.volumes.some((each) => each.persistent)) return appDefaults
   const upgradeStrategy = { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }

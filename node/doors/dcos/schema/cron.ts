@@ -12,6 +12,7 @@ import {
   text,
   withDefault,
 } from '../../../../protocol/base/schema.ts'
+import { isObject } from '../../kubernetes/schema/json.ts'
 import { networks, volume } from './app.ts'
 import {
   commandWords,
@@ -44,7 +45,7 @@ const chronosName = text({
 })
 const flag = optional(boolean())
 
-export const scheduleSchema = fields({
+const schedule = fields({
   id: name,
   cron: text({ min: 1, max: 256 }),
   timezone: withDefault(word, 'UTC'),
@@ -53,6 +54,17 @@ export const scheduleSchema = fields({
   enabled: withDefault(boolean(), true),
   nextRunAt: optional(word),
 })
+
+/** The later `dcos`, which is written in Go, sends an empty text or 0 for what its user has left out. */
+export const scheduleSchema: typeof schedule = {
+  ...schedule,
+  read: (value, path, issues) => schedule.read(withoutEmpty(value), path, issues),
+}
+
+function withoutEmpty(value: unknown): unknown {
+  if (!isObject(value)) return value
+  return Object.fromEntries(Object.entries(value).filter(([, each]) => each !== '' && each !== 0))
+}
 
 const constraint = fields({ attribute: word, operator: word, value: optional(word) })
 

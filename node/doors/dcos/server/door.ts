@@ -1,6 +1,7 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { isRead } from '../../../http/auth.ts'
+import { emptyHeader, throughSteward } from '../../steward.ts'
 import { adminRoutes } from '../cluster/admin-router.ts'
 import { dnsRoutes } from '../cluster/mesos-dns.ts'
 import { mesosRoutes } from '../cluster/mesos-state.ts'
@@ -11,6 +12,7 @@ import { metronomeRoutes } from '../cron/metronome.ts'
 import type { Agent, Call, Handler, Routes } from '../http/call.ts'
 import { Overtaken, Refusal } from '../http/refusal.ts'
 import { appRoutes } from '../marathon/apps.ts'
+import { isLockOver } from '../marathon/deploy.ts'
 import { deploymentRoutes } from '../marathon/deployments.ts'
 import { EventStreams } from '../marathon/events.ts'
 import { groupRoutes } from '../marathon/groups.ts'
@@ -18,27 +20,34 @@ import { infoRoutes } from '../marathon/info.ts'
 import { podRoutes } from '../marathon/pods.ts'
 import { queueRoutes } from '../marathon/queue.ts'
 import { taskRoutes } from '../marathon/tasks.ts'
+import { fetchMs } from '../store/batch.ts'
+import { siteOf } from '../store/site.ts'
+
+const others: Routes = [...adminRoutes, ...mesosRoutes, ...sandboxRoutes, ...cosmosRoutes]
+/** The steward may have to read the files of an app first. */
+const writeMs = fetchMs + 30_000
 
 export class Door {
   readonly #agent: Agent
   readonly #events: EventStreams
+  readonly #marathon: Routes
   /** The first pattern that matches is taken off the path. */
   readonly #services: readonly (readonly [RegExp, Routes])[]
 
   constructor(agent: Agent) {
     this.#agent = agent
     this.#events = new EventStreams(agent)
-    const marathon: Routes = [
+    this.#marathon = [
       [/^\/v2\/events$/, { GET: (call) => this.#events.add(call) }],
       ...[taskRoutes, appRoutes, groupRoutes, podRoutes].flat(),
       ...[deploymentRoutes, queueRoutes, infoRoutes].flat(),
     ]
     this.#services = [
-      [/^(\/service)?\/marathon(?=\/)|^(?=\/v2\/|\/ping$)/, marathon],
+      [/^(\/service)?\/marathon(?=\/)|^(?=\/v2\/|\/ping$)/, this.#marathon],
       [/^\/service\/metronome/, metronomeRoutes],
       [/^(\/service\/chronos)?(\/v1)?\/scheduler/, chronosRoutes],
       [/^\/mesos_dns/, dnsRoutes],
-      [/^/, [...adminRoutes, ...mesosRoutes, ...sandboxRoutes, ...cosmosRoutes]],
+      [/^/, others],
     ]
   }
 
@@ -64,9 +73,28 @@ export class Door {
       throw new Refusal(405, `Only ${Object.keys(handlers).join(', ')} can be used here.`)
     }
     const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
-    if (!isRead(request.method, request.headers)) this.#events.look()
-    const tellOfEmpty = (deployment: string) => this.#events.tellOfEmpty(deployment)
-    return inTurn(handler, { ...this.#agent, request, reply, query, params, tellOfEmpty })
+    const call = { ...this.#agent, request, reply, query, params }
+    if (isRead(request.method, request.headers)) return handler(call)
+    const dry = [...query.keys()].find((name) => /^dry.?run$/i.test(name))
+    if (dry !== undefined && (dry !== 'dryRun' || routes !== this.#marathon))
+      throw new Refusal(
+        400,
+        'Only Marathon has dry runs, and it calls them dryRun. Nothing is written.',
+      )
+    // Packages are only created, and a login writes nothing.
+    return routes === others ? inTurn(handler, call) : this.#write(handler, call)
+  }
+
+  /** All writes have one steward, because one request may be about many folders. */
+  async #write(handler: Handler, call: Call): Promise<unknown> {
+    this.#events.look()
+    const answer = await throughSteward(call, () => inTurn(handler, call), {
+      answerMs: writeMs,
+      isBehind: (status, body) => status === 409 && isLockOver(siteOf(call), body),
+    })
+    const empty = call.reply.getHeader(emptyHeader)
+    if (empty !== undefined) this.#events.tellOfEmpty(String(empty))
+    return answer
   }
 }
 

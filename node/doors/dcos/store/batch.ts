@@ -17,7 +17,7 @@ import { type Site, siteOf } from './site.ts'
 
 const filesMax = 64
 const bytesMax = 8 * 1024 ** 3
-const patienceMs = 600_000
+export const fetchMs = 600_000
 const readersMax = 8
 
 const readers = new Set<Call>()
@@ -77,7 +77,7 @@ async function digestsOf(call: Call, files: readonly FileToRead[]) {
   if (readers.size >= readersMax)
     throw new Refusal(503, 'This agent fetches files for too many requests. Try again later.')
   readers.add(call)
-  const bounds = { bytesMax, signal: AbortSignal.timeout(patienceMs) }
+  const bounds = { bytesMax, signal: AbortSignal.timeout(fetchMs) }
   const digests = new Map<string, string>()
   try {
     for (const [uri, uses] of byUri)

@@ -5,6 +5,7 @@ import { callerOf, requireCovered } from '../../../access/caller.ts'
 import { needsAdmission } from '../../../access/gate.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { fromCore } from '../../../http/problem.ts'
+import { doubtsOf } from '../../steward.ts'
 import { type Call, warn } from '../http/call.ts'
 import { invalid, invalidField, Overtaken } from '../http/refusal.ts'
 import { type Change, noteOfIssue } from './plan.ts'
@@ -33,6 +34,10 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
     changes.flatMap(({ warnings = [] }) => warnings),
   )
   if (isDryRun) return
+  warn(
+    call,
+    doubtsOf(call).map((text) => ({ path: '', text })),
+  )
   for (const [i, command] of commands.entries()) await request(call, command, i === 0)
   const sweep = sweepOf(siteOf(call))
   if (sweep !== undefined) await call.backend.request(sweep)

@@ -3,6 +3,9 @@ import { check, type Issue } from '../../../../protocol/base/schema.ts'
 import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { takenRoutes } from '../../../../protocol/routing/job-claims.ts'
+import { isWish } from '../../../../protocol/routing/wish.ts'
+import { askedBy } from '../../../../protocol/routing/wishes.ts'
 import type { Note } from '../../conversion.ts'
 import { isEqual } from '../../kubernetes/schema/json.ts'
 import { invalid, Refusal, within } from '../http/refusal.ts'
@@ -69,7 +72,11 @@ export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change
   const checked = check(submittedJobSchema, draft)
   if (!checked.ok) throw invalid(within(place, checked.issues.map(noteOfIssue)))
   const job = checked.value
-  const warnings = [...(wish.notes ?? []), ...notes]
+  if (job.labels.MARATHON_SINGLE_INSTANCE_APP === 'true' && job.count > 1)
+    throw invalid(
+      within(place, [{ path: 'instances', text: 'MARATHON_SINGLE_INSTANCE_APP allows only one.' }]),
+    )
+  const warnings = [...(wish.notes ?? []), ...notes, ...notesOnRoutes(site, job)]
   const steps = stepsTo(job, held)
   const isRepeated =
     held?.stored !== undefined &&
@@ -86,6 +93,17 @@ export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change
     documents: [put(site.view, dialect.kind, id, content)],
     ...steps,
   }
+}
+
+/** Whoever runs marathon-lb itself may ignore these. */
+function notesOnRoutes({ view }: Site, job: JobSpec): Note[] {
+  const leftOut = askedBy(job).flatMap((asked) =>
+    isWish(asked) ? [] : { path: asked.field, message: asked.problem },
+  )
+  return [...leftOut, ...takenRoutes(job, view, true)].map(({ path, message }) => ({
+    path: 'labels',
+    text: `${path} gives no route in Starling: ${message}.`,
+  }))
 }
 
 function surroundingsOf<T>(

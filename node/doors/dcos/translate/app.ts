@@ -51,6 +51,7 @@ function translate(app: App, around: Surroundings, notes: Notes): object {
     tasks: [{ ...task, env, checks, ports: jobPortsOf([...ports, ...further], notes) }],
     services: servicesOf(id, ports, notes),
     ...{ volumes: unlessEmpty(volumes), needs: unlessEmpty(around.needs) },
+    singleton: app.labels.MARATHON_SINGLE_INSTANCE_APP === 'true' || undefined,
     slotAddresses: mode === 'container' || undefined,
   }
 }
@@ -86,6 +87,10 @@ export function portsOf(app: App): Port[] {
   return (app.container?.portMappings ?? []).map((each, i) => ({
     ...{ ...about(i, each), path: `container.portMappings[${i}]`, service: each.servicePort },
     ...{ host: each.hostPort ?? 0, container: each.containerPort },
+    isInternal:
+      app.networks[0]?.mode === 'container' &&
+      each.hostPort === undefined &&
+      each.containerPort > 0,
   }))
 }
 
@@ -154,7 +159,9 @@ function variablesOf(app: App, ports: readonly Port[]): { [name: string]: string
     .filter((label) => label.every((text) => text.length <= toldLength))
     .map(([name, value]) => [name.toUpperCase().replace(/\W+/g, '_'), value])
     .sort()
-  const numbers = ports.map(({ name }) => `{starling.port.${name}}`)
+  const numbers = ports.map(
+    ({ name, isInternal }) => `{starling.${isInternal ? 'containerPort' : 'port'}.${name}}`,
+  )
   const amount = (value: number) => (Number.isInteger(value) ? value.toFixed(1) : String(value))
   const image = app.container?.docker?.image
   return {

@@ -52,7 +52,7 @@ export function changedJob<T extends object>(
   const isOld = ({ path, text, isRefusal }: Note) =>
     isRefusal && earlier.all.some((each) => each.path === path && each.text === text)
   return {
-    job: mapLists(fromJson(merged), unkeyed),
+    job: stillGuarded(mapLists(fromJson(merged), unkeyed), held),
     notes: notes.all.filter((each) => !isOld(each)),
   }
 }
@@ -60,6 +60,28 @@ export function changedJob<T extends object>(
 export function digestIn(job: JobSpec | undefined, uri: string): string | undefined {
   const all = job?.tasks.flatMap(({ artifacts = [] }) => artifacts)
   return all?.find(({ source }) => source === uri)?.sha256
+}
+
+/**
+ * Kubernetes has two checks where Marathon has one. If a change takes away the one for readiness, that for liveness has
+ * to do both, or a broken version would count as healthy.
+ */
+function stillGuarded(job: JsonObject, held: JobSpec): JsonObject {
+  const guards = (check: { for?: unknown }) => check.for === undefined || check.for === 'readiness'
+  const tasks = fromJson<JsonObject[]>(job.tasks).map((task) => {
+    const checks = fromJson<JsonObject[]>(task.checks)
+    const wasGuarded = held.tasks.some(
+      ({ name, checks }) => name === task.name && checks.some(guards),
+    )
+    if (!wasGuarded || checks.some(guards)) return task
+    return {
+      ...task,
+      checks: checks.map((each) =>
+        each.for === 'liveness' ? asJson({ ...each, for: undefined }) : each,
+      ),
+    }
+  })
+  return { ...job, tasks }
 }
 
 /** The items of these lists have no name of their own, so these fields tell them apart. */

@@ -16,6 +16,7 @@ export interface DockerOptions {
   logs?: { driver?: string; options?: { [name: string]: string } }
   tmpfs?: { target: string; size: number | undefined }[]
   stopSignal?: string
+  tty?: boolean
   env?: { [name: string]: string }
 }
 
@@ -47,6 +48,7 @@ const readers = new Map<string, Reader>(
       if (target === undefined) return undefined
       return { tmpfs: [...tmpfs, { target, size: size === undefined ? size : toMib(size) }] }
     },
+    tty: (value) => ({ tty: value !== 'false' }),
     'cap-add': capability('add'),
     'cap-drop': capability('drop'),
     'log-driver': (driver, { logs }) => ({ logs: { ...logs, driver } }),

@@ -14,6 +14,8 @@ export interface Port {
   readonly host: number
   readonly container: number
   readonly service: number
+  /** Marathon would give it no port of the node, so clients are not told of one. */
+  readonly isInternal?: boolean
   readonly protocols: readonly string[]
   readonly labels: Labels
 }

@@ -60,6 +60,8 @@ export function taskOf(program: Program, around: Surroundings, notes: Notes) {
   const runs: { env?: object } = image
     ? containerOf(program, image, mounted, notes)
     : processOf(program, mounted, notes)
+  // Only a file makes the directory in a container.
+  const needsSandbox = image && program.fetch.length === 0 && namesSandbox(program)
   return {
     name,
     ...runs,
@@ -69,7 +71,10 @@ export function taskOf(program: Program, around: Surroundings, notes: Notes) {
       ...{ memory: Math.ceil(resources.mem), disk: Math.ceil(resources.disk) },
       gpu: resources.gpus ?? 0,
     },
-    files: unlessEmpty(mounted.files),
+    files: unlessEmpty([
+      ...mounted.files,
+      ...(needsSandbox ? [{ path: `${sandbox}/.keep`, text: '' }] : []),
+    ]),
     artifacts: unlessEmpty(artifactsOf(program, around, notes)),
     stopGrace: graceSeconds === undefined ? undefined : durationOfSeconds(graceSeconds),
   }
@@ -148,7 +153,7 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
     pull: image.forcePullImage ? 'always' : 'missing',
     logins: login && [secretNamed(login, secrets, `${paths.image}.pullConfig`, notes)],
     limits: limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) },
-    ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined },
+    ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || options.tty },
   }
   const hasSandbox = program.fetch.length > 0 || namesSandbox(program)
   return { docker, stopSignal, env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...env } }

@@ -9,6 +9,8 @@ import { durationOfSeconds } from './program.ts'
 /** Marathon waits without an end, for a deployment as for a node. This is ten years. */
 export const never = '87600h'
 const allAtOnce = 1000
+/** Marathon has no such time. Without one, a program that crashes at once would replace good tasks again and again. */
+const minHealthyTime = '500ms'
 
 export type Policies = Pick<
   App,
@@ -49,14 +51,20 @@ export function policiesOf(
     ...{ count: policies.instances, constraints },
     update: {
       ...update,
-      ...{ minHealthyTime: '0s', healthyDeadline: never, progressDeadline: never },
+      ...{ minHealthyTime, healthyDeadline: never, progressDeadline: never },
       autoRevert: false,
     },
     restart: {
       delay: durationOfSeconds(policies.backoffSeconds),
       delayMax: durationOfSeconds(policies.maxLaunchDelaySeconds),
     },
-    lostAfter: lost === 'disabled' ? never : durationOfSeconds(lost.inactiveAfterSeconds),
+    // A slot waits for its volumes anyway, and it has to go on once they are wiped.
+    lostAfter:
+      lost === 'disabled'
+        ? hasVolumes
+          ? '0s'
+          : never
+        : durationOfSeconds(lost.inactiveAfterSeconds),
     onHeal: isOldestFirst ? 'keep-replacement' : 'keep-original',
   }
 }
@@ -108,6 +116,11 @@ const labelLength = 256
 /** A long value is cut and not left out, because the ingress refuses a port whose labels it does not know. */
 export function jobLabelsOf(labels: Labels, kind: Kind, notes: Notes, path = 'labels'): Labels {
   const kept = Object.entries(labels).flatMap(([name, value]) => {
+    if (name.startsWith('HAPROXY_') && value.length > labelLength)
+      notes.warn(
+        `${path}.${name}`,
+        `The ingress of Starling reads only ${labelLength} characters of this.`,
+      )
     if (!reserved.test(name))
       return [[name, value.length > labelLength ? `${value.slice(0, labelLength - 1)}…` : value]]
     return (

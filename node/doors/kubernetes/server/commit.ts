@@ -1,6 +1,6 @@
 /** Writes what a request has planned, and then brings the jobs of its namespace in line. */
-import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
+import { doubtsOf } from '../../steward.ts'
 import { refusedByCore } from '../objects/refusals.ts'
 import { alignments } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'
@@ -32,19 +32,5 @@ export async function commit(
     ...refused.map(
       (each) => `a job stays as it is, because ${refusedByCore(resource, name, each!).message}`,
     ),
-  ]
-}
-
-/** An object is written as a whole. So even a label can undo what was changed where this agent does not hear of it. */
-function doubtsOf({ backend }: Call): string[] {
-  const members = backend
-    .view()
-    .nodes()
-    .filter(({ state }) => state !== 'left')
-  const reached = members.filter(({ state }) => isPresent(state)).length
-  if (2 * reached > members.length) return []
-  return [
-    `this agent reaches only ${reached} of ${members.length} nodes: when they meet again, the object as it is here ` +
-      'replaces whatever was written to it earlier at the others',
   ]
 }

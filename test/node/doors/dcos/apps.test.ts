@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { read } from '../../../../node/doors/dcos/http/call.ts'
 import type { Refusal } from '../../../../node/doors/dcos/http/refusal.ts'
+import { readApp } from '../../../../node/doors/dcos/marathon/app-wishes.ts'
 import { selectorOf } from '../../../../node/doors/dcos/marathon/label-selector.ts'
 import { appUpdateSchema } from '../../../../node/doors/dcos/schema/app.ts'
 import { appDialect } from '../../../../node/doors/dcos/translate/app.ts'
@@ -40,7 +41,10 @@ const cases: [object, { [path: string]: unknown }, string[]?][] = [
   [{ cmd, secrets, env: { A: { secret: 'key' } } }, { [`${task}.env.A`]: { secret: 'shop/key' } }],
   [{ cmd, labels: { 'a.b': 'c', package: 'x' } },
     { labels: { 'a.b': 'c', 'dcos.kind': 'app' }, [`${task}.env.MARATHON_APP_LABEL_A_B`]: 'c' }, ['labels.package']],
-  [{ cmd, labels: { HAPROXY_0_AUTH: 'x'.repeat(300) } }, { 'labels.HAPROXY_0_AUTH.length': 256 }],
+  [{ cmd, labels: { HAPROXY_0_AUTH: 'x'.repeat(300) } }, { 'labels.HAPROXY_0_AUTH.length': 256 },
+    ['labels.HAPROXY_0_AUTH']],
+  [{ ...docker({}, { portMappings: [{ containerPort: 80 }] }), networks: [{ mode: 'container' }] },
+    { [`${task}.env.PORT0`]: '{starling.containerPort.port0}' }, ['networks[0]']],
   [{ cmd, ports: [8080], requirePorts: true },
     { [`${task}.ports`]: [{ name: 'port0', host: 8080 }], 'services.0.listen': 8080 }],
   [{ cmd, portDefinitions: [{ port: 10_001, protocol: 'udp' }] },
@@ -205,6 +209,34 @@ apps('a change of a native job leaves all that Marathon cannot say', () => {
   const unique = { attribute: 'node.name', operator: 'unique' }
   const wanted = heldWith({ env: { A: '1' }, resources: { memory: 99 } }, [zone, unique])
   assert.equal(translated(appDialect, after, { before, held }).job, wanted)
+})
+
+apps('one health check in place of the two of Kubernetes still guards a roll-out', () => {
+  const checks = ['liveness', 'readiness'].map((purpose) => ({
+    type: 'tcp',
+    port: 'http',
+    for: purpose,
+  }))
+  const server = {
+    name: 'server',
+    process: { command: ['serve'] },
+    ports: [{ name: 'http' }],
+    checks,
+  }
+  const held = jobOf({ id: 'shop/web', tasks: [server] })
+  const before = appDialect.ofNative(held)
+  const after = appOf({ healthChecks: before.healthChecks.slice(0, 1) }, before)
+  const { job } = translated(appDialect, after, { before, held })
+  assert.equal(
+    job!.tasks[0]!.checks.map((each) => each.for),
+    [undefined],
+  )
+})
+
+apps('an older field must not contradict the newer one', () => {
+  const fetch = [{ uri: 'http://a/b' }]
+  assert.throws(() => readApp({ id: 'a', fetch, uris: ['http://a/c'] }), /not valid/)
+  assert.not.throws(() => readApp({ id: 'a', fetch, uris: ['http://a/b'], ports: [] }))
 })
 
 apps('a regular expression becomes patterns that match the same, or none', () => {
