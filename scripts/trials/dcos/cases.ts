@@ -60,7 +60,7 @@ export const marathonCases: Case[] = [
   ['dcos marathon app show /web --app-version=-4', /"cpus": 0.05,/],
   ['dcos marathon task list', /\/web +True .* web\.1\./],
   [`dcos marathon task show ${firstTask}`, /TASK_RUNNING/],
-  ['dcos task', /web +n1 +R .*web +n2 +R |web +n2 +R .*web +n1 +R /s],
+  ['dcos task', / R +web\S+ +(12D\w+) .* R +web\S+ +(?!\1)12D/s],
   ['dcos task log web', /(I am \/web.*){2}/s],
   [`dcos task ls ${firstTask}`, /stdout +stderr/],
   ['curl -sf $API/mesos_dns/v1/services/_web._tcp.marathon.mesos', /("ip":"127.0.0.1","port":"\d+".*){2}/],
