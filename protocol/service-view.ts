@@ -6,6 +6,7 @@ import type { AddressRange } from './discovery/address-range.ts'
 import { addressesOf, type MovedAddress, movedAddresses } from './discovery/service-addresses.ts'
 import { type OfferedService, serviceViews } from './discovery/service-index.ts'
 import type { Job } from './placement/job/job.ts'
+import { servedPortOf } from './placement/job/proven-version.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { isServing } from './records/allocation.ts'
@@ -68,13 +69,13 @@ export function jobsOf(inventory: Inventory): Job[] {
 }
 
 function endpointsOf(
-  { id: job, spec }: Job,
+  { id: job, spec, proven }: Job,
   { member, body }: Placed,
   inventory: Inventory,
 ): (EndpointView & { service: string })[] {
   const host = inventory.node(member)?.host
   return spec.services.flatMap((service) => {
-    const port = body.ports[service.port]
+    const port = servedPortOf({ spec, proven }, service, body)
     if (host === undefined || port === undefined) return []
     if (!leadsTo(service, body)) return []
     const healthy = service.evenUnhealthy || isServing(body)

@@ -1,6 +1,7 @@
 /** The services that this node has healthy instances of. */
 import { isServing } from '../../records/allocation.ts'
 import { leadsTo, type ServiceSpec, serviceIn } from '../../records/job/service.ts'
+import { servedPortOf } from '../job/proven-version.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
@@ -11,10 +12,11 @@ export function servicesOf(
 ): readonly string[] {
   const names = [...runners].flatMap(({ body, spec }) => {
     if (!isServing(body)) return []
-    const { services } = inventory.job(body.job)?.spec ?? spec ?? { services: [] }
+    const job = inventory.job(body.job) ?? (spec && { spec })
+    if (job === undefined) return []
     const isThere = (service: ServiceSpec) =>
-      body.ports[service.port] !== undefined && leadsTo(service, body)
-    return services.filter(isThere).map(({ name }) => serviceIn(body.job, name))
+      servedPortOf(job, service, body) !== undefined && leadsTo(service, body)
+    return job.spec.services.filter(isThere).map(({ name }) => serviceIn(body.job, name))
   })
   return [...new Set(names)].sort()
 }

@@ -10,8 +10,10 @@
 import type { JobId, Stamp } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
 import type { Value } from '../../base/value.ts'
+import type { AllocationBody } from '../../records/allocation.ts'
 import type { Settings } from '../../records/deployment.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import type { ServiceSpec } from '../../records/job/service.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Written } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
@@ -69,12 +71,13 @@ export function provenBody(job: Job, proof: 'full' | 'partial'): Value {
 }
 
 /**
- * Returns the job in the last version that has proved itself. Undefined if that is the current one, or if there is
- * none.
+ * Returns the job in the last version that has proved itself. Undefined if that is the current one, if there is
+ * none, or if the job wants none.
  */
 export const fallbackOf = remembered((job: Job): Job | undefined => {
   const { proven, spec } = job
   if (proven === undefined || runsSame(job, proven)) return undefined
+  if (spec.update.keepsTrying && !spec.update.canary) return undefined
   if (spec.type !== 'service' || proven.spec.type !== 'service') return undefined
   const { isPartial: _, ...version } = proven
   return { ...job, ...version }
@@ -101,4 +104,23 @@ export function versionOf(job: Job | undefined, specHash: string): Job | undefin
   if (job === undefined || isHashOf(job, specHash)) return job
   const fallback = fallbackOf(job)
   return fallback !== undefined && isHashOf(fallback, specHash) ? fallback : undefined
+}
+
+/**
+ * Returns the port at which an instance serves a service of its job, also while a roll-out gives that port another
+ * name. Undefined if the instance has no such port.
+ */
+export function servedPortOf(
+  { spec, proven }: Pick<Job, 'spec' | 'proven'>,
+  service: ServiceSpec,
+  { ports }: Pick<AllocationBody, 'ports'>,
+): number | undefined {
+  if (Object.hasOwn(ports, service.port)) return ports[service.port]
+  const [now, before] = [spec, proven?.spec].map((each) =>
+    (each?.services ?? []).flatMap(({ name, port }) => (name === service.name ? port : [])),
+  ) as [string[], string[]]
+  const earlier = before[now.indexOf(service.port)]
+  // A port that is still there has only moved, and the one in its place is new.
+  const isKept = spec.tasks.some((task) => task.ports.some(({ name }) => name === earlier))
+  return earlier === undefined || isKept ? undefined : ports[earlier]
 }

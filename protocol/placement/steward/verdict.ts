@@ -157,13 +157,14 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   if (memberStatus.type === 'suspect') return waiting(slot, 'suspect')
   if (memberStatus.type === 'away') return waiting(slot, 'away', memberStatus.until)
   const isUpToDate = isCurrent(job, chosen.body)
-  if (!isUpToDate || hasToLeave(job, chosen.member, records) || isWantedElsewhere(chosen, records))
-    return judgeOutdated(facts, chosen, input)
   const leftBehind = live.find((each) => isLeftBehind(each, input))
-  if (!chosen.body.healthy && leftBehind !== undefined) {
+  // This comes first, or a new version on the same draining node would be placed elsewhere and stopped without end.
+  if (isUpToDate && !chosen.body.healthy && leftBehind !== undefined) {
     stop.push({ placed: chosen, reason: 'its slot has to leave a draining node first' })
     return waiting(slot, 'stopping')
   }
+  if (!isUpToDate || hasToLeave(job, chosen.member, records) || isWantedElsewhere(chosen, records))
+    return judgeOutdated(facts, chosen, input)
   // The canary next to it serves the slot until it runs elsewhere.
   if (leftBehind !== undefined) stop.push({ placed: leftBehind, reason: reasonOf('drain') })
   return giveBackBeside(facts, chosen, input) ?? { type: 'keep', slot, placed: chosen }

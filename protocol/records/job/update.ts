@@ -89,6 +89,11 @@ export const updateSchema = object({
     'Whether the job goes back to the last healthy version when a new one has failed. If it is left out, it does.',
     optional(boolean()),
   ),
+  keepsTrying: described(
+    'Whether a new version is tried until it works, as a first one is. It then never counts as failed, and no ' +
+      'earlier version is started again. With `canary` this has no effect.',
+    optional(boolean()),
+  ),
 })
 
 export const minHealthyDefault = '10s'

@@ -6,7 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import type { Test } from 'uvu'
 import * as assert from 'uvu/assert'
-import { type Any, type Bed, sleeping } from './bed.ts'
+import { until } from '../../../scripts/cluster/cluster.ts'
+import { type Any, type Bed, patienceMs, sleeping } from './bed.ts'
 
 const idle = (id: string, more: object = {}) => sleeping(id, { instances: 0, ...more })
 
@@ -70,6 +71,46 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     // This is the path that go-marathon makes of the id of a task.
     assert.is((await bed.must(`DELETE /v2/apps/stuck.0/tasks/${id}`)).task.id, id)
     await bed.must('DELETE /v2/apps/stuck?force=true')
+  })
+
+  test('a version that fails is tried until it works, while the old one serves at a renamed port', async () => {
+    const bed = bedOf()
+    const gate = join(bed.cluster.directory, 'database')
+    const healthChecks = [
+      { protocol: 'COMMAND', command: { value: 'test -e up' }, delaySeconds: 0 },
+    ]
+    const app = (cmd: string, name: string) =>
+      sleeping('tries', {
+        cmd,
+        healthChecks,
+        portDefinitions: [{ name }],
+        maxLaunchDelaySeconds: 1,
+        backoffSeconds: 0,
+      })
+    await bed.deploy('POST /v2/apps', app('touch up; sleep 3600', 'first'))
+    const [old] = (await bed.app('tries')).tasks
+    const { events, gets } = await bed.listen()
+    const { deploymentId: id } = await bed.must(
+      'PUT /v2/apps/tries',
+      app(`test -e ${gate} && touch up && sleep 3600`, 'second'),
+    )
+    const failed = () =>
+      new Set(
+        events.filter((each) => each.taskStatus === 'TASK_FAILED').map(({ taskId }) => taskId),
+      )
+    await until(() => failed().size >= 3, 'three tasks have failed', patienceMs)
+    const { endpoints } = await bed.must('GET /v1/services/tries')
+    assert.equal(
+      endpoints.filter(({ healthy }: Any) => healthy).map(({ port }: Any) => port),
+      old.ports,
+    )
+    assert.equal(
+      (await bed.app('tries')).tasks.find((task: Any) => task.id === old.id).ports,
+      old.ports,
+    )
+    writeFileSync(gate, '')
+    await gets({ eventType: 'deployment_success', id })
+    await bed.must('DELETE /v2/apps/tries')
   })
 
   test('a restart gets a file that has changed, a scale does not, and a way back has the old one', async () => {

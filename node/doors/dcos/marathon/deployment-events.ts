@@ -71,7 +71,9 @@ export class DeploymentEvents {
       const now = own.map(({ id }) => lastOf(site, id))
       // The next deployment may be known here before the end of this one is.
       const left = now.filter((each) => each?.deployment === deployment || !each?.isUnforced)
-      const isCut = left.some((each) => each?.deployment !== deployment || each.isCancelled)
+      const isCut = left.some(
+        (each) => each?.deployment !== deployment || each.isCancelled || each.isReverted,
+      )
       if (!isCut && left.some((each) => each?.isActive)) return []
       this.#open.delete(deployment)
       if (isCut) return [ofPlan('deployment_failed', parts)]

@@ -20,6 +20,8 @@ export interface Progress extends Pick<Change, 'id' | 'kind'> {
   readonly action: Action
   readonly isActive: boolean
   readonly isCancelled?: boolean
+  /** A native job has gone back by itself. */
+  readonly isReverted?: boolean
   /** The deployment before it was over when it began. */
   readonly isUnforced?: boolean | undefined
 }
@@ -46,7 +48,7 @@ export function progressOf<T>(site: Site, entry: Entry<T>): Progress {
   const state = job.deployment?.state ?? 'successful'
   const isRolling = !['successful', 'reverted'].includes(state) && job.count + job.live > 0
   const isActive = !isCancelled && (isRolling || isScaling(site, entry))
-  if (!isRolling) return { ...about, action: 'Scale', isActive }
+  if (!isRolling) return { ...about, action: 'Scale', isActive, isReverted: state === 'reverted' }
   return { ...about, action: site.view.deployments(id).length > 1 ? 'Restart' : 'Start', isActive }
 }
 

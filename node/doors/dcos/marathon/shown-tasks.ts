@@ -54,15 +54,25 @@ export function healthOf({ state, body, isComingUp }: AllocationView): boolean |
   return state !== 'running' || isComingUp ? undefined : body.healthy
 }
 
-export function shownTask(site: Site, { definition: app }: Entry<App>, allocation: AllocationView) {
+export function shownTask(
+  site: Site,
+  { definition: app, spec }: Entry<App>,
+  allocation: AllocationView,
+) {
   const { member, body } = allocation
   const { host = '', labels = {} } = site.node(member) ?? {}
   const ports = portsOf(app)
+  // A task of an earlier version has its ports under the names that they had then.
+  const isGone = (name: string) =>
+    !spec.tasks.some((task) => task.ports.some((port) => port.name === name))
+  const renamed = Object.entries(body.ports).flatMap(([name, port]) => (isGone(name) ? port : []))
   const alive = healthOf(allocation)
   const result = { alive, instanceId: body.id, lastFailureCause: troubleOf(body) ?? null }
   return {
     ...{ id: body.id, appId: app.id, host, slaveId: member, state: stateOf(allocation) },
-    ports: ports.flatMap(({ name, isInternal }) => (isInternal ? [] : (body.ports[name] ?? []))),
+    ports: ports.flatMap(({ name, isInternal }) =>
+      isInternal ? [] : (body.ports[name] ?? renamed.shift() ?? []),
+    ),
     servicePorts: ports.map(({ service }) => service),
     ipAddresses: addressesOf(site, allocation),
     stagedAt: timeText(millisOf(body.createdStamp)),

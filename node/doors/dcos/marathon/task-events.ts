@@ -2,7 +2,7 @@
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
 import type { AllocationView, ClusterView } from '../../../../protocol/contract/view.ts'
-import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { isBackingOff, isEnded, troubleOf } from '../../../../protocol/records/allocation.ts'
 import { appDialect } from '../translate/app.ts'
 import { about, type Happening, wholeSite } from './happening.ts'
 import { addressesOf, healthOf, shownTask, stateOf, versionOf } from './shown-tasks.ts'
@@ -41,7 +41,9 @@ export class TaskEvents {
     const site = wholeSite(view)
     const { member, body } = allocation
     if ((view.job(body.job) ?? view.stoppedJob(body.job))?.spec.type !== 'service') return []
-    const [state, health] = [stateOf(allocation), healthOf(allocation)]
+    // A program that is started again within its task has failed all the same.
+    const hasFailed = allocation.state === 'running' && isBackingOff(body)
+    const [state, health] = [hasFailed ? 'TASK_FAILED' : stateOf(allocation), healthOf(allocation)]
     const told = this.#told.get(body.id)
     if (this.#told.size >= toldMax) this.#told.clear()
     if (isEnded(body.state)) this.#told.delete(body.id)
@@ -56,7 +58,12 @@ export class TaskEvents {
     const ofTask = { taskId: body.id, appId: path, version }
     const ports = entry ? shownTask(site, entry, allocation).ports : Object.values(body.ports)
     const status = {
-      ...{ ...ofTask, slaveId: member, taskStatus: state, message: body.reason ?? '' },
+      ...{
+        ...ofTask,
+        slaveId: member,
+        taskStatus: state,
+        message: body.reason ?? troubleOf(body) ?? '',
+      },
       ...{ host, ports, ipAddresses: addressesOf(site, allocation) },
     }
     const instance = { ...ofInstance, condition: conditions[state], agentId: member, host }

@@ -15,6 +15,7 @@ import {
 import { isObject } from '../../kubernetes/schema/json.ts'
 import { networks, volume } from './app.ts'
 import {
+  anyCase,
   commandWords,
   cores,
   dockerParameters,
@@ -120,7 +121,7 @@ export const metronomeSchema = fields({
 const container = fields({
   type: withDefault(word, 'DOCKER'),
   image: word,
-  network: withDefault(literal('HOST', 'BRIDGE', 'USER'), 'HOST'),
+  network: withDefault(anyCase(literal('HOST', 'BRIDGE', 'USER')), 'HOST'),
   forcePullImage: off,
   volumes: withDefault(list(volume, 32), []),
   parameters: withDefault(dockerParameters, []),

@@ -3,6 +3,7 @@
  * the other as a difference, which leaves alone what the first side cannot express.
  */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
 import type { Note } from '../../conversion.ts'
 import { carryOver } from '../../kubernetes/objects/carry-over.ts'
 import { isEqual, type Json, type JsonObject } from '../../kubernetes/schema/json.ts'
@@ -52,7 +53,7 @@ export function changedJob<T extends object>(
   const isOld = ({ path, text, isRefusal }: Note) =>
     isRefusal && earlier.all.some((each) => each.path === path && each.text === text)
   return {
-    job: stillGuarded(mapLists(fromJson(merged), unkeyed), held),
+    job: withinLimits(stillGuarded(mapLists(fromJson(merged), unkeyed), held)),
     notes: notes.all.filter((each) => !isOld(each)),
   }
 }
@@ -82,6 +83,24 @@ function stillGuarded(job: JsonObject, held: JobSpec): JsonObject {
     }
   })
   return { ...job, tasks }
+}
+
+/** Somebody may have set a limit from another side. Whoever asks for more than that means to get it. */
+function withinLimits(job: JsonObject): JsonObject {
+  const tasks = fromJson<TaskSpec[]>(job.tasks).map((task) => {
+    const { docker, resources } = task
+    if (docker?.limits === undefined) return task
+    const raised = (of: 'cpu' | 'memory') =>
+      docker.limits![of] && Math.max(docker.limits![of], resources[of])
+    return {
+      ...task,
+      docker: {
+        ...docker,
+        limits: { ...docker.limits, cpu: raised('cpu'), memory: raised('memory') },
+      },
+    }
+  })
+  return asJson({ ...job, tasks })
 }
 
 /** The items of these lists have no name of their own, so these fields tell them apart. */

@@ -89,6 +89,7 @@ function scheduleOf(job: ChronosJob, after: readonly string[], notes: Notes) {
   if (epsilon && !late) notes.refuse('epsilon', 'This must be a duration such as PT30M.')
   // The time zone wins over the offset of the beginning, as it does in Chronos.
   const every = schedule
+    .replace(/([+-]\d\d)(\d\d)(?=\/P)/, '$1:$2')
     .replace(/(?:\.\d+)?(Z|[+-]\d\d:\d\d)?(?=\/P)/, zone ? '' : '$1')
     // What runs once at most needs no period.
     .replace(/^(R[01]\/.*\/)P(T0S)?$/, '$1P1D')

@@ -199,7 +199,7 @@ function artifactsOf(program: Program, around: Surroundings, notes: Notes) {
   const { fetch, paths, image, mounts } = program
   // A native job has its files in the working directory of its container.
   const isInSandbox = image !== undefined && !isNative(around.held)
-  return fetch.flatMap((each, i) => {
+  const all = fetch.flatMap((each, i) => {
     const [path, sha256] = [`${paths.fetch}[${i}]`, around.digestOf(each.uri)]
     if (sha256 === undefined) {
       const text =
@@ -220,4 +220,6 @@ function artifactsOf(program: Program, around: Surroundings, notes: Notes) {
       ...{ unpack, destination },
     }))
   })
+  // Of two files with one path a job keeps the first, and Mesos the last.
+  return isNative(around.held) ? all : all.reverse()
 }

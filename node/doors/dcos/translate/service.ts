@@ -52,7 +52,7 @@ export function policiesOf(
     update: {
       ...update,
       ...{ minHealthyTime, healthyDeadline: never, progressDeadline: never },
-      autoRevert: false,
+      ...{ autoRevert: false, keepsTrying: true },
     },
     restart: {
       delay: durationOfSeconds(policies.backoffSeconds),

@@ -12,7 +12,17 @@ export function carryOver(target: Value, before: Value, after: Value): Value {
   if (isObject(target) && isObject(before) && isObject(after))
     return ofFields(target, before, after)
   const [mine, from, to] = [byName(target), byName(before), byName(after)]
-  return mine && from && to ? Object.values(ofFields(mine, from, to)) : after
+  return mine && from && to ? ofItems(mine, from, to) : after
+}
+
+/** The order of the items is carried over, too, unless the target has an order of its own. */
+function ofItems(target: JsonObject, before: JsonObject, after: JsonObject): Json[] {
+  const merged = ofFields(target, before, after)
+  const shared = (of: JsonObject, other: JsonObject) =>
+    Object.keys(of).filter((key) => key in other)
+  if (!isEqual(shared(target, before), shared(before, target))) return Object.values(merged)
+  const ordered = shared(after, merged)
+  return Object.keys(merged).map((key) => merged[key in after ? ordered.shift()! : key]!)
 }
 
 function ofFields(target: JsonObject, before: JsonObject, after: JsonObject): JsonObject {

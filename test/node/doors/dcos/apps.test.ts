@@ -77,10 +77,11 @@ const cases: [object, { [path: string]: unknown }, string[]?][] = [
     { [`${task}.files`]: [{ path: `${sandbox}/key`, text: '{starling.secret.shop/key}' }] }],
   [{ cmd, uris: ['http://a/b.tgz'] },
     { [`${task}.artifacts`]: [{ source: 'http://a/b.tgz', sha256: digest, unpack: true }] }],
+  [{ cmd, uris: ['http://a/base.tgz', 'http://a/over.tgz'] }, { [`${task}.artifacts.0.source`]: 'http://a/over.tgz' }],
   [{ cmd, fetch: [{ uri: 'http://a/b.zip', extract: false, destPath: 'c' }] },
     { [`${task}.artifacts.0.unpack`]: false, [`${task}.artifacts.0.destination`]: 'c' }],
   [{ ...docker({}, { volumes: [{ containerPath: '/etc/b', hostPath: './b' }] }), uris: ['http://a/b'] },
-    { [`${task}.artifacts.0.destination`]: `${sandbox}/`, [`${task}.artifacts.1.destination`]: '/etc/b',
+    { [`${task}.artifacts.1.destination`]: `${sandbox}/`, [`${task}.artifacts.0.destination`]: '/etc/b',
     [`${task}.docker.directory`]: undefined, [`${task}.docker.mounts`]: [], [`${task}.env.MESOS_SANDBOX`]: sandbox }],
   [docker({}, { volumes: [{ containerPath: '/logs', hostPath: 'logs' }] }),
     { 'volumes.0.keep': 'none', [`${task}.docker.volumes.0.target`]: '/logs', 'update.order': 'start-first' },
@@ -230,6 +231,21 @@ apps('one health check in place of the two of Kubernetes still guards a roll-out
   assert.equal(
     job!.tasks[0]!.checks.map((each) => each.for),
     [undefined],
+  )
+})
+
+apps('a change gives the ports the order that a new app would have, and lifts a limit', () => {
+  const withPorts = (...names: string[]) => ({
+    ...docker(),
+    portDefinitions: names.map((name) => ({ name })),
+  })
+  const before = appOf({ ...withPorts('http'), resourceLimits: { mem: 200 } })
+  const held = translated(appDialect, before).job!
+  const after = appOf({ ...withPorts('admin', 'http'), mem: 300 }, before)
+  const [changed] = translated(appDialect, after, { before, held }).job!.tasks
+  assert.equal(
+    [changed!.ports.map(({ name }) => name), changed!.docker!.limits],
+    [['admin', 'http'], { memory: 300 }],
   )
 })
 

@@ -221,4 +221,20 @@ rules('a drain while the new version fails moves what is there', () => {
   )
 })
 
+rules(
+  'a new version that is not up on a draining node is stopped, and not placed elsewhere',
+  () => {
+    const written = ['0@drained1 running+ old', '0@drained1 running']
+    assert.is(
+      inWords(plan(job({ wasProven: true, count: 1 }), written)),
+      'stop 0 on drained1, wait 0 stopping',
+    )
+  },
+)
+
+rules('a job that keeps trying gives a lost slot no earlier version', () => {
+  const trying = { wasProven: true, count: 1, update: { keepsTrying: true } }
+  assert.is(inWords(plan(job(trying), ['0@dead running+ old'])), 'place 0')
+})
+
 rules.run()
