@@ -85,7 +85,8 @@ function whyItStands(job: Job, isTried: boolean): string | undefined {
 
 function waitingToRetry(job: Job, { slot, failure, isHealthy }: SlotView): string {
   const how = failure === undefined ? '' : `: ${failure}`
-  const next = stopsFirst(job) && isHealthy ? '; submit the job again to try it again' : ''
+  const isGivenUp = stopsFirst(job) && isHealthy && !job.spec.update.keepsTrying
+  const next = isGivenUp ? '; submit the job again to try it again' : ''
   return `the roll-out waits: slot ${slot} has failed with ${nameOfNewest(job)}${how}${next}`
 }
 
@@ -94,7 +95,7 @@ function choose(
   slots: readonly SlotView[],
   { allowed, unserved }: { allowed: readonly Outdated[]; unserved: number },
 ): SlotToReplace[] {
-  const { parallel } = job.spec.update
+  const { parallel, keepsTrying } = job.spec.update
   let underWay = slots.filter(isUnderWay).length
   const trials = slots.filter((each) => each.isTrial && isUnderWay(each)).length
   let mayBeStopped = job.count - unserved - minHealthyOf(job.spec, job.count)
@@ -107,7 +108,7 @@ function choose(
     if ((others >= parallel && !isUrgent) || isUnderWay(view)) continue
     const { type: _, ...replacement } = verdict
     const isUpdate = verdict.cause === 'update'
-    const mayStop = !isHealthy || (mayBeStopped > 0 && !(isFailing && isUpdate))
+    const mayStop = !isHealthy || (mayBeStopped > 0 && !(isFailing && isUpdate && !keepsTrying))
     if (!stopsFirst(job)) {
       const early = isUpdate ? 'for-room' : 'for-port'
       const stopsOld = mayStop && !(isUpdate && hasCanaries(job)) ? early : 'when-replaced'

@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Test } from 'uvu'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
@@ -139,6 +140,21 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     await hasAfter('two', 'POST /v2/apps/latest/restart')
   })
 
+  test('an agent that is frozen while it reads a file writes nothing afterwards', async () => {
+    const bed = bedOf()
+    const { pid } = bed.cluster.agents[0]!
+    const server = createServer(async (_, response) => {
+      process.kill(pid, 'SIGSTOP')
+      await pause(3100)
+      process.kill(pid, 'SIGCONT')
+      response.end()
+    })
+    await new Promise<void>((resolve) => server.unref().listen(0, '127.0.0.1', resolve))
+    const uris = [`http://127.0.0.1:${(server.address() as AddressInfo).port}/slow`]
+    const { status } = await bed.ask('POST /v2/apps', idle('late', { uris }))
+    assert.equal([status, (await bed.ask('GET /v2/apps/late')).status], [503, 404])
+  })
+
   test('a service port stays with its name, and one that is given twice is told of', async () => {
     const bed = bedOf()
     const ports = async (...names: string[]) => {
@@ -222,6 +238,8 @@ export function testVersions(test: Test, bedOf: () => Bed): void {
     const { gets } = await bed.listen()
     await bed.cluster.agents[1]!.killMachine()
     await gets({ taskId: waits.id, taskStatus: 'TASK_UNREACHABLE' })
+    const alone = await bed.ask('PUT /v2/apps/meet?force=true', { mem: 7 })
+    assert.match(alone.headers.get('warning')!, 'reaches only 1 of 2')
     assert.match((await bed.ask(`DELETE /v2/apps/waits/tasks/${waits.id}`)).text, 'does not answer')
     await bed.must('POST /v2/tasks/delete?wipe=true', { ids: [resident.id] })
     await bed.until('GET /v2/apps/resident', ({ app }) => app.tasksRunning === 1)

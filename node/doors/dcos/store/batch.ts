@@ -19,6 +19,8 @@ const filesMax = 64
 const bytesMax = 8 * 1024 ** 3
 export const fetchMs = 600_000
 const readersMax = 8
+/** The others go on without a member that has been silent for about this long. */
+const frozenMs = 3000
 
 const readers = new Set<Call>()
 
@@ -40,9 +42,26 @@ export async function prepare<T extends object>(
   // The agent reads with the rights of its machine, and the digest lets a task have what it has read.
   if (!first.site.caller.hostAccess)
     throw forbidden('the agent would fetch a file, which needs a token with --host-access')
-  const digests = await digestsOf(call, files)
+  const digests = await unlessFrozen(digestsOf(call, files))
   const batch = { ...batchOf(call, ...about), digests }
   return { batch, wishes: wishesIn(batch) }
+}
+
+/** An agent that was frozen has missed the writes that others took in its place, and must not write over them. */
+async function unlessFrozen<T>(work: Promise<T>): Promise<T> {
+  let [lookedAt, longestMs] = [performance.now(), 0]
+  const look = () => {
+    longestMs = Math.max(longestMs, performance.now() - lookedAt)
+    lookedAt = performance.now()
+  }
+  const timer = setInterval(look, frozenMs / 10)
+  const result = await work.finally(() => clearInterval(timer))
+  look()
+  if (longestMs < frozenMs) return result
+  throw new Refusal(
+    503,
+    'This agent stood still while it read the files. Nothing is written, so try again.',
+  )
 }
 
 interface FileToRead {

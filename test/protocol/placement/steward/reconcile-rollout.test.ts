@@ -237,4 +237,15 @@ rules('a job that keeps trying gives a lost slot no earlier version', () => {
   assert.is(inWords(plan(job(trying), ['0@dead running+ old'])), 'place 0')
 })
 
+rules(
+  'a job that keeps trying stops an old instance for a second try, if it can spare that',
+  () => {
+    const written = ['0@a running+ old', '0@d failed ended=1000', '1@b running+']
+    const planned = (keepsTrying: boolean) =>
+      inWords(plan(job({ count: 2, update: { order: 'stop-first', keepsTrying } }), written))
+    assert.match(planned(true), 'replace 0 on a')
+    assert.not.match(planned(false), 'replace')
+  },
+)
+
 rules.run()
