@@ -2,6 +2,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { check } from '../../../../protocol/base/schema.ts'
 import { artifactSchema } from '../../../../protocol/records/job/artifact.ts'
+import { taskSchema } from '../../../../protocol/records/job/task.ts'
 
 const artifacts = suite('artifacts in a job')
 
@@ -27,7 +28,7 @@ const rows: [fields: object, issue: string | undefined][] = [
   [{ source: url, sha256: 'ABC' }, 'sha256 must have at least 64 characters'],
   [{ source: url, destination: 'lib/' }, undefined],
   [{ source: url, destination: '../lib' }, "destination must be within the task's directory"],
-  [{ source: url, destination: '/lib' }, "destination must be within the task's directory"],
+  [{ source: url, destination: '/../lib' }, "destination must be within the task's directory"],
   [{}, 'destination must name the file'],
   [{ destination: 'lib/' }, 'destination must name the file'],
   [{ destination: 'lib/a.jar' }, undefined],
@@ -42,5 +43,12 @@ for (const [fields, issue] of rows)
       : checked.issues.map((each) => `${each.path} ${each.message}`)
     assert.is(said?.[0]?.slice(0, issue?.length), issue)
   })
+
+artifacts('only a container has files at an absolute path', () => {
+  const given = [{ source: url, sha256: 'a'.repeat(64), destination: '/lib' }]
+  const isValid = (runs: object) => check(taskSchema, { name: 'a', artifacts: given, ...runs }).ok
+  assert.is(isValid({ docker: { image: 'a' } }), true)
+  assert.is(isValid({ process: { command: ['a'] } }), false)
+})
 
 artifacts.run()
