@@ -31,11 +31,10 @@ import { receive } from './receive.ts'
 import { EngineCare } from './runtime/docker/care.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
 import { keepFilesProgram } from './runtime/files.ts'
-import { GpuTable } from './runtime/gpu/table.ts'
 import { CheckMonitor } from './runtime/health.ts'
-import { findGpus } from './runtime/machine.ts'
 import { NodePolicy } from './runtime/policy/node-policy.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
+import { coresIn } from './runtime/resources/offer.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import { Secrets } from './secrets/secrets.ts'
@@ -74,7 +73,7 @@ export function createRuntimes(
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
   hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound'> & { onEnded(ref: TaskRef): void },
 ): Runtimes {
-  const { runtime, data: dataDir, advertise } = settings
+  const { runtime, data: dataDir, advertise, offer } = settings
   const policy = createPolicy(settings, logger)
   const onExit: ExitListener = (ref, exit) => {
     policy.forget(ref)
@@ -83,8 +82,9 @@ export function createRuntimes(
   }
   keepFilesProgram(dataDir)
   const runtimes: Runtime[] = []
+  const pins = coresIn(offer).length > 0
   if (createProcessRuntime !== undefined)
-    runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit, policy }))
+    runtimes.push(createProcessRuntime({ dataDir, nodeId: directory.groups, onExit, policy, pins }))
   if (createDockerRuntime !== undefined)
     runtimes.push(
       createDockerRuntime({
@@ -103,7 +103,7 @@ export function createRuntimes(
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
     policy,
-    gpus: new GpuTable(findGpus(), join(dataDir, 'gpus.json')),
+    offer,
     ...hooks,
   })
 }

@@ -9,6 +9,8 @@ import { isLoopback } from './http/auth.ts'
 import type { Seeker } from './join/find.ts'
 import { isLinkLocal } from './names/ranges/footprint.ts'
 import { toHostPort, toMultiaddr } from './network/wire/address.ts'
+import { cpuOf } from './runtime/machine.ts'
+import { countsOf, labelsOf } from './runtime/resources/offer.ts'
 import type { Settings } from './settings.ts'
 
 type Place = Pick<Settings, 'advertise' | 'listen'>
@@ -87,11 +89,14 @@ export interface Offer {
 
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const host = hostOf(settings)
+  const [devices, { real }] = [countsOf(settings.offer), cpuOf(settings)]
   return {
     name: settings.name,
     addresses: reachable(offer.addresses, host),
-    labels: settings.labels,
+    labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
+    ...(devices && { devices }),
+    ...(real < offer.capacity.cpu && settings.cpuOvercommit > 1 && { realCpu: real }),
     runtimes: offer.runtimes,
     ...(offer.policy && { policy: offer.policy }),
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),

@@ -265,7 +265,7 @@ export class Performer {
   }
 
   async #launch(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
-    const { id, allocation, groupPorts } = effect
+    const { id, allocation, groupPorts, sharedGpu } = effect
     const placed = this.#world.taskFiles.complete(this.#placed(effect))
     const start = taskStart(placed)
     const access = this.#world.taskAccess.variablesOf(start)
@@ -287,7 +287,7 @@ export class Performer {
     const guard = guardedUntil !== undefined && {
       guard: this.#world.guards.guardFor(start, guardedUntil),
     }
-    const more = { ...files, ...guard, ...login, logins, groupPorts }
+    const more = { ...files, ...guard, ...login, logins, groupPorts, sharedGpu }
     const { pid, containerId } = await startTask(this.#world.runtimes, {
       ...whole,
       resolver,

@@ -3,6 +3,7 @@ import { list, object, text } from '../protocol/base/schema.ts'
 import { type Route, route } from './http/route.ts'
 import { isOfIngress } from './ingress/settings.ts'
 import { isOfPolicy, showPolicySetting } from './runtime/policy/settings.ts'
+import { showOffer } from './runtime/resources/settings.ts'
 import { type SettingName, type Settings, settingTable } from './settings.ts'
 
 const short = text({ max: 4096 })
@@ -66,6 +67,11 @@ function textOf(settings: Settings, name: SettingName): string {
         .join(', ')
     case 'ports':
       return ports?.join('-') ?? ''
+    case 'cpu-overcommit':
+      return String(settings.cpuOvercommit)
+    case 'cores':
+    case 'devices':
+      return showOffer(settings.offer, name)
     case 'keep-images':
       return settings.keepImages
     case 'engine-free':

@@ -20,6 +20,7 @@ import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import { usualPorts } from './runtime/ports.ts'
+import { type ResourceSettings, readResources, resourceSettings } from './runtime/resources/settings.ts'
 import {
   address,
   amount,
@@ -37,7 +38,7 @@ import {
   time,
 } from './setting-values.ts'
 
-export interface Settings {
+export interface Settings extends ResourceSettings {
   /** The data directory. */
   readonly data: string
   readonly api: HostPort
@@ -170,6 +171,7 @@ export const settingTable = {
   runtime: { value: 'auto|docker|process', help: 'what runs tasks', fallback: 'auto' },
   cpu: { value: 'MILLICORES', help: 'CPU to offer', fallback: 'all of the machine' },
   memory: { value: 'MIB', help: 'memory to offer', fallback: 'all but 512 MiB' },
+  ...resourceSettings,
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
   cloud: {
     value: cloudChoices.join('|'),
@@ -315,6 +317,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     runtime: oneOf(given('runtime'), ['auto', 'docker', 'process'], 'auto'),
     cpu: amount(given('cpu'), 1_000_000),
     memory: amount(given('memory'), 16_777_216),
+    ...readResources(given),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
     policy,

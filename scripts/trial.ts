@@ -17,6 +17,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -42,6 +43,7 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  resources: tryResources,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -89,6 +91,9 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
+  job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
+  chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

@@ -96,6 +96,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
     spec: ['POST /v1/jobs', 'PUT /v1/jobs/:id'],
     name: [
       'DELETE /v1/jobs/:id',
+      'POST /v1/jobs/:id/apply-advice',
       'POST /v1/jobs/:id/cancel',
       'POST /v1/jobs/:id/dispatch',
       'POST /v1/jobs/:id/pause',

@@ -36,8 +36,8 @@ export interface Advice {
   readonly evidence: string
   /** What to do. */
   readonly todo: string
-  /** What the job would have instead. CPU and memory are those of its only task, in millicores and MiB. */
-  readonly change?: Partial<Record<'count' | 'cpu' | 'memory', number>>
+  /** What the job would have instead. CPU and memory are in millicores and MiB. A job with several tasks names one. */
+  readonly change?: Partial<Record<'count' | 'cpu' | 'memory', number>> & { readonly task?: string }
   /** What would come free in the whole cluster, in millicores and MiB. */
   readonly frees?: { readonly cpu: number; readonly memory: number }
 }

@@ -33,7 +33,9 @@ function adviseOnTroubles({ name, troubles, clockAheadMs }: Node): Advice[] {
 }
 
 /** Its own tasks count, not other programs, since the node may offer only a part of its machine. */
-function adviseOnHeat({ name, used, capacity }: Node, uses: readonly Use[]): Advice[] {
+function adviseOnHeat(node: Node, uses: readonly Use[]): Advice[] {
+  const { name, used } = node
+  const capacity = { ...node.capacity, cpu: node.realCpu ?? node.capacity.cpu }
   const inUse = {
     cpu: uses.reduce((sum, { cpu }) => sum + cpu, 0),
     memory: uses.reduce((sum, { memory }) => sum + memory, 0),

@@ -1,7 +1,8 @@
-/** Jobs that ask for much more, or for less, than their instances use. */
+/** Tasks that ask for much more, or for less, than they use. */
+import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Use } from '../api/usage.ts'
-import type { Advice, Observed } from './advice.ts'
+import type { Advice } from './advice.ts'
 
 /** A job that has been watched for less time may just have had nothing to do. */
 const watchedMs = 60 * 60_000
@@ -9,74 +10,111 @@ const watchedMs = 60 * 60_000
 const headroom = 1.3
 /** Less than this is not worth a person's time: MiB and millicores in the whole cluster. */
 const worth = { memory: 256, cpu: 500 }
+const steps = { memory: 16, cpu: 50 }
+const names = { memory: 'memory', cpu: 'CPU' }
 
-type Watched = Use & { readonly most: NonNullable<Use['most']> }
+type Asking = Pick<Job, 'id' | 'spec'>
+type Peak = NonNullable<Use['most']>
+type Resource = keyof typeof worth
 
-export function adviseOnRequests({ jobs, uses }: Observed, now: number): Advice[] {
-  const watched = uses.filter(
-    (use): use is Watched => use.most !== undefined && now - use.most.since >= watchedMs,
-  )
-  const byJob = Map.groupBy(watched, ({ job }) => job)
-  return jobs.flatMap((job) => {
-    const own = byJob.get(job.id) ?? []
-    // With several tasks in an instance it would not be clear whose request is to change.
-    return own.length === 0 || job.spec.tasks.length !== 1 ? [] : adviseJob(job, own, now)
-  })
+/** What is known of one task in all instances of its job. */
+interface Watched {
+  readonly job: string
+  /** Left out if the job has only one. */
+  readonly task: string | undefined
+  readonly asked: TaskSpec['resources']
+  readonly highest: { readonly [resource in Resource]: number }
+  readonly instances: number
+  readonly evidence: string
 }
 
-function adviseJob({ id, spec }: Job, own: readonly Watched[], now: number): Advice[] {
-  const asked = spec.tasks[0]!.resources
-  const highest = {
-    cpu: Math.max(...own.map(({ most }) => most.cpu)),
-    memory: Math.max(...own.map(({ most }) => most.memory)),
-  }
-  const enough = {
-    cpu: Math.min(asked.cpu, roundUp(highest.cpu * headroom, 50)),
-    memory: Math.min(asked.memory, roundUp(highest.memory * headroom, 16)),
-  }
-  const frees = {
-    cpu: (asked.cpu - enough.cpu) * own.length,
-    memory: (asked.memory - enough.memory) * own.length,
-  }
-  const hours = Math.floor((now - Math.min(...own.map(({ most }) => most.since))) / 3_600_000)
+export function adviseOnRequests(
+  { jobs, uses }: { readonly jobs: readonly Asking[]; readonly uses: readonly Use[] },
+  now: number,
+): Advice[] {
+  const byJob = Map.groupBy(uses, ({ job }) => job)
+  return jobs.flatMap((job) =>
+    job.spec.tasks.flatMap((task) => {
+      const watched = watch(job, task, byJob.get(job.id) ?? [], now)
+      return watched === undefined ? [] : [...tooMuch(watched), ...tooLittle(watched)]
+    }),
+  )
+}
+
+function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: number) {
+  const isAlone = spec.tasks.length === 1
+  const peakIn = (use: Use) =>
+    isAlone ? use.most : use.tasks?.find(({ name }) => name === task.name)?.most
+  const peaks = uses.flatMap((use): Peak | [] => peakIn(use) ?? [])
+  const instances = peaks.filter(({ since }) => now - since >= watchedMs).length
+  if (instances === 0) return undefined
+  // A young instance that has used more counts, too.
+  const most = (of: Resource) => Math.max(...peaks.map((peak) => peak[of]))
+  const [asked, highest] = [task.resources, { cpu: most('cpu'), memory: most('memory') }]
+  const hours = Math.floor((now - Math.min(...peaks.map(({ since }) => since))) / 3_600_000)
   const evidence =
-    `In the last ${hours === 1 ? 'hour' : `${hours} hours`}, no instance has used more than ` +
+    `In the last ${hours === 1 ? 'hour' : `${hours} hours`}, the most that an instance has used is ` +
     `${Math.round(highest.memory)} of ${asked.memory} MiB and ` +
     `${Math.round(highest.cpu)} of ${asked.cpu} millicores.`
-  const change = (['memory', 'cpu'] as const).filter((each) => frees[each] >= worth[each])
-  if (change.length > 0)
-    return [
-      {
-        kind: 'asks-too-much',
-        job: id,
-        say: `${id} asks for more ${change.join(' and ')} than it uses.`,
-        evidence,
-        todo: `Ask for ${change.map((each) => amount(each, enough[each])).join(' and ')}.`,
-        change: Object.fromEntries(change.map((each) => [each, enough[each]])),
-        frees: {
-          cpu: change.includes('cpu') ? frees.cpu : 0,
-          memory: change.includes('memory') ? frees.memory : 0,
-        },
-      },
-    ]
-  if (highest.cpu <= asked.cpu * 1.5 || highest.cpu - asked.cpu < worth.cpu) return []
-  const needed = roundUp(highest.cpu, 50)
+  const name = isAlone ? undefined : task.name
+  return { job: id, task: name, asked, highest, instances: peaks.length, evidence }
+}
+
+/** The CPU of a task with cores of its own is not its `cpu`. */
+function resourcesOf({ asked }: Watched): Resource[] {
+  return asked.cores === undefined ? ['memory', 'cpu'] : ['memory']
+}
+
+function tooMuch(watched: Watched): Advice[] {
+  const { asked, highest, instances } = watched
+  const enough = (of: Resource) => roundUp(highest[of] * headroom, steps[of])
+  const freed = (of: Resource) => (asked[of] - enough(of)) * instances
+  const which = resourcesOf(watched).filter((each) => freed(each) >= worth[each])
+  if (which.length === 0) return []
+  const frees = (of: Resource) => (which.includes(of) ? freed(of) : 0)
   return [
     {
-      kind: 'asks-too-little',
-      job: id,
-      say: `${id} uses more CPU than it asks for.`,
-      evidence:
-        `An instance has used ${Math.round(highest.cpu)} millicores and asks for ${asked.cpu}. ` +
-        'On a full node it would get only what it asks for.',
-      todo: `Ask for ${amount('cpu', needed)}.`,
-      change: { cpu: needed },
+      kind: 'asks-too-much',
+      say: `${subjectOf(watched)} asks for more ${inWords(which)} than it uses.`,
+      evidence: watched.evidence,
+      ...toChange(watched, which, enough),
+      frees: { cpu: frees('cpu'), memory: frees('memory') },
     },
   ]
 }
 
-function amount(of: 'cpu' | 'memory', value: number): string {
-  return of === 'cpu' ? `${value} millicores` : `${value} MiB`
+function tooLittle(watched: Watched): Advice[] {
+  const { asked, highest } = watched
+  const which = resourcesOf(watched).filter(
+    (each) => highest[each] > asked[each] * 1.5 && highest[each] - asked[each] >= worth[each],
+  )
+  if (which.length === 0) return []
+  return [
+    {
+      kind: 'asks-too-little',
+      say: `${subjectOf(watched)} uses more ${inWords(which)} than it asks for.`,
+      evidence: `${watched.evidence} A full node gives it only what it asks for.`,
+      ...toChange(watched, which, (of) => roundUp(highest[of], steps[of])),
+    },
+  ]
+}
+
+function toChange(
+  { job, task }: Watched,
+  which: readonly Resource[],
+  amountOf: (resource: Resource) => number,
+): Pick<Advice, 'job' | 'todo' | 'change'> {
+  const amounts = which.map((each) => `${amountOf(each)} ${each === 'cpu' ? 'millicores' : 'MiB'}`)
+  const change = Object.fromEntries(which.map((each) => [each, amountOf(each)]))
+  return { job, todo: `Ask for ${amounts.join(' and ')}.`, change: { ...change, ...(task && { task }) } }
+}
+
+function subjectOf({ job, task }: Watched): string {
+  return task === undefined ? job : `The task ${task} of ${job}`
+}
+
+function inWords(resources: readonly Resource[]): string {
+  return resources.map((each) => names[each]).join(' and ')
 }
 
 function roundUp(value: number, step: number): number {

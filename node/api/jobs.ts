@@ -239,8 +239,9 @@ function fileRoute(backend: Backend): Route {
     query: {
       version: name('This version, in place of the one that runs.'),
       count: wholeNumber(0, limits.slotsPerJob, 'With so many instances.'),
-      cpu: wholeNumber(1, 1_000_000, 'With so many millicores for its first task.'),
-      memory: wholeNumber(1, 16_777_216, 'With so many MiB for its first task.'),
+      task: name('The task that `cpu` and `memory` are for, in place of the first.'),
+      cpu: wholeNumber(1, 1_000_000, 'With so many millicores for that task.'),
+      memory: wholeNumber(1, 16_777_216, 'With so many MiB for that task. Its hard limit does not fall.'),
     },
     answers: { 200: { mediaType: 'application/yaml' }, ...notFound },
     handle({ params, query, reply }) {

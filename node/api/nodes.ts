@@ -73,6 +73,8 @@ export const nodeShape: Shape = {
     /** The names of the cluster keys that its agent accepts, first the one in use. */
     keys: list(anyText, 16),
     capacity: resources,
+    /** The millicores that it really has. Left out unless it over-commits its CPU. */
+    realCpu: optional(whole),
     committed: resources,
     used: resources,
     version: anyText,

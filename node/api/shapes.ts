@@ -5,6 +5,7 @@ import {
   integer,
   nullable,
   object,
+  optional,
   type Schema,
   text,
 } from '../../protocol/base/schema.ts'
@@ -35,7 +36,10 @@ export const resources = object({
   cpu: measured,
   memory: measured,
   disk: measured,
+  /** Shares count as fractions. */
   gpu: measured,
+  /** By kind, with `cores` for those that tasks have to themselves. Left out if there are none. */
+  devices: optional(wholeByName),
 })
 
 export const writtenFields = { id: anyText, version: nullable(anyText), copies: whole }

@@ -22,7 +22,7 @@ import { elsewhere, explain } from './logs.ts'
 import { askNodes, forward, type Missing, wasForwarded } from './proxy.ts'
 import { anyText, measured, memberId, whole } from './shapes.ts'
 
-const taskUse = object({ name: anyText, cpu: measured, memory: measured })
+const taskFields = { name: anyText, cpu: measured, memory: measured }
 const sample = object({ at: whole, task: anyText, cpu: measured, memory: measured })
 
 const statsShape: Shape = {
@@ -30,7 +30,7 @@ const statsShape: Shape = {
   schema: object({
     allocation: anyText,
     /** The tasks that run now, with millicores and MiB. */
-    tasks: list(taskUse, 64),
+    tasks: list(object(taskFields), 64),
     /** What was noted every 30 s, the oldest first. */
     samples: optional(list(sample, 200_000)),
   }),
@@ -46,6 +46,8 @@ const courseShape: Shape = {
   }),
 }
 
+const peak = object({ cpu: measured, memory: measured, since: whole })
+
 const use = object({
   allocation: anyText,
   job: anyText,
@@ -55,11 +57,11 @@ const use = object({
   cpu: measured,
   memory: measured,
   /** The share of each task that runs. Older agents do not tell it. */
-  tasks: optional(list(taskUse, 64)),
+  tasks: optional(list(object({ ...taskFields, most: optional(peak) }), 64)),
   /** What the job has asked for. */
   asked: object({ cpu: measured, memory: measured }),
   /** The most that its tasks have used, each at its own time, and since when that is known. */
-  most: optional(object({ cpu: measured, memory: measured, since: whole })),
+  most: optional(peak),
 })
 
 const usageShape: Shape = {
@@ -72,9 +74,11 @@ const usageShape: Shape = {
 }
 
 export type Use = ReturnType<typeof toUse> & {
-  readonly tasks?: readonly (Amounts & { readonly name: string })[]
-  readonly most?: Amounts & { readonly since: number }
+  readonly tasks?: readonly (Amounts & { readonly name: string; readonly most?: Peak })[]
+  readonly most?: Peak
 }
+
+type Peak = Amounts & { readonly since: number }
 
 export interface Usage {
   readonly items: readonly Use[]
@@ -190,13 +194,14 @@ async function readOwn(
   const peaks = since === undefined ? undefined : backend.peaks(since)
   return [...Map.groupBy(uses, ({ allocation }) => allocation.id)].map(([id, all]) => {
     const now = sum(all.flatMap(({ stats }) => stats ?? []))
-    const highest = all.flatMap(
-      ({ task }) => peaks?.get(taskKey({ allocation: id, task: task.name })) ?? [],
-    )
+    const peakOf = (task: string) => peaks?.get(taskKey({ allocation: id, task }))
+    const highest = all.flatMap(({ task }) => peakOf(task.name) ?? [])
     const most = { ...sum(highest), since: Math.min(...highest.map(({ at }) => at)) }
-    const tasks = all.flatMap(({ task, stats }) =>
-      stats ? { name: task.name, cpu: stats.cpu, memory: stats.memory } : [],
-    )
+    const tasks = all.flatMap(({ task: { name }, stats }) => {
+      const own = peakOf(name)
+      const seen = own && { most: { ...sum([own]), since: own.at } }
+      return stats ? { name, cpu: stats.cpu, memory: stats.memory, ...seen } : []
+    })
     const use = { ...toUse(own.get(id)!, nodeName(view, view.self), now), tasks }
     return highest.length === 0 ? use : { ...use, most }
   })

@@ -1,5 +1,6 @@
 /** What the nodes have, how they are and who watches them, and taking one out of use. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { amountOf } from '../../protocol/records/devices.ts'
 import type { LabelChanges } from '../../protocol/records/node.ts'
 import type { Watcher } from '../api/cluster/watchers.ts'
 import type { Node } from '../api/nodes.ts'
@@ -156,13 +157,16 @@ interface DrainOptions extends CommonOptions, WaitOptions {
 }
 
 function showNodes(nodes: readonly Node[]): string {
-  const heads = ['NAME', 'STATE', 'ADDRESS', 'CPU', 'MEMORY', 'RUNS', 'LABELS', 'VERSION', 'ID']
+  const hasDevices = nodes.some((node) => showDevices(node) !== '')
+  const amounts = ['CPU', 'MEMORY', ...(hasDevices ? ['DEVICES'] : [])]
+  const heads = ['NAME', 'STATE', 'ADDRESS', ...amounts, 'RUNS', 'LABELS', 'VERSION', 'ID']
   const rows = nodes.map((node) => [
     node.name,
     showState(node),
     node.address || '-',
-    `${cores(node.committed.cpu)}/${cores(node.capacity.cpu)}`,
+    `${cores(node.committed.cpu)}/${cores(node.capacity.cpu)}${node.realCpu ? ` on ${cores(node.realCpu)}` : ''}`,
     `${memory(node.committed.memory)}/${memory(node.capacity.memory)}`,
+    ...(hasDevices ? [showDevices(node) || '-'] : []),
     node.runtimes.join(',') || 'nothing',
     Object.entries(node.labels)
       .map(([key, value]) => `${key}=${value}`)
@@ -171,6 +175,14 @@ function showNodes(nodes: readonly Node[]): string {
     node.id.slice(-shortId),
   ])
   return table(heads, rows)
+}
+
+function showDevices({ capacity, committed }: Node): string {
+  const taken = { ...committed.devices, gpu: committed.gpu }
+  return Object.entries({ gpu: capacity.gpu, ...capacity.devices })
+    .filter(([, count]) => count > 0)
+    .map(([kind, count]) => `${kind}=${amountOf(taken, kind)}/${count}`)
+    .join(',')
 }
 
 /** All ids begin alike, and so the end of one is shown. The agent takes it for the whole id. */

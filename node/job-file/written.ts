@@ -3,24 +3,32 @@ import { isDeepStrictEqual } from 'node:util'
 import { Document, isScalar, visit } from 'yaml'
 import { check, type JsonSchema } from '../../protocol/base/schema.ts'
 import { type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
+import { limitsOf, type TaskSpec } from '../../protocol/records/job/task.ts'
 
 /** What advice would change. */
 export interface Advised {
   readonly count?: number | undefined
-  /** Of the first task. */
+  /** The task whose CPU and memory change. If it is left out, it is the first. */
+  readonly task?: string | undefined
   readonly cpu?: number | undefined
   readonly memory?: number | undefined
 }
 
-export function advised(spec: JobSpec, { count = spec.count, cpu, memory }: Advised): JobSpec {
-  const [first, ...others] = spec.tasks
-  const { resources } = first!
-  const asked = { cpu: cpu ?? resources.cpu, memory: memory ?? resources.memory }
-  return {
-    ...spec,
-    count,
-    tasks: [{ ...first!, resources: { ...resources, ...asked } }, ...others],
-  }
+export function advised(spec: JobSpec, change: Advised): JobSpec {
+  const { count = spec.count, task: name = spec.tasks[0]!.name } = change
+  const tasks = spec.tasks.map((task) => (task.name === name ? asking(task, change) : task))
+  return { ...spec, count, tasks }
+}
+
+/** A day's peak is no promise for the next day, so the task is killed no earlier than before. */
+function asking(task: TaskSpec, change: Advised): TaskSpec {
+  const { cpu = task.resources.cpu, memory = task.resources.memory } = change
+  const changed = { ...task, resources: { ...task.resources, cpu, memory } }
+  const before = limitsOf(task)
+  const most = { cpu: before.cpu && Math.max(before.cpu, cpu), memory: before.memory && Math.max(before.memory, memory) }
+  if (isDeepStrictEqual(limitsOf(changed), most)) return changed
+  const limits = { ...(most.cpu > 0 && { cpu: most.cpu }), memory: most.memory }
+  return task.docker?.limits ? { ...changed, docker: { ...task.docker, limits } } : { ...changed, limits }
 }
 
 export function jobFileOf(spec: JobSpec): string {

@@ -1,10 +1,11 @@
 /** The figures of this node: what it has, what is promised to tasks, and what all its programs use. */
+import { shownResources } from '../../protocol/contract/shown.ts'
 import type { NodeView } from '../../protocol/contract/view.ts'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import type { Dimension, Resources } from '../../protocol/records/job/resources.ts'
 import { bytesPerMib } from '../runtime/runtime.ts'
 import type { Figure } from './family.ts'
 
-const units: readonly { resource: keyof Resources; unit: string; size: number }[] = [
+const units: readonly { resource: Dimension; unit: string; size: number }[] = [
   { resource: 'cpu', unit: 'cpu_cores', size: 1 / 1000 },
   { resource: 'memory', unit: 'memory_bytes', size: bytesPerMib },
   { resource: 'disk', unit: 'disk_bytes', size: bytesPerMib },
@@ -17,7 +18,7 @@ const sides: readonly { name: string; help: string; of(node: NodeView): Resource
     {
       name: 'committed',
       help: 'What its allocations have asked for',
-      of: (node) => node.committed,
+      of: (node) => shownResources(node.committed),
     },
     { name: 'used', help: 'What all programs of the machine use', of: ({ used }) => used },
   ]

@@ -2,7 +2,7 @@
  * The control group of one task, in each hierarchy that the agent may write. It limits the task, and it says which
  * processes belong to it, however they have changed their parents and sessions.
  */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { rmdir, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -17,6 +17,7 @@ export class Cgroup {
   readonly directories: readonly string[]
   /** The directory of each file that was looked for. To look for a missing one takes as long as to read ten. */
   readonly #places = new Map<string, { readonly in: string } | 'nowhere'>()
+  #cores: string | undefined
 
   constructor(directories: readonly string[]) {
     this.directories = directories
@@ -50,6 +51,15 @@ export class Cgroup {
     const [first, ...others] = this.directories.filter((each) => !pidsIn(each).includes(pid))
     if (first !== undefined) await enter(first)
     await Promise.all(others.map(enter))
+  }
+
+  /** Lets its processes run only on these cores. Returns false if the group has no say in that. */
+  pin(cores: string): boolean {
+    const directory = this.directories.find((each) => readText(each, 'cpuset.cpus') !== undefined)
+    if (directory !== undefined && cores !== this.#cores)
+      writeFileSync(join(directory, 'cpuset.cpus'), cores)
+    this.#cores = cores
+    return directory !== undefined
   }
 
   pids(): number[] {

@@ -2,21 +2,20 @@
  * Limits processes with the kernel's control groups, version 1 or 2, where the agent may write them. Where it may
  * not, tasks run without limits, and `limits` is `none`.
  *
- * Memory is a hard limit, because memory that one task takes beyond its share may kill another one. CPU is a weight
- * and never a quota: what nobody uses is free for all, and admission already keeps the sum below what the machine
- * has. A quota of 100 millicores would make a task start ten times as slowly, even on an idle machine. Docker tasks
- * get the same. The number of processes is limited against fork bombs.
+ * Memory has a hard limit, because memory that one task takes beyond its share may kill another one. CPU is a weight,
+ * and a quota only if the job asks for one: what nobody uses is free for all. A quota of 100 millicores would make a
+ * task start ten times as slowly, even on an idle machine. resources/bounds.ts has the numbers, which containers get as
+ * well. The number of processes is limited against fork bombs.
  *
  * The groups are `<root>/starling-<node>/<allocation>.<task>`, in version 1 once for each controller. Those of spare
  * shells have other names (process/spare-shell.ts). They are at the root so that a service manager that stops the agent
  * does not stop its tasks too.
  */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
-import { join } from 'node:path'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { basename, dirname, join } from 'node:path'
 import { Cgroup, readText, removeGroup } from './cgroup.ts'
-import { bytesPerMib } from './runtime.ts'
+import { type Bounds, cpuPeriodUs } from './resources/bounds.ts'
 
 /** A machine has 32,768 process ids by default, so eight fork bombs fit. */
 export const processesMax = 4096
@@ -35,7 +34,7 @@ export interface Mount {
   readonly controllers: readonly string[]
 }
 
-const usedControllers = ['memory', 'cpu', 'cpuacct', 'pids']
+const usedControllers = ['memory', 'cpu', 'cpuacct', 'pids', 'cpuset']
 
 /** Finds the hierarchies in /proc/self/mounts. */
 export function parseMounts(mounts: string): Mount[] {
@@ -48,14 +47,9 @@ export function parseMounts(mounts: string): Mount[] {
   })
 }
 
-/** The weight in version 1 and in Docker: 1024 for a core, at least 2. */
-export function cpuShares(millicores: number): number {
-  return Math.min(262_144, Math.max(2, Math.floor((millicores * 1024) / 1000)))
-}
-
 /** The weight in version 2, from 1 to 10,000, by the formula that container runtimes use. */
-export function cpuWeight(millicores: number): number {
-  return 1 + Math.floor(((cpuShares(millicores) - 2) * 9999) / 262_142)
+export function cpuWeight(shares: number): number {
+  return 1 + Math.floor(((shares - 2) * 9999) / 262_142)
 }
 
 export class Cgroups {
@@ -78,10 +72,12 @@ export class Cgroups {
     return group
   }
 
-  limit({ directories }: Cgroup, resources: Resources): void {
+  limit({ directories }: Cgroup, bounds: Bounds): void {
+    const settings = settingsOf(this.limits, bounds)
     for (const [i, { controllers }] of this.#hierarchies.entries())
-      for (const [file, value] of settings(this.limits, controllers, resources))
+      for (const [file, value] of controllers.flatMap((each) => settings[each] ?? []))
         writeSetting(join(directories[i]!, file), value)
+    if (this.limits === 'cgroup2') protectSum(dirname(directories[0]!))
   }
 
   async #makeDirectory(directory: string, group: Cgroup): Promise<void> {
@@ -111,58 +107,84 @@ export class Cgroups {
   }
 }
 
-type Setting = readonly [file: string, value: string]
+type Setting = readonly [file: string, value: string | number]
 
-/** The memory limit comes first, because it must never be above the one of memory and swap. */
-function settings(limits: Limits, controllers: readonly string[], need: Resources): Setting[] {
-  const bytes = String(need.memory * bytesPerMib)
-  const memory: Setting[] =
-    limits === 'cgroup2'
-      ? [
-          ['memory.max', bytes],
-          ['memory.swap.max', '0'],
-        ]
-      : [
-          ['memory.limit_in_bytes', bytes],
-          ['memory.memsw.limit_in_bytes', bytes],
-        ]
-  const cpu: Setting =
-    limits === 'cgroup2'
-      ? ['cpu.weight', String(cpuWeight(need.cpu))]
-      : ['cpu.shares', String(cpuShares(need.cpu))]
-  return [
-    ...(controllers.includes('memory') && need.memory > 0 ? memory : []),
-    ...(controllers.includes('cpu') ? [cpu] : []),
-    ...(controllers.includes('pids') ? [['pids.max', String(processesMax)] as const] : []),
-  ]
+/**
+ * The hard limit of memory comes first, because it must never be above the one of memory and swap. An idle group takes
+ * no weight, so that comes first as well.
+ */
+function settingsOf(limits: Limits, bounds: Bounds): { [controller: string]: Setting[] } {
+  const { cpuShares, cpuQuotaUs: quota, softMemoryBytes: soft, hardMemoryBytes: hard } = bounds
+  const when = (is: number | boolean, ...settings: Setting[]) => (is ? settings : [])
+  const idle = when(bounds.isIdle, ['cpu.idle', 1])
+  const pids: Setting[] = [['pids.max', processesMax]]
+  if (limits === 'cgroup2')
+    return {
+      memory: [
+        ...when(hard, ['memory.max', hard], ['memory.swap.max', 0]),
+        ...when(soft, ['memory.low', soft]),
+      ],
+      cpu: [
+        ['cpu.weight', cpuWeight(cpuShares)],
+        ...when(quota, ['cpu.max', `${quota} ${cpuPeriodUs}`]),
+        ...idle,
+      ],
+      pids,
+    }
+  return {
+    memory: [
+      ...when(hard, ['memory.limit_in_bytes', hard], ['memory.memsw.limit_in_bytes', hard]),
+      ...when(soft !== hard && soft, ['memory.soft_limit_in_bytes', soft]),
+    ],
+    cpu: [['cpu.shares', cpuShares], ...when(quota, ['cpu.cfs_quota_us', quota]), ...idle],
+    pids,
+  }
+}
+
+/** In version 2 the soft limits of groups count only up to that of their parent. */
+function protectSum(parent: string): void {
+  const groups = readdirSync(parent, { withFileTypes: true }).filter((each) => each.isDirectory())
+  const soft = groups.map(({ name }) => Number(readText(join(parent, name), 'memory.low') ?? 0))
+  writeFileSync(join(parent, 'memory.low'), String(soft.reduce((sum, each) => sum + each, 0)))
 }
 
 /**
- * Takes 15 µs, since the file is only in the memory of the kernel. With a thread it would take ten times as long. A
- * kernel that does not account for swap lacks the files that limit it.
+ * Takes 15 µs, since the file is only in the memory of the kernel. With a thread it would take ten times as long. Not
+ * every kernel accounts for swap, has soft limits in version 1, or has idle groups, which came with Linux 5.15.
  */
-function writeSetting(file: string, value: string): void {
-  if (/swap|memsw/.test(file) && !existsSync(file)) return
-  writeFileSync(file, value)
+function writeSetting(file: string, value: string | number): void {
+  if (/swap|memsw|soft|idle/.test(basename(file)) && !existsSync(file)) return
+  writeFileSync(file, String(value))
 }
 
-/** Finds out by trying which control groups the agent may use. */
-export function detectCgroups(parent: string): Cgroups {
+/** Finds out by trying which control groups the agent may use. With `pins`, they also say on which cores tasks run. */
+export function detectCgroups(parent: string, pins = false): Cgroups {
   const mounts = parseMounts(readText('/proc/self', 'mounts') ?? '')
   const unified = mounts.find((mount) => mount.version === 2)
-  if (unified && enableUnified(unified.path, parent))
+  if (unified && enableUnified(unified.path, parent, ['memory', 'cpu', 'pids'])) {
+    if (pins) enableUnified(unified.path, parent, ['cpuset'])
     return new Cgroups('cgroup2', [{ controllers: usedControllers, root: unified.path }], parent)
+  }
   const hierarchies = mounts
-    .filter(({ version, path }) => version === 1 && isWritable(join(path, parent)))
+    .filter(({ version, controllers }) => version === 1 && (pins || !controllers.includes('cpuset')))
+    .filter(({ path }) => isWritable(join(path, parent)))
     .map(({ controllers, path }) => ({ controllers, root: path }))
+  for (const { controllers, root } of hierarchies)
+    if (controllers.includes('cpuset')) inheritCores(root, join(root, parent))
   const isEnough = hierarchies.some(({ controllers }) => controllers.includes('memory'))
   return isEnough ? new Cgroups('cgroup1', hierarchies, parent) : new Cgroups('none', [], parent)
 }
 
+/** In version 1, a new group has no cores and no memory, and takes no process. */
+function inheritCores(root: string, parent: string): void {
+  for (const file of ['cpuset.cpus', 'cpuset.mems'])
+    writeFileSync(join(parent, file), readText(root, file) ?? '')
+  writeFileSync(join(parent, 'cgroup.clone_children'), '1')
+}
+
 /** In version 2, a group has only the controllers that its parents pass on. */
-function enableUnified(root: string, parent: string): boolean {
+function enableUnified(root: string, parent: string, needed: readonly string[]): boolean {
   const available = (readText(root, 'cgroup.controllers') ?? '').trim().split(' ')
-  const needed = ['memory', 'cpu', 'pids']
   if (!needed.every((name) => available.includes(name))) return false
   const enable = needed.map((name) => `+${name}`).join(' ')
   try {

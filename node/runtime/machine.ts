@@ -1,14 +1,15 @@
 /** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
-import { globSync, readdirSync } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { availableParallelism, totalmem } from 'node:os'
-import { join } from 'node:path'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import { freeBytes } from '../files/room.ts'
-import { readText } from './cgroup.ts'
-import { bytesPerMib, type Gpu } from './runtime.ts'
+import { coresIn } from './resources/offer.ts'
+import type { ResourceSettings } from './resources/settings.ts'
+import { bytesPerMib } from './runtime.ts'
 
 const millicoresPerCore = 1000
+/** The record of a node has no room for more. */
+const cpuMax = 1_000_000
 
 /** Memory for the kernel, the agent (about 150 MiB) and an operator's shell. */
 const reservedMemoryMib = 512
@@ -19,7 +20,7 @@ export function offeredMemoryMib(totalMib: number): number {
 }
 
 /** What the operator has set. The rest is found out. */
-export interface CapacitySettings {
+export interface CapacitySettings extends Partial<ResourceSettings> {
   /** Millicores. */
   readonly cpu?: number | undefined
   /** MiB. */
@@ -35,30 +36,18 @@ export async function machineCapacity(
   const totalBytes = limitBytes > 0 ? Math.min(limitBytes, totalmem()) : totalmem()
   const disk = await statfs(dataDir)
   return {
-    cpu: settings.cpu ?? availableParallelism() * millicoresPerCore,
+    cpu: cpuOf(settings).offered,
     memory: settings.memory ?? offeredMemoryMib(Math.floor(totalBytes / bytesPerMib)),
     disk: Math.floor((disk.bavail * disk.bsize) / bytesPerMib),
-    gpu: findGpus().length,
+    gpu: settings.offer?.get('gpu')?.length ?? 0,
   }
 }
 
-/** CUDA, `nvidia-smi` and the kernel may each count GPUs in another order, so the UUID is used if it is known. */
-export function findGpus(root = '/'): Gpu[] {
-  const devices = readdirSync(join(root, 'dev')).flatMap(
-    (name) => /^nvidia(\d+)$/.exec(name)?.[1] ?? [],
-  )
-  if (devices.length === 0) return []
-  const uuids = new Map(
-    globSync(join(root, 'proc/driver/nvidia/gpus/*')).map((directory) => {
-      const told = readText(directory, 'information') ?? ''
-      return [
-        Number(/^Device Minor:\s*(\d+)/m.exec(told)?.[1]),
-        /^GPU UUID:\s*(GPU-[\da-f-]+)$/m.exec(told)?.[1],
-      ]
-    }),
-  )
-  const numbers = devices.map(Number).sort((a, b) => a - b)
-  return numbers.map((number, index) => ({ number, id: uuids.get(number) ?? String(index) }))
+/** The millicores that there are, and those that are offered. Cores that tasks can have to themselves count once. */
+export function cpuOf({ cpu, cpuOvercommit = 1, offer = new Map() }: CapacitySettings) {
+  const real = cpu ?? availableParallelism() * millicoresPerCore
+  const shared = Math.max(0, real - coresIn(offer).length * millicoresPerCore)
+  return { real, offered: Math.min(cpuMax, real + Math.round(shared * (cpuOvercommit - 1))) }
 }
 
 /** The start of a task makes some twenty files and directories. */

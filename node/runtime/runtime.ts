@@ -63,19 +63,23 @@ export interface TaskStart extends TaskRef {
   readonly fromBundles?: readonly string[]
   /** The ports of all tasks in its network, if it shares one. */
   readonly groupPorts?: TaskSpec['ports'] | undefined
-  /** Undefined on a node without GPUs. */
-  readonly gpus?: Promise<GivenGpus> | undefined
+  /** Tasks with the same number share a GPU. */
+  readonly sharedGpu?: number | undefined
+  /** Undefined on a node that lends nothing. */
+  readonly lent?: Promise<Lent> | undefined
 }
 
-export interface Gpu {
-  /** As in `/dev/nvidia0`. */
-  readonly number: number
-  /** What NVIDIA's software calls it: its UUID, or else its index. */
-  readonly id: string
-}
-
-export interface GivenGpus {
-  readonly ids: readonly string[]
+/** What a task gets of the GPUs, devices and cores of its node. */
+export interface Lent {
+  readonly files: readonly string[]
+  /** The files of all other devices that the node lends. */
+  readonly withheld: readonly string[]
+  /** Whether the agent can keep a process from those. */
+  readonly canFence: boolean
+  /** What NVIDIA's software calls its GPUs. */
+  readonly nvidiaIds: readonly string[]
+  /** Where it runs, such as `0,1`. Undefined on a node that lends no cores. */
+  readonly cores: string | undefined
   /** These variables win over those of the job, which could otherwise name the GPUs of others. */
   readonly env: { readonly [name: string]: string }
 }
@@ -129,6 +133,8 @@ export interface Runtime {
   stop(ref: TaskRef, graceMs: number): Promise<TaskExit>
   /** Sends a signal to the main process of the task. */
   signal(ref: TaskRef, signal: NodeJS.Signals): Promise<void>
+  /** Moves each running task to its cores. One that cannot be moved now is tried again at the next call. */
+  pin(coresOf: (ref: TaskRef) => string): Promise<void>
   /** Replaces files of a running task, with the rights of its user. */
   writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void>
   /** Finds all tasks of this node, running or ended, and from then on watches those that run. */

@@ -9,9 +9,11 @@ import { within } from '../base/within.ts'
 import type { FilesReport } from '../files/task.ts'
 import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
-import type { GpuHolder, GpuTable } from './gpu/table.ts'
 import { type CapacitySettings, DiskUsage, machineCapacity } from './machine.ts'
 import type { NodePolicy } from './policy/node-policy.ts'
+import { Lender } from './resources/lender.ts'
+import type { Offer } from './resources/offer.ts'
+import type { Holder } from './resources/table.ts'
 import {
   type ContainerEngine,
   type ExecResult,
@@ -38,8 +40,8 @@ export interface RuntimesOptions {
   readonly dataDir: string
   /** The same that the runtimes have. */
   readonly policy?: NodePolicy
-  /** Without it tasks are told nothing about GPUs. */
-  readonly gpus?: GpuTable
+  /** @default nothing is lent */
+  readonly offer?: Offer
   /** @default 3000 */
   readonly pollIntervalMs?: number
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
@@ -76,6 +78,7 @@ export class Runtimes {
   /** The runtime of each task, by `taskKey`. */
   readonly #kindOf = new Map<string, Kind>()
   readonly #disk: DiskUsage
+  readonly #lender: Lender
   #timer: NodeJS.Timeout | undefined
   #isPolling = false
   #isClosed = false
@@ -83,6 +86,12 @@ export class Runtimes {
   constructor(options: RuntimesOptions) {
     this.#options = options
     this.#disk = new DiskUsage(options.dataDir)
+    this.#lender = new Lender(options.offer ?? new Map(), options.dataDir, {
+      mayRun: (holder) => this.#mayRun(holder),
+      pin: async (coresOf) => {
+        await Promise.all(options.runtimes.map((runtime) => runtime.pin(coresOf)))
+      },
+    })
     this.#entries = options.runtimes.map((runtime) => ({
       runtime,
       isAvailable: false,
@@ -138,7 +147,8 @@ export class Runtimes {
       if (isAvailable || !(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
-    return [...missing, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
+    const open = this.kinds().includes('process') ? this.#lender.troubles() : []
+    return [...missing, ...open, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
   }
 
   async #poll(): Promise<void> {
@@ -149,6 +159,7 @@ export class Runtimes {
     const found = await Promise.all(this.#entries.map((entry) => this.#check(entry)))
     this.#isPolling = false
     if (this.#isClosed) return
+    this.#lender.review()
     if (before !== this.kinds().join()) this.#options.onKindsChanged?.(this.kinds())
     if (this.unanswered().length < unanswered) this.#options.onFound?.(found.flat())
   }
@@ -180,17 +191,11 @@ export class Runtimes {
     const kind: Kind = task.spec.docker ? 'docker' : 'process'
     const runtime = this.#runtime(kind)
     this.#kindOf.set(taskKey(task), kind)
-    const { gpus: table } = this.#options
-    if (table === undefined) return await runtime.start(task)
-    return await table.lend(
-      { allocation: task.allocation, task: task.task, kind, count: task.spec.resources.gpu },
-      (holder) => this.#mayRun(holder),
-      (gpus) => runtime.start({ ...task, gpus }),
-    )
+    return await this.#lender.lend(task, (lent) => runtime.start({ ...task, lent }))
   }
 
   /** A container may run while its engine does not answer. */
-  async #mayRun({ kind, ...ref }: GpuHolder): Promise<boolean> {
+  async #mayRun({ kind, ...ref }: Holder): Promise<boolean> {
     try {
       await this.#runtime(kind).environment(ref)
       return true
@@ -218,7 +223,7 @@ export class Runtimes {
     for (const key of this.#kindOf.keys())
       if (key.startsWith(`${allocation}/`)) this.#kindOf.delete(key)
     await Promise.all(this.#entries.map((entry) => this.#removeFrom(entry, allocation)))
-    this.#options.gpus?.forget(allocation)
+    this.#lender.forget(allocation)
   }
 
   async #removeFrom(entry: Entry, allocation: AllocationId): Promise<void> {

@@ -55,6 +55,8 @@ export interface TaskRecord extends TaskRef {
   readonly resolverFile?: string
   /** What an isolated task sees (isolation/mounts.ts). Left out for a plain one. */
   readonly mounts?: readonly string[]
+  /** The devices that it is kept from, and those that it gets (resources/fence.ts). Left out if there are none. */
+  readonly fence?: readonly string[]
   /** Both are missing in files of older agents. */
   readonly stopSignal?: NodeJS.Signals
   readonly stopSignalTo?: 'main' | 'all'

@@ -128,6 +128,8 @@ export interface StartTask {
   readonly ports: { readonly [name: string]: number }
   /** The ports of all tasks with which this one shares a network, and its own. Left out if it shares none. */
   readonly groupPorts?: TaskSpec['ports']
+  /** Tasks with the same number share a GPU. The driver chooses which one. Left out if the task has no share. */
+  readonly sharedGpu?: number
   /** The task must not run after this time, unless `extend-lease` tells of a later one. Left out, it has no guard. */
   readonly guardedUntil?: Millis
 }

@@ -6,7 +6,8 @@ import { millisOf } from '../base/id.ts'
 import { isProven, stageOf, type TaskStatus, troubleOf } from '../records/allocation.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { slotResources } from '../records/job/job.ts'
-import { noResources } from '../records/job/resources.ts'
+import { isKind, wholeGpu } from '../records/devices.ts'
+import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'
 import type { Notification } from './effect.ts'
 import type {
   AllocationView,
@@ -18,6 +19,14 @@ import type {
 } from './view.ts'
 
 type NameOf = (member: string) => string
+
+/** Shares count as fractions of a GPU, and `devices` has only the kinds that people know. */
+export function shownResources(resources: Resources): Resources {
+  if (resources.devices === undefined) return resources
+  const kinds = Object.entries(resources.devices).filter(([key]) => isKind(key))
+  const amounts = { ...resources, gpu: gpuMilliOf(resources) / wholeGpu }
+  return withDevices(amounts, kinds.length > 0 ? Object.fromEntries(kinds) : undefined)
+}
 
 /** The record of a node arrives a moment after the node. Until then, what it would tell is empty or zero. */
 export function shownNode({
@@ -54,8 +63,9 @@ export function shownNode({
     ...(votes && { votes }),
     ...(isRevoked && { revoked: true }),
     keys: body?.keys ?? [],
-    capacity: body?.capacity ?? noResources,
-    committed,
+    capacity: withDevices(body?.capacity ?? noResources, body?.devices),
+    ...(body?.realCpu !== undefined && { realCpu: body.realCpu }),
+    committed: shownResources(committed),
     used,
     version: body?.version ?? '',
     ...(body && body.awayUntil !== null && { awayUntil: body.awayUntil }),
@@ -90,7 +100,7 @@ export function shownJob(job: JobView, nameOf: NameOf) {
     labels: spec.labels,
     services: spec.services.map(({ name }) => name),
     checked: spec.tasks.some(({ checks }) => checks.length > 0),
-    resources: slotResources(spec),
+    resources: shownResources(slotResources(spec)),
   }
 }
 
@@ -157,7 +167,7 @@ export function shownAllocation(
     ...(body.isStandby && { standby: true }),
     comingUp: isComingUp && state !== 'lost',
     proven: isProven(body) && state !== 'lost',
-    resources: body.resources,
+    resources: shownResources(body.resources),
     ports: body.ports,
     tasks: body.tasks.map(shownTask),
     createdAt: millisOf(body.createdStamp),

@@ -26,7 +26,7 @@ import {
 } from '../base/schema.ts'
 import { hostPorts } from './host-ports.ts'
 import type { Resources } from './job/resources.ts'
-import { resourcesSchema } from './job/resources.ts'
+import { takenSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { volumeIdLength } from './volume.ts'
@@ -242,7 +242,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
-    resources: resourcesSchema,
+    resources: takenSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),
     tasks: list(taskStatusSchema, limits.tasksPerJob),

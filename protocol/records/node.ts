@@ -14,8 +14,9 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
+import { type Devices, deviceCounts } from './devices.ts'
 import type { Resources } from './job/resources.ts'
-import { resourcesSchema } from './job/resources.ts'
+import { capacitySchema } from './job/resources.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { type Policy, policySchema } from './policy.ts'
 import { type Installation, installationSchema } from './upgrade.ts'
@@ -27,6 +28,10 @@ export interface NodeBody {
   readonly addresses: readonly string[]
   readonly labels: { readonly [key: string]: string }
   readonly capacity: Resources
+  /** How many it lends of each kind, with the cores that tasks can have to themselves. Left out if it has none. */
+  readonly devices?: Devices | undefined
+  /** The millicores that it really has. Left out unless it offers more than those. */
+  readonly realCpu?: number | undefined
   /** The runtimes that answer now. */
   readonly runtimes: readonly ('process' | 'docker')[]
   /** Why runtimes that the machine should have do not answer, for a person. */
@@ -62,7 +67,9 @@ export const nodeSchema: Schema<NodeBody> = object(
     name: text({ max: 256 }),
     addresses: list(text({ max: 1024 }), 64),
     labels: dictionary(text({ max: 1024 }), 1024),
-    capacity: resourcesSchema,
+    capacity: capacitySchema,
+    devices: optional(deviceCounts(0)),
+    realCpu: optional(natural),
     runtimes: list(literal('process', 'docker'), 8),
     troubles: optional(list(text({ max: 4096 }), 8)),
     policy: optional(policySchema),

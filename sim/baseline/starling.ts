@@ -4,15 +4,14 @@
  * If machines tell it only after every `tellEvery` tasks, the tasks in between are placed by stewards that know nothing
  * of each other: the worst case of many stewards.
  *
- * An agent counts whole GPUs. Here they are counted in thousandths, so that the tasks of the trace can share them. The
- * machine checks as a second step of its admission whether one device has room for the share. Not modelled: two
- * stewards that decide at the same moment, and lost messages.
+ * Not modelled: two stewards that decide at the same moment, and lost messages.
  */
 
 import { defaultConfig } from '../../protocol/base/config.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { invariant } from '../../protocol/base/invariant.ts'
 import { check } from '../../protocol/base/schema.ts'
+import { gpuForShare } from '../../protocol/placement/fit/devices.ts'
 import {
   type Candidate,
   refusalOf,
@@ -26,10 +25,11 @@ import { GpuDemand } from '../../protocol/placement/job/gpu-demand.ts'
 import { CandidateSearch } from '../../protocol/placement/search/candidate-search.ts'
 import { CapacityIndex } from '../../protocol/placement/search/capacity-index.ts'
 import { keyOfSlot } from '../../protocol/placement/state/placement-ring.ts'
+import { sharedGpuKey } from '../../protocol/records/devices.ts'
 import { type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
-import { noResources, type Resources } from '../../protocol/records/job/resources.ts'
+import { noResources, type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
-import { type Demand, deviceMilli, type TraceMember } from '../trace/trace.ts'
+import { type Demand, deviceMilli, gpusOf, type TraceMember } from '../trace/trace.ts'
 import type { Machines } from './machines.ts'
 import type { Choice, Packer } from './packing.ts'
 import { ringOf } from './ring-of.ts'
@@ -78,9 +78,10 @@ export class StarlingPacker implements Packer {
       const machine = this.decide(spec, declined)
       if (machine === undefined) return undefined
       this.asks++
-      if (this.#admits(machine, spec, task)) {
+      if (this.#admits(machine, spec)) {
         this.#answered = machine
-        return { machine }
+        const { gpuShare } = spec.tasks[0]!.resources
+        return { machine, ...(gpuShare && { device: gpuForShare(gpuShare, this.#free(machine)) }) }
       }
       if (this.#isFresh) this.tell(machine)
       declined.add(this.#machines.members[machine]!.name)
@@ -141,7 +142,7 @@ export class StarlingPacker implements Packer {
   }
 
   /** What the member does: it decides by what is really free. */
-  #admits(machine: number, spec: JobSpec, task: Demand): boolean {
+  #admits(machine: number, spec: JobSpec): boolean {
     const own = {
       member: this.#machines.members[machine]!.name,
       node: this.#nodes[machine]!,
@@ -149,27 +150,26 @@ export class StarlingPacker implements Packer {
       free: this.#free(machine),
       hostPorts: () => new Set<number>(),
     }
-    return refusalOfSpec(spec, own, this.#now) === undefined && this.#machines.fits(machine, task)
+    return refusalOfSpec(spec, own, this.#now) === undefined
   }
 
   /** What the machine says about itself. */
   #told(machine: number): Candidate {
-    const { members, share, deviceAt } = this.#machines
-    const { name, devices } = members[machine]!
-    const known: Candidate = {
-      member: name,
-      state: 'alive',
-      node: this.#nodes[machine],
-      draining: false,
-      free: this.#free(machine),
-    }
-    if (devices === 0) return known
-    return { ...known, devices: [...share.subarray(deviceAt[machine], deviceAt[machine + 1])] }
+    const member = this.#machines.members[machine]!.name
+    const node = this.#nodes[machine]
+    return { member, state: 'alive', node, draining: false, free: this.#free(machine) }
   }
 
+  /** A GPU that is taken as a whole counts as one whose shares are all taken, so that each keeps its number. */
   #free(machine: number): Resources {
-    const { cpu, memory, gpu } = this.#machines
-    return { cpu: cpu[machine]!, memory: memory[machine]!, disk: 0, gpu: gpu[machine]! }
+    const { cpu, memory, share, deviceAt, members } = this.#machines
+    const gpu = members[machine]!.devices
+    const free = { cpu: cpu[machine]!, memory: memory[machine]!, disk: 0, gpu }
+    if (gpu === 0) return free
+    const taken = [...share.subarray(deviceAt[machine], deviceAt[machine + 1])].flatMap((left, i) =>
+      left < deviceMilli ? [[sharedGpuKey(i), left - deviceMilli] as const] : [],
+    )
+    return withDevices(free, taken.length > 0 ? Object.fromEntries(taken) : undefined)
   }
 }
 
@@ -180,7 +180,7 @@ function nodeOf({ name, cpu, memory, devices, model }: TraceMember): NodeBody {
     name,
     addresses: [],
     labels: devices === 0 ? {} : { [modelLabel]: model },
-    capacity: { cpu, memory, disk: 0, gpu: devices * deviceMilli },
+    capacity: { cpu, memory, disk: 0, gpu: devices },
     runtimes: ['process'],
     host: '127.0.0.1',
     version: 'sim',
@@ -199,8 +199,9 @@ function templateOf(): JobSpec {
 }
 
 /** Makes a job with one slot of the task. The GPU models that it accepts become a constraint. */
-export function specOf(id: string, { cpu, memory, devices, shareMilli, models }: Demand): JobSpec {
-  const resources = { cpu, memory, disk: 0, gpu: devices * shareMilli }
+export function specOf(id: string, task: Demand): JobSpec {
+  const { cpu, memory, models } = task
+  const resources = { cpu, memory, disk: 0, ...gpusOf(task) }
   const constraints: JobSpec['constraints'] =
     models.length === 0
       ? []

@@ -2,6 +2,7 @@
  * Checks what must hold whenever a task starts. S1: no node runs more than its capacity. S5: a strict slot never runs
  * twice at once.
  */
+import { amountOf, isKind, wholeGpu } from '../../protocol/records/devices.ts'
 import { dimensions } from '../../protocol/records/job/resources.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { RunningTask } from '../machine/runtime.ts'
@@ -23,6 +24,14 @@ function* overloads({ name, runtime, capacity }: Machine): Generator<string> {
   for (const dimension of dimensions)
     if (used[dimension] > capacity[dimension])
       yield `S1: ${name} runs ${used[dimension]} of ${capacity[dimension]} ${dimension}`
+  if (used.devices === undefined) return
+  const split = Object.keys(used.devices).filter((key) => !isKind(key)).length
+  if (used.gpu + split > capacity.gpu)
+    yield `S1: ${name} runs ${used.gpu} whole and ${split} shared of ${capacity.gpu} GPUs`
+  for (const [key, amount] of Object.entries(used.devices)) {
+    const most = isKind(key) ? amountOf(capacity.devices, key) : wholeGpu
+    if (amount > most) yield `S1: ${name} runs ${amount} of ${most} ${key}`
+  }
 }
 
 function* doubles(machine: Machine, machines: readonly Machine[]): Generator<string> {

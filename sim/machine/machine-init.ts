@@ -1,7 +1,7 @@
 /** What a simulated machine is made with. */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 
 export interface MachineInit {
@@ -42,5 +42,7 @@ export function simulatedNode({
   capacity,
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null }
-  return { ...said, name, labels, capacity, runtimes: ['process'] }
+  const { devices } = capacity
+  const offered = { capacity: withDevices(capacity, undefined), ...(devices && { devices }) }
+  return { ...said, name, labels, ...offered, runtimes: ['process'] }
 }

@@ -11,7 +11,8 @@ import { sortedValues } from '../../protocol/base/order.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { StartTask, StopTask, WatchChecks } from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
-import { add, noResources, type Resources, subtract } from '../../protocol/records/job/resources.ts'
+import { sharedGpuKey } from '../../protocol/records/devices.ts'
+import { add, noResources, type Resources, subtract, takenByTask, withDevices } from '../../protocol/records/job/resources.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { containerStart, containerStop, processStart, processStop } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
@@ -220,7 +221,8 @@ export class TaskRuntime {
     if (this.#running.has(key)) return
     const { allocation, job, slot, ports, guardedUntil } = effect
     if (guardedUntil !== undefined && !this.guards.begin(allocation, guardedUntil)) return
-    const { name: task, resources, docker } = effect.task
+    const { name: task, docker } = effect.task
+    const resources = takenByRun(effect)
     const isContainer = docker !== undefined
     const { pid, containerId, ranUs } = earlier ?? this.#newProcess()
     const running = {
@@ -312,4 +314,10 @@ function failure(id: number, definite: boolean): Event {
     ? ['start-failed', 'the engine refused']
     : ['engine-unreachable', 'the engine hung up before it answered']
   return { type: 'effect-failed', id, code: code!, detail: detail!, definite }
+}
+
+function takenByRun({ task, sharedGpu }: Pick<StartTask, 'task' | 'sharedGpu'>): Resources {
+  const taken = takenByTask(task.resources)
+  if (sharedGpu === undefined) return taken
+  return withDevices(taken, { ...taken.devices, [sharedGpuKey(sharedGpu)]: task.resources.gpuShare! })
 }

@@ -4,6 +4,7 @@
  * (sample.ts).
  */
 import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
+import { gpuMilliOf, type Resources } from '../../protocol/records/job/resources.ts'
 import { metricLimits } from '../base/limits.ts'
 import { Deaths } from './deaths.ts'
 import { Histogram } from './histogram.ts'
@@ -33,7 +34,7 @@ export interface TaskSize {
   readonly job: string
   readonly slot: number
   readonly allocation: string
-  readonly resources: { readonly cpu: number; readonly memory: number; readonly gpu: number }
+  readonly resources: Resources
 }
 
 /** The size of each 64th message is measured. To encode each only for its size would cost more than all the rest. */
@@ -54,6 +55,7 @@ export class Metrics {
   /** Marks beyond the limit, which are only counted. */
   marksDropped = 0
   /** The tasks that run now on all machines, and what they take. */
+  /** GPUs are counted in thousandths. */
   readonly running = { tasks: 0, cpu: 0, memory: 0, gpu: 0 }
   readonly runningOfJob = new Map<string, number>()
   /** Tasks that began to run, tasks that ended, and starts of a slot as another allocation than before. */
@@ -138,10 +140,10 @@ export class Metrics {
     else this.runningOfJob.delete(job)
   }
 
-  #add({ cpu, memory, gpu }: TaskSize['resources'], sign: 1 | -1): void {
+  #add(resources: Resources, sign: 1 | -1): void {
     this.running.tasks += sign
-    this.running.cpu += sign * cpu
-    this.running.memory += sign * memory
-    this.running.gpu += sign * gpu
+    this.running.cpu += sign * resources.cpu
+    this.running.memory += sign * resources.memory
+    this.running.gpu += sign * gpuMilliOf(resources)
   }
 }

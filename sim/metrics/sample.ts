@@ -2,6 +2,7 @@
  * Samples the whole cluster four times a simulated second. Whether members agree is a question for each pair of them,
  * so only some members, evenly spread, are asked.
  */
+import { gpuMilliOf } from '../../protocol/records/job/resources.ts'
 import { witnesses } from '../checker/convergence.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -91,7 +92,7 @@ export class Sampler {
       if (isDestroyed) continue
       room.cpu += capacity.cpu
       room.memory += capacity.memory
-      room.gpu += capacity.gpu
+      room.gpu += gpuMilliOf(capacity)
     }
     const ppm = (name: 'cpu' | 'memory' | 'gpu') => {
       const share = room[name] === 0 ? 0 : Math.floor((running[name] * 1_000_000) / room[name])

@@ -12,7 +12,7 @@ import type { MemberCore } from '../../protocol/core.ts'
 import { memberWrite } from '../../protocol/member-journal.ts'
 import type { Availability } from '../../protocol/placement/state/availability.ts'
 import { createFullCore, type SimulatedInit } from '../../protocol/quiet/quiet-core.ts'
-import { noResources } from '../../protocol/records/job/resources.ts'
+import { noResources, withDevices } from '../../protocol/records/job/resources.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { recordWrite } from '../../protocol/replication/journaled-records.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
@@ -67,7 +67,7 @@ function recordOf(machine: Machine, thenMs: Millis): ReplicaRecord {
 function reportOf(machines: readonly Machine[], thenMs: Millis): AvailabilityReport {
   const counter = thenMs * stampsPerMs
   const availability = machines.map(({ id, capacity }) => {
-    return { member: id, counter, capacity, committed: noResources, used: noResources }
+    return { member: id, counter, capacity: withDevices(capacity, undefined), committed: noResources, used: noResources }
   })
   return { from: machines[1]?.id, incarnation: warmIncarnation, availability }
 }

@@ -199,8 +199,8 @@ function simulatorOptions(
 }
 
 function capacityOf(topology: Topology, machine: number): Resources {
-  const { cpu, memory, disk, gpu } = topology.classes[topology.classOf(machine)]!
-  return { cpu, memory, disk, gpu }
+  const { cpu, memory, disk, gpu, devices } = topology.classes[topology.classOf(machine)]!
+  return { cpu, memory, disk, gpu, ...(devices && { devices }) }
 }
 
 function labelsOf(topology: Topology, machine: number): { readonly [key: string]: string } {

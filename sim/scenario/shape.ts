@@ -19,6 +19,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { deviceCounts } from '../../protocol/records/devices.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { bandwidth, duration, durationRange, share } from '../base/quantity.ts'
 import { faultSchema } from './fault-shape.ts'
@@ -41,6 +42,8 @@ const classSchema = object({
   memory: withDefault(integer(1, 16_777_216), 8192),
   disk: withDefault(integer(0, 1_073_741_824), 100_000),
   gpu: withDefault(integer(0, 1024), 0),
+  /** By kind. `cores` are those that tasks can have to themselves. */
+  devices: optional(deviceCounts(1)),
   labels: withDefault(dictionary(text({ max: 64 }), 16), {}),
 })
 

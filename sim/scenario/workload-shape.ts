@@ -16,6 +16,7 @@ import {
   union,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { deviceCounts } from '../../protocol/records/devices.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
 import { usualSizes } from '../workload/job.ts'
@@ -29,6 +30,11 @@ const sizeFields = {
   count: withDefault(counts(0, 10_000), usualSizes.count),
   cpu: withDefault(counts(1, 1_000_000), usualSizes.cpu),
   memory: withDefault(counts(1, 16_777_216), usualSizes.memory),
+  /** Each slot takes whole GPUs or thousandths of one, and devices by kind, as in a job. */
+  gpu: optional(counts(0, 1024)),
+  gpuShare: optional(counts(1, 999)),
+  cores: optional(counts(1, 1000)),
+  devices: optional(deviceCounts(1)),
   sizes: spreadKind,
   /** The share of jobs that ask for a port. */
   ports: withDefault(share, usualSizes.ports),

@@ -12,7 +12,7 @@ import type { Effect, Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { markOf, TraceHash } from '../base/trace-hash.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { Machine } from '../machine/machine.ts'
@@ -150,7 +150,7 @@ export class Simulator {
       skewMs: this.random.below(2 * skew + 1) - skew,
       driftPpm: drift === 0 ? 0 : this.random.below(2 * drift + 1) - drift,
       capacity:
-        identity?.node.capacity ?? this.options.capacity?.(this.machines.length) ?? usualCapacity,
+        (identity && withDevices(identity.node.capacity, identity.node.devices)) ?? this.options.capacity?.(this.machines.length) ?? usualCapacity,
       identity,
     })
     this.machines.push(machine)

@@ -73,3 +73,8 @@ function spedUp({ members, tasks }: Trace, speedUp: number): Trace {
     })),
   }
 }
+
+/** What a job asks for that has this demand. */
+export function gpusOf({ devices, shareMilli }: Demand): { gpu: number; gpuShare?: number } {
+  return devices === 1 && shareMilli < deviceMilli ? { gpu: 0, gpuShare: shareMilli } : { gpu: devices }
+}

@@ -6,7 +6,8 @@
 
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
-import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
+import { shownResources } from '../../protocol/contract/shown.ts'
+import { add, noResources, type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { type Break, breakOf } from '../scenario/broken-run.ts'
@@ -199,8 +200,8 @@ function summaryOf(refusals: readonly (string | undefined)[]): string {
 function roomOf(simulator: Simulator): Room {
   const up = simulator.up()
   const nodes = (up[0]?.core.view().nodes() ?? []).filter(({ state }) => state === 'alive')
-  const capacity = sum(nodes.map(({ body }) => body?.capacity))
-  return { nodes: nodes.length, capacity, committed: sum(nodes.map((node) => node.committed)) }
+  const capacity = sum(nodes.map(({ body }) => body && withDevices(body.capacity, body.devices)))
+  return { nodes: nodes.length, capacity, committed: shownResources(sum(nodes.map((node) => node.committed))) }
 }
 
 function sum(amounts: readonly (Resources | undefined)[]): Resources {

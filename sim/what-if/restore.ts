@@ -10,7 +10,7 @@ import { type Snapshot, type SnapshotRecord, startsOf } from '../../protocol/con
 import { epochWrite } from '../../protocol/epoch.ts'
 import { memberWrite } from '../../protocol/member-journal.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
-import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
+import { add, noResources, type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { recordWrite } from '../../protocol/replication/journaled-records.ts'
@@ -124,8 +124,8 @@ function availabilityOf(present: readonly Machine[], { at, records }: Snapshot) 
   return present.map(({ id, capacity }) => ({
     member: id,
     counter: at,
-    capacity,
-    committed: committed.get(id) ?? noResources,
+    capacity: withDevices(capacity, undefined),
+    committed: withDevices(committed.get(id) ?? noResources, undefined),
     used: noResources,
   }))
 }

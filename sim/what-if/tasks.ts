@@ -2,6 +2,7 @@
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Value } from '../../protocol/base/value.ts'
 import type { Snapshot, SnapshotRecord } from '../../protocol/contract/snapshot.ts'
+import { sharedGpuOf } from '../../protocol/placement/fit/devices.ts'
 import { jobVersion } from '../../protocol/placement/job/job.ts'
 import type { AllocationBody, TaskStatus } from '../../protocol/records/allocation.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
@@ -40,8 +41,10 @@ function restore(
   at: number,
 ): void {
   const task = spec?.tasks.find((each) => each.name === name) ?? forgottenTask(name, resources)
+  const sharedGpu = task.resources.gpuShare && sharedGpuOf(resources)
+  const share = sharedGpu !== undefined && { sharedGpu }
   const ranUs = Math.max(0, at - (startedAt ?? at)) * 1000
-  machine.runtime.restore({ allocation, job, slot, task, ports }, { pid, containerId, ranUs })
+  machine.runtime.restore({ allocation, job, slot, task, ports, ...share }, { pid, containerId, ranUs })
 }
 
 /** The specs of each job by version, the newest first. */

@@ -10,6 +10,10 @@ export type Sizes = Pick<
   | 'count'
   | 'cpu'
   | 'memory'
+  | 'gpu'
+  | 'gpuShare'
+  | 'cores'
+  | 'devices'
   | 'sizes'
   | 'ports'
   | 'constraints'
@@ -53,7 +57,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     name: 'main',
     process: { command: sleepCommand(runsUs) },
     env: { EDITION: String(random.below(1_000_000)) },
-    resources: { cpu, memory },
+    resources: { cpu, memory, ...drawDevices(sizes, random) },
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
@@ -67,6 +71,13 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
+}
+
+function drawDevices(sizes: Sizes, random: Random) {
+  const amounts = (['gpu', 'gpuShare', 'cores'] as const).flatMap((name) =>
+    sizes[name] === undefined ? [] : [[name, drawn(random, countRange(sizes[name]), sizes.sizes)]],
+  )
+  return { ...Object.fromEntries(amounts), ...(sizes.devices && { devices: sizes.devices }) }
 }
 
 /** The command of a task that ends after this time. The simulated runtime knows `sleep` (machine/task-life.ts). */

@@ -1,9 +1,6 @@
-/**
- * Turns the tasks of a recorded cluster into batch jobs of one slot, which run as long as the tasks did. Our jobs ask
- * for whole GPUs, so a task that used a share of a GPU gets a whole one.
- */
+/** Turns the tasks of a recorded cluster into batch jobs of one slot, which run as long as the tasks did. */
 
-import type { TraceMember, TraceTask } from '../trace/trace.ts'
+import { gpusOf, type TraceMember, type TraceTask } from '../trace/trace.ts'
 import type { Arrival, ArrivalSource } from './arrival.ts'
 import { sleepCommand } from './job.ts'
 
@@ -24,7 +21,7 @@ function arrivalOf(task: TraceTask): Arrival {
   const main = {
     name: 'main',
     process: { command: sleepCommand(runsUs) },
-    resources: { cpu: task.cpu, memory: task.memory, gpu: task.devices },
+    resources: { cpu: task.cpu, memory: task.memory, ...gpusOf(task) },
   }
   const constraints =
     task.models.length === 0

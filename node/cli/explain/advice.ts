@@ -1,20 +1,42 @@
 /** `advice`: what people could change, so that the cluster holds more or survives more. */
-import type { Command } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 import type { Advice } from '../../advice/advice.ts'
+import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
+import { jobPath } from '../names.ts'
+
+interface AdviceOptions extends CommonOptions {
+  apply?: boolean
+}
 
 export function addAdvice(program: Command): void {
   reading(
     program,
-    'advice',
+    'advice [job]',
     'Say what could be changed, so that the cluster holds more or survives more',
-  ).action(async (options: CommonOptions, command: Command) => {
-    const { items } = await clientOf(options, command).get<{ items: Advice[] }>('/v1/advice')
-    if (options.json) printJson({ items })
-    else print(items.map(show).join('\n') || 'nothing to advise\n')
-  })
+  )
+    .option('--apply', 'let the job ask for the CPU and memory that it was seen to use')
+    .action(async (job: string | undefined, options: AdviceOptions, command: Command) => {
+      const client = clientOf(options, command)
+      if (options.apply) return await apply(client, job, options)
+      if (job !== undefined) await client.get(jobPath(job))
+      const all = await client.get<{ items: Advice[] }>('/v1/advice')
+      const items = all.items.filter((each) => job === undefined || each.job === job)
+      if (options.json) printJson({ items })
+      else print(items.map(show).join('\n') || 'nothing to advise\n')
+    })
 }
 
-function show({ say, evidence, todo }: Advice): string {
-  return `${say}\n  ${evidence}\n  → ${todo}\n`
+async function apply(client: Client, job: string | undefined, { json }: AdviceOptions) {
+  if (job === undefined) throw new InvalidArgumentError('name the job: starling advice JOB --apply')
+  const { body } = await client.ask({ method: 'POST', path: `${jobPath(job)}/apply-advice` })
+  if (json) return printJson(body)
+  const { applied } = body as { applied: Advice[] }
+  const lines = applied.map(({ say, todo }) => `${say} ${todo.replace(/^Ask/, 'It now asks')}\n`)
+  print(`${lines.join('')}Its instances are replaced; \`starling rollback ${job}\` goes back.\n`)
+}
+
+function show({ job, kind, say, evidence, todo }: Advice): string {
+  const how = kind.startsWith('asks-') ? ` \`starling advice ${job} --apply\` does that.` : ''
+  return `${say}\n  ${evidence}\n  → ${todo}${how}\n`
 }

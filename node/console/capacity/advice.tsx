@@ -19,7 +19,7 @@ export function AdviceList() {
       {all.length === 0 && <p class="quiet">There is nothing to advise.</p>}
       <ul class="advice">
         {shown.map((each) => (
-          <li key={`${each.kind} ${each.job ?? each.node}`}>
+          <li key={`${each.kind} ${each.job ?? each.node} ${each.change?.task}`}>
             <div>
               <b>{each.say}</b>
               <p class="quiet">{each.evidence}</p>

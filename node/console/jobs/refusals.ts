@@ -1,6 +1,6 @@
 /** Why a slot is where it is, or nowhere: the nodes that were considered, counted by what speaks against them. */
 import type { Why } from '../../api/jobs.ts'
-import { amount, type Dimension } from '../data/amounts.ts'
+import { amount, dimensions } from '../data/amounts.ts'
 
 export type Slot = Why['slots'][number]
 
@@ -39,12 +39,7 @@ export function sayRefusals(slot: Pick<Slot, 'candidates'>): string {
   return `no node fits: ${parts.join(', ')}`
 }
 
-const names: { readonly [dimension in Dimension]: string } = {
-  cpu: 'CPU',
-  memory: 'memory',
-  disk: 'disk',
-  gpu: 'GPUs',
-}
+const names: { readonly [resource: string]: string } = { cpu: 'CPU', gpu: 'GPUs' }
 
 const plain: { readonly [refusal: string]: string } = {
   draining: 'drained',
@@ -54,16 +49,17 @@ const plain: { readonly [refusal: string]: string } = {
 }
 
 interface Shortage {
-  readonly dimension: Dimension
+  /** Or the kind of a device. */
+  readonly dimension: string
   readonly needs: number
   readonly free: number
 }
 
 /** From `cpu: needs 2500, 1100 free, memory: needs 4096, 512 free`, as the agent says it. Empty for other refusals. */
 function readShortages(refusal: string): Shortage[] {
-  return [...refusal.matchAll(/(?:^|, )(cpu|memory|disk|gpu): needs ([\d.]+), ([\d.]+) free/g)].map(
+  return [...refusal.matchAll(/(?:^|, )([\w./-]+): needs ([\d.]+), ([\d.]+) free/g)].map(
     ([, dimension, needs, free]) => ({
-      dimension: dimension as Dimension,
+      dimension: dimension!,
       needs: Number(needs),
       free: Number(free),
     }),
@@ -71,7 +67,7 @@ function readShortages(refusal: string): Shortage[] {
 }
 
 function wordsOf(refusal: string): string {
-  const short = readShortages(refusal).map(({ dimension }) => names[dimension])
+  const short = readShortages(refusal).map(({ dimension }) => names[dimension] ?? dimension)
   if (short.length > 0) return `without enough ${short.join(' and ')}`
   const [, runtime] = /^runtime: has no (\w+)$/.exec(refusal) ?? []
   if (runtime !== undefined) return `without ${runtime}`
@@ -86,7 +82,9 @@ function detailOf(refusals: readonly string[]): string {
   return [...Map.groupBy(shortages, ({ dimension }) => dimension)]
     .map(([dimension, alike]) => {
       const free = Math.max(...alike.map((shortage) => shortage.free))
-      return `${amount(dimension, alike[0]!.needs)} asked, ${amount(dimension, free)} free at most`
+      const known = dimensions.find((each) => each === dimension)
+      const words = (value: number) => (known ? amount(known, value) : `${value} ${dimension}`)
+      return `${words(alike[0]!.needs)} asked, ${words(free)} free at most`
     })
     .join('; ')
 }

@@ -6,7 +6,7 @@ import { Bar, Key } from '../parts/quantity.tsx'
 import { Section } from '../parts/section.tsx'
 
 export function NodeResources({ node }: { node: Node }) {
-  const { capacity, committed, used } = node
+  const { capacity, committed, used, realCpu } = node
   const isDown = node.state === 'down'
   return (
     <Section title="Resources" note={isDown ? 'once it is back' : <Key />}>
@@ -23,6 +23,7 @@ export function NodeResources({ node }: { node: Node }) {
                     <span class="quiet small">
                       {share(each, committed[each], capacity[each])} allocated,{' '}
                       {amount(each, used[each])} used
+                      {each === 'cpu' && realCpu && `, over-committed on ${amount(each, realCpu)}`}
                     </span>
                   )}
                 </span>
@@ -31,6 +32,12 @@ export function NodeResources({ node }: { node: Node }) {
               </li>
             )
           })}
+        {Object.entries(capacity.devices ?? {}).map(([kind, count]) => (
+          <li key={kind}>
+            <b>{kind === 'cores' ? 'Cores for one task alone' : kind}</b>
+            <b>{isDown ? count : `${committed.devices?.[kind] ?? 0} of ${count}`}</b>
+          </li>
+        ))}
       </ul>
     </Section>
   )

@@ -28,14 +28,15 @@ export function resourcesOf({ field }: Service) {
     const [deployed, plain] = [read(resources?.get(...path)), read(field.get(name))]
     return deployed ?? plain
   }
+  const reserved = resources?.get('reservations')
   return {
     resources: {
-      cpu: millicoresOf(resources?.get('reservations', 'cpus')),
+      cpu: millicoresOf(reserved?.get('cpus')) ?? weightOf(field),
       memory: either(mibOf, ['reservations', 'memory'], 'mem_reservation'),
-      gpu: gpusOf(field.get('gpus') ?? resources?.get('reservations', 'devices')),
+      ...devicesOf(field, reserved),
     },
     limits: {
-      cpu: either(millicoresOf, ['limits', 'cpus'], 'cpus'),
+      cpu: either(millicoresOf, ['limits', 'cpus'], 'cpus') ?? quotaOf(field),
       memory: either(mibOf, ['limits', 'memory'], 'mem_limit') ?? 0,
     },
   }
@@ -46,15 +47,46 @@ function millicoresOf(field: Field | undefined): number | undefined {
   return cores === undefined ? undefined : Math.round(cores * 1000)
 }
 
-function gpusOf(devices: Field | undefined): number | undefined {
-  const counts = devices?.items().map((device) => {
-    const count = device.isMap ? device.get('count') : device
-    if (device.isMap) for (const name of ['driver', 'capabilities']) device.get(name)?.accept()
-    if (/^\d+$/.test(count?.text() ?? '')) return Number(count!.text())
-    device.warn('The service gets one GPU, which Starling chooses. Write `count` for more.')
-    return 1
+/** A container has 1,024 shares unless it says otherwise, and a task 100 millicores. */
+function weightOf(service: Field): number | undefined {
+  const shares = service.get('cpu_shares')?.number()
+  return shares ? Math.ceil((shares * 100) / 1024) : undefined
+}
+
+function quotaOf(service: Field): number | undefined {
+  const [quota = 0, period] = ['cpu_quota', 'cpu_period'].map((name) =>
+    service.get(name)?.as('a number of microseconds', (text) => (/^-?\d+$/.test(text) ? Number(text) : undefined)),
+  )
+  return quota > 0 ? Math.ceil((quota * 1000) / (period || 100_000)) : undefined
+}
+
+/** The kinds `gpu`, `gpu-share` and `cores` have fields of their own in a job. */
+function devicesOf(service: Field, reserved: Field | undefined) {
+  service
+    .get('cpuset')
+    ?.warn('Starling chooses the cores. Reserve `generic_resources` of the kind `cores` to have some alone.')
+  const requests = (service.get('gpus') ?? reserved?.get('devices'))?.items().map(requestOf) ?? []
+  const generic = (reserved?.get('generic_resources')?.items() ?? []).map((each) => {
+    const spec = each.get('discrete_resource_spec')
+    const kind = spec?.get('kind')?.text()?.toLowerCase() ?? ''
+    return [kind === 'nvidia-gpu' ? 'gpu' : kind, spec?.get('value')?.number() ?? 1] as const
   })
-  return counts?.reduce((sum, count) => sum + count, 0)
+  const counts = new Map<string, number>()
+  for (const [kind, count] of [...requests, ...generic])
+    if (count > 0) counts.set(kind, (counts.get(kind) ?? 0) + count)
+  const { gpu, 'gpu-share': gpuShare, cores, ...devices } = Object.fromEntries(counts)
+  return { gpu, gpuShare, cores, devices }
+}
+
+/** A request is for GPUs unless it has only other capabilities, such as `tpu`, and another driver than NVIDIA's. */
+function requestOf(device: Field): readonly [kind: string, count: number] {
+  const part = (name: string) => (device.isMap ? device.get(name) : undefined)
+  const [driver, capabilities = []] = [part('driver')?.text(), part('capabilities')?.texts()]
+  const kind = driver === 'nvidia' || capabilities.includes('gpu') ? 'gpu' : (capabilities[0] ?? 'gpu')
+  const count = (device.isMap ? part('count') : device)?.text() ?? ''
+  if (/^\d+$/.test(count)) return [kind, Number(count)]
+  device.warn(`The service gets one ${kind === 'gpu' ? 'GPU' : kind}, which Starling chooses. Write \`count\` for more.`)
+  return [kind, 1]
 }
 
 /** Returns `constraints` and `spread` of the job. */

@@ -50,7 +50,7 @@ export function taskOf(task: Field, group: FromGroup) {
     role: roleOf(task),
     ...(place.isContainer
       ? dockerOf(task, place, group, templates)
-      : { process: { ...processOf(driver, config, place), user }, files: templates }),
+      : { process: { ...processOf(driver, config, place), user }, files: templates, limits: limitsOf(task) }),
     env: Object.fromEntries(env),
     resources: { ...resourcesOf(resources), disk: group.disk },
     ports: group.ports.map((port) => portOf(port, place, block(config, 'port_map'))),
@@ -131,7 +131,7 @@ function dockerOf(task: Field, place: TaskPlace, group: FromGroup, templates: re
       .filter((it) => !inner.includes(it))
       .map(({ source, target, readOnly }) => ({ source, target, readOnly })),
     volumes,
-    limits: { memory: block(task, 'resources')?.get('memory_max')?.number() },
+    limits: limitsOf(task),
     logs: { files: logs?.get('max_files')?.number(), size: logs?.get('max_file_size')?.number() },
   }
   const placeOf = (path: string) =>
@@ -145,16 +145,26 @@ function pathBy({ source, target }: Bind, path: string): string | undefined {
   return within.startsWith('..') ? undefined : posix.join(target, within)
 }
 
+/** With -1 the task has no hard limit. */
+function limitsOf(task: Field) {
+  const most = block(task, 'resources')?.get('memory_max')?.number()
+  return { memory: most ? Math.max(0, most) : undefined }
+}
+
 /** Nomad counts CPU in MHz, and has these defaults. */
 function resourcesOf(resources: Field | undefined) {
   const [cpu, cores] = [resources?.get('cpu'), resources?.get('cores')?.number()]
   cpu?.remark('These MHz are taken for millicores, of which 1000 are one core.')
-  const gpus = blocks(resources, 'device').filter((each) => /(^|\/)gpu(\/|$)/.test(labelOf(each)))
-  return {
-    cpu: cores === undefined ? cpu?.number() : cores * 1000,
-    memory: resources?.get('memory')?.number() ?? 300,
-    gpu: gpus.reduce((sum, each) => sum + (each.get('count')?.number() ?? 1), 0),
+  const counts = new Map<string, number>()
+  for (const device of blocks(resources, 'device')) {
+    // A device is named `type`, `vendor/type` or `vendor/type/model`.
+    const [first = '', kind = first, model] = labelOf(device).split('/')
+    if (model !== undefined) device.warn('It gets any model. A constraint on the label `gpu-model` chooses one.')
+    counts.set(kind, (counts.get(kind) ?? 0) + (device.get('count')?.number() ?? 1))
   }
+  const { gpu = 0, ...devices } = Object.fromEntries(counts)
+  const memory = resources?.get('memory')?.number() ?? 300
+  return { cpu: cpu?.number(), cores, memory, gpu, devices }
 }
 
 function portOf(port: Field, { isContainer }: TaskPlace, map: Field | undefined) {

@@ -1,16 +1,15 @@
 /**
  * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
- * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts: memory
- * is a hard limit without swap, CPU is a weight, and the number of processes is limited. `docker.limits` changes the
- * first two.
+ * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
  */
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
-import { cpuShares, processesMax } from '../cgroups.ts'
+import { processesMax } from '../cgroups.ts'
+import { boundsOf, cpuPeriodUs } from '../resources/bounds.ts'
 import {
   bytesPerMib,
-  type GivenGpus,
+  type Lent,
   RuntimeFailure,
   type TaskStart,
   type VolumeMount,
@@ -33,14 +32,13 @@ export interface ContainerSettings {
 export interface Attachments {
   /** The network mode by which it joins its group. */
   readonly group?: string | undefined
-  readonly gpus?: GivenGpus | undefined
+  readonly lent?: Lent | undefined
 }
 
 /** Docker refuses a lower limit. */
-const memoryMinMib = 6
-const cpuPeriodUs = 100_000
-/** The kernel refuses a shorter share of a period. */
-const quotaMinUs = 1000
+const memoryMinBytes = 6 * bytesPerMib
+/** The devices that a job names itself never have these, so an agent that finds the container can tell them apart. */
+export const lentPermissions = 'rwm'
 /** The kernel has room for 64 characters, and a label of DNS for 63. */
 const hostnameMax = 63
 
@@ -54,7 +52,7 @@ export function containerOptions(
     readonly image?: string | undefined
   } = {},
 ): ContainerCreateOptions {
-  const { resolver, volumes = [], group, gpus } = given
+  const { resolver, volumes = [], group, lent } = given
   const spec = task.spec.docker
   if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is no container`, true)
   const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
@@ -64,6 +62,7 @@ export function containerOptions(
     published,
     group ? undefined : resolver,
   )
+  const own = hostConfig(task, spec, settings)
   return {
     name: containerName(task),
     Image: given.image ?? withTag(spec.image),
@@ -76,20 +75,18 @@ export function containerOptions(
     ...(spec.tty && { Tty: true }),
     Env: Object.entries({
       ...task.env,
-      ...gpus?.env,
+      ...lent?.env,
       ...(task.payload && { STARLING_PAYLOAD: payloadPath }),
     }).map(([name, value]) => `${name}=${value}`),
     Labels: labelsOf({ ...task, ...settings }),
     ExposedPorts,
     ...(!group && hostnameOf(spec)),
     HostConfig: {
-      ...hostConfig(task, spec, settings),
+      ...own,
       ...network,
       ...(!group && hostsOf(spec)),
       ...mountsOf([...spec.mounts, ...volumes]),
-      ...(gpus?.ids.length && {
-        DeviceRequests: [{ Driver: 'nvidia', DeviceIDs: [...gpus.ids], Capabilities: [['gpu']] }],
-      }),
+      ...(lent && loansOf(lent, own)),
     },
   }
 }
@@ -122,16 +119,8 @@ export function holderOptions(
 }
 
 function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettings): HostConfig {
-  const { cpu } = task.spec.resources
-  const { memory = task.spec.resources.memory, cpu: cpuMax = 0 } = spec.limits ?? {}
-  const memoryBytes = Math.max(memory, memoryMinMib) * bytesPerMib
   return {
-    ...(memory > 0 && { Memory: memoryBytes, MemorySwap: memoryBytes }),
-    CpuShares: cpuShares(cpu),
-    ...(cpuMax > 0 && {
-      CpuPeriod: cpuPeriodUs,
-      CpuQuota: Math.max(quotaMinUs, (cpuMax * cpuPeriodUs) / 1000),
-    }),
+    ...limitsOf(task),
     ...(spec.groups && { GroupAdd: spec.groups }),
     ...(spec.sysctls && { Sysctls: spec.sysctls }),
     ...(spec.noNewPrivileges && { SecurityOpt: ['no-new-privileges'] }),
@@ -142,6 +131,32 @@ function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettin
     Init: true,
     LogConfig: logConfig(spec, settings),
     ...wishesOf(spec),
+  }
+}
+
+function limitsOf({ spec }: TaskStart): HostConfig {
+  const { cpuShares, cpuQuotaUs, softMemoryBytes, hardMemoryBytes, oomScore } = boundsOf(spec)
+  const hard = Math.max(hardMemoryBytes, memoryMinBytes)
+  const hasSoft = softMemoryBytes > 0 && softMemoryBytes !== hardMemoryBytes
+  return {
+    ...(hardMemoryBytes > 0 && { Memory: hard, MemorySwap: hard }),
+    ...(hasSoft && { MemoryReservation: Math.max(softMemoryBytes, memoryMinBytes) }),
+    ...(oomScore > 0 && { OomScoreAdj: oomScore }),
+    CpuShares: cpuShares,
+    ...(cpuQuotaUs > 0 && { CpuPeriod: cpuPeriodUs, CpuQuota: cpuQuotaUs }),
+  }
+}
+
+/** The engine refuses a container every device that it was not made with. */
+function loansOf({ files, nvidiaIds, cores }: Lent, { Devices = [] }: HostConfig): HostConfig {
+  const lent = files.map((file) => ({
+    PathOnHost: file, PathInContainer: file, CgroupPermissions: lentPermissions,
+  }))
+  const request = { Driver: 'nvidia', DeviceIDs: [...nvidiaIds], Capabilities: [['gpu']] }
+  return {
+    ...(lent.length > 0 && { Devices: [...Devices, ...lent] }),
+    ...(nvidiaIds.length > 0 && { DeviceRequests: [request] }),
+    ...(cores !== undefined && { CpusetCpus: cores }),
   }
 }
 

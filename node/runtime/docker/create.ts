@@ -82,7 +82,7 @@ export class ContainerCreator {
     const signed = await unlessCancelled(this.#signatures.pin(task, kept), signal)
     // The directories that it mounts are written anew for each start.
     await task.volumes
-    const attached = { gpus: await task.gpus, group: await this.#networks.open(task), signed }
+    const attached = { lent: await task.lent, group: await this.#networks.open(task), signed }
     const id =
       had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
     await requireUser(this.#docker, this.#policy, id)
@@ -200,18 +200,18 @@ function isSpent({ State }: Docker.ContainerInspectInfo, { spec }: TaskStart): b
   return spec.docker!.fresh === true && State.Status !== 'created'
 }
 
-/** Whether a container was made with the signed image, the secrets, the GPUs and the network that the task has now. */
+/** Whether a container was made with the signed image, the secrets, the devices and the network that the task has now. */
 function isUpToDate(
   found: Docker.ContainerInspectInfo,
   task: TaskStart,
-  { gpus, group, signed }: Given,
+  { lent, group, signed }: Given,
 ): boolean {
   if (isSpent(found, task) || (signed !== undefined && found.Config.Image !== signed)) return false
   const [{ Config, HostConfig }, { env, spec, fromBundles = [] }] = [found, task]
   const names = [...secretVariablesOf(spec), ...fromBundles]
   const secrets = Object.fromEntries(names.map((name) => [name, env[name]]))
   return (
-    Object.entries({ ...secrets, ...gpus?.env }).every((pair) =>
+    Object.entries({ ...secrets, ...lent?.env }).every((pair) =>
       Config.Env.includes(pair.join('=')),
     ) &&
     (group === undefined || HostConfig.NetworkMode === group)

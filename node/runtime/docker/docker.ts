@@ -243,6 +243,10 @@ class DockerRuntime implements Runtime {
     await ask('signal-failed', container.kill({ signal }))
   }
 
+  pin(coresOf: (ref: TaskRef) => string): Promise<void> {
+    return this.#known.pin(coresOf)
+  }
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))
     await ask('copy-failed', container.putArchive(archiveOfTexts(texts), { path: '/' }))

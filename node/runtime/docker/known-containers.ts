@@ -25,6 +25,8 @@ export interface KnownContainer {
   exit: TaskExit | undefined
   /** Why the agent has killed it, which the engine cannot know. */
   killedFor?: string
+  /** The cores on which it runs, as the engine was told. */
+  cores: string | undefined
 }
 
 export class KnownContainers {
@@ -72,8 +74,8 @@ export class KnownContainers {
     ports: KnownContainer['ports'],
     exit: TaskExit | undefined,
   ): KnownContainer {
-    const usage = new ContainerUsage(found)
-    const container = { ref, id: found.Id, process: processOf(found), usage, ports, exit }
+    const [usage, cores] = [new ContainerUsage(found), found.HostConfig.CpusetCpus]
+    const container = { ref, id: found.Id, process: processOf(found), usage, ports, exit, cores }
     this.#known.set(taskKey(ref), container)
     return container
   }
@@ -84,6 +86,17 @@ export class KnownContainers {
 
   forgetAllocation(allocation: string): void {
     for (const { ref } of this.#known.values()) if (ref.allocation === allocation) this.forget(ref)
+  }
+
+  async pin(coresOf: (ref: TaskRef) => string): Promise<void> {
+    const running = [...this.#known.values()].filter(({ exit }) => exit === undefined)
+    const moves = running.map(async (known) => {
+      const cores = coresOf(known.ref)
+      if (cores === known.cores) return
+      await ask('limits-failed', this.#docker.getContainer(known.id).update({ CpusetCpus: cores }))
+      known.cores = cores
+    })
+    await Promise.allSettled(moves)
   }
 
   /** The engine said that this container has ended. */

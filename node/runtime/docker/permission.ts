@@ -11,7 +11,8 @@ import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { realPathOf } from '../policy/guarded-paths.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
-import { RuntimeFailure, type TaskStart } from '../runtime.ts'
+import { type Lent, RuntimeFailure, type TaskStart } from '../runtime.ts'
+import { lentPermissions } from './container.ts'
 import { ask, inspect } from './engine/engine.ts'
 import { folderLabel } from './engine/labels.ts'
 import { provideVolume } from './engine/volumes.ts'
@@ -21,12 +22,12 @@ import { isNameOfFile } from './images/name.ts'
 export async function requirePermission(
   docker: Docker,
   policy: NodePolicy,
-  { job, spec }: TaskStart,
+  { job, spec, lent }: TaskStart,
 ): Promise<void> {
   const { mounts, devices = [] } = spec.docker!
   const wishes = wishesOfContainer(spec.docker!)
   await policy.require(wishes)
-  for (const { source } of devices) await requireNoGpu(source)
+  for (const { source } of devices) await requireNotLent(source, await lent)
   if (mounts.length === 0) return
   const named = mounts.filter(({ source }) => !source.startsWith('/'))
   const behind = await Promise.all(named.map((mount) => wishesOfVolume(docker, mount, job)))
@@ -50,10 +51,14 @@ async function wishesOfVolume(
   ]
 }
 
-/** No policy allows these, since GPUs are lent to one task at a time. */
-async function requireNoGpu(source: string): Promise<void> {
-  if (!/^\/(dev(\/nvidia\d+)?)?$/.test(await realPathOf(source))) return
-  const message = `the device ${source} could give it the GPU of another task: write resources: { gpu: 1 } for a GPU`
+/** No policy allows these, since they are lent to one task at a time. A directory stands for all devices in it. */
+async function requireNotLent(source: string, lent: Lent | undefined): Promise<void> {
+  const real = await realPathOf(source)
+  const files = await Promise.all([...(lent?.files ?? []), ...(lent?.withheld ?? [])].map(realPathOf))
+  if (!/^\/(dev(\/nvidia\d+)?)?$/.test(real) && !files.some((file) => isInside(real, file))) return
+  const message =
+    `the device ${source} could give it the GPU or the device of another task: write resources: { gpu: 1 }, or ` +
+    'resources: { devices: { KIND: 1 } }'
   throw new RuntimeFailure('policy-refused', message, true)
 }
 
@@ -76,7 +81,8 @@ export function wishesOfFound(
   const isOurs = (path: string) =>
     isInside(`${dataDir}/volumes`, path) || path.startsWith('/dev/shm/starling-')
   const binds = Mounts.filter(({ Type, Source }) => Type === 'bind' && !isOurs(Source))
-  const devices: Docker.DeviceMapping[] = HostConfig.Devices ?? []
+  const mapped: Docker.DeviceMapping[] = HostConfig.Devices ?? []
+  const devices = mapped.filter((each) => each.CgroupPermissions !== lentPermissions)
   const added: string[] = HostConfig.CapAdd ?? []
   const image = isNameOfFile(Config.Image) ? pushed : (signed ?? Config.Image)
   const wishes = wishesOfContainer({

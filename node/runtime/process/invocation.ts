@@ -1,6 +1,6 @@
 /**
- * How a program of a task is started: with its user, its /etc/resolv.conf, and its namespaces if it is isolated. Only
- * root can give it the last two, so such a program begins as root, and becomes its user later.
+ * How a program of a task is started: with its user, its /etc/resolv.conf, its devices, and its namespaces if it is
+ * isolated. Only root can give it the last three, so such a program begins as root, and becomes its user later.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import { defaultPath, type User } from '../command.ts'
 import type { Invocation } from '../execute.ts'
 import { becoming, beside, isolated, unshareMounts } from '../isolation/isolation.ts'
 import type { ProcessIdentity } from '../process-identity.ts'
+import { fenced } from '../resources/fence.ts'
 
 type Variables = Invocation['env']
 
@@ -19,6 +20,8 @@ export interface Surroundings {
   readonly resolverFile?: string | undefined
   /** Only an isolated task has these. */
   readonly mounts?: readonly string[] | undefined
+  /** Only a task of a node that lends devices has one. */
+  readonly fence?: readonly string[] | undefined
   /** The first process of the task, if that runs already. */
   readonly wrapper?: ProcessIdentity | undefined
 }
@@ -29,21 +32,30 @@ shift
 exec "$@"`
 
 export function invocationOf(command: readonly string[], around: Surroundings): Invocation {
-  const { env, directory, resolverFile, mounts, wrapper } = around
+  const { env, directory, resolverFile, mounts, fence, wrapper } = around
   const user = around.user ?? undefined
+  const behindFence = (inner: string[]) => (fence ? fenced(fence, inner) : inner)
   if (mounts !== undefined) {
     // As root, it could enter a directory that its user cannot reach.
     const own = restoring(directory, command)
-    const whole = wrapper ? beside(wrapper.pid, user!, own) : isolated(mounts, user!, own)
+    const whole = wrapper
+      ? beside(wrapper.pid, user!, own)
+      : behindFence(isolated(mounts, user!, own))
     return { command: whole, env: heldBack(env), directory: '/', user: undefined }
   }
-  const unshare = find('unshare')
-  if (resolverFile === undefined || unshare === undefined || (user && !find('setpriv')))
-    return { command, env, directory, user }
-  const resolving = [unshare, ...unshareMounts.slice(1), '/bin/sh', '-c', resolverScript]
-  const own = user ? [...becoming(user), ...restoring('', command)] : command
-  const whole = [...resolving, 'starling', resolverFile, ...own]
-  return { command: whole, env: user ? heldBack(env) : env, directory, user: undefined }
+  const resolving = resolvingWith(resolverFile, user)
+  if (resolving.length === 0 && fence === undefined) return { command, env, directory, user }
+  const isHeld = user !== undefined || fence !== undefined
+  const own = [...(user ? becoming(user) : []), ...(isHeld ? restoring('', command) : command)]
+  const whole = behindFence([...resolving, ...own])
+  return { command: whole, env: isHeld ? heldBack(env) : env, directory, user: undefined }
+}
+
+/** Returns what goes before a command so that it has the file. That is nothing where the machine lacks a program. */
+function resolvingWith(file: string | undefined, user: User | undefined): string[] {
+  const unshare = file && find('unshare')
+  if (!file || !unshare || (user && !find('setpriv'))) return []
+  return [unshare, ...unshareMounts.slice(1), '/bin/sh', '-c', resolverScript, 'starling', file]
 }
 
 /**

@@ -64,6 +64,8 @@ export interface ProcessRuntimeOptions {
   readonly logBytesMax?: number
   /** @default 'auto' */
   readonly limits?: 'auto' | 'none'
+  /** Whether the node lends cores, so that each task has to be told where it runs. @default false */
+  readonly pins?: boolean
 }
 
 export interface ProcessRuntime extends Runtime {
@@ -107,7 +109,7 @@ class LocalProcesses implements ProcessRuntime {
     this.#policy = options.policy ?? new NodePolicy()
     const parent = `starling-${options.nodeId.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`
     this.#cgroups =
-      options.limits === 'none' ? new Cgroups('none', [], parent) : detectCgroups(parent)
+      options.limits === 'none' ? new Cgroups('none', [], parent) : detectCgroups(parent, options.pins)
     this.#spareShell = new SpareShell(this.#cgroups)
     this.#logs = new TaskLogs(this.#dataDir, options.logBytesMax ?? 32 * 1024 * 1024)
     this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref()
@@ -223,6 +225,15 @@ class LocalProcesses implements ProcessRuntime {
   async signal(ref: TaskRef, signal: NodeJS.Signals): Promise<void> {
     const { command } = (await this.#running(ref)).record
     if (isRunning(command)) kill(command.pid, signal)
+  }
+
+  async pin(coresOf: (ref: TaskRef) => string): Promise<void> {
+    for (const { record, cgroup } of this.#tasks.values())
+      try {
+        cgroup.pin(coresOf(record))
+      } catch {
+        // The task has just ended.
+      }
   }
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {

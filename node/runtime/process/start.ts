@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { lchown, mkdir, open, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { canBeIsolated } from '../../../protocol/placement/fit/policy/wishes.ts'
+import { limitsOf } from '../../../protocol/records/job/task.ts'
 import type { FilesFailure } from '../../files/failure.ts'
 import { shareFiles } from '../../files/share.ts'
 import { openWay } from '../../files/way-in.ts'
@@ -18,6 +19,8 @@ import {
 import type { Isolation } from '../isolation/isolation.ts'
 import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
+import { boundsOf } from '../resources/bounds.ts'
+import { fenceOf } from '../resources/fence.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { secretVariablesOf, tokenVariable } from '../secret-variables.ts'
 import { type TaskPaths, type TaskRecord, writeRecord } from '../task-directory.ts'
@@ -46,6 +49,7 @@ interface Prepared {
   readonly user: User | undefined
   readonly resolverFile: string | undefined
   readonly mounts: readonly string[] | undefined
+  readonly fence: readonly string[] | undefined
 }
 
 export interface Started {
@@ -75,7 +79,7 @@ export async function startProcess(task: TaskStart, settings: StartSettings): Pr
 
 /** A spare shell is a process of the agent's own user, and needs 2 MiB itself before it becomes the task. */
 function canUseSpare({ spec, env }: TaskStart): boolean {
-  const { memory } = spec.resources
+  const { memory } = limitsOf(spec)
   const hasRoom = memory === 0 || memory >= 8
   return spec.process?.user === undefined && hasRoom && canSet(Object.keys(env))
 }
@@ -89,12 +93,12 @@ async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepar
   // Another user may have no other way to it than the working directory.
   const payload = spec.user === undefined ? join(paths.work, payloadName) : payloadName
   const file = task.payload && { STARLING_PAYLOAD: payload }
-  const gpus = await task.gpus
+  const lent = await task.lent
   const env = {
     PATH,
     HOME: paths.work,
     ...task.env,
-    ...gpus?.env,
+    ...lent?.env,
     ...file,
     ...markers(task, paths.work),
   }
@@ -129,7 +133,7 @@ async function prepare(task: TaskStart, settings: StartSettings): Promise<Prepar
   if (resolverFile) await writeFile(resolverFile, resolverText(resolver))
   const secretFiles = links.map(({ source }) => source)
   const mounts = await isolation?.prepare(user!, { paths, volumes, secretFiles, resolverFile })
-  return { command, env, directory, user, resolverFile, mounts }
+  return { command, env, directory, user, resolverFile, mounts, fence: fenceOf(lent, user) }
 }
 
 /**
@@ -183,7 +187,10 @@ async function limitedGroup(
 ): Promise<Cgroup> {
   const cgroup = shell?.cgroup ?? (await cgroups.create(groupName(task)).catch(refuseLimits))
   try {
-    cgroups.limit(cgroup, task.spec.resources)
+    cgroups.limit(cgroup, boundsOf(task.spec))
+    const { cores } = (await task.lent) ?? {}
+    if (cores !== undefined && !cgroup.pin(cores) && task.spec.resources.cores !== undefined)
+      throw new Error('cores of its own need an agent of root, and the controller cpuset')
     return cgroup
   } catch (error) {
     await cgroup.remove()
@@ -214,7 +221,7 @@ async function launchTask(
     const cgroup = await making
     const record = { ...recordOf(task, prepared, cgroup, pids), bootId }
     const allJoined = joined.then(() => cgroup.join(pids.command))
-    await Promise.all([writeRecord(paths, record), allJoined])
+    await Promise.all([writeRecord(paths, record), allJoined, markForKill(pids.command, task)])
     await task.mayBegin
     const session = { variable: `STARLING_DIRECTORY=${paths.work}`, session: wrapper.pid }
     await task.guard?.(cgroup.tracks ? { group: cgroup.mark } : session)
@@ -229,9 +236,15 @@ async function launchTask(
   }
 }
 
+/** The score only says who is killed first, so a kernel that refuses it does not stop the task. */
+async function markForKill(pid: number, { spec }: TaskStart): Promise<void> {
+  const { oomScore } = boundsOf(spec)
+  if (oomScore > 0) await writeFile(`/proc/${pid}/oom_score_adj`, String(oomScore)).catch(() => {})
+}
+
 function recordOf(
   task: TaskStart,
-  { env, directory, user, resolverFile, mounts }: Prepared,
+  { env, directory, user, resolverFile, mounts, fence }: Prepared,
   cgroup: Cgroup,
   pids: { readonly wrapper: number; readonly command: number },
 ): Omit<TaskRecord, 'bootId'> {
@@ -250,9 +263,10 @@ function recordOf(
     ...(task.spec.process?.user !== undefined && { userName: task.spec.process.user }),
     ...(resolverFile && { resolverFile }),
     ...(mounts && { mounts }),
+    ...(fence && { fence }),
     stopSignal: task.spec.stopSignal ?? 'SIGTERM',
     stopSignalTo: task.spec.stopSignalTo ?? 'main',
-    memory: task.spec.resources.memory,
+    memory: limitsOf(task.spec).memory,
     startedAt: Date.now(),
   }
 }

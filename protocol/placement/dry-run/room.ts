@@ -6,7 +6,7 @@ import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { fixedPorts } from '../../records/job/job.ts'
-import { add, noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import { add, dimensions, noResources, type Resources, subtract } from '../../records/job/resources.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
 import { findCandidates } from '../search/candidates.ts'
 import type { Placed } from '../state/placed.ts'
@@ -33,8 +33,8 @@ class Missing {
   }
 
   noteRefusal(refusal: Refusal, candidate: Candidate, need: Resources): void {
-    const isResource = typeof refusal === 'string' && refusal in candidate.free
-    const free = isResource ? candidate.free[refusal as keyof Resources] : 0
+    const dimension = dimensions.find((each) => each === refusal)
+    const free = dimension === undefined ? 0 : candidate.free[dimension]
     this.note(refusal, describeRefusal(refusal, candidate, need), free)
   }
 

@@ -11,11 +11,12 @@ import { unreachable } from '../../base/invariant.ts'
 import type { MemberState } from '../../base/member-state.ts'
 import type { Constraint } from '../../records/job/constraint.ts'
 import { type JobSpec, slotResources } from '../../records/job/job.ts'
-import { add, type Resources, shortage } from '../../records/job/resources.ts'
+import { add, type Dimension, type Resources, shortage } from '../../records/job/resources.ts'
 import { keptVolumes, spaceOf } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { attributeOf } from './attribute.ts'
-import { devicesFit, type GpuKind } from './fragmentation.ts'
+import { describeDeviceShortages, deviceShortage } from './devices.ts'
+import type { GpuKind } from './fragmentation.ts'
 import { countsSlots, type Occupancy } from './occupancy.ts'
 import { matchesGlob } from './policy/glob.ts'
 import { describeForbidden, forbiddenBy, type Wish } from './policy/rules.ts'
@@ -41,8 +42,6 @@ export interface Candidate {
   readonly draining: boolean
   readonly cordoned?: boolean
   readonly free: Resources
-  /** How much is left of each GPU, in thousandths. Only set where GPUs are shared. */
-  readonly devices?: readonly number[]
 }
 
 /** The slot has a volume, and can only be where that is. */
@@ -64,7 +63,8 @@ export type Refusal =
   | 'cordoned'
   | 'away'
   | Runtime
-  | keyof Resources
+  | Dimension
+  | 'devices'
   | typeof volumeIsElsewhere
   | typeof volumeIsTaken
   | typeof volumeIsTooFull
@@ -124,12 +124,12 @@ export function refusalOf(
     requirements.spec.constraints.length === 0
       ? undefined
       : brokenBy(requirements, candidate, occupancy)
-  const short =
+  return (
     broken ??
     forbiddenBy(candidate.node?.policy, requirements.wishes) ??
-    shortage(requirements.need, candidate.free)
-  if (short !== undefined || candidate.devices === undefined) return short
-  return devicesFit(requirements.need, candidate.devices) ? undefined : 'gpu'
+    shortage(requirements.need, candidate.free) ??
+    deviceShortage(requirements.need, candidate.free, candidate.node?.devices)
+  )
 }
 
 /** Returns the first constraint that forbids the candidate. */
@@ -244,10 +244,11 @@ function isLeastFilled(
 }
 
 /** Names all that is short, or somebody who asks for less of the first hears of the next. */
-function describeShortages(first: keyof Resources, free: Resources, need: Resources): string {
-  return (['cpu', 'memory', 'disk', 'gpu'] as const)
+function describeShortages(first: Refusal, { free, node }: Candidate, need: Resources): string {
+  return (['cpu', 'memory', 'disk'] as const)
     .filter((each) => each === first || need[each] > free[each])
     .map((each) => `${each}: needs ${need[each]}, ${Math.max(0, free[each])} free`)
+    .concat(describeDeviceShortages(need, free, node?.devices))
     .join(', ')
 }
 
@@ -262,7 +263,8 @@ export function describeRefusal(refusal: Refusal, candidate: Candidate, need: Re
     case 'memory':
     case 'disk':
     case 'gpu':
-      return describeShortages(refusal, candidate.free, need)
+    case 'devices':
+      return describeShortages(refusal, candidate, need)
     case 'process':
     case 'docker':
       return `runtime: has no ${refusal}`

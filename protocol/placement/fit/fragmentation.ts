@@ -5,31 +5,18 @@
  * use. The measure is the mean over all kinds. A slot that is placed where the measure grows least keeps GPUs usable.
  * It is an integer in thousandths of a device, so that all members compute the same.
  *
- * An agent gives away whole devices. Devices can also be shared, which the simulator does for some traces. Then each
- * candidate says how much is left of each device, in thousandths. A need below 1,000 is taken from one device.
+ * Slots take whole GPUs or a share of one (devices.ts).
  */
-import { mulDiv } from '../../base/integer.ts'
-import type { Resources } from '../../records/job/resources.ts'
+import { wholeGpu } from '../../records/devices.ts'
+import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
+import { type FreeGpus, freeGpusOf } from './devices.ts'
 
 /** One kind of GPU slot, and how many slots of the cluster's jobs are of that kind. */
 export interface GpuKind {
   readonly cpu: number
+  /** Thousandths. */
   readonly gpu: number
   readonly slots: number
-}
-
-export interface GpuNode {
-  readonly free: Resources
-  /** How much is left of each device, in thousandths. Only set where devices are shared. */
-  readonly devices?: readonly number[] | undefined
-}
-
-/** One device in thousandths. */
-const wholeDevice = 1000
-
-/** Whether enough devices have enough room. `shortage` compares only the sum. */
-export function devicesFit(need: Resources, devices: readonly number[]): boolean {
-  return need.gpu === 0 || roomy(devices, shareOf(need.gpu)) >= countOf(need.gpu)
 }
 
 /**
@@ -39,79 +26,41 @@ export function devicesFit(need: Resources, devices: readonly number[]): boolean
  */
 export function fragmentationGrowth(
   need: Resources,
-  node: GpuNode,
+  free: Resources,
   kinds: readonly GpuKind[],
 ): number {
   const slots = kinds.reduce((sum, kind) => sum + kind.slots, 0)
-  if (slots === 0 || node.free.gpu === 0) return 0
-  const { free, devices } = node
-  const cpu = free.cpu - need.cpu
-  if (devices === undefined) {
-    const grown =
-      uselessWhole(cpu, free.gpu - need.gpu, kinds) - uselessWhole(free.cpu, free.gpu, kinds)
-    return mulDiv(grown, wholeDevice, slots)
-  }
+  if (slots === 0 || free.gpu === 0) return 0
+  const gpus = freeGpusOf(free)
   let least = Number.POSITIVE_INFINITY
-  for (const left of leftAfter(need.gpu, devices))
-    least = Math.min(least, uselessShared(cpu, left, kinds))
-  return Math.floor((least - uselessShared(free.cpu, devices, kinds)) / slots)
-}
-
-/** The useless capacity in devices × slots. */
-function uselessWhole(cpu: number, gpu: number, kinds: readonly GpuKind[]): number {
-  let sum = 0
-  for (const kind of kinds) if (kind.cpu > cpu || kind.gpu > gpu) sum += gpu * kind.slots
-  return sum
+  for (const left of leftAfter(gpuMilliOf(need), gpus))
+    least = Math.min(least, useless(free.cpu - need.cpu, left, kinds))
+  return Math.floor((least - useless(free.cpu, gpus, kinds)) / slots)
 }
 
 /** The useless capacity in thousandths × slots. */
-function uselessShared(cpu: number, devices: readonly number[], kinds: readonly GpuKind[]): number {
-  let total = 0
-  for (const left of devices) total += left
+function useless(cpu: number, { whole, parts }: FreeGpus, kinds: readonly GpuKind[]): number {
+  const inWhole = Math.max(0, whole) * wholeGpu
+  let total = inWhole
+  for (const left of parts) total += left
   if (total === 0) return 0
   let sum = 0
   for (const kind of kinds) {
-    const share = shareOf(kind.gpu)
-    let useless = total
-    if (kind.cpu <= cpu) {
-      let room = 0
-      let below = 0
-      for (const left of devices)
-        if (left >= share) room++
-        else below += left
-      if (room >= countOf(kind.gpu)) useless = below
-    }
-    sum += useless * kind.slots
+    let fits = kind.gpu <= inWhole
+    let below = 0
+    for (const left of parts)
+      if (left >= kind.gpu) fits = true
+      else below += left
+    sum += (fits && kind.cpu <= cpu ? below : total) * kind.slots
   }
   return sum
 }
 
-/** What would be left of the devices. There is one case for each device that the share could be taken from. */
-function leftAfter(gpu: number, devices: readonly number[]): (readonly number[])[] {
-  if (gpu === 0) return [devices]
-  const share = shareOf(gpu)
-  const fitting = [...devices.keys()].filter((i) => devices[i]! >= share)
-  const taken = countOf(gpu) > 1 ? [fitting.slice(0, countOf(gpu))] : distinct(fitting, devices)
-  return taken.map((those) => devices.map((left, i) => (those.includes(i) ? left - share : left)))
-}
-
-/** Several devices with the same room left count as one. */
-function distinct(fitting: readonly number[], devices: readonly number[]): number[][] {
-  return fitting
-    .filter((i, at) => fitting.findIndex((other) => devices[other] === devices[i]) === at)
-    .map((i) => [i])
-}
-
-function roomy(devices: readonly number[], share: number): number {
-  let count = 0
-  for (const left of devices) if (left >= share) count++
-  return count
-}
-
-function shareOf(gpu: number): number {
-  return Math.min(gpu, wholeDevice)
-}
-
-function countOf(gpu: number): number {
-  return Math.ceil(gpu / wholeDevice)
+/** What would be left of the GPUs. There is one case for each GPU that a share could be taken from. */
+function leftAfter(need: number, { whole, parts }: FreeGpus): FreeGpus[] {
+  if (need % wholeGpu === 0) return [{ whole: whole - need / wholeGpu, parts }]
+  const cases = parts.flatMap((left, at) =>
+    left >= need && parts.indexOf(left) === at ? { whole, parts: parts.with(at, left - need) } : [],
+  )
+  return whole > 0 ? [...cases, { whole: whole - 1, parts: [...parts, wholeGpu - need] }] : cases
 }

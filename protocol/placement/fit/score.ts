@@ -22,7 +22,8 @@
 import type { MemberId } from '../../base/id.ts'
 import { clamp, mulDiv } from '../../base/integer.ts'
 import { limits } from '../../base/limits.ts'
-import type { Resources } from '../../records/job/resources.ts'
+import { wholeGpu } from '../../records/devices.ts'
+import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
 import { attributeOf } from './attribute.ts'
 import type { Candidate, SlotRequirements } from './feasibility.ts'
 import { fragmentationGrowth } from './fragmentation.ts'
@@ -78,22 +79,23 @@ function fitOf(requirements: SlotRequirements, candidate: Candidate): number {
   const { capacity } = node
   const cpu = free.cpu - need.cpu
   const memory = free.memory - need.memory
-  const idle = need.gpu === 0 && free.gpu > 0 ? idleDevices : 0
+  const hasGpus = gpuMilliOf(free) > 0
+  const idle = hasGpus && gpuMilliOf(need) === 0 ? idleDevices : 0
   const balanced = fitOfLeft(cpu, capacity.cpu, memory, capacity.memory)
   if (gpuKinds.length === 0) return balanced + idle
-  const fit = free.gpu === 0 ? balanced : meanLeft(free, need, capacity)
+  const fit = hasGpus ? meanLeft(free, need, capacity) : balanced
   return growthOf(requirements, candidate) + Math.floor((fit + idle) / fitInGrowth)
 }
 
 function meanLeft(free: Resources, need: Resources, capacity: Resources): number {
-  const left = (name: 'cpu' | 'memory' | 'gpu'): number =>
-    leftover(free[name] - need[name], capacity[name])
-  return Math.floor((left('cpu') + left('memory') + left('gpu')) / 3)
+  const left = (name: 'cpu' | 'memory'): number => leftover(free[name] - need[name], capacity[name])
+  const gpu = leftover(gpuMilliOf(free) - gpuMilliOf(need), capacity.gpu * wholeGpu)
+  return Math.floor((left('cpu') + left('memory') + gpu) / 3)
 }
 
 /** Never negative, although fragmentation can shrink. */
 function growthOf({ need, gpuKinds }: SlotRequirements, candidate: Candidate): number {
-  const growth = growthUnit * fragmentationGrowth(need, candidate, gpuKinds)
+  const growth = growthUnit * fragmentationGrowth(need, candidate.free, gpuKinds)
   return clamp(growth, -growthMax, growthMax) + growthMax
 }
 

@@ -12,8 +12,9 @@ import { remembered } from '../../base/remembered.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
-import { add, type Resources } from '../../records/job/resources.ts'
+import { add, noResources, type Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import { withChosenGpu } from '../fit/devices.ts'
 import {
   describeRefusal,
   portIsTaken,
@@ -185,6 +186,8 @@ export function isMeantFor(spec: JobSpec, member: MemberId, node: NodeBody, now:
 interface HeldBefore {
   readonly ports?: AllocationBody['ports'] | undefined
   readonly volumes?: TakenVolumes | undefined
+  /** What the node has free, which decides the GPU that gives a share. */
+  readonly free?: Resources
 }
 
 /**
@@ -195,7 +198,7 @@ export function newAllocation(
   wanted: Omit<NewSlot, 'ended'>,
   spec: JobSpec,
   createdStamp: Stamp,
-  { ports = {}, volumes }: HeldBefore = {},
+  { ports = {}, volumes, free = noResources }: HeldBefore = {},
 ): AllocationBody {
   const { job, slot, version, specHash, allocation: id, failures, tries = 0 } = wanted
   const revision = spec.tasks[0]?.revision
@@ -210,7 +213,7 @@ export function newAllocation(
     state: 'pending',
     healthy: false,
     ...(isStrict(spec) && { isStrict: true }),
-    resources: slotResources(spec),
+    resources: withChosenGpu(slotResources(spec), free),
     ports,
     ...(volumes && { volumes: volumes.ids }),
     tasks: spec.tasks.map((task) => newStatus(task, volumes?.arePrepared)),

@@ -3,7 +3,7 @@
  * The entry stays the same object until something changes, so it costs nothing to ask for it in every step.
  */
 import { type MemberId, type Millis, stampsPerMs } from '../../base/id.ts'
-import { dimensions, noResources, type Resources } from '../../records/job/resources.ts'
+import { dimensions, noResources, type Resources, withDevices } from '../../records/job/resources.ts'
 import type { Availability } from '../state/availability.ts'
 
 export class OwnAvailability {
@@ -16,7 +16,7 @@ export class OwnAvailability {
   }
 
   setUsed(used: Resources): void {
-    this.#used = used
+    this.#used = withDevices(used, undefined)
   }
 
   entry(capacity: Resources, committed: Resources, now: Millis): Availability {
@@ -30,7 +30,9 @@ export class OwnAvailability {
     )
       return last
     const counter = Math.max(now * stampsPerMs, (last?.counter ?? -1) + 1)
-    this.#last = { member: this.#member, counter, capacity, committed, used }
+    // Older agents would drop a message with devices in it. Stewards learn of those from the allocations' records.
+    const told = withDevices(committed, undefined)
+    this.#last = { member: this.#member, counter, capacity, committed: told, used }
     return this.#last
   }
 }

@@ -8,6 +8,7 @@ import type { JobId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { type JobSpec, slotResources } from '../../records/job/job.ts'
+import { gpuMilliOf } from '../../records/job/resources.ts'
 import type { GpuKind } from '../fit/fragmentation.ts'
 
 export class GpuDemand {
@@ -52,8 +53,9 @@ export class GpuDemand {
 }
 
 function kindOf(spec: JobSpec, slots: number): GpuKind | undefined {
-  const { cpu, gpu } = slotResources(spec)
-  return gpu === 0 || slots === 0 ? undefined : { cpu, gpu, slots }
+  const need = slotResources(spec)
+  const gpu = gpuMilliOf(need)
+  return gpu === 0 || slots === 0 ? undefined : { cpu: need.cpu, gpu, slots }
 }
 
 function byWeight(a: GpuKind, b: GpuKind): number {

@@ -150,6 +150,7 @@ function hasOnlyNeeds({ spec, need, gpuKinds, wishes }: SlotRequirements): boole
   const others = constraints.length + spread.length + affinities.length + gpuKinds.length
   return (
     others === 0 &&
+    need.devices === undefined &&
     !hasKeptVolumes(spec) &&
     forbiddenBy({}, wishes) === undefined &&
     Math.max(need.cpu, need.memory, need.disk, need.gpu) <= rowMax

@@ -111,10 +111,10 @@ export class CapacityIndex {
   }
 }
 
-function factsOf({ state, node, draining, cordoned, devices }: Candidate): number {
+function factsOf({ state, node, draining, cordoned, free }: Candidate): number {
   if (state !== 'alive' || node === undefined || draining || cordoned) return fact.isRead
   const hasOwnPolicy = node.policy !== undefined && Object.keys(node.policy).length > 0
-  const isSpecial = node.awayUntil !== null || devices !== undefined || hasOwnPolicy
+  const isSpecial = node.awayUntil !== null || free.devices !== undefined || hasOwnPolicy
   return fact.isRead | fact.isOpen | (isSpecial ? fact.isSpecial : 0) | bitsOf(node.runtimes)
 }
 

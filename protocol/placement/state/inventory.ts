@@ -16,7 +16,8 @@ import {
   isNothing,
   noResources,
   type Resources,
-  shortage,
+  isNegative,
+  subtract,
 } from '../../records/job/resources.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
@@ -303,7 +304,7 @@ export class Inventory {
     if (before === after) return
     this.#committed.set(member, exchanged(this.committed(member), before, after))
     t.recounted.add(member)
-    if (shortage(before, after) !== undefined) t.freed.add(member)
+    if (isNegative(subtract(after, before))) t.freed.add(member)
   }
 
   #index(

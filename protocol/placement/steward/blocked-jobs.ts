@@ -133,7 +133,7 @@ export function shapeOf({ id, spec }: Job, { need, runtimes, wishes }: SlotRequi
   const isOwn = spec.constraints.some(countsSlots) || hasKeptVolumes(spec)
   const rules = spec.constraints.map((each) => [each.attribute, each.operator, each.value ?? ''])
   return JSON.stringify([
-    [need.cpu, need.memory, need.disk, need.gpu],
+    [need.cpu, need.memory, need.disk, need.gpu, need.devices],
     runtimes,
     rules,
     wishes,

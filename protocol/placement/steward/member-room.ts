@@ -3,7 +3,7 @@
  * of them.
  */
 import type { MemberId } from '../../base/id.ts'
-import { noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import { greatest, noResources, subtract } from '../../records/job/resources.ts'
 import type { Candidate } from '../fit/feasibility.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 import type { StewardInit } from './steward-init.ts'
@@ -23,7 +23,7 @@ export class MemberRoom {
     const node = inventory.node(member)
     const known = hooks.availability(member)
     const capacity = known?.capacity ?? node?.capacity ?? noResources
-    const committed = atLeast(inventory.committed(member), known?.committed)
+    const committed = greatest(inventory.committed(member), known?.committed ?? noResources)
     return {
       member,
       state: context.stateOf(member),
@@ -37,15 +37,5 @@ export class MemberRoom {
   candidate(member: MemberId): Candidate {
     const known = this.known(member)
     return { ...known, free: subtract(known.free, this.#pending.reserved(member)) }
-  }
-}
-
-function atLeast(a: Resources, b: Resources | undefined): Resources {
-  if (b === undefined) return a
-  return {
-    cpu: Math.max(a.cpu, b.cpu),
-    memory: Math.max(a.memory, b.memory),
-    disk: Math.max(a.disk, b.disk),
-    gpu: Math.max(a.gpu, b.gpu),
   }
 }

@@ -7,6 +7,7 @@ import { followsChanges } from '../../records/job/file.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { hasLiveDirectories } from '../../records/job/mount.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import { sharedGpuOf } from '../fit/devices.ts'
 import { isStartupOver } from './health.ts'
 import type { RunStep, Step } from './step.ts'
 import { startAsked, stopAsked, type TaskRun } from './task-state.ts'
@@ -24,7 +25,9 @@ export function startTask(
   const id = issue()
   const { payload } = spec.run ?? {}
   const volumes = own.forTasks(spec, body)
+  const sharedGpu = task.resources.gpuShare && sharedGpuOf(body.resources)
   const given = {
+    ...(sharedGpu !== undefined && { sharedGpu }),
     ...(payload !== undefined && { payload }),
     ...(Object.keys(settings).length > 0 && { given: settings }),
     ...(volumes && { volumes }),

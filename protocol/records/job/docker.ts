@@ -241,7 +241,7 @@ export const dockerSchema = part({
   ),
   devices: described(
     'Devices of the node that the container may use. The node has to name each of them in `--host-paths`. ' +
-      'GPUs of NVIDIA are given by `resources.gpu`.',
+      'Several containers can have the same. One that `resources.devices` or `resources.gpu` gives is refused here.',
     optional(list(writtenAs('{ source: /dev/fuse }', deviceSchema), 32)),
     [{ source: '/dev/fuse' }],
   ),
@@ -296,7 +296,7 @@ export const dockerSchema = part({
     optional(list(jobIdSchema, 8)),
     ['shop/registry'],
   ),
-  limits: described('What the container may use beyond its `resources`.', optional(limitsSchema), {
+  limits: described('The same as `limits` of the task, which came later.', optional(limitsSchema), {
     memory: 512,
   }),
   hostname: described(

@@ -28,12 +28,12 @@ import { duration, durationMs } from './duration.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
-import { add, greatest, noResources, type Resources } from './resources.ts'
+import { add, greatest, noResources, type Resources, takenByTask, withShare } from './resources.ts'
 import { restartSchema } from './restart.ts'
 import { isBeside, roleOf } from './role.ts'
 import { scheduleSchema } from './schedule.ts'
 import { serviceSchema, slotsWithAddress } from './service.ts'
-import { taskSchema } from './task.ts'
+import { checkDevices, gpuShareOf, taskSchema } from './task.ts'
 import { updateSchema } from './update.ts'
 import { copiesOf, hasKeptVolumes, volumeSchema } from './volume.ts'
 
@@ -197,6 +197,7 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    checkDevices(job.tasks, join(path, 'tasks'), complain)
     if (job.batch !== undefined && job.type !== 'batch')
       complain(join(path, 'batch'), 'is only for a job with type: batch')
     if (job.parameters !== undefined && job.type !== 'batch')
@@ -323,14 +324,11 @@ export interface JobBody {
  */
 export function slotResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
   const sum = (of: JobSpec['tasks']) =>
-    of.reduce<Resources>((total, task) => add(total, task.resources), noResources)
+    of.reduce((total, task) => add(total, takenByTask(task.resources)), noResources)
   const alone = tasks.filter((task) => !isBeside(task))
-  if (alone.length === 0) return sum(tasks)
-  const most = alone.reduce(
-    (max, task) => greatest(max, task.resources),
-    sum(tasks.filter(isBeside)),
-  )
-  return { ...most, disk: sum(tasks).disk }
+  if (alone.length === 0) return withShare(sum(tasks), gpuShareOf(tasks))
+  const most = alone.map((task) => sum([task])).reduce(greatest, sum(tasks.filter(isBeside)))
+  return withShare({ ...most, disk: sum(tasks).disk }, gpuShareOf(tasks))
 }
 
 /** The host ports that the tasks of one slot ask for by number. */

@@ -40,12 +40,18 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'write capabilities: { add: [NET_ADMIN], drop: [MKNOD] } in docker',
   ],
   ['privileged', 'name the capabilities and devices that the container needs in docker'],
-  ['devices ulimits tmpfs shmSize shm_size', 'write devices, ulimits, tmpfs and shmSize in docker'],
+  ['ulimits tmpfs shmSize shm_size', 'write ulimits, tmpfs and shmSize in docker'],
+  ['devices device', 'write resources: { devices: { fpga: 1 } } in a task, or devices in docker'],
   ['logs logging log_driver log_opt', 'write logs: { size: 50, files: 5 } in docker'],
-  ['gpu gpus', 'write resources: { gpu: 1 } in a task'],
+  ['gpu gpus', 'write resources: { gpu: 1 } in a task, or gpuShare: 250 there for a quarter of one'],
+  [
+    'gpuModel gpuType',
+    "write constraints: [{ attribute: gpu-model, operator: like, value: '*A100*' }] in the job",
+  ],
+  ['limits memory_max mem_limit', 'write limits: { cpu: 1500, memory: 512 } in a task'],
   ['port ports portDefinitions', 'write ports: [{ name: http }] in a task'],
   [
-    'resources cpu cpus mem memory mem_limit limits requests deploy',
+    'resources cpu cpus mem memory requests deploy',
     'write resources: { cpu: 500, memory: 256 } in a task, in millicores and MiB',
   ],
   [

@@ -1,6 +1,28 @@
-/** What a node has, or what a slot takes, in whole numbers. */
-import { described, integer, object, optional, withDefault } from '../../base/schema.ts'
+/** What a task asks for, what a slot takes, and what a node has, in whole numbers. */
+import {
+  choice,
+  described,
+  dictionary,
+  type Infer,
+  integer,
+  join,
+  object,
+  optional,
+  refine,
+  withDefault,
+} from '../../base/schema.ts'
 import { shared } from '../../base/sharing.ts'
+import {
+  combined,
+  type Devices,
+  deviceCounts,
+  deviceKindsMax,
+  devicesOfKindMax,
+  ownCores,
+  shareKey,
+  sharesIn,
+  wholeGpu,
+} from '../devices.ts'
 import { part } from './part.ts'
 
 export interface Resources {
@@ -12,16 +34,26 @@ export interface Resources {
   readonly disk: number
   /** Whole devices. */
   readonly gpu: number
+  /**
+   * This is left out where there are none. A capacity never has it, because older agents could not read that: a node
+   * names its own in `NodeBody.devices`. So in what is free it is zero less what is taken.
+   */
+  readonly devices?: Devices
 }
 
-export const resourcesSchema = part({
+export type Dimension = (typeof dimensions)[number]
+
+const millicoresPerCore = 1000
+
+const amounts = {
   cpu: described(
     'CPU in millicores: 1000 is one core. On a busy node each task gets its share by this number. What others leave ' +
       'idle, it may use as well.',
     withDefault(integer(0, 1_000_000), 100),
   ),
   memory: described(
-    'Memory in MiB. A task that needs more is killed and restarted. With 0 there is no limit.',
+    'Memory in MiB. A task that needs more is killed and restarted, unless it has a higher `limits.memory`. With 0 ' +
+      'there is no limit.',
     withDefault(integer(0, 16_777_216), 64),
   ),
   disk: described(
@@ -29,11 +61,60 @@ export const resourcesSchema = part({
     withDefault(integer(0, 1_073_741_824), 0),
   ),
   gpu: described(
-    'Whole GPUs of NVIDIA, which no other task gets while this one runs. `$STARLING_GPUS` has their numbers. A ' +
-      'container sees only these, and a process is told of them in `$CUDA_VISIBLE_DEVICES`.',
+    'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers. A constraint ' +
+      'on the label `gpu-model` chooses their type.',
     withDefault(integer(0, 1024), 0),
   ),
+}
+
+export const capacitySchema = object(amounts)
+
+/** Only jobs that older agents cannot read have allocations with `devices`. */
+export const takenSchema = object({
+  ...amounts,
+  devices: optional(dictionary(integer(1, devicesOfKindMax), deviceKindsMax + 2)),
 })
+
+/** The later fields have no defaults, so that older jobs keep their hashes. */
+export const requestSchema = refine(
+  part({
+    ...amounts,
+    gpuShare: described(
+      'A share of one GPU in thousandths: 250 is a quarter. The shares on a GPU never add up to more than all of it, ' +
+        'but the program has to keep to its own, which it finds in `$STARLING_GPU_SHARE`.',
+      optional(integer(1, wholeGpu - 1)),
+      250,
+    ),
+    cores: described(
+      'Cores on which no other task runs. The task runs only on these, and they count in place of `cpu`. A node has ' +
+        'to offer them with `--cores`. `$STARLING_CORES` has their numbers.',
+      optional(integer(1, 1000)),
+      2,
+    ),
+    devices: described(
+      'How many devices of each kind the task has to itself. A node offers them with `--devices`. ' +
+        '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`.',
+      optional(deviceCounts(1)),
+      { fpga: 1 },
+    ),
+    latency: described(
+      'Who goes first while the cores of the node are busy. If it is left out, the task gets its share by `cpu`.',
+      optional(
+        choice({
+          sensitive: 'it goes before tasks without this field, as a web server beside a batch should',
+          tolerant: 'it runs only while no other task wants the core',
+        }),
+      ),
+      'sensitive',
+    ),
+  }),
+  ({ devices = {} }, path, complain) => {
+    for (const kind of ['gpu', ownCores].filter((each) => Object.hasOwn(devices, each)))
+      complain(join(path, `devices.${kind}`), `belongs directly into resources: write ${kind} there`)
+  },
+)
+
+export type Request = Infer<typeof requestSchema>
 
 export const limitsSchema = object({
   cpu: described(
@@ -42,8 +123,8 @@ export const limitsSchema = object({
     1500,
   ),
   memory: described(
-    'The memory in MiB at which it is killed, in place of `resources.memory`. With 0 there is no limit. The node ' +
-      'keeps only `resources.memory` free for it.',
+    'The hard limit in MiB, at which it is killed. With 0 there is none. `resources.memory` is then the soft limit: ' +
+      'the node keeps only that much free, and if its memory runs out, tasks that may use more are killed first.',
     optional(integer(0, 16_777_216)),
     512,
   ),
@@ -53,32 +134,65 @@ export const dimensions = ['cpu', 'memory', 'disk', 'gpu'] as const
 
 export const noResources: Resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
 
+/** What a task takes of its node, without its share of a GPU. The tasks of a slot have one share together. */
+export function takenByTask(request: Request): Resources {
+  const { cpu, memory, disk, gpu, cores, devices } = request
+  if (cores === undefined) return withDevices({ cpu, memory, disk, gpu }, devices)
+  const own = { ...devices, [ownCores]: cores }
+  return { cpu: cores * millicoresPerCore, memory, disk, gpu, devices: own }
+}
+
+export function withShare(resources: Resources, thousandths: number): Resources {
+  if (thousandths === 0) return resources
+  return add(resources, { ...noResources, devices: { [shareKey(thousandths)]: 1 } })
+}
+
+/** Whole GPUs and shares together, in thousandths. */
+export function gpuMilliOf({ gpu, devices }: Resources): number {
+  return gpu * wholeGpu + sharesIn(devices)
+}
+
+export function withDevices(resources: Resources, devices: Devices | undefined): Resources {
+  if (devices === resources.devices) return resources
+  const { cpu, memory, disk, gpu } = resources
+  return { cpu, memory, disk, gpu, ...(devices && { devices }) }
+}
+
 export function add(a: Resources, b: Resources): Resources {
-  return {
+  const sum = {
     cpu: a.cpu + b.cpu,
     memory: a.memory + b.memory,
     disk: a.disk + b.disk,
     gpu: a.gpu + b.gpu,
   }
+  if (a.devices === undefined && b.devices === undefined) return sum
+  return withDevices(sum, combined(a.devices, b.devices, plus))
 }
 
 export function subtract(a: Resources, b: Resources): Resources {
-  return {
+  const rest = {
     cpu: a.cpu - b.cpu,
     memory: a.memory - b.memory,
     disk: a.disk - b.disk,
     gpu: a.gpu - b.gpu,
   }
+  if (a.devices === undefined && b.devices === undefined) return rest
+  return withDevices(rest, combined(a.devices, b.devices, minus))
 }
+
+const plus = (a: number, b: number) => a + b
+const minus = (a: number, b: number) => a - b
 
 /** Returns the greater amount of each resource. */
 export function greatest(a: Resources, b: Resources): Resources {
-  return {
+  const most = {
     cpu: Math.max(a.cpu, b.cpu),
     memory: Math.max(a.memory, b.memory),
     disk: Math.max(a.disk, b.disk),
     gpu: Math.max(a.gpu, b.gpu),
   }
+  if (a.devices === undefined && b.devices === undefined) return most
+  return withDevices(most, combined(a.devices, b.devices, Math.max))
 }
 
 /** Returns the sum with `after` in the place of `before`. */
@@ -86,17 +200,21 @@ export const exchanged = shared((sum: Resources, before: Resources, after: Resou
   add(subtract(sum, before), after),
 )
 
-export function isNothing({ cpu, memory, disk, gpu }: Resources): boolean {
-  return cpu === 0 && memory === 0 && disk === 0 && gpu === 0
+export function isNothing({ cpu, memory, disk, gpu, devices }: Resources): boolean {
+  return cpu === 0 && memory === 0 && disk === 0 && gpu === 0 && devices === undefined
 }
 
 /** True if there is less than nothing of any resource. */
-export function isNegative({ cpu, memory, disk, gpu }: Resources): boolean {
-  return cpu < 0 || memory < 0 || disk < 0 || gpu < 0
+export function isNegative({ cpu, memory, disk, gpu, devices }: Resources): boolean {
+  if (cpu < 0 || memory < 0 || disk < 0 || gpu < 0) return true
+  return devices !== undefined && Object.values(devices).some((amount) => amount < 0)
 }
 
-/** Returns the first resource of which `free` has too little, or undefined if everything fits. */
-export function shortage(need: Resources, free: Resources): keyof Resources | undefined {
+/**
+ * Returns the first dimension of which `free` has too little, or undefined if all four fit. Whether devices and shares
+ * fit depends on the node: see placement/fit/devices.ts.
+ */
+export function shortage(need: Resources, free: Resources): Dimension | undefined {
   if (need.cpu > free.cpu) return 'cpu'
   if (need.memory > free.memory) return 'memory'
   if (need.disk > free.disk) return 'disk'

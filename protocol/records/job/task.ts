@@ -18,6 +18,7 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { wholeGpu } from '../devices.ts'
 import { artifactSchema } from './artifact.ts'
 import { checkSchema } from './check.ts'
 import { dockerSchema } from './docker.ts'
@@ -28,7 +29,7 @@ import { shortName } from './name.ts'
 import { part } from './part.ts'
 import { argument } from './placeholder.ts'
 import { processSchema } from './process.ts'
-import { resourcesSchema } from './resources.ts'
+import { limitsSchema, requestSchema } from './resources.ts'
 import { isBeside, roleSchema } from './role.ts'
 import { textOrSecret } from './variable.ts'
 
@@ -98,10 +99,13 @@ export const taskSchema = refine(
       },
     ),
     resources: described(
-      'What the task may use. The node keeps it free for the task.',
-      omittable(resourcesSchema),
+      'What the task asks for. The node keeps it free for the task.',
+      omittable(requestSchema),
       { cpu: 500, memory: 256 },
     ),
+    limits: described('What the task may use beyond its `resources`.', optional(limitsSchema), {
+      memory: 512,
+    }),
     files: described(
       'Files that are written before each start, such as the settings of the program.',
       optional(list(fileSchema, limits.filesPerTask)),
@@ -193,6 +197,14 @@ export const taskSchema = refine(
   (value, path, complain) => {
     if ((value.process === undefined) === (value.docker === undefined))
       complain(path, 'must have exactly one of process and docker')
+    if (value.limits !== undefined && value.docker?.limits !== undefined)
+      complain(`${path}.docker.limits`, 'must be left out, since the task has limits')
+    for (const name of ['cpu', 'memory'] as const)
+      if ((value.limits?.[name] || Infinity) < value.resources[name])
+        complain(
+          `${path}.limits.${name}`,
+          `must be at least resources.${name}, which is ${value.resources[name]}`,
+        )
     if (value.startsFirst && value.role !== 'sidecar')
       complain(`${path}.startsFirst`, 'is only for a task with role: sidecar')
     for (const name of value.process ? Object.keys(value.env) : [])
@@ -224,6 +236,36 @@ export const taskSchema = refine(
 )
 
 export type TaskSpec = Infer<typeof taskSchema>
+
+/** The most that the task gets, in millicores and MiB. 0 is no limit. */
+export function limitsOf({
+  resources,
+  limits,
+  docker,
+}: Pick<TaskSpec, 'resources' | 'limits' | 'docker'>) {
+  const { cpu = 0, memory = resources.memory } = limits ?? docker?.limits ?? {}
+  return { cpu, memory }
+}
+
+/** The thousandths of a GPU that the tasks of a slot need at once. They all get the same GPU. */
+export function gpuShareOf(tasks: readonly TaskSpec[]): number {
+  let [beside, alone] = [0, 0]
+  for (const task of tasks)
+    if (isBeside(task)) beside += task.resources.gpuShare ?? 0
+    else alone = Math.max(alone, task.resources.gpuShare ?? 0)
+  return Math.max(beside, alone)
+}
+
+export function checkDevices(
+  tasks: readonly TaskSpec[],
+  path: string,
+  complain: (path: string, message: string) => void,
+): void {
+  const share = gpuShareOf(tasks)
+  if (share > wholeGpu) complain(path, `share one GPU, so their gpuShare must not add up to ${share}`)
+  if (share > 0 && tasks.some(({ resources }) => resources.gpu > 0))
+    complain(path, 'must ask either for whole GPUs or for a gpuShare, not for both')
+}
 
 /** Enough for clients that ask for the addresses once a second. */
 export const stopDelayDefaultMs = 2000

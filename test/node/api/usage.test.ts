@@ -49,6 +49,23 @@ usage('what an ended allocation has used is still there', async () => {
   assert.is((await near.ask('GET', path)).status, 404)
 })
 
+usage('advice is applied to each task when all nodes tell, and no hard limit falls', async () => {
+  const process = { command: ['x'] }
+  const tasks = [
+    { name: 'big', process, resources: { cpu: 2000, memory: 1024 } },
+    { name: 'right', process },
+  ]
+  const apply = (job: string) => near.ask('POST', `/v1/jobs/${job}/apply-advice`)
+  await near.ask('POST', '/v1/jobs', { id: 'two', count: 2, tasks })
+  assert.equal((await apply('two')).json.applied.length, 1)
+  const { count, spec } = (await near.ask('GET', '/v1/jobs/two')).json
+  const [big, right] = spec.tasks
+  assert.equal([count, big.resources.cpu, big.resources.memory], [2, 100, 64])
+  assert.equal([big.limits, right.limits], [{ memory: 1024 }, undefined])
+  assert.match((await apply('two')).json.detail, /asks for about what it uses/)
+  assert.match((await apply('web')).json.detail, /n3 does not tell/)
+})
+
 usage('of the whole cluster, and who does not answer', async () => {
   const { items, missing } = (await near.ask('GET', '/v1/usage')).json
   const told = items.map(({ node, slot, cpu }: { [name: string]: unknown }) => [node, slot, cpu])

@@ -2,7 +2,9 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { cpuShares, cpuWeight, parseMounts } from '../../../node/runtime/cgroups.ts'
+import { cpuWeight, parseMounts } from '../../../node/runtime/cgroups.ts'
+import { boundsOf } from '../../../node/runtime/resources/bounds.ts'
+import { noResources } from '../../../protocol/records/job/resources.ts'
 import { findUser } from '../../../node/runtime/command.ts'
 import { CpuMeter } from '../../../node/runtime/cpu-meter.ts'
 import { containerOptions } from '../../../node/runtime/docker/container.ts'
@@ -72,8 +74,10 @@ test('millicores as shares and as weight', () => {
     [1000, 1024, 39],
     [1_000_000, 262_144, 10_000],
   ]
-  for (const [cpu, shares, weight] of rows)
-    assert.equal([cpuShares(cpu), cpuWeight(cpu)], [shares, weight], `${cpu}`)
+  for (const [cpu, shares, weight] of rows) {
+    const { cpuShares } = boundsOf({ resources: { ...noResources, cpu } })
+    assert.equal([cpuShares, cpuWeight(cpuShares)], [shares, weight], `${cpu}`)
+  }
 })
 
 test('stat of a process whose name is made to confuse', () => {

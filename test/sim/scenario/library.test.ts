@@ -22,6 +22,7 @@ const themes = [
   'region-loss',
   'rolling-upgrade',
   'scale-tenfold',
+  'shared-gpus',
   'slow-nodes',
   'split-brain',
   'thundering-restart',

@@ -82,7 +82,6 @@ function scriptOf(cmd: string): string {
 function processOf(program: Program, { links }: Mounted, notes: Notes) {
   const { cmd, args = [], user, paths } = program
   const needsImage = 'Starling has this only for a container with an image.'
-  if (program.limits) notes.warn(`${paths.own}resourceLimits`, needsImage)
   if (program.tty) notes.warn(`${paths.own}tty`, needsImage)
   if (program.linuxInfo?.seccomp?.profileName)
     notes.refuse(`${linuxPathOf(program)}.seccomp`, noProfiles)
@@ -94,7 +93,14 @@ function processOf(program: Program, { links }: Mounted, notes: Notes) {
   const before = [...shell, `${lines.join('')}exec "$@"`, linker, ...links.map(({ at }) => at)]
   const command = links.length === 0 ? own : [...before, ...own]
   // Mesos signals all processes of a task, so few commands `exec` their program.
-  return { process: { command, user: user || undefined }, stopSignalTo: 'all' } as object
+  const process = { command, user: user || undefined }
+  return { process, stopSignalTo: 'all', limits: limitsOf(program) } as object
+}
+
+function limitsOf({ limits }: Program) {
+  const amount = (of: number | 'unlimited' | undefined, unit: number) =>
+    of === 'unlimited' ? 0 : of && Math.ceil(of * unit)
+  return limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) }
 }
 
 /** An app has this field within its container. */
@@ -105,7 +111,7 @@ function linuxPathOf({ paths }: Program): string {
 const noProfiles = 'Starling has no profiles of seccomp, so it cannot enforce this one.'
 
 function containerOf(program: Program, image: Image, mounted: Mounted, notes: Notes) {
-  const { cmd, args, paths, linuxInfo, limits, secrets } = program
+  const { cmd, args, paths, linuxInfo, secrets } = program
   if (image.privileged)
     notes.refuse(
       `${paths.image}.privileged`,
@@ -129,8 +135,6 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
   )
   const given = unlessEmpty(args ?? [])
   const login = image.pullConfig?.secret
-  const amount = (of: number | 'unlimited' | undefined, unit: number) =>
-    of === 'unlimited' ? 0 : of && Math.ceil(of * unit)
   const docker = {
     ...{ image: image.image, network: program.network, user: program.user || undefined },
     shmSize: linuxInfo?.ipcInfo?.shmSize,
@@ -140,7 +144,7 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
     ...(cmd && { entrypoint: shell, args: [cmd] }),
     pull: image.forcePullImage ? 'always' : 'missing',
     logins: login && [secretNamed(login, secrets, `${paths.image}.pullConfig`, notes)],
-    limits: limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) },
+    limits: limitsOf(program),
     ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined },
   }
   return { docker, env: { ...(namesSandbox(program) && { MESOS_SANDBOX: sandbox }), ...env } }

@@ -1,4 +1,5 @@
 /** Nodes: the members of the cluster. Their labels and whether they are cordoned are those of `starling nodes`. */
+import { extendedResourcesOf } from '../translate/resources.ts'
 import type { Step } from '../../../../protocol/contract/request.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -118,6 +119,7 @@ function heldNode(state: State, node: NodeView): HeldNode {
 function statusOf({ id, state, body }: NodeView, since: string): Fields {
   const {
     capacity: { cpu, memory, disk, gpu },
+    devices = {},
     host,
     name,
     labels,
@@ -126,7 +128,7 @@ function statusOf({ id, state, body }: NodeView, since: string): Fields {
   } = body!
   const capacity = {
     ...{ cpu: cpu % 1000 === 0 ? String(cpu / 1000) : `${cpu}m`, memory: `${memory}Mi` },
-    ...{ 'ephemeral-storage': `${disk}Mi`, ...(gpu > 0 && { 'nvidia.com/gpu': String(gpu) }) },
+    ...{ 'ephemeral-storage': `${disk}Mi`, ...extendedResourcesOf({ gpu, devices }) },
   }
   const why =
     state === 'down' ? { status: 'Unknown', reason: 'NodeStatusUnknown' } : { reason: 'AgentReady' }

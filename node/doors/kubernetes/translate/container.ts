@@ -21,7 +21,7 @@ export interface Shared {
 export function readContainer(container: Fields, { pod, ports, volumes }: Shared): TaskDraft {
   const { spec } = pod
   const { env, envFrom } = readEnvironment(container, pod)
-  const { resources, limits } = readResources(container.child('resources'))
+  const { resources, limits } = readResources(container.child('resources'), pod.annotations)
   const [entrypoint, args] = ['command', 'args'].map((name) =>
     container.texts(name).map(withoutPlaceholders),
   ) as [string[], string[]]

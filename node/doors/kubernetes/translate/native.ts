@@ -6,9 +6,10 @@ import type { CheckSpec } from '../../../../protocol/records/job/check.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { isAhead } from '../../../../protocol/records/job/role.ts'
-import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { limitsOf, type TaskSpec } from '../../../../protocol/records/job/task.ts'
 import type { JsonObject } from '../schema/json.ts'
 import { unlessEmpty } from './draft.ts'
+import { extendedResourcesOf } from './resources.ts'
 
 export interface ShownWorkload {
   readonly apiVersion: string
@@ -140,14 +141,15 @@ function containerOf(task: TaskSpec, { volumes = [] }: JobSpec) {
   }
 }
 
-function resourcesOf({ resources: { cpu, memory, gpu }, docker }: TaskSpec) {
+function resourcesOf(task: TaskSpec) {
+  const { cpu, memory } = task.resources
   const amounts = (cpu: number, memory: number) => ({
     cpu: cpu === 0 ? undefined : cpu % 1000 === 0 ? String(cpu / 1000) : `${cpu}m`,
     memory: memory === 0 ? undefined : `${memory}Mi`,
-    'nvidia.com/gpu': gpu === 0 ? undefined : String(gpu),
+    ...extendedResourcesOf(task.resources),
   })
-  const { cpu: cpuMax = 0, memory: memoryMax = memory } = docker?.limits ?? {}
-  return { requests: amounts(cpu, memory), limits: amounts(cpuMax, memoryMax) }
+  const most = limitsOf(task)
+  return { requests: amounts(cpu, memory), limits: amounts(most.cpu, most.memory) }
 }
 
 function probeOf(check: CheckSpec, { ports }: TaskSpec) {

@@ -116,6 +116,6 @@ export function checkPod({ spec }: Pod): void {
     'runc',
   )
   spec.forbid('schedulingGates', 'a pod is placed at once; remove the gates')
-  spec.forbid('resourceClaims', 'no devices are handed out but GPUs; ask for nvidia.com/gpu')
+  spec.forbid('resourceClaims', 'devices are handed out by their kind; ask for one such as nvidia.com/gpu')
   spec.child('os').forbid('name', 'all nodes run Linux', 'linux')
 }

@@ -47,6 +47,18 @@ const meanings: [fields: string, path: string, value: unknown][] = [
     'tasks.0.resources',
     { cpu: 2000, memory: 1024 },
   ],
+  ['cpu_quota: 25000, cpu_period: 50000', `${docker}.limits.cpu`, 500],
+  ['cpu_shares: 2048', 'tasks.0.resources', { cpu: 200 }],
+  [
+    'deploy: { resources: { reservations: { devices: [{ capabilities: [gpu], count: 2 }, { capabilities: [tpu], count: 1 }] } } }',
+    'tasks.0.resources',
+    { gpu: 2, devices: { tpu: 1 } },
+  ],
+  [
+    'deploy: { resources: { reservations: { generic_resources: [{ discrete_resource_spec: { kind: cores, value: 2 } }] } } }',
+    'tasks.0.resources',
+    { cores: 2 },
+  ],
   [
     'ports: ["3000-3001:4000-4001"]',
     'tasks.0.ports.1',

@@ -7,15 +7,16 @@ import {
   refusalOf,
   requirementsOf,
 } from '../../../../protocol/placement/fit/feasibility.ts'
+import { deviceShortage } from '../../../../protocol/placement/fit/devices.ts'
 import {
-  devicesFit,
   fragmentationGrowth,
   type GpuKind,
 } from '../../../../protocol/placement/fit/fragmentation.ts'
 import { Occupancy } from '../../../../protocol/placement/fit/occupancy.ts'
 import { scoreOf } from '../../../../protocol/placement/fit/score.ts'
 import { GpuDemand } from '../../../../protocol/placement/job/gpu-demand.ts'
-import type { Resources } from '../../../../protocol/records/job/resources.ts'
+import { sharedGpuKey } from '../../../../protocol/records/devices.ts'
+import { type Resources, withShare } from '../../../../protocol/records/job/resources.ts'
 import { node, spec, task } from '../../worlds/machine.ts'
 
 const fragmentation = suite('fragmentation of GPUs')
@@ -24,8 +25,18 @@ function resources(cpu: number, gpu: number): Resources {
   return { cpu, memory: 0, disk: 0, gpu }
 }
 
-const one: GpuKind = { cpu: 4, gpu: 1, slots: 3 }
-const eight: GpuKind = { cpu: 32, gpu: 8, slots: 1 }
+/** What is free on a node that has so many thousandths left of each GPU. */
+function leaving(cpu: number, left: readonly number[]): Resources {
+  const split = left.flatMap((each, i) => (each < 1000 ? [[sharedGpuKey(i), each - 1000]] : []))
+  return { ...resources(cpu, left.length), devices: Object.fromEntries(split) }
+}
+
+function asking(cpu: number, thousandths: number): Resources {
+  return withShare(resources(cpu, Math.floor(thousandths / 1000)), thousandths % 1000)
+}
+
+const one: GpuKind = { cpu: 4, gpu: 1000, slots: 3 }
+const eight: GpuKind = { cpu: 32, gpu: 8000, slots: 1 }
 
 fragmentation('whole devices: the mean over the kinds, in thousandths', () => {
   const table: [why: string, need: Resources, free: Resources, growth: number][] = [
@@ -41,7 +52,7 @@ fragmentation('whole devices: the mean over the kinds, in thousandths', () => {
     ['nothing free, nothing lost', resources(60, 0), resources(64, 0), 0],
   ]
   for (const [why, need, free, growth] of table)
-    assert.is(fragmentationGrowth(need, { free }, [one, eight]), growth, why)
+    assert.is(fragmentationGrowth(need, free, [one, eight]), growth, why)
 })
 
 fragmentation('shared devices: a share goes where it hurts least', () => {
@@ -49,13 +60,8 @@ fragmentation('shared devices: a share goes where it hurts least', () => {
     { cpu: 1, gpu: 1000, slots: 1 },
     { cpu: 1, gpu: 500, slots: 1 },
   ]
-  const at = (need: number, devices: number[]): number => {
-    const free = resources(
-      8,
-      devices.reduce((sum, left) => sum + left, 0),
-    )
-    return fragmentationGrowth(resources(1, need), { free, devices }, kinds)
-  }
+  const at = (need: number, left: number[]) =>
+    fragmentationGrowth(asking(1, need), leaving(8, left), kinds)
   assert.is(at(500, [1000, 500]), -250, 'the half that is useless to one kind')
   assert.is(at(500, [1000]), 250, 'a whole device loses its use to one kind')
   assert.is(at(400, [1000, 700]), -50, '300 useless to both, after 700 useless to one')
@@ -70,7 +76,7 @@ fragmentation('devices fit', () => {
     [2000, [1000, 999, 999], false],
   ]
   for (const [gpu, devices, fits] of table)
-    assert.is(devicesFit(resources(0, gpu), devices), fits, `${gpu} of ${devices}`)
+    assert.is(!deviceShortage(asking(0, gpu), leaving(0, devices), undefined), fits, `${gpu} of ${devices}`)
 })
 
 fragmentation(
@@ -78,7 +84,7 @@ fragmentation(
   () => {
     const kind = fc.record({
       cpu: fc.nat(9),
-      gpu: fc.integer({ min: 1, max: 8 }),
+      gpu: fc.integer({ min: 1, max: 8000 }),
       slots: fc.integer({ min: 1, max: 9 }),
     })
     fc.assert(
@@ -90,15 +96,10 @@ fragmentation(
         fc.nat(8),
         (kinds, cpu, gpu, moreCpu, moreGpu) => {
           const free = resources(cpu + moreCpu, gpu + moreGpu)
-          const whole = fragmentationGrowth(resources(cpu, gpu), { free }, kinds)
-          const thousandths = kinds.map((each) => ({ ...each, gpu: each.gpu * 1000 }))
-          const devices = new Array<number>(free.gpu).fill(1000)
-          const shared = fragmentationGrowth(
-            resources(cpu, gpu * 1000),
-            { free: resources(free.cpu, free.gpu * 1000), devices },
-            thousandths,
-          )
-          assert.is(shared, whole, 'whole devices are a case of shared ones')
+          const whole = fragmentationGrowth(resources(cpu, gpu), free, kinds)
+          const withFull = leaving(free.cpu, [0, ...new Array<number>(free.gpu).fill(1000)])
+          const shared = fragmentationGrowth(resources(cpu, gpu), withFull, kinds)
+          assert.is(shared, whole, 'a GPU whose shares are all taken is as good as none')
           assert.ok(whole >= -1000 * free.gpu && whole <= 1000 * (free.gpu - gpu))
         },
       ),
@@ -137,7 +138,7 @@ function best(need: Resources, kinds: readonly GpuKind[]): string {
 fragmentation(
   'the score: a GPU slot does not strand its neighbour, other slots leave CPU to GPUs',
   () => {
-    const kinds = [{ cpu: 8000, gpu: 1, slots: 1 }]
+    const kinds = [{ cpu: 8000, gpu: 1000, slots: 1 }]
     assert.is(best({ cpu: 12_000, memory: 10, disk: 0, gpu: 1 }, kinds), 'wide')
     assert.is(best({ cpu: 8000, memory: 10, disk: 0, gpu: 1 }, kinds), 'narrow')
     assert.is(best({ cpu: 16_000, memory: 10, disk: 0, gpu: 0 }, kinds), 'plain')
@@ -145,7 +146,7 @@ fragmentation(
 )
 
 fragmentation('no growth outweighs one more slot of a service on a node', () => {
-  const kinds = [{ cpu: 1, gpu: 1024, slots: 1 }]
+  const kinds = [{ cpu: 1, gpu: 1_024_000, slots: 1 }]
   const wish = requirementsOf(
     spec({ tasks: [task({ resources: { cpu: 1, memory: 1, gpu: 1 } })] }),
     undefined,
@@ -176,7 +177,7 @@ fragmentation('kinds are a function of the jobs, whatever the order and the deto
   }))
   const demand = new GpuDemand()
   for (const job of jobs) demand.note(job.id, job)
-  assert.equal(demand.kinds(), [{ cpu: 100, gpu: 1, slots: 5 }])
+  assert.equal(demand.kinds(), [{ cpu: 100, gpu: 1000, slots: 5 }])
   const other = new GpuDemand()
   for (const job of [...jobs].reverse()) other.note(job.id, { ...job, count: 9 })
   for (const job of jobs) other.note(job.id, job)

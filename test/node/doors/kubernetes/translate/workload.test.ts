@@ -41,6 +41,15 @@ workloads('a pod has the token of its account, and gets no other while its templ
   assert.is(secretsOf({ previous: jobOf({ objects: [shy] }) }), undefined)
 })
 
+workloads('extended resources are devices, cores and shares, and are shown as they were', () => {
+  const limits = { 'example.com/fpga': '2', 'starling/cores': '1', 'starling/gpu-share': '250' }
+  const job = jobOf({ container: { resources: { limits } } })
+  const { devices, cores, gpuShare } = job.tasks[0]!.resources
+  assert.equal([devices, cores, gpuShare], [{ 'example.com/fpga': 2 }, 1, 250])
+  const shown = JSON.parse(JSON.stringify(workloadOf(job)))
+  assert.equal(shown.spec.template.spec.containers[0].resources.limits, limits)
+})
+
 workloads('a pod has the logins of its ServiceAccount, whose change replaces no pod', () => {
   const account = (name: string) => ({
     ...{ kind: 'ServiceAccount', metadata: { name: 'default' } },

@@ -1,0 +1,109 @@
+/** The settings by which an operator says what the node offers beyond its CPU and memory. */
+import { globSync, realpathSync, statSync } from 'node:fs'
+import {
+  deviceKind,
+  deviceKindsMax,
+  devicesOfKindMax,
+  ownCores,
+} from '../../../protocol/records/devices.ts'
+import { type Given, invalid } from '../../setting-values.ts'
+import { coresIn, machineCores, type Offer, parseCores, type Unit, withGpus } from './offer.ts'
+
+export const resourceSettings = {
+  'cpu-overcommit': {
+    value: 'FACTOR',
+    help: 'offer so many times the CPU that there is, such as 1.5',
+    fallback: '1',
+  },
+  cores: {
+    value: 'LIST',
+    help: 'cores that tasks can have to themselves, such as 2-7',
+    fallback: 'none',
+  },
+  devices: {
+    value: 'KIND=FILE,…',
+    help: 'devices that tasks can ask for, such as fpga=/dev/fpga*, or licence=4 for a mere count',
+    fallback: 'the GPUs of NVIDIA',
+  },
+} as const
+
+export interface ResourceSettings {
+  readonly cpuOvercommit: number
+  readonly offer: Offer
+}
+
+const overcommitMax = 20
+
+export function readResources(
+  given: (name: keyof typeof resourceSettings) => Given | undefined,
+): ResourceSettings {
+  const [devices, cores] = [given('devices'), given('cores')]
+  const offer = new Map(devices && readDevices(devices))
+  if (cores !== undefined && cores.text !== 'none') offer.set(ownCores, readCores(cores))
+  return { cpuOvercommit: readFactor(given('cpu-overcommit')), offer: withGpus(offer) }
+}
+
+export function showOffer(offer: Offer, setting: 'cores' | 'devices'): string {
+  if (setting === 'cores') return coresIn(offer).map(({ name }) => name).join()
+  const kinds = [...offer].filter(([kind]) => kind !== ownCores)
+  return kinds.map(([kind, units]) => `${units.length} of ${kind}`).join(', ')
+}
+
+function readFactor(given: Given | undefined): number {
+  if (given === undefined) return 1
+  const factor = /^\d+(\.\d+)?$/.test(given.text) ? Number(given.text) : 0
+  if (factor >= 1 && factor <= overcommitMax) return factor
+  throw invalid(`${given.from}: a number from 1 to ${overcommitMax} is expected, not ${given.text}`)
+}
+
+function readCores({ text, from }: Given): Unit[] {
+  const [cores, all] = [parseCores(text), machineCores()]
+  if (cores === undefined) throw invalid(`${from}: a list such as 2-5,7 is expected, not ${text}`)
+  const missing = cores.find((core) => !all.includes(core))
+  if (missing !== undefined)
+    throw invalid(`${from}: this machine has no core ${missing}; it has ${all.join()}`)
+  if (cores.length === all.length)
+    throw invalid(`${from}: leave one core out, since the other tasks need one`)
+  return cores.map((core) => ({ name: String(core), files: [] }))
+}
+
+/** An item without a kind belongs to the kind before it, as a list in the settings file does. */
+function readDevices({ text, from }: Given): Offer {
+  const offer = new Map<string, Unit[]>()
+  let kind = ''
+  for (const item of text.split(',').filter((each) => !['', 'none'].includes(each.trim()))) {
+    const [, named = kind, value = ''] = /^(?:([^=/][^=]*)=)?(.*)$/s.exec(item.trim())!
+    kind = named
+    if (!deviceKind.test(kind) || kind === ownCores)
+      throw invalid(`${from}: KIND=FILE is expected, as in fpga=/dev/fpga0, not ${item}`)
+    const before = offer.get(kind) ?? []
+    offer.set(kind, [...before, ...unitsOf(value, before.length, from)])
+  }
+  const units = [...offer.values()]
+  // One place is kept for the cores.
+  if (offer.size >= deviceKindsMax || units.some(({ length }) => length > devicesOfKindMax))
+    throw invalid(`${from}: at most ${deviceKindsMax - 1} kinds of ${devicesOfKindMax} are allowed`)
+  const files = units.flat().flatMap((unit) => unit.files.map((file) => realpathSync(file)))
+  const twice = files.find((file, i) => files.indexOf(file) < i)
+  if (twice !== undefined) throw invalid(`${from}: ${twice} is named twice`)
+  return offer
+}
+
+/** A number counts things without files. `a+b` is one device with two files, and a pattern is one for each match. */
+function unitsOf(value: string, first: number, from: string): Unit[] {
+  if (/^\d{1,5}$/.test(value))
+    return Array.from({ length: Number(value) }, (_, i) => ({ name: String(first + i), files: [] }))
+  const isPattern = /[*?[]/.test(value) && !value.includes('+')
+  const matches = isPattern ? globSync(value).sort() : []
+  return (matches.length > 0 ? matches : [value]).map((each) => {
+    const files = each.split('+')
+    const wrong = files.find((file) => !file.startsWith('/') || !isDevice(file))
+    if (wrong !== undefined) throw invalid(`${from}: there is no device file ${wrong}`)
+    return { name: each, files }
+  })
+}
+
+function isDevice(file: string): boolean {
+  const found = statSync(file, { throwIfNoEntry: false })
+  return found !== undefined && (found.isCharacterDevice() || found.isBlockDevice())
+}

@@ -1,0 +1,85 @@
+/** How long a web job takes to answer beside a batch that takes every core, with each kind of protection. */
+import { execFile } from 'node:child_process'
+import { loadavg } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { machineCores } from '../../../node/runtime/resources/offer.ts'
+import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
+import { healthy, remove, report, submit } from './bed.ts'
+
+const rounds = Number(process.env.ROUNDS ?? 5)
+const requests = 600
+const cores = machineCores()
+const machineCpu = 1000 * cores.length
+
+interface Case {
+  readonly web: { readonly cpu?: number; readonly cores?: number; readonly latency?: string }
+  /** Left out if no batch runs. */
+  readonly batch?: { readonly latency?: string }
+}
+
+const cases = {
+  idle: { web: { cpu: 250 } },
+  unprotected: { web: { cpu: 250 }, batch: {} },
+  'sensitive web': { web: { cpu: 250, latency: 'sensitive' }, batch: {} },
+  'tolerant batch': { web: { cpu: 250 }, batch: { latency: 'tolerant' } },
+  'own core': { web: { cores: 1 }, batch: {} },
+} satisfies { [name: string]: Case }
+
+type Name = keyof typeof cases
+
+export async function tryLatency(): Promise<boolean> {
+  const flags = ['--cores', String(cores.at(-1))]
+  const cluster = await LocalCluster.start({ agents: 1, cpu: machineCpu, flags })
+  const names = Object.keys(cases) as Name[]
+  const p99s = new Map(names.map((name) => [name, [] as number[]]))
+  try {
+    // The cases take turns, so that other work on the machine disturbs all alike.
+    for (let round = 0; round < rounds; round++)
+      for (const name of names) p99s.get(name)!.push(await measure(cluster.agents[0]!, cases[name]))
+  } finally {
+    await cluster.stop()
+  }
+  const p99 = (name: Name) => quantile(p99s.get(name)!, 0.5)
+  for (const [name, all] of p99s) {
+    const each = all.map((ms) => ms.toFixed(1)).join(', ')
+    process.stdout.write(`     ${name}: p99 ${p99(name).toFixed(2)} ms, the median of ${each}\n`)
+  }
+  process.stdout.write(`     ${cores.length} cores, load ${loadavg()[0]!.toFixed(1)}\n`)
+  const own = p99('own core') / p99('idle')
+  const better = (name: Name) => {
+    const times = p99('unprotected') / p99(name)
+    return report(times >= 3, `${name}: ${times.toFixed(1)} times better than unprotected`)
+  }
+  const isOwnOk = report(own <= 1.5, `own core: ${own.toFixed(2)} times that of the idle machine`)
+  return [isOwnOk, better('sensitive web'), better('tolerant batch')].every(Boolean)
+}
+
+/** The batch asks for all CPU that the web job leaves, and has two busy processes for each core. */
+async function measure(agent: LocalAgent, { web, batch }: Case): Promise<number> {
+  await submit(agent, 'web', {
+    process: { command: [process.execPath, join(import.meta.dirname, 'web.mjs')] },
+    resources: { memory: 256, ...web },
+    ports: [{ name: 'http' }],
+    checks: [{ type: 'tcp', port: 'http', interval: '1s' }],
+  })
+  const { ports } = await healthy(agent, 'web')
+  if (batch !== undefined) {
+    const spin = `timeout 30 sh -c 'while :; do :; done' & `.repeat(2 * cores.length)
+    const resources = { cpu: machineCpu - (web.cpu ?? 1000), ...batch }
+    const task = { process: { command: ['sh', '-c', `${spin}wait`] }, resources }
+    await submit(agent, 'batch', task, { type: 'batch' })
+    await healthy(agent, 'batch')
+  }
+  // A real client is on another machine, so this one must never wait for a core.
+  const client = [process.execPath, join(import.meta.dirname, 'client.mjs'), ports.http, requests]
+  const { stdout } = await promisify(execFile)('chrt', ['--fifo', '1', ...client.map(String)], {
+    timeout: 30_000,
+  })
+  await remove(agent, 'batch', 'web')
+  return quantile(JSON.parse(stdout), 0.99)
+}
+
+function quantile(values: readonly number[], share: number): number {
+  return values.toSorted((a, b) => a - b)[Math.ceil(share * values.length) - 1]!
+}
