@@ -20,7 +20,11 @@ import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import { usualPorts } from './runtime/ports.ts'
-import { type ResourceSettings, readResources, resourceSettings } from './runtime/resources/settings.ts'
+import {
+  type ResourceSettings,
+  readResources,
+  resourceSettings,
+} from './runtime/resources/settings.ts'
 import {
   address,
   amount,

@@ -106,7 +106,11 @@ function toChange(
 ): Pick<Advice, 'job' | 'todo' | 'change'> {
   const amounts = which.map((each) => `${amountOf(each)} ${each === 'cpu' ? 'millicores' : 'MiB'}`)
   const change = Object.fromEntries(which.map((each) => [each, amountOf(each)]))
-  return { job, todo: `Ask for ${amounts.join(' and ')}.`, change: { ...change, ...(task && { task }) } }
+  return {
+    job,
+    todo: `Ask for ${amounts.join(' and ')}.`,
+    change: { ...change, ...(task && { task }) },
+  }
 }
 
 function subjectOf({ job, task }: Watched): string {

@@ -41,7 +41,12 @@ const adviceList = list(
     evidence: anyText,
     todo: anyText,
     change: optional(
-      object({ count: optional(whole), task: optional(anyText), cpu: optional(whole), memory: optional(whole) }),
+      object({
+        count: optional(whole),
+        task: optional(anyText),
+        cpu: optional(whole),
+        memory: optional(whole),
+      }),
     ),
     frees: optional(object({ cpu: measured, memory: measured })),
   }),
@@ -104,7 +109,10 @@ async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal):
   const running = view.allocations({ job: job.id }).filter(({ state }) => state === 'running')
   const { items: uses, missing } = await usageOf(backend, running, view.time() - dayMs, signal)
   if (missing.length > 0)
-    throw new RequestProblem('conflict', `${missing[0]!.node} does not tell what ${job.id} uses there: try again later`)
+    throw new RequestProblem(
+      'conflict',
+      `${missing[0]!.node} does not tell what ${job.id} uses there: try again later`,
+    )
   const jobs = [{ id: job.id, spec: job.activeSpec }]
   const advice = adviseOnRequests({ jobs, uses }, view.time())
   if (advice.length > 0) return advice

@@ -25,10 +25,15 @@ function asking(task: TaskSpec, change: Advised): TaskSpec {
   const { cpu = task.resources.cpu, memory = task.resources.memory } = change
   const changed = { ...task, resources: { ...task.resources, cpu, memory } }
   const before = limitsOf(task)
-  const most = { cpu: before.cpu && Math.max(before.cpu, cpu), memory: before.memory && Math.max(before.memory, memory) }
+  const most = {
+    cpu: before.cpu && Math.max(before.cpu, cpu),
+    memory: before.memory && Math.max(before.memory, memory),
+  }
   if (isDeepStrictEqual(limitsOf(changed), most)) return changed
   const limits = { ...(most.cpu > 0 && { cpu: most.cpu }), memory: most.memory }
-  return task.docker?.limits ? { ...changed, docker: { ...task.docker, limits } } : { ...changed, limits }
+  return task.docker?.limits
+    ? { ...changed, docker: { ...task.docker, limits } }
+    : { ...changed, limits }
 }
 
 export function jobFileOf(spec: JobSpec): string {

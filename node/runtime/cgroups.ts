@@ -166,7 +166,9 @@ export function detectCgroups(parent: string, pins = false): Cgroups {
     return new Cgroups('cgroup2', [{ controllers: usedControllers, root: unified.path }], parent)
   }
   const hierarchies = mounts
-    .filter(({ version, controllers }) => version === 1 && (pins || !controllers.includes('cpuset')))
+    .filter(
+      ({ version, controllers }) => version === 1 && (pins || !controllers.includes('cpuset')),
+    )
     .filter(({ path }) => isWritable(join(path, parent)))
     .map(({ controllers, path }) => ({ controllers, root: path }))
   for (const { controllers, root } of hierarchies)

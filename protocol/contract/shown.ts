@@ -4,9 +4,9 @@
  */
 import { millisOf } from '../base/id.ts'
 import { isProven, stageOf, type TaskStatus, troubleOf } from '../records/allocation.ts'
+import { isKind, wholeGpu } from '../records/devices.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { slotResources } from '../records/job/job.ts'
-import { isKind, wholeGpu } from '../records/devices.ts'
 import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'
 import type { Notification } from './effect.ts'
 import type {

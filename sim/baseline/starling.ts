@@ -166,8 +166,8 @@ export class StarlingPacker implements Packer {
     const gpu = members[machine]!.devices
     const free = { cpu: cpu[machine]!, memory: memory[machine]!, disk: 0, gpu }
     if (gpu === 0) return free
-    const taken = [...share.subarray(deviceAt[machine], deviceAt[machine + 1])].flatMap((left, i) =>
-      left < deviceMilli ? [[sharedGpuKey(i), left - deviceMilli] as const] : [],
+    const taken = [...share.subarray(deviceAt[machine], deviceAt[machine + 1])].flatMap(
+      (left, i) => (left < deviceMilli ? [[sharedGpuKey(i), left - deviceMilli] as const] : []),
     )
     return withDevices(free, taken.length > 0 ? Object.fromEntries(taken) : undefined)
   }

@@ -12,7 +12,14 @@ import type { Random } from '../../protocol/base/random.ts'
 import type { StartTask, StopTask, WatchChecks } from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
 import { sharedGpuKey } from '../../protocol/records/devices.ts'
-import { add, noResources, type Resources, subtract, takenByTask, withDevices } from '../../protocol/records/job/resources.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  subtract,
+  takenByTask,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { containerStart, containerStop, processStart, processStop } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
@@ -319,5 +326,8 @@ function failure(id: number, definite: boolean): Event {
 function takenByRun({ task, sharedGpu }: Pick<StartTask, 'task' | 'sharedGpu'>): Resources {
   const taken = takenByTask(task.resources)
   if (sharedGpu === undefined) return taken
-  return withDevices(taken, { ...taken.devices, [sharedGpuKey(sharedGpu)]: task.resources.gpuShare! })
+  return withDevices(taken, {
+    ...taken.devices,
+    [sharedGpuKey(sharedGpu)]: task.resources.gpuShare!,
+  })
 }

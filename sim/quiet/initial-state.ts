@@ -67,7 +67,13 @@ function recordOf(machine: Machine, thenMs: Millis): ReplicaRecord {
 function reportOf(machines: readonly Machine[], thenMs: Millis): AvailabilityReport {
   const counter = thenMs * stampsPerMs
   const availability = machines.map(({ id, capacity }) => {
-    return { member: id, counter, capacity: withDevices(capacity, undefined), committed: noResources, used: noResources }
+    return {
+      member: id,
+      counter,
+      capacity: withDevices(capacity, undefined),
+      committed: noResources,
+      used: noResources,
+    }
   })
   return { from: machines[1]?.id, incarnation: warmIncarnation, availability }
 }

@@ -150,7 +150,9 @@ export class Simulator {
       skewMs: this.random.below(2 * skew + 1) - skew,
       driftPpm: drift === 0 ? 0 : this.random.below(2 * drift + 1) - drift,
       capacity:
-        (identity && withDevices(identity.node.capacity, identity.node.devices)) ?? this.options.capacity?.(this.machines.length) ?? usualCapacity,
+        (identity && withDevices(identity.node.capacity, identity.node.devices)) ??
+        this.options.capacity?.(this.machines.length) ??
+        usualCapacity,
       identity,
     })
     this.machines.push(machine)

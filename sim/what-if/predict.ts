@@ -4,10 +4,15 @@
  * which promises are at risk.
  */
 
+import { shownResources } from '../../protocol/contract/shown.ts'
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
-import { shownResources } from '../../protocol/contract/shown.ts'
-import { add, noResources, type Resources, withDevices } from '../../protocol/records/job/resources.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { type Break, breakOf } from '../scenario/broken-run.ts'
@@ -201,7 +206,11 @@ function roomOf(simulator: Simulator): Room {
   const up = simulator.up()
   const nodes = (up[0]?.core.view().nodes() ?? []).filter(({ state }) => state === 'alive')
   const capacity = sum(nodes.map(({ body }) => body && withDevices(body.capacity, body.devices)))
-  return { nodes: nodes.length, capacity, committed: shownResources(sum(nodes.map((node) => node.committed))) }
+  return {
+    nodes: nodes.length,
+    capacity,
+    committed: shownResources(sum(nodes.map((node) => node.committed))),
+  }
 }
 
 function sum(amounts: readonly (Resources | undefined)[]): Resources {

@@ -10,7 +10,12 @@ import { type Snapshot, type SnapshotRecord, startsOf } from '../../protocol/con
 import { epochWrite } from '../../protocol/epoch.ts'
 import { memberWrite } from '../../protocol/member-journal.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
-import { add, noResources, type Resources, withDevices } from '../../protocol/records/job/resources.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { recordWrite } from '../../protocol/replication/journaled-records.ts'

@@ -44,7 +44,10 @@ function restore(
   const sharedGpu = task.resources.gpuShare && sharedGpuOf(resources)
   const share = sharedGpu !== undefined && { sharedGpu }
   const ranUs = Math.max(0, at - (startedAt ?? at)) * 1000
-  machine.runtime.restore({ allocation, job, slot, task, ports, ...share }, { pid, containerId, ranUs })
+  machine.runtime.restore(
+    { allocation, job, slot, task, ports, ...share },
+    { pid, containerId, ranUs },
+  )
 }
 
 /** The specs of each job by version, the newest first. */

@@ -55,7 +55,9 @@ function weightOf(service: Field): number | undefined {
 
 function quotaOf(service: Field): number | undefined {
   const [quota = 0, period] = ['cpu_quota', 'cpu_period'].map((name) =>
-    service.get(name)?.as('a number of microseconds', (text) => (/^-?\d+$/.test(text) ? Number(text) : undefined)),
+    service
+      .get(name)
+      ?.as('a number of microseconds', (text) => (/^-?\d+$/.test(text) ? Number(text) : undefined)),
   )
   return quota > 0 ? Math.ceil((quota * 1000) / (period || 100_000)) : undefined
 }
@@ -64,7 +66,9 @@ function quotaOf(service: Field): number | undefined {
 function devicesOf(service: Field, reserved: Field | undefined) {
   service
     .get('cpuset')
-    ?.warn('Starling chooses the cores. Reserve `generic_resources` of the kind `cores` to have some alone.')
+    ?.warn(
+      'Starling chooses the cores. Reserve `generic_resources` of the kind `cores` to have some alone.',
+    )
   const requests = (service.get('gpus') ?? reserved?.get('devices'))?.items().map(requestOf) ?? []
   const generic = (reserved?.get('generic_resources')?.items() ?? []).map((each) => {
     const spec = each.get('discrete_resource_spec')
@@ -82,10 +86,13 @@ function devicesOf(service: Field, reserved: Field | undefined) {
 function requestOf(device: Field): readonly [kind: string, count: number] {
   const part = (name: string) => (device.isMap ? device.get(name) : undefined)
   const [driver, capabilities = []] = [part('driver')?.text(), part('capabilities')?.texts()]
-  const kind = driver === 'nvidia' || capabilities.includes('gpu') ? 'gpu' : (capabilities[0] ?? 'gpu')
+  const kind =
+    driver === 'nvidia' || capabilities.includes('gpu') ? 'gpu' : (capabilities[0] ?? 'gpu')
   const count = (device.isMap ? part('count') : device)?.text() ?? ''
   if (/^\d+$/.test(count)) return [kind, Number(count)]
-  device.warn(`The service gets one ${kind === 'gpu' ? 'GPU' : kind}, which Starling chooses. Write \`count\` for more.`)
+  device.warn(
+    `The service gets one ${kind === 'gpu' ? 'GPU' : kind}, which Starling chooses. Write \`count\` for more.`,
+  )
   return [kind, 1]
 }
 

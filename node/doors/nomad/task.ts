@@ -50,7 +50,11 @@ export function taskOf(task: Field, group: FromGroup) {
     role: roleOf(task),
     ...(place.isContainer
       ? dockerOf(task, place, group, templates)
-      : { process: { ...processOf(driver, config, place), user }, files: templates, limits: limitsOf(task) }),
+      : {
+          process: { ...processOf(driver, config, place), user },
+          files: templates,
+          limits: limitsOf(task),
+        }),
     env: Object.fromEntries(env),
     resources: { ...resourcesOf(resources), disk: group.disk },
     ports: group.ports.map((port) => portOf(port, place, block(config, 'port_map'))),
@@ -159,7 +163,8 @@ function resourcesOf(resources: Field | undefined) {
   for (const device of blocks(resources, 'device')) {
     // A device is named `type`, `vendor/type` or `vendor/type/model`.
     const [first = '', kind = first, model] = labelOf(device).split('/')
-    if (model !== undefined) device.warn('It gets any model. A constraint on the label `gpu-model` chooses one.')
+    if (model !== undefined)
+      device.warn('It gets any model. A constraint on the label `gpu-model` chooses one.')
     counts.set(kind, (counts.get(kind) ?? 0) + (device.get('count')?.number() ?? 1))
   }
   const { gpu = 0, ...devices } = Object.fromEntries(counts)

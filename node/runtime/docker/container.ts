@@ -150,7 +150,9 @@ function limitsOf({ spec }: TaskStart): HostConfig {
 /** The engine refuses a container every device that it was not made with. */
 function loansOf({ files, nvidiaIds, cores }: Lent, { Devices = [] }: HostConfig): HostConfig {
   const lent = files.map((file) => ({
-    PathOnHost: file, PathInContainer: file, CgroupPermissions: lentPermissions,
+    PathOnHost: file,
+    PathInContainer: file,
+    CgroupPermissions: lentPermissions,
   }))
   const request = { Driver: 'nvidia', DeviceIDs: [...nvidiaIds], Capabilities: [['gpu']] }
   return {

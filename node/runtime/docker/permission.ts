@@ -54,7 +54,9 @@ async function wishesOfVolume(
 /** No policy allows these, since they are lent to one task at a time. A directory stands for all devices in it. */
 async function requireNotLent(source: string, lent: Lent | undefined): Promise<void> {
   const real = await realPathOf(source)
-  const files = await Promise.all([...(lent?.files ?? []), ...(lent?.withheld ?? [])].map(realPathOf))
+  const files = await Promise.all(
+    [...(lent?.files ?? []), ...(lent?.withheld ?? [])].map(realPathOf),
+  )
   if (!/^\/(dev(\/nvidia\d+)?)?$/.test(real) && !files.some((file) => isInside(real, file))) return
   const message =
     `the device ${source} could give it the GPU or the device of another task: write resources: { gpu: 1 }, or ` +

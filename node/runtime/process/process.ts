@@ -109,7 +109,9 @@ class LocalProcesses implements ProcessRuntime {
     this.#policy = options.policy ?? new NodePolicy()
     const parent = `starling-${options.nodeId.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`
     this.#cgroups =
-      options.limits === 'none' ? new Cgroups('none', [], parent) : detectCgroups(parent, options.pins)
+      options.limits === 'none'
+        ? new Cgroups('none', [], parent)
+        : detectCgroups(parent, options.pins)
     this.#spareShell = new SpareShell(this.#cgroups)
     this.#logs = new TaskLogs(this.#dataDir, options.logBytesMax ?? 32 * 1024 * 1024)
     this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref()

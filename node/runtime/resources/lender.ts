@@ -42,14 +42,19 @@ export class Lender {
   }
 
   /** Calls `start` at once, because a stop may follow. On a node that lends nothing a task is told nothing. */
-  async lend<T>(task: Borrower, start: (lent: Promise<Lent> | undefined) => Promise<T>): Promise<T> {
+  async lend<T>(
+    task: Borrower,
+    start: (lent: Promise<Lent> | undefined) => Promise<T>,
+  ): Promise<T> {
     const wanted = wantedBy(task)
     if (wanted.length === 0 && this.#offer.size === 0) return await start(undefined)
     const kind = task.spec.docker ? 'docker' : 'process'
     const holder: Holder = { allocation: task.allocation, task: task.task, kind }
     this.#starting.add(holder)
     const given =
-      wanted.length === 0 ? Promise.resolve(new Map()) : this.#inTurn(() => this.#give(task, holder))
+      wanted.length === 0
+        ? Promise.resolve(new Map())
+        : this.#inTurn(() => this.#give(task, holder))
     const lent = given.then((units) => this.#describe(task, units))
     lent.catch(() => undefined)
     try {
@@ -103,7 +108,10 @@ export class Lender {
         kind === 'gpu' && task.sharedGpu !== undefined
           ? await table.share(holder, task.sharedGpu, this.#mayRun)
           : await table.take(holder, count, this.#mayRun)
-      given.set(kind, this.#offer.get(kind)!.filter(({ name }) => names.includes(name)))
+      given.set(
+        kind,
+        this.#offer.get(kind)!.filter(({ name }) => names.includes(name)),
+      )
     }
     if (given.has(ownCores)) await this.#pin()
     return given

@@ -60,7 +60,8 @@ export function coresIn(offer: Offer): readonly Unit[] {
 /** Reads a list such as `0-3,8`. Undefined if it is none. */
 export function parseCores(list: string): number[] | undefined {
   const ranges = list.split(',').map((each) => /^\s*(\d{1,4})(?:-(\d{1,4}))?\s*$/.exec(each))
-  if (ranges.some((range) => range === null || Number(range[2]) < Number(range[1]))) return undefined
+  if (ranges.some((range) => range === null || Number(range[2]) < Number(range[1])))
+    return undefined
   const all = ranges.flatMap((range) => {
     const [first, last] = [Number(range![1]), Number(range![2] ?? range![1])]
     return Array.from({ length: last - first + 1 }, (_, i) => first + i)
@@ -70,6 +71,7 @@ export function parseCores(list: string): number[] | undefined {
 
 /** The cores on which the agent itself may run. */
 export function machineCores(): number[] {
-  const [, list = ''] = /^Cpus_allowed_list:(.*)$/m.exec(readText('/proc/self', 'status') ?? '') ?? []
+  const [, list = ''] =
+    /^Cpus_allowed_list:(.*)$/m.exec(readText('/proc/self', 'status') ?? '') ?? []
   return parseCores(list) ?? []
 }

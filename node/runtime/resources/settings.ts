@@ -44,7 +44,10 @@ export function readResources(
 }
 
 export function showOffer(offer: Offer, setting: 'cores' | 'devices'): string {
-  if (setting === 'cores') return coresIn(offer).map(({ name }) => name).join()
+  if (setting === 'cores')
+    return coresIn(offer)
+      .map(({ name }) => name)
+      .join()
   const kinds = [...offer].filter(([kind]) => kind !== ownCores)
   return kinds.map(([kind, units]) => `${units.length} of ${kind}`).join(', ')
 }

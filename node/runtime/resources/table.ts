@@ -35,7 +35,9 @@ export class LoanTable {
     this.#kind = kind
     this.#units = units
     this.#file = file
-    this.#holders = new Map(Object.entries(readNote(file, dictionary(holderSchema, loansMax)) ?? {}))
+    this.#holders = new Map(
+      Object.entries(readNote(file, dictionary(holderSchema, loansMax)) ?? {}),
+    )
   }
 
   /** A task that is restarted gets the same ones again if it can, so that its container can stay. */

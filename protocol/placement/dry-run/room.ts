@@ -6,7 +6,13 @@ import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { fixedPorts } from '../../records/job/job.ts'
-import { add, dimensions, noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import {
+  add,
+  dimensions,
+  noResources,
+  type Resources,
+  subtract,
+} from '../../records/job/resources.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
 import { findCandidates } from '../search/candidates.ts'
 import type { Placed } from '../state/placed.ts'

@@ -66,7 +66,8 @@ export function deviceShortage(
 ): 'gpu' | 'devices' | undefined {
   if (need.devices === undefined && (need.gpu === 0 || free.devices === undefined)) return undefined
   const gpus = freeGpusOf(free)
-  if (need.gpu > Math.max(0, gpus.whole) || sharesIn(need.devices) > largestShare(gpus)) return 'gpu'
+  if (need.gpu > Math.max(0, gpus.whole) || sharesIn(need.devices) > largestShare(gpus))
+    return 'gpu'
   return shortKinds(need, free, offered).length > 0 ? 'devices' : undefined
 }
 

@@ -13,10 +13,10 @@ import { invariant } from '../../base/invariant.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
+  isNegative,
   isNothing,
   noResources,
   type Resources,
-  isNegative,
   subtract,
 } from '../../records/job/resources.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'

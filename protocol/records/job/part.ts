@@ -43,7 +43,10 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
   ['ulimits tmpfs shmSize shm_size', 'write ulimits, tmpfs and shmSize in docker'],
   ['devices device', 'write resources: { devices: { fpga: 1 } } in a task, or devices in docker'],
   ['logs logging log_driver log_opt', 'write logs: { size: 50, files: 5 } in docker'],
-  ['gpu gpus', 'write resources: { gpu: 1 } in a task, or gpuShare: 250 there for a quarter of one'],
+  [
+    'gpu gpus',
+    'write resources: { gpu: 1 } in a task, or gpuShare: 250 there for a quarter of one',
+  ],
   [
     'gpuModel gpuType',
     "write constraints: [{ attribute: gpu-model, operator: like, value: '*A100*' }] in the job",

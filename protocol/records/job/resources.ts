@@ -101,7 +101,8 @@ export const requestSchema = refine(
       'Who goes first while the cores of the node are busy. If it is left out, the task gets its share by `cpu`.',
       optional(
         choice({
-          sensitive: 'it goes before tasks without this field, as a web server beside a batch should',
+          sensitive:
+            'it goes before tasks without this field, as a web server beside a batch should',
           tolerant: 'it runs only while no other task wants the core',
         }),
       ),
@@ -110,7 +111,10 @@ export const requestSchema = refine(
   }),
   ({ devices = {} }, path, complain) => {
     for (const kind of ['gpu', ownCores].filter((each) => Object.hasOwn(devices, each)))
-      complain(join(path, `devices.${kind}`), `belongs directly into resources: write ${kind} there`)
+      complain(
+        join(path, `devices.${kind}`),
+        `belongs directly into resources: write ${kind} there`,
+      )
   },
 )
 

@@ -3,8 +3,6 @@ import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { cpuWeight, parseMounts } from '../../../node/runtime/cgroups.ts'
-import { boundsOf } from '../../../node/runtime/resources/bounds.ts'
-import { noResources } from '../../../protocol/records/job/resources.ts'
 import { findUser } from '../../../node/runtime/command.ts'
 import { CpuMeter } from '../../../node/runtime/cpu-meter.ts'
 import { containerOptions } from '../../../node/runtime/docker/container.ts'
@@ -17,7 +15,9 @@ import { taskEnvironment, taskStart } from '../../../node/runtime/environment.ts
 import { describeExit } from '../../../node/runtime/exit.ts'
 import { offeredMemoryMib } from '../../../node/runtime/machine.ts'
 import { parseStat } from '../../../node/runtime/process-identity.ts'
+import { boundsOf } from '../../../node/runtime/resources/bounds.ts'
 import { RuntimeFailure } from '../../../node/runtime/runtime.ts'
+import { noResources } from '../../../protocol/records/job/resources.ts'
 import { taskSpec } from './fixture.ts'
 
 const test = suite('runtime rules')

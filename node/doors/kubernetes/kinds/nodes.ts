@@ -1,5 +1,5 @@
 /** Nodes: the members of the cluster. Their labels and whether they are cordoned are those of `starling nodes`. */
-import { extendedResourcesOf } from '../translate/resources.ts'
+
 import type { Step } from '../../../../protocol/contract/request.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -17,6 +17,7 @@ import { isEqual } from '../schema/json.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
+import { extendedResourcesOf } from '../translate/resources.ts'
 import { age, listed } from './columns.ts'
 import type { Held, Resource } from './resource.ts'
 

@@ -81,7 +81,10 @@ function countOf(resources: Fields, name: string): number | undefined {
 }
 
 function extendedIn(resources: Fields): Pick<Request, 'cores' | 'gpuShare' | 'devices'> {
-  const names = Object.keys({ ...resources.child('requests').value, ...resources.child('limits').value })
+  const names = Object.keys({
+    ...resources.child('requests').value,
+    ...resources.child('limits').value,
+  })
   const counts = names
     .filter((name) => name.includes('/') && name !== gpu)
     .map((name) => [name, countOf(resources, name) ?? 0] as const)

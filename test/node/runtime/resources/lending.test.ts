@@ -70,7 +70,13 @@ async function openNode(offer: Offer, processes: string) {
     const policy = new NodePolicy({ policy: { processes: [processes] }, own: { data: dataDir } })
     const init = { dataDir, nodeId: `lend${process.pid}`, policy, pins: true, onExit() {} }
     const runtime = createProcessRuntime(init)
-    const runtimes = new Runtimes({ runtimes: [runtime], dataDir, policy, offer, pollIntervalMs: 50 })
+    const runtimes = new Runtimes({
+      runtimes: [runtime],
+      dataDir,
+      policy,
+      offer,
+      pollIntervalMs: 50,
+    })
     await runtimes.open()
     return { runtime, runtimes }
   }
@@ -96,7 +102,12 @@ test('no two running tasks have the same GPU unless they share it, whatever rest
       await node.start(allocation, { gpu }, { sharedGpu })
       return (await node.runtimes.environment(main(allocation))).CUDA_VISIBLE_DEVICES
     }
-    const first = [start('a', 1), start('b', 2), start('c', 0), start('d', 1).catch(({ code }) => code)]
+    const first = [
+      start('a', 1),
+      start('b', 2),
+      start('c', 0),
+      start('d', 1).catch(({ code }) => code),
+    ]
     assert.equal(await Promise.all(first), ['GPU-a0', 'GPU-a1,GPU-a2', '', 'devices-taken'])
     await node.restart()
     await node.runtimes.stop(main('b'), 0)
@@ -124,7 +135,10 @@ for (const processes of ['plain', 'isolated'])
       for (const [name, devices] of rows) await node.start(name, { devices }, {}, script)
       await node.restart()
       for (const [name, , opens] of rows) {
-        await until(async () => (await readAll(node.runtime, main(name))) !== '', `${name} has tried`)
+        await until(
+          async () => (await readAll(node.runtime, main(name))) !== '',
+          `${name} has tried`,
+        )
         assert.is(await readAll(node.runtime, main(name)), opens)
         const { output } = await node.runtimes.exec(main(name), ['sh', '-c', script], 60_000)
         assert.is(output, opens, 'a check or a shell beside it')
@@ -175,7 +189,11 @@ asRoot('a process may use more than it asks for, up to its hard limit', () =>
   withNode(new Map(), 'plain', async (node) => {
     const takes = async (allocation: string, mib: number) => {
       const command = ['dd', 'if=/dev/zero', 'of=/dev/null', `bs=${mib}M`, 'count=1']
-      const spec = taskSpec({ process: { command }, resources: { memory: 8 }, limits: { memory: 48 } })
+      const spec = taskSpec({
+        process: { command },
+        resources: { memory: 8 },
+        limits: { memory: 48 },
+      })
       await node.start(allocation, {}, { spec })
       await until(async () => (await node.runtime.stats(main(allocation))) === undefined, 'its end')
       return (await node.runtimes.stop(main(allocation), 0)).reason

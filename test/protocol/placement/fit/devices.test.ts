@@ -71,11 +71,17 @@ for (const [name, requests, answers] of cases)
 devices('a steward counts each share that it has asked for by itself', () => {
   const need = withShare(noResources, 600)
   const [one, two] = [subtract(capacity, need), subtract(capacity, add(need, need))]
-  assert.equal([one, two].map((free) => deviceShortage(need, free, {})), [undefined, 'gpu'])
+  assert.equal(
+    [one, two].map((free) => deviceShortage(need, free, {})),
+    [undefined, 'gpu'],
+  )
 })
 
 devices('no GPU is ever given more than once, and all comes back', () => {
-  const act = fc.oneof(fc.integer({ min: 1, max: 999 }), fc.constantFrom(1000, 2000, 'end' as const))
+  const act = fc.oneof(
+    fc.integer({ min: 1, max: 999 }),
+    fc.constantFrom(1000, 2000, 'end' as const),
+  )
   fc.assert(
     fc.property(fc.array(fc.tuple(act, fc.nat()), { size: 'medium' }), (acts) => {
       const held: Resources[] = []
@@ -97,17 +103,20 @@ devices('no GPU is ever given more than once, and all comes back', () => {
   )
 })
 
-devices('the tasks of a slot have one share, and one that runs before them takes their room', () => {
-  const tasks = [
-    task({ name: 'a', resources: { gpuShare: 100, devices: { fpga: 1 } } }),
-    task({ name: 'b', resources: { gpuShare: 150, cores: 1 } }),
-    task({ name: 'c', role: 'init', resources: { gpuShare: 200, devices: { fpga: 2 } } }),
-  ]
-  assert.equal(shownResources(slotResources(spec({ tasks }))), {
-    ...{ cpu: 1100, memory: 128, disk: 0, gpu: 0.25 },
-    devices: { cores: 1, fpga: 2 },
-  })
-})
+devices(
+  'the tasks of a slot have one share, and one that runs before them takes their room',
+  () => {
+    const tasks = [
+      task({ name: 'a', resources: { gpuShare: 100, devices: { fpga: 1 } } }),
+      task({ name: 'b', resources: { gpuShare: 150, cores: 1 } }),
+      task({ name: 'c', role: 'init', resources: { gpuShare: 200, devices: { fpga: 2 } } }),
+    ]
+    assert.equal(shownResources(slotResources(spec({ tasks }))), {
+      ...{ cpu: 1100, memory: 128, disk: 0, gpu: 0.25 },
+      devices: { cores: 1, fpga: 2 },
+    })
+  },
+)
 
 devices('what cannot be given is refused', () => {
   const rows: [tasks: object[], message: RegExp][] = [

@@ -2,12 +2,12 @@
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { deviceShortage } from '../../../../protocol/placement/fit/devices.ts'
 import {
   type Candidate,
   refusalOf,
   requirementsOf,
 } from '../../../../protocol/placement/fit/feasibility.ts'
-import { deviceShortage } from '../../../../protocol/placement/fit/devices.ts'
 import {
   fragmentationGrowth,
   type GpuKind,
@@ -76,7 +76,11 @@ fragmentation('devices fit', () => {
     [2000, [1000, 999, 999], false],
   ]
   for (const [gpu, devices, fits] of table)
-    assert.is(!deviceShortage(asking(0, gpu), leaving(0, devices), undefined), fits, `${gpu} of ${devices}`)
+    assert.is(
+      !deviceShortage(asking(0, gpu), leaving(0, devices), undefined),
+      fits,
+      `${gpu} of ${devices}`,
+    )
 })
 
 fragmentation(
