@@ -3,7 +3,6 @@
  * they notice becomes events of the driver.
  */
 
-import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { Event } from '../protocol/contract/event.ts'
@@ -34,6 +33,7 @@ import { keepFilesProgram } from './runtime/files.ts'
 import { CheckMonitor } from './runtime/health.ts'
 import { NodePolicy } from './runtime/policy/node-policy.ts'
 import { WorkCare } from './runtime/process/work-care.ts'
+import { Lender } from './runtime/resources/lender.ts'
 import { coresIn } from './runtime/resources/offer.ts'
 import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
@@ -103,7 +103,7 @@ export function createRuntimes(
     required: runtime === 'auto' ? [] : [runtime],
     dataDir,
     policy,
-    offer,
+    lender: (borrowers) => new Lender(offer, dataDir, borrowers),
     ...hooks,
   })
 }

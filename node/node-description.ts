@@ -9,8 +9,8 @@ import { isLoopback } from './http/auth.ts'
 import type { Seeker } from './join/find.ts'
 import { isLinkLocal } from './names/ranges/footprint.ts'
 import { toHostPort, toMultiaddr } from './network/wire/address.ts'
-import { cpuOf } from './runtime/machine.ts'
 import { countsOf, labelsOf } from './runtime/resources/offer.ts'
+import { cpuOf } from './runtime/resources/settings.ts'
 import type { Settings } from './settings.ts'
 
 type Place = Pick<Settings, 'advertise' | 'listen'>
@@ -96,7 +96,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     labels: { ...labelsOf(settings.offer), ...settings.labels },
     capacity: offer.capacity,
     ...(devices && { devices }),
-    ...(real < offer.capacity.cpu && settings.cpuOvercommit > 1 && { realCpu: real }),
+    ...(real < offer.capacity.cpu && { realCpu: real }),
     runtimes: offer.runtimes,
     ...(offer.policy && { policy: offer.policy }),
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),

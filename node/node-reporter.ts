@@ -9,6 +9,7 @@ import type { Driver } from './driver.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { describeNode } from './node-description.ts'
+import { cpuOf } from './runtime/resources/settings.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
@@ -45,7 +46,8 @@ export class NodeReporter {
 
   async readCapacity(): Promise<void> {
     const { runtimes, settings } = this.#init
-    this.#capacity = await runtimes.capacity(settings)
+    const [cpu, gpu] = [cpuOf(settings).offered, settings.offer.get('gpu')?.length]
+    this.#capacity = await runtimes.capacity({ cpu, memory: settings.memory, gpu })
   }
 
   /** The description with which the core begins. */

@@ -32,26 +32,24 @@ const kinds = [
   'flapping-node',
 ] as const satisfies readonly Advice['kind'][]
 
-const adviceList = list(
-  object({
-    kind: literal(...kinds),
-    job: optional(anyText),
-    node: optional(anyText),
-    say: anyText,
-    evidence: anyText,
-    todo: anyText,
-    change: optional(
-      object({
-        count: optional(whole),
-        task: optional(anyText),
-        cpu: optional(whole),
-        memory: optional(whole),
-      }),
-    ),
-    frees: optional(object({ cpu: measured, memory: measured })),
-  }),
-  100_000,
-)
+const oneAdvice = object({
+  kind: literal(...kinds),
+  job: optional(anyText),
+  node: optional(anyText),
+  say: anyText,
+  evidence: anyText,
+  todo: anyText,
+  change: optional(
+    object({
+      count: optional(whole),
+      task: optional(anyText),
+      cpu: optional(whole),
+      memory: optional(whole),
+    }),
+  ),
+  frees: optional(object({ cpu: measured, memory: measured })),
+})
+const adviceList = list(oneAdvice, 100_000)
 
 const adviceShape: Shape = { name: 'Advice', schema: object({ items: adviceList }) }
 const appliedShape: Shape = {
@@ -90,7 +88,13 @@ function applyRoute(backend: Backend): Route {
     method: 'POST',
     path: '/v1/jobs/:id/apply-advice',
     summary: 'Let a job ask for the CPU and memory that it was seen to use. No limit falls',
-    answers: { 200: { shape: appliedShape }, 404: refused, 409: refused, 422: refused },
+    answers: {
+      200: { shape: appliedShape },
+      404: refused,
+      409: refused,
+      422: refused,
+      502: refused,
+    },
     async handle({ params, request, reply }) {
       const job = findJob(backend.view(), params.id!)
       const applied = await adviceOnUse(backend, job, signalOf(reply))
@@ -110,14 +114,14 @@ async function adviceOnUse(backend: Backend, job: JobView, signal: AbortSignal):
   const { items: uses, missing } = await usageOf(backend, running, view.time() - dayMs, signal)
   if (missing.length > 0)
     throw new RequestProblem(
-      'conflict',
+      'unreachable',
       `${missing[0]!.node} does not tell what ${job.id} uses there: try again later`,
     )
   const jobs = [{ id: job.id, spec: job.activeSpec }]
   const advice = adviseOnRequests({ jobs, uses }, view.time())
   if (advice.length > 0) return advice
-  const detail = `${job.id} asks for about what it uses, or none of its instances has run for an hour: nothing is changed`
-  throw new RequestProblem('conflict', detail)
+  const detail = `${job.id} asks for about what it uses, or none of its instances has run for an hour`
+  throw new RequestProblem('invalid', detail)
 }
 
 /** Risks come first, then what frees most memory. */

@@ -53,13 +53,18 @@ export class Cgroup {
     await Promise.all(others.map(enter))
   }
 
-  /** Lets its processes run only on these cores. Returns false if the group has no say in that. */
+  /** Lets its processes run only on these cores. Returns false if the group has no say in that, or is gone. */
   pin(cores: string): boolean {
+    if (cores === this.#cores) return true
     const directory = this.directories.find((each) => readText(each, 'cpuset.cpus') !== undefined)
-    if (directory !== undefined && cores !== this.#cores)
+    if (directory === undefined) return false
+    try {
       writeFileSync(join(directory, 'cpuset.cpus'), cores)
+    } catch {
+      return false
+    }
     this.#cores = cores
-    return directory !== undefined
+    return true
   }
 
   pids(): number[] {

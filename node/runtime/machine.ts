@@ -1,15 +1,9 @@
 /** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
 import { statfs } from 'node:fs/promises'
 import { availableParallelism, totalmem } from 'node:os'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { millicoresPerCore, type Resources } from '../../protocol/records/job/resources.ts'
 import { freeBytes } from '../files/room.ts'
-import { coresIn } from './resources/offer.ts'
-import type { ResourceSettings } from './resources/settings.ts'
 import { bytesPerMib } from './runtime.ts'
-
-const millicoresPerCore = 1000
-/** The record of a node has no room for more. */
-const cpuMax = 1_000_000
 
 /** Memory for the kernel, the agent (about 150 MiB) and an operator's shell. */
 const reservedMemoryMib = 512
@@ -20,11 +14,12 @@ export function offeredMemoryMib(totalMib: number): number {
 }
 
 /** What the operator has set. The rest is found out. */
-export interface CapacitySettings extends Partial<ResourceSettings> {
+export interface CapacitySettings {
   /** Millicores. */
   readonly cpu?: number | undefined
   /** MiB. */
   readonly memory?: number | undefined
+  readonly gpu?: number | undefined
 }
 
 /** What this node offers. If the agent itself has a memory limit, it cannot offer more than that. */
@@ -36,18 +31,11 @@ export async function machineCapacity(
   const totalBytes = limitBytes > 0 ? Math.min(limitBytes, totalmem()) : totalmem()
   const disk = await statfs(dataDir)
   return {
-    cpu: cpuOf(settings).offered,
+    cpu: settings.cpu ?? availableParallelism() * millicoresPerCore,
     memory: settings.memory ?? offeredMemoryMib(Math.floor(totalBytes / bytesPerMib)),
     disk: Math.floor((disk.bavail * disk.bsize) / bytesPerMib),
-    gpu: settings.offer?.get('gpu')?.length ?? 0,
+    gpu: settings.gpu ?? 0,
   }
-}
-
-/** The millicores that there are, and those that are offered. Cores that tasks can have to themselves count once. */
-export function cpuOf({ cpu, cpuOvercommit = 1, offer = new Map() }: CapacitySettings) {
-  const real = cpu ?? availableParallelism() * millicoresPerCore
-  const shared = Math.max(0, real - coresIn(offer).length * millicoresPerCore)
-  return { real, offered: Math.min(cpuMax, real + Math.round(shared * (cpuOvercommit - 1))) }
 }
 
 /** The start of a task makes some twenty files and directories. */

@@ -11,8 +11,7 @@ import { wasNotRunning } from './exit.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
 import { type CapacitySettings, DiskUsage, machineCapacity } from './machine.ts'
 import type { NodePolicy } from './policy/node-policy.ts'
-import { Lender } from './resources/lender.ts'
-import type { Offer } from './resources/offer.ts'
+import type { Borrowers, Lender } from './resources/lender.ts'
 import type { Holder } from './resources/table.ts'
 import {
   type ContainerEngine,
@@ -40,8 +39,8 @@ export interface RuntimesOptions {
   readonly dataDir: string
   /** The same that the runtimes have. */
   readonly policy?: NodePolicy
-  /** @default nothing is lent */
-  readonly offer?: Offer
+  /** Without it tasks are told nothing about GPUs, devices and cores. */
+  readonly lender?: (borrowers: Borrowers) => Lender
   /** @default 3000 */
   readonly pollIntervalMs?: number
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
@@ -78,7 +77,7 @@ export class Runtimes {
   /** The runtime of each task, by `taskKey`. */
   readonly #kindOf = new Map<string, Kind>()
   readonly #disk: DiskUsage
-  readonly #lender: Lender
+  readonly #lender: Lender | undefined
   #timer: NodeJS.Timeout | undefined
   #isPolling = false
   #isClosed = false
@@ -86,7 +85,7 @@ export class Runtimes {
   constructor(options: RuntimesOptions) {
     this.#options = options
     this.#disk = new DiskUsage(options.dataDir)
-    this.#lender = new Lender(options.offer ?? new Map(), options.dataDir, {
+    this.#lender = options.lender?.({
       mayRun: (holder) => this.#mayRun(holder),
       pin: async (coresOf) => {
         await Promise.all(options.runtimes.map((runtime) => runtime.pin(coresOf)))
@@ -147,7 +146,7 @@ export class Runtimes {
       if (isAvailable || !(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
-    const open = this.kinds().includes('process') ? this.#lender.troubles() : []
+    const open = this.kinds().includes('process') ? (this.#lender?.troubles() ?? []) : []
     return [...missing, ...open, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
   }
 
@@ -159,7 +158,7 @@ export class Runtimes {
     const found = await Promise.all(this.#entries.map((entry) => this.#check(entry)))
     this.#isPolling = false
     if (this.#isClosed) return
-    this.#lender.review()
+    this.#lender?.review()
     if (before !== this.kinds().join()) this.#options.onKindsChanged?.(this.kinds())
     if (this.unanswered().length < unanswered) this.#options.onFound?.(found.flat())
   }
@@ -191,6 +190,7 @@ export class Runtimes {
     const kind: Kind = task.spec.docker ? 'docker' : 'process'
     const runtime = this.#runtime(kind)
     this.#kindOf.set(taskKey(task), kind)
+    if (this.#lender === undefined) return await runtime.start(task)
     return await this.#lender.lend(task, (lent) => runtime.start({ ...task, lent }))
   }
 
@@ -223,7 +223,7 @@ export class Runtimes {
     for (const key of this.#kindOf.keys())
       if (key.startsWith(`${allocation}/`)) this.#kindOf.delete(key)
     await Promise.all(this.#entries.map((entry) => this.#removeFrom(entry, allocation)))
-    this.#lender.forget(allocation)
+    this.#lender?.forget(allocation)
   }
 
   async #removeFrom(entry: Entry, allocation: AllocationId): Promise<void> {

@@ -14,7 +14,7 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
-import { type Devices, deviceCounts } from './devices.ts'
+import { type Devices, deviceCounts } from './devices/amounts.ts'
 import type { Resources } from './job/resources.ts'
 import { capacitySchema } from './job/resources.ts'
 import { type Moved, movedTime } from './moved-times.ts'

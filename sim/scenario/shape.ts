@@ -19,7 +19,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
-import { deviceCounts } from '../../protocol/records/devices.ts'
+import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { bandwidth, duration, durationRange, share } from '../base/quantity.ts'
 import { faultSchema } from './fault-shape.ts'
@@ -64,7 +64,7 @@ const regionSchema = refine(
 )
 
 /** The machines of a scenario without classes. */
-export const usualClass = {
+export const usualClass: Infer<typeof classSchema> = {
   name: 'usual',
   weight: 1,
   cpu: 4000,

@@ -16,7 +16,7 @@ import {
   union,
   withDefault,
 } from '../../protocol/base/schema.ts'
-import { deviceCounts } from '../../protocol/records/devices.ts'
+import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
 import { usualSizes } from '../workload/job.ts'

@@ -5,8 +5,8 @@
 import type { ContainerCreateOptions, HostConfig } from 'dockerode'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
-import { processesMax } from '../cgroups.ts'
-import { boundsOf, cpuPeriodUs } from '../resources/bounds.ts'
+import { boundsOf, cpuPeriodUs } from '../limits/bounds.ts'
+import { processesMax } from '../limits/cgroups.ts'
 import {
   bytesPerMib,
   type Lent,

@@ -200,7 +200,7 @@ function isSpent({ State }: Docker.ContainerInspectInfo, { spec }: TaskStart): b
   return spec.docker!.fresh === true && State.Status !== 'created'
 }
 
-/** Whether a container was made with the signed image, the secrets, the devices and the network that the task has now. */
+/** Whether a container has the signed image, the secrets, the devices and the network that the task has now. */
 function isUpToDate(
   found: Docker.ContainerInspectInfo,
   task: TaskStart,

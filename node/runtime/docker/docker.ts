@@ -243,9 +243,7 @@ class DockerRuntime implements Runtime {
     await ask('signal-failed', container.kill({ signal }))
   }
 
-  pin(coresOf: (ref: TaskRef) => string): Promise<void> {
-    return this.#known.pin(coresOf)
-  }
+  readonly pin: Runtime['pin'] = (coresOf) => this.#known.pin(coresOf)
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))

@@ -10,12 +10,12 @@ import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import { wishesOfTask } from '../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../files/task.ts'
 import { groupName } from '../cgroup.ts'
-import { Cgroups, detectCgroups, type Limits } from '../cgroups.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
+import { Cgroups, detectCgroups, type Limits } from '../limits/cgroups.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
 import { isRunning, readBootId } from '../process-identity.ts'
 import {
@@ -230,12 +230,7 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async pin(coresOf: (ref: TaskRef) => string): Promise<void> {
-    for (const { record, cgroup } of this.#tasks.values())
-      try {
-        cgroup.pin(coresOf(record))
-      } catch {
-        // The task has just ended.
-      }
+    for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
   }
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
@@ -289,17 +284,13 @@ class LocalProcesses implements ProcessRuntime {
   async leave(): Promise<void> {}
 
   async *logs(ref: TaskRef, options: LogOptions): AsyncGenerator<readonly LogLine[], void, void> {
-    const hasEnded = (): boolean => this.#isClosed || (!this.#isRunning(ref) && options.isOver())
+    const hasEnded = () => this.#isClosed || (!this.#tasks.has(taskKey(ref)) && options.isOver())
     const log = this.#logs.hold(ref)
     try {
       yield* readLines({ ...options, log, hasEnded })
     } finally {
       this.#logs.release(ref)
     }
-  }
-
-  #isRunning(ref: TaskRef): boolean {
-    return this.#tasks.has(taskKey(ref))
   }
 
   #poll(): void {

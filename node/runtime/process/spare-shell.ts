@@ -12,9 +12,9 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import type { Cgroup } from '../cgroup.ts'
-import type { Cgroups } from '../cgroups.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { defaultPath } from '../command.ts'
+import type { Cgroups } from '../limits/cgroups.ts'
 
 const bash = '/bin/bash'
 

@@ -8,7 +8,6 @@ import type { FilesFailure } from '../../files/failure.ts'
 import { shareFiles } from '../../files/share.ts'
 import { openWay } from '../../files/way-in.ts'
 import { type Cgroup, groupName } from '../cgroup.ts'
-import type { Cgroups } from '../cgroups.ts'
 import {
   defaultPath,
   requireDirectory,
@@ -18,8 +17,9 @@ import {
 } from '../command.ts'
 import type { Isolation } from '../isolation/isolation.ts'
 import { handOver, removeIsolatedWork } from '../isolation/own-files.ts'
+import { boundsOf } from '../limits/bounds.ts'
+import type { Cgroups } from '../limits/cgroups.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
-import { boundsOf } from '../resources/bounds.ts'
 import { fenceOf } from '../resources/fence.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { secretVariablesOf, tokenVariable } from '../secret-variables.ts'

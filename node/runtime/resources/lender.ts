@@ -1,6 +1,6 @@
 /** Lends GPUs, devices and cores to the tasks of this node, and says what each task gets and what it is kept from. */
 import { join } from 'node:path'
-import { ownCores } from '../../../protocol/records/devices.ts'
+import { ownCores } from '../../../protocol/records/devices/amounts.ts'
 import { takenByTask } from '../../../protocol/records/job/resources.ts'
 import { type Lent, RuntimeFailure, type TaskRef, type TaskStart, taskKey } from '../runtime.ts'
 import { canFence } from './fence.ts'
@@ -81,7 +81,7 @@ export class Lender {
   troubles(): string[] {
     if (this.#canFence) return []
     return [
-      'a process can open devices that it was not given: run the agent as root with util-linux, or with --processes none',
+      'a process can open devices that it was not given: run the agent as root, or with --processes none',
     ]
   }
 
@@ -158,8 +158,8 @@ export class Lender {
   }
 
   /**
-   * CUDA, `nvidia-smi` and the kernel may each count GPUs in another order, so the UUID is used if it is known. A process
-   * counts only those that it can open. Undefined on a node without GPUs of NVIDIA.
+   * CUDA, `nvidia-smi` and the kernel may each count GPUs in another order, so the UUID is used if it is known. A
+   * process counts only those that it can open. Undefined on a node without GPUs of NVIDIA.
    */
   #nvidiaIds({ spec }: Borrower, own: readonly Unit[]): string[] | undefined {
     const all = this.#offer.get('gpu') ?? []

@@ -1,12 +1,15 @@
 /** The settings by which an operator says what the node offers beyond its CPU and memory. */
 import { globSync, realpathSync, statSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import {
   deviceKind,
   deviceKindsMax,
   devicesOfKindMax,
   ownCores,
-} from '../../../protocol/records/devices.ts'
-import { type Given, invalid } from '../../setting-values.ts'
+} from '../../../protocol/records/devices/amounts.ts'
+import { millicoresPerCore } from '../../../protocol/records/job/resources.ts'
+import { AgentError } from '../../base/errors.ts'
+import type { Given } from '../../setting-values.ts'
 import { coresIn, machineCores, type Offer, parseCores, type Unit, withGpus } from './offer.ts'
 
 export const resourceSettings = {
@@ -33,6 +36,8 @@ export interface ResourceSettings {
 }
 
 const overcommitMax = 20
+/** The record of a node has no room for more millicores. */
+const cpuMax = 1_000_000
 
 export function readResources(
   given: (name: keyof typeof resourceSettings) => Given | undefined,
@@ -41,6 +46,17 @@ export function readResources(
   const offer = new Map(devices && readDevices(devices))
   if (cores !== undefined && cores.text !== 'none') offer.set(ownCores, readCores(cores))
   return { cpuOvercommit: readFactor(given('cpu-overcommit')), offer: withGpus(offer) }
+}
+
+/** The millicores that there are, and those that are offered. Cores that tasks can have to themselves count once. */
+export function cpuOf({
+  cpu,
+  cpuOvercommit,
+  offer,
+}: ResourceSettings & { readonly cpu: number | undefined }) {
+  const real = cpu ?? availableParallelism() * millicoresPerCore
+  const shared = Math.max(0, real - coresIn(offer).length * millicoresPerCore)
+  return { real, offered: Math.min(cpuMax, real + Math.round(shared * (cpuOvercommit - 1))) }
 }
 
 export function showOffer(offer: Offer, setting: 'cores' | 'devices'): string {
@@ -104,6 +120,10 @@ function unitsOf(value: string, first: number, from: string): Unit[] {
     if (wrong !== undefined) throw invalid(`${from}: there is no device file ${wrong}`)
     return { name: each, files }
   })
+}
+
+function invalid(message: string): AgentError {
+  return new AgentError('setting-invalid', message)
 }
 
 function isDevice(file: string): boolean {

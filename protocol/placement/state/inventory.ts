@@ -13,11 +13,10 @@ import { invariant } from '../../base/invariant.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
-  isNegative,
+  hasLess,
   isNothing,
   noResources,
   type Resources,
-  subtract,
 } from '../../records/job/resources.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
@@ -304,7 +303,7 @@ export class Inventory {
     if (before === after) return
     this.#committed.set(member, exchanged(this.committed(member), before, after))
     t.recounted.add(member)
-    if (isNegative(subtract(after, before))) t.freed.add(member)
+    if (hasLess(after, before)) t.freed.add(member)
   }
 
   #index(

@@ -22,7 +22,7 @@ import {
   shareKey,
   sharesIn,
   wholeGpu,
-} from '../devices.ts'
+} from '../devices/amounts.ts'
 import { part } from './part.ts'
 
 export interface Resources {
@@ -43,7 +43,7 @@ export interface Resources {
 
 export type Dimension = (typeof dimensions)[number]
 
-const millicoresPerCore = 1000
+export const millicoresPerCore = 1000
 
 const amounts = {
   cpu: described(
@@ -76,47 +76,42 @@ export const takenSchema = object({
 })
 
 /** The later fields have no defaults, so that older jobs keep their hashes. */
-export const requestSchema = refine(
-  part({
-    ...amounts,
-    gpuShare: described(
-      'A share of one GPU in thousandths: 250 is a quarter. The shares on a GPU never add up to more than all of it, ' +
-        'but the program has to keep to its own, which it finds in `$STARLING_GPU_SHARE`.',
-      optional(integer(1, wholeGpu - 1)),
-      250,
+const requestFields = part({
+  ...amounts,
+  gpuShare: described(
+    'A share of one GPU in thousandths: 250 is a quarter. The shares on a GPU never add up to more than all of it, ' +
+      'but the program has to keep to its own, which it finds in `$STARLING_GPU_SHARE`.',
+    optional(integer(1, wholeGpu - 1)),
+    250,
+  ),
+  cores: described(
+    'Cores on which no other task runs. The task runs only on these, and they count in place of `cpu`. A node has ' +
+      'to offer them with `--cores`. `$STARLING_CORES` has their numbers.',
+    optional(integer(1, 1000)),
+    2,
+  ),
+  devices: described(
+    'How many devices of each kind the task has to itself. A node offers them with `--devices`. ' +
+      '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`.',
+    optional(deviceCounts(1)),
+    { fpga: 1 },
+  ),
+  latency: described(
+    'Who goes first while the cores of the node are busy. If it is left out, the task gets its share by `cpu`.',
+    optional(
+      choice({
+        sensitive: 'it goes before tasks without this field, as a web server beside a batch should',
+        tolerant: 'it runs only while no other task wants the core',
+      }),
     ),
-    cores: described(
-      'Cores on which no other task runs. The task runs only on these, and they count in place of `cpu`. A node has ' +
-        'to offer them with `--cores`. `$STARLING_CORES` has their numbers.',
-      optional(integer(1, 1000)),
-      2,
-    ),
-    devices: described(
-      'How many devices of each kind the task has to itself. A node offers them with `--devices`. ' +
-        '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`.',
-      optional(deviceCounts(1)),
-      { fpga: 1 },
-    ),
-    latency: described(
-      'Who goes first while the cores of the node are busy. If it is left out, the task gets its share by `cpu`.',
-      optional(
-        choice({
-          sensitive:
-            'it goes before tasks without this field, as a web server beside a batch should',
-          tolerant: 'it runs only while no other task wants the core',
-        }),
-      ),
-      'sensitive',
-    ),
-  }),
-  ({ devices = {} }, path, complain) => {
-    for (const kind of ['gpu', ownCores].filter((each) => Object.hasOwn(devices, each)))
-      complain(
-        join(path, `devices.${kind}`),
-        `belongs directly into resources: write ${kind} there`,
-      )
-  },
-)
+    'sensitive',
+  ),
+})
+
+export const requestSchema = refine(requestFields, ({ devices = {} }, path, complain) => {
+  for (const kind of ['gpu', ownCores].filter((each) => Object.hasOwn(devices, each)))
+    complain(join(path, `devices.${kind}`), `belongs directly into resources: write ${kind} there`)
+})
 
 export type Request = Infer<typeof requestSchema>
 
@@ -141,9 +136,9 @@ export const noResources: Resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
 /** What a task takes of its node, without its share of a GPU. The tasks of a slot have one share together. */
 export function takenByTask(request: Request): Resources {
   const { cpu, memory, disk, gpu, cores, devices } = request
-  if (cores === undefined) return withDevices({ cpu, memory, disk, gpu }, devices)
-  const own = { ...devices, [ownCores]: cores }
-  return { cpu: cores * millicoresPerCore, memory, disk, gpu, devices: own }
+  if (cores === undefined && devices === undefined) return { cpu, memory, disk, gpu }
+  const own = combined(devices, { [ownCores]: cores ?? 0 }, plus)
+  return withDevices({ cpu: cores ? cores * millicoresPerCore : cpu, memory, disk, gpu }, own)
 }
 
 export function withShare(resources: Resources, thousandths: number): Resources {
@@ -212,6 +207,11 @@ export function isNothing({ cpu, memory, disk, gpu, devices }: Resources): boole
 export function isNegative({ cpu, memory, disk, gpu, devices }: Resources): boolean {
   if (cpu < 0 || memory < 0 || disk < 0 || gpu < 0) return true
   return devices !== undefined && Object.values(devices).some((amount) => amount < 0)
+}
+
+/** True if `a` has less than `b` of anything. */
+export function hasLess(a: Resources, b: Resources): boolean {
+  return isNegative(subtract(a, b))
 }
 
 /**

@@ -40,7 +40,8 @@ async function openDevices(cluster: LocalCluster, files: readonly string[]): Pro
   const agent = cluster.agents[0]!
   // A container lacks the files of others, so it makes them itself.
   const making = guarded.map((numbers, i) => `[ -e ${files[i]} ] || mknod ${files[i]} c ${numbers}`)
-  const script = `mkdir -p ${dirname(files[0]!)}; ${making.join('; ')}; while :; do echo "$STARLING_DEVICES_FPGA:$(${opening(files)})"; sleep 1; done`
+  const trying = `while :; do echo "$STARLING_DEVICES_FPGA:$(${opening(files)})"; sleep 1; done`
+  const script = [`mkdir -p ${dirname(files[0]!)}`, ...making, trying].join('; ')
   const opens = async (id: string, kind: Kind, resources: object) => {
     await submit(agent, id, { ...runs[kind](script), resources })
     return await lastLine(agent, id)

@@ -21,6 +21,7 @@ function stackWith(fields: string, rest = '', top = '', options = {}) {
 }
 
 const docker = 'tasks.0.docker'
+const reserving = (what: string) => `deploy: { resources: { reservations: { ${what} } } }`
 const meanings: [fields: string, path: string, value: unknown][] = [
   ['env_file: a.env, environment: [B=own, NONE]', 'tasks.0.env', { A: 'file', B: 'own' }],
   ['environment: { A: "{starling.host}" }', 'tasks.0.env.A', '\\{starling.host}'],
@@ -50,12 +51,12 @@ const meanings: [fields: string, path: string, value: unknown][] = [
   ['cpu_quota: 25000, cpu_period: 50000', `${docker}.limits.cpu`, 500],
   ['cpu_shares: 2048', 'tasks.0.resources', { cpu: 200 }],
   [
-    'deploy: { resources: { reservations: { devices: [{ capabilities: [gpu], count: 2 }, { capabilities: [tpu], count: 1 }] } } }',
+    reserving('devices: [{ capabilities: [gpu], count: 2 }, { capabilities: [tpu], count: 1 }]'),
     'tasks.0.resources',
     { gpu: 2, devices: { tpu: 1 } },
   ],
   [
-    'deploy: { resources: { reservations: { generic_resources: [{ discrete_resource_spec: { kind: cores, value: 2 } }] } } }',
+    reserving('generic_resources: [{ discrete_resource_spec: { kind: cores, value: 2 } }]'),
     'tasks.0.resources',
     { cores: 2 },
   ],

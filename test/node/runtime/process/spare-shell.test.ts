@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Cgroups } from '../../../../node/runtime/cgroups.ts'
+import { Cgroups } from '../../../../node/runtime/limits/cgroups.ts'
 import {
   canSet,
   type ReadyShell,

@@ -1,11 +1,10 @@
-/** What real processes get of a node. There is no GPU here: its files are made on the spot, and so is what its driver tells. */
+/** What real processes get of a node. There is no GPU here: its files and those of its driver are made on the spot. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { containerOptions } from '../../../../node/runtime/docker/container.ts'
-import { cpuOf } from '../../../../node/runtime/machine.ts'
 import { NodePolicy } from '../../../../node/runtime/policy/node-policy.ts'
 import { createProcessRuntime } from '../../../../node/runtime/process/process.ts'
 import { canFence } from '../../../../node/runtime/resources/fence.ts'
@@ -17,7 +16,7 @@ import {
   parseCores,
   withGpus,
 } from '../../../../node/runtime/resources/offer.ts'
-import { readResources } from '../../../../node/runtime/resources/settings.ts'
+import { cpuOf, readResources } from '../../../../node/runtime/resources/settings.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
 import { limitsHere, main, readAll, taskSpec, until } from '../fixture.ts'
 import { makeDevices, opening } from './device-files.ts'
@@ -74,7 +73,7 @@ async function openNode(offer: Offer, processes: string) {
       runtimes: [runtime],
       dataDir,
       policy,
-      offer,
+      lender: (borrowers) => new Lender(offer, dataDir, borrowers),
       pollIntervalMs: 50,
     })
     await runtimes.open()

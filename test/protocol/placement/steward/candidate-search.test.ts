@@ -21,6 +21,7 @@ import {
   noResources,
   type Resources,
   subtract,
+  withDevices,
 } from '../../../../protocol/records/job/resources.ts'
 import { node, spec, task } from '../../worlds/machine.ts'
 import { startMs } from '../../worlds/placement-context.ts'
@@ -50,6 +51,7 @@ function drawFacts(member: MemberId, random: Random): Facts {
       gpu: often(0, [4]),
     },
     runtimes: often(['process'], [['docker'], ['process', 'docker'], []]),
+    devices: often({}, [{ fpga: 1 }]),
     awayUntil: often(null, [startMs - 1, startMs + 1]),
   })
   const candidate: Candidate = {
@@ -60,7 +62,9 @@ function drawFacts(member: MemberId, random: Random): Facts {
     free: { cpu: amount(), memory: amount(), disk: amount(), gpu: often(0, [1, 2, 1000, 1300]) },
   }
   return {
-    candidate: random.chance(9, 10) ? candidate : { ...candidate, devices: [1000, 300] },
+    candidate: random.chance(9, 10)
+      ? candidate
+      : { ...candidate, free: withDevices(candidate.free, { 'shared-gpu:0': -700, fpga: -1 }) },
     held: often(noResources, [{ cpu: 9, memory: 3, disk: 0, gpu: 1 }]),
     slots: often(0, [1, 2]),
     setbacks: often(0, [1]),
@@ -75,6 +79,7 @@ const wishes = fc.record({
     memory: fc.nat(30),
     disk: fc.constantFrom(0, 0, 5, 2 ** 30),
     gpu: fc.constantFrom(0, 0, 0, 1),
+    devices: fc.constantFrom({}, {}, {}, { fpga: 1 }),
   }),
   constraints: fc.constantFrom(
     [],
@@ -121,7 +126,7 @@ class Scene {
     const requirements = requirementsOf(
       job,
       undefined,
-      hasGpuJobs ? [{ cpu: 10, gpu: 1, slots: 3 }] : [],
+      hasGpuJobs ? [{ cpu: 10, gpu: 1000, slots: 3 }] : [],
     )
     const occupancy = new Occupancy(job, (member) => this.facts.get(member)?.candidate.node)
     for (const [member, { slots }] of this.facts)

@@ -6,7 +6,7 @@
  * - `gpu-share:250`: so many shares of 250 thousandths, which have no GPU yet.
  * - `shared-gpu:0`: so many thousandths of the first GPU that the node has split up. Its host has chosen that one.
  */
-import { dictionary, integer, type Schema } from '../base/schema.ts'
+import { dictionary, integer, type Schema } from '../../base/schema.ts'
 
 export interface Devices {
   readonly [key: string]: number
@@ -50,7 +50,7 @@ export function amountOf(devices: Devices | undefined, key: string): number {
   return devices !== undefined && Object.hasOwn(devices, key) ? devices[key]! : 0
 }
 
-/** Combines two maps key by key. The keys are sorted, so equal amounts are equal bytes. Undefined if nothing is left. */
+/** Combines two maps key by key, and sorts the keys. Returns undefined if nothing is left. */
 export function combined(
   a: Devices | undefined,
   b: Devices | undefined,

@@ -4,7 +4,7 @@
  *
  * Memory has a hard limit, because memory that one task takes beyond its share may kill another one. CPU is a weight,
  * and a quota only if the job asks for one: what nobody uses is free for all. A quota of 100 millicores would make a
- * task start ten times as slowly, even on an idle machine. resources/bounds.ts has the numbers, which containers get as
+ * task start ten times as slowly, even on an idle machine. bounds.ts has the numbers, which containers get as
  * well. The number of processes is limited against fork bombs.
  *
  * The groups are `<root>/starling-<node>/<allocation>.<task>`, in version 1 once for each controller. Those of spare
@@ -14,8 +14,8 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { Cgroup, readText, removeGroup } from './cgroup.ts'
-import { type Bounds, cpuPeriodUs } from './resources/bounds.ts'
+import { Cgroup, readText, removeGroup } from '../cgroup.ts'
+import { type Bounds, cpuPeriodUs } from './bounds.ts'
 
 /** A machine has 32,768 process ids by default, so eight fork bombs fit. */
 export const processesMax = 4096
