@@ -56,18 +56,18 @@ usage('advice is applied to each task when all nodes tell, and no hard limit fal
     { name: 'big', process, resources: { cpu: 2000, memory: 1024 } },
     { name: 'right', process },
   ]
-  const advising = await serve(cluster, 'n1', { routes: adviceRoutes(near.backend) })
-  const apply = (job: string) => advising.ask('POST', `/v1/jobs/${job}/apply-advice`)
+  await near.close()
+  near = await serve(cluster, 'n1', { routes: adviceRoutes(near.backend) })
+  const apply = (job: string) => near.ask('POST', `/v1/jobs/${job}/apply-advice`)
   await near.ask('POST', '/v1/jobs', { id: 'two', count: 2, tasks })
   const { json } = await apply('two')
   assert.is(json.applied?.length, 1, json.detail)
-  const { count, spec } = (await near.ask('GET', '/v1/jobs/two')).json
+  const { spec } = (await near.ask('GET', '/v1/jobs/two')).json
   const [big, right] = spec.tasks
-  assert.equal([count, big.resources.cpu, big.resources.memory], [2, 100, 64])
+  assert.equal([big.resources.cpu, big.resources.memory], [100, 64])
   assert.equal([big.limits, right.limits], [{ memory: 1024 }, undefined])
   assert.match((await apply('two')).json.detail, /asks for about what it uses/)
   assert.match((await apply('web')).json.detail, /n3 does not tell/)
-  await advising.close()
 })
 
 usage('of the whole cluster, and who does not answer', async () => {
