@@ -44,6 +44,7 @@ import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
+import { rebalanceRoutes } from './rebalance/routes.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -94,6 +95,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
+    ...rebalanceRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),

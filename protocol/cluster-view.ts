@@ -28,6 +28,7 @@ import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { ofSlot } from './placement/state/placed-list.ts'
 import { viewPlan, viewRollback } from './plan-view.ts'
+import type { Rebalancer } from './rebalance/rebalancer.ts'
 import type { AllocationBody } from './records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from './records/allocation.ts'
 import { durationMs } from './records/job/duration.ts'
@@ -51,6 +52,7 @@ interface Sources {
   readonly replica: Replica
   readonly placement: Placement
   readonly requests: Requests
+  readonly rebalancer: Rebalancer
   readonly rejections: ReadonlyMap<string, number>
   readonly now: () => Millis
   readonly timekeeper: Pick<Timekeeper, 'scheduleLagMs' | 'aheadOfMost'>
@@ -110,6 +112,7 @@ export function createView(sources: Sources): ClusterView {
     },
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
+    ...sources.rebalancer.views(),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),

@@ -20,6 +20,7 @@ import type { MembershipHooks } from './membership/parts.ts'
 import type { MemberRings } from './membership/ring.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
+import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
 import { Replica } from './replication/replica.ts'
 import { Timekeeper } from './timekeeping/timekeeper.ts'
@@ -53,6 +54,7 @@ export interface Parts {
   readonly membership: Membership
   readonly replica: Replica
   readonly placement: Placement
+  readonly rebalancer: Rebalancer
   readonly requests: Requests
   readonly broadcaster: Broadcaster
   readonly leaving: Leaving
@@ -93,6 +95,12 @@ export function createParts(
     stateOf: (member) => membership.stateOf(member),
     scheduleLag: () => timekeeper.scheduleLagMs,
   })
+  const rebalancer = new Rebalancer({
+    ...{ placement, membership, replica },
+    now: () => hooks.now(),
+    time: () => timekeeper.time.at(hooks.now()),
+    tellsNews: init.news === 'all',
+  })
   const broadcaster = new Broadcaster({ self, epoch: epoch.value, salt: epoch.salt, seal })
   const leaving = new Leaving({ host: placement.host, membership })
   const memberJournal = new MemberJournal()
@@ -102,6 +110,7 @@ export function createParts(
     membership,
     replica,
     placement,
+    rebalancer,
     requests,
     broadcaster,
     leaving,

@@ -2,7 +2,7 @@
  * The second half of each step: what is due is performed, then the modules tell each other what changed until
  * nothing does, and what others are to know is published. So no module calls another.
  */
-import { earliest, isDue } from './base/deadline.ts'
+import { earlier, earliest, isDue } from './base/deadline.ts'
 import type { Millis } from './base/id.ts'
 import { invariant } from './base/invariant.ts'
 import { limits } from './base/limits.ts'
@@ -27,10 +27,10 @@ export class Settlement {
 
   /** The earliest deadline of all modules but membership. */
   deadline(): Millis | undefined {
-    const { replica, placement, timekeeper, memberJournal } = this.#parts
+    const { replica, placement, rebalancer, timekeeper, memberJournal } = this.#parts
     return earliest(
       replica.deadline(),
-      placement.deadline(),
+      earlier(placement.deadline(), rebalancer.deadline),
       timekeeper.deadline(),
       memberJournal.deadline,
     )
@@ -41,6 +41,7 @@ export class Settlement {
     this.#time.settle(now, out)
     for (let round = 0; this.#settleOnce(now, out); round++)
       invariant(round < limits.settleRounds, 'the modules tell each other news without end')
+    this.#parts.rebalancer.settle(now, out)
     if (timekeeper.lookAtSchedules(now)) placement.steward.onScheduleTimeMoved(now)
     this.#provided.refresh(placement.host.runningServices(), out)
     leaving.settle(out)
@@ -59,9 +60,10 @@ export class Settlement {
   }
 
   #performOthers(now: Millis, out: Effect[]): void {
-    const { timekeeper, replica, placement } = this.#parts
+    const { timekeeper, replica, placement, rebalancer } = this.#parts
     if (isDue(timekeeper.deadline(), now)) timekeeper.onDeadlines(now)
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)
+    if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now)
     if (!isDue(placement.deadline(), now)) return
     // Placement acts on what it was told of members, so it hears first what this step has brought.
     this.#passOnMembers(now, out)

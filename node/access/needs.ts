@@ -88,7 +88,12 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/allocations/:id/stats',
     ],
     spec: ['POST /v1/plan', 'POST /v1/jobs/:id/plan'],
-    cluster: ['POST /v1/what-if', 'GET /v1/routes/config'],
+    cluster: [
+      'POST /v1/what-if',
+      'GET /v1/routes/config',
+      'GET /v1/rebalance',
+      'POST /v1/rebalance/plan',
+    ],
   },
   submit: {
     // A job can have any node get any of these files and images as well.
@@ -130,6 +135,10 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'POST /v1/nodes/:id/cordon',
       'POST /v1/nodes/:id/drain',
       'POST /v1/nodes/:id/labels',
+      'POST /v1/rebalance',
+      'DELETE /v1/rebalance',
+      'PUT /v1/rebalance/automatic',
+      'DELETE /v1/rebalance/automatic',
       'POST /v1/artifacts/:sha256/fetch',
       'DELETE /v1/artifacts/:sha256',
     ],

@@ -46,7 +46,7 @@ function adviseOnCount({ id, count }: Job, nodes: readonly Node[]): Advice[] {
 
 /** The place with the most instances, among nodes or among zones. */
 function adviseOnSpread(
-  { id, count }: Job,
+  { id, count, spec }: Job,
   running: readonly Allocation[],
   nodes: readonly Node[],
 ): Advice[] {
@@ -59,13 +59,15 @@ function adviseOnSpread(
   const possible = Math.min(count, isZoned ? zones.size : nodes.length)
   if (there.length / running.length <= Math.max(0.5, 1.5 / possible)) return []
   const kind = isZoned ? 'zone' : 'node'
+  const isAskedFor = !isZoned || spec.spread.some(({ attribute }) => attribute.endsWith('zone'))
+  const ask = isAskedFor ? '' : 'write spread: [{ attribute: label.zone }], and '
   return [
     {
       kind: 'uneven-spread',
       job: id,
       say: `${there.length} of the ${running.length} instances of ${id} are in one place.`,
       evidence: `If ${kind} ${place} fails, they fail together.`,
-      todo: `Spread them: spread: [{ attribute: ${isZoned ? 'label.zone' : 'node.name'} }].`,
+      todo: `Spread them: ${ask}run starling rebalance ${id}.`,
     },
   ]
 }

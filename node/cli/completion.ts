@@ -71,6 +71,7 @@ const ofJobs = [
     'exec',
   ],
   ...['deployments', 'promote', 'pause', 'resume', 'restart', 'rollback', 'dispatch', 'runs', 'cp'],
+  'rebalance',
 ]
 
 /** What the arguments of the verbs name. */

@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import type { PublicEvent } from '../api/cluster/event-feed.ts'
 import type { Failures } from '../api/cluster/failure-counts.ts'
 import { clockTrouble } from '../base/clock-trouble.ts'
+import { eventWords } from '../rebalance/words.ts'
 import type { Client, Query } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { Unauthorized } from './failure.ts'
@@ -134,6 +135,8 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
       const where = `goes on at ${said('node')} with ${began}`
       return `${said('job')} slot ${said('slot')} has lost ${said('previous')}, and ${where}`
     }
+    case 'rebalance-changed':
+      return `${fields.isAutomatic ? 'the automatic' : 'the'} rebalance ${eventWords(fields)}`
     case 'address-changed':
       return said('reason')
     case 'clock-changed':

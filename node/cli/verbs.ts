@@ -41,6 +41,10 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./nodes.ts')).addNodes,
   },
   {
+    verbs: ['rebalance'],
+    load: async () => (await import('./rebalance/rebalance.ts')).addRebalance,
+  },
+  {
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },

@@ -21,6 +21,7 @@ const optionsOfChanges: readonly [type: WordedChange, value: string, description
   ['add', 'nodes', 'so many nodes join: 5:like=NODE, or 5:cpu=16000,memory=65536,zone=a'],
   ['scale', 'job=count', 'the job has another count'],
   ['stop', 'job', 'the job is deleted'],
+  ['rebalance', 'aims', 'a rebalance: all, or some of spread,affinity,load'],
 ]
 
 export function addWhatIf(program: Command): void {

@@ -185,6 +185,18 @@ export const limits = {
   activeRuns: 20,
   endedRuns: 20,
 
+  // Rebalances.
+
+  /** A plan is one record. A move takes some 40 B of it, and each node that gets any 54 B. 1 KiB is for the rest. */
+  rebalanceMoves: 2000,
+  rebalanceBytes: 63 * kib,
+  /** Moves at the same time. Each costs three broadcasts or four in some 14 s, so these are 25 a second. */
+  rebalanceParallel: 100,
+  /** Nodes that each of the two parts of a plan looks at: 2,000,000 × 0.1 µs = 0.2 s. */
+  rebalanceLooks: 2_000_000,
+  /** Waiting moves that are judged in one step. Each may reconcile its job: 256 × 50 µs = 13 ms. */
+  rebalanceMovesPerStep: 256,
+
   // Steps of the core.
 
   /** Events that wait for the epoch to be on the disk, some milliseconds after the start: 50 members × 20 messages. */

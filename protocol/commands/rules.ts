@@ -7,6 +7,7 @@ import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
+import { rebalanceRules } from './rebalance.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
 import { trustRules } from './trust.ts'
@@ -23,6 +24,7 @@ const rules: Rules<CommandType> = {
   ...trustRules,
   ...accessTokenRules,
   ...upgradeRules,
+  ...rebalanceRules,
   ...allocationRules,
   ...secretRules,
   ...variableRules,

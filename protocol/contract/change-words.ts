@@ -1,4 +1,6 @@
 /** Reads the changes of a what-if as people write them in a command line, such as `5:like=n3` after `--add`. */
+import { check } from '../base/schema.ts'
+import { optionsSchema } from '../records/rebalance.ts'
 import { addedNodesMax, type Change } from './what-if.ts'
 
 /** What is wrong with the words, for whoever wrote them. */
@@ -21,6 +23,8 @@ export function parseChange(type: WordedChange, words: string): Change {
       return parseScale(words)
     case 'stop':
       return { type, job: words }
+    case 'rebalance':
+      return parseRebalance(words)
   }
 }
 
@@ -29,6 +33,18 @@ function namesOf(words: string): string[] {
   if (names.includes('')) throw new WrongWords(`${words} has an empty name`)
   if (new Set(names).size < names.length) throw new WrongWords(`${words} names a node twice`)
   return names
+}
+
+/** Parses `all`, or words such as `spread,affinity,stop-first`. */
+function parseRebalance(words: string): Change {
+  const given = new Set(words.split(','))
+  const [stopFirst, moveVolumes] = [given.delete('stop-first'), given.delete('move-volumes')]
+  const only = given.delete('all') && given.size === 0 ? undefined : [...given]
+  const options = check(optionsSchema, { only, stopFirst, moveVolumes })
+  if (options.ok) return { type: 'rebalance', ...options.value }
+  throw new WrongWords(
+    `${words} is neither all nor some of spread,affinity,load; stop-first and move-volumes may follow`,
+  )
 }
 
 function parseScale(words: string): Change {

@@ -17,6 +17,7 @@ import type { TaskSpec } from '../records/job/task.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { EffectFailed } from './event.ts'
 import type { Broadcast, Message, Rejection } from './message.ts'
+import type { RebalanceChanged } from './rebalance.ts'
 import type { Reply } from './request.ts'
 
 export type Effect =
@@ -283,6 +284,7 @@ export type Notification =
       /** How far the clock of its machine is ahead of the cluster's time; 0 once it is right. */
       readonly aheadMs: Millis
     }
+  | RebalanceChanged
   | { readonly type: 'storage-failed'; readonly code: string }
   | { readonly type: 'storage-recovered' }
 

@@ -4,6 +4,7 @@ import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts
 import type { Issue } from '../base/schema.ts'
 import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
+import type { Move, RebalanceOptions, RebalancePolicy } from '../records/rebalance.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { Rotation } from '../records/trust.ts'
 import type { UpgradeBody } from '../records/upgrade.ts'
@@ -72,6 +73,15 @@ export type Command =
     })
   | (Write & { readonly type: 'revoke-access-token'; readonly id: string })
   | (Write & { readonly type: 'set-upgrade'; readonly upgrade: UpgradeBody })
+  | (Write & {
+      readonly type: 'begin-rebalance'
+      readonly moves: readonly Move[]
+      readonly options: RebalanceOptions
+    })
+  /** No further move begins. Those that are under way are finished. */
+  | (Write & { readonly type: 'cancel-rebalance' })
+  /** With null the cluster no longer rebalances by itself. */
+  | (Write & { readonly type: 'automate-rebalance'; readonly policy: RebalancePolicy | null })
   /** All of it is written, or nothing. Each step is decided by what was there before any of them. */
   | (Write & {
       readonly type: 'write-together'

@@ -17,11 +17,12 @@ import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
+import type { RebalanceViews } from './rebalance.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 
-export interface ClusterView {
+export interface ClusterView extends RebalanceViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis

@@ -20,6 +20,7 @@ import {
 } from '../base/schema.ts'
 import { submittedJobSchema } from '../placement/job/submission.ts'
 import type { JobSpec } from '../records/job/job.ts'
+import { optionFields } from '../records/rebalance.ts'
 
 /** What-ifs of one prediction. Each runs until the cluster is at rest. */
 export const whatIfsMax = 100
@@ -92,6 +93,10 @@ export const changeSchema = union('type', {
     object({ type: literal('scale'), job: jobId, count: integer(0, limits.slotsPerJob) }),
   ),
   stop: described('As `starling stop`.', object({ type: literal('stop'), job: jobId })),
+  rebalance: described(
+    'As `starling rebalance`.',
+    object({ type: literal('rebalance'), ...optionFields }),
+  ),
   deploy: described('As `starling run`.', object({ type: literal('deploy'), spec: submittedJob })),
 })
 

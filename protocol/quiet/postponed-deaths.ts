@@ -80,7 +80,9 @@ export class PostponedDeaths {
   #findLinked(): readonly MemberId[] | 'busy' {
     const { membership, placement } = this.#parts
     const { links, around } = membership.parts
-    return placement.steward.isIdle ? links.beyond(around.neighbours()) : 'busy'
+    // Any death may make this member the steward of a rebalance.
+    const isIdle = placement.steward.isIdle && !placement.inventory.rebalance.isActive
+    return isIdle ? links.beyond(around.neighbours()) : 'busy'
   }
 
   /** Works out what the death changes for all members that know the same. Null if nobody can postpone it. */

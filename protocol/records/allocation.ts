@@ -29,6 +29,7 @@ import type { Resources } from './job/resources.ts'
 import { resourcesSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import { type Succession, successionSchema } from './rebalance.ts'
 import { volumeIdLength } from './volume.ts'
 
 export type AllocationState =
@@ -85,6 +86,8 @@ export interface AllocationBody {
   readonly wasHealthy?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
+  /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
+  readonly succeeds?: Succession
   readonly resources: Resources
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
@@ -242,6 +245,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
+    succeeds: optional(successionSchema),
     resources: resourcesSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),

@@ -38,6 +38,12 @@ import { keptSchema } from './kept.ts'
 import { type RecordKind, recordKind } from './kind.ts'
 import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
+import {
+  rebalanceCancellationSchema,
+  rebalancePolicySchema,
+  rebalanceProgressSchema,
+  rebalanceSchema,
+} from './rebalance.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
@@ -168,6 +174,28 @@ export const kinds = {
   accessToken: recordKind('access-token/<token>', { writer: 'people', body: accessTokenSchema }),
   /** Somebody wants all agents to have this version. There is one such record. */
   upgrade: recordKind('upgrade/<cluster>', { writer: 'people', body: upgradeSchema }),
+  /** Somebody wants these moves. There is one such record, as of each of the next four kinds. */
+  rebalance: recordKind('rebalance/<cluster>/plan', { writer: 'people', body: rebalanceSchema }),
+  /** No further move of this rebalance begins. */
+  rebalanceCancellation: recordKind('rebalance/<cluster>/cancellation', {
+    writer: 'people',
+    body: rebalanceCancellationSchema,
+  }),
+  /** Somebody wants the cluster to rebalance by itself. */
+  rebalancePolicy: recordKind('rebalance/<cluster>/policy', {
+    writer: 'people',
+    body: rebalancePolicySchema,
+  }),
+  /** These moves follow from that policy. */
+  automaticRebalance: recordKind('rebalance/<cluster>/automatic', {
+    writer: 'stewards',
+    body: rebalanceSchema,
+  }),
+  /** It says which moves may be made now, and how the earlier ones have ended. */
+  rebalanceProgress: recordKind('rebalance/<cluster>/progress', {
+    writer: 'stewards',
+    body: rebalanceProgressSchema,
+  }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

@@ -17,6 +17,7 @@ export const actNames = [
   'scale',
   'stop',
   'deploy',
+  'rebalance',
   'changes',
 ] as const
 export type ActName = (typeof actNames)[number]

@@ -28,6 +28,7 @@ const options = {
   scale: { type: 'string', multiple: true },
   stop: { type: 'string', multiple: true },
   deploy: { type: 'string', multiple: true },
+  rebalance: { type: 'string', multiple: true },
   changes: { type: 'string', multiple: true },
   progress: { type: 'boolean', default: false },
 } as const satisfies ParseArgsConfig['options'] & { [name in ActName]: unknown }

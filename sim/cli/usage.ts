@@ -48,6 +48,7 @@ what if (each change comes when the cluster is at rest after the one before; eac
   --scale JOB=N           give the job N slots
   --deploy FILE           submit the job in a YAML or JSON file, as \`starling run\` does
   --stop JOB              delete the job
+  --rebalance all         rebalance; or only for some of spread,affinity,load; stop-first and move-volumes may follow
   --changes FILE          make all changes of a file, which has the form of a request to POST /v1/what-if
   --why JOB[:SLOT]        predict nothing, and print as JSON what \`starling why --from\` shows
   --progress              print JSON lines: four times a second how far it is, and in the end the result

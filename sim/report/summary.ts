@@ -104,6 +104,7 @@ export function measure(run: Run): Measured {
     refused: workload.ledger.refused,
     starts: metrics.starts.tasks,
     moves: metrics.starts.moved,
+    ...workload.rebalances.measures(),
     copies: delivered === 0 ? undefined : copies / delivered,
     messages: network.counts.sent / memberSeconds,
     bytes: (network.counts.bytes + metrics.bytesWeighed) / memberSeconds,

@@ -82,6 +82,22 @@ export const measures = {
     better: less,
     about: 'slots that were started again as another allocation',
   },
+  'rebalance.planned': { unit: 'share', about: 'slots that rebalances have planned to move' },
+  'rebalance.made': {
+    unit: 'share',
+    better: more,
+    about: 'those of them that run on the planned member at the end',
+  },
+  'rebalance.others': {
+    unit: 'count',
+    better: less,
+    about: 'other slots that have changed their member since the first rebalance',
+  },
+  'rebalance.below': {
+    unit: 'count',
+    better: less,
+    about: 'services that ran fewer slots than their minHealthy since then, for whatever reason',
+  },
   copies: { unit: 'rate', better: less, about: 'copies of a broadcast that a member receives' },
   messages: { unit: 'rate', better: less, about: 'messages that a member sends in a second' },
   bytes: { unit: 'rate', better: less, about: 'bytes that a member sends in a second' },

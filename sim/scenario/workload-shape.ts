@@ -16,6 +16,7 @@ import {
   union,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
 import { usualSizes } from '../workload/job.ts'
@@ -88,6 +89,15 @@ const actSchema = object({
   times: optional(integer(1, 1000)),
 })
 
+/** It has the options of `POST /v1/rebalance`. */
+const rebalanceSchema = object({
+  load: literal('rebalance'),
+  at: duration,
+  /** The cluster then rebalances by itself, and looks so often. */
+  every: optional(intervalSchema),
+  ...optionFields,
+})
+
 export const workloadSchema = refine(
   union('load', {
     jobs: jobsSchema,
@@ -95,6 +105,7 @@ export const workloadSchema = refine(
     scale: actSchema,
     edit: actSchema,
     delete: actSchema,
+    rebalance: rebalanceSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -107,4 +118,5 @@ export const workloadSchema = refine(
 export type WorkloadShape = Infer<typeof workloadSchema>
 export type JobsShape = Infer<typeof jobsSchema>
 export type ArrivalsShape = Infer<typeof arrivalsSchema>
+export type RebalanceShape = Infer<typeof rebalanceSchema>
 export type ActShape = Infer<typeof actSchema>

@@ -26,6 +26,8 @@ export function describeAct(act: Act): string {
       return `stop ${act.job}`
     case 'deploy':
       return `deploy ${act.spec.id}`
+    case 'rebalance':
+      return 'rebalance'
     default:
       return unreachable(act)
   }
@@ -66,6 +68,11 @@ export function perform(act: Act, simulator: Simulator): void {
     case 'deploy': {
       const { spec } = act
       return ask(act, simulator, { type: 'submit-job', spec, mode: 'upsert', ...unconditional })
+    }
+    case 'rebalance': {
+      const { moves } = simulator.up()[0]?.core.view().planRebalance(act) ?? { moves: [] }
+      if (moves.length === 0) return
+      return ask(act, simulator, { type: 'begin-rebalance', moves, options: act, copies: null })
     }
     default:
       return unreachable(act)

@@ -9,6 +9,7 @@ import type { JobView } from '../../protocol/contract/view.ts'
 import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
+import { type Shortfall, Uptime } from '../metrics/uptime.ts'
 import { type Break, breakOf } from '../scenario/broken-run.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { type Loss, unabsorbed } from './absorb.ts'
@@ -17,7 +18,6 @@ import { type Move, movesBetween, type PlacedSlots, placedSlots } from './placem
 import { runToRest, waitingSlots } from './rest.ts'
 import { restoreCluster } from './restore.ts'
 import { type Risk, risksOf } from './risks.ts'
-import { type Shortfall, Uptime } from './uptime.ts'
 
 export interface Prediction {
   readonly snapshot: { readonly at: number; readonly nodes: number; readonly jobs: number }

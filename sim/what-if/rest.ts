@@ -11,6 +11,9 @@ const checkUs = 50_000
 /** Longer than a new member waits before it decides, and longer than a member that has declined is passed over. */
 const restUs = 2_500_000
 
+/** A rebalance takes its time on purpose, so up to this much of that is not counted. */
+const rebalanceUs = 1_800_000_000
+
 /** 256 members ask about each other, or 65 of 1,000 about all. It is asked at each look. */
 const pairsAsked = 65_536
 
@@ -23,18 +26,26 @@ export function runToRest(
   withinUs: number,
   onLook: () => void = () => {},
 ): number | undefined {
-  const endUs = simulator.nowUs + withinUs
+  const latestUs = simulator.nowUs + rebalanceUs
+  let endUs = simulator.nowUs + withinUs
   let since: number | undefined
   let settled: string | undefined
   while (simulator.nowUs < endUs) {
     simulator.run(checkUs)
     onLook()
-    settled = settledState(simulator, settled)
+    const isRebalancing = rebalanceGoesOn(simulator)
+    if (isRebalancing && simulator.nowUs < latestUs) endUs += checkUs
+    settled = isRebalancing ? undefined : settledState(simulator, settled)
     if (settled === undefined) since = undefined
     else since ??= simulator.nowUs
     if (since !== undefined && simulator.nowUs - since >= restUs) return since
   }
   return undefined
+}
+
+function rebalanceGoesOn(simulator: Simulator): boolean {
+  const state = simulator.up()[0]?.core.view().rebalance()?.state
+  return state === 'running' || state === 'cancelling'
 }
 
 /**

@@ -12,6 +12,7 @@ import type {
   ActShape,
   ArrivalsShape,
   JobsShape,
+  RebalanceShape,
   WorkloadShape,
 } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -19,6 +20,7 @@ import type { ArrivalSource } from './arrival.ts'
 import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
+import { Rebalances } from './rebalances.ts'
 
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
 const triesMax = 20
@@ -38,6 +40,7 @@ export class Workload {
   readonly ledger = new Ledger()
   /** How often users did each of these. */
   readonly acts = { submit: 0, scale: 0, edit: 0, delete: 0 }
+  readonly rebalances: Rebalances
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #jobs: JobId[] = []
@@ -47,6 +50,7 @@ export class Workload {
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
     this.#random = random
+    this.rebalances = new Rebalances(simulator)
   }
 
   /** Plays the workload of a scenario. Its times count from now, and no job arrives after `endUs`. */
@@ -54,6 +58,7 @@ export class Workload {
     for (const entry of entries) {
       if (entry.load === 'jobs') this.#playJobs(entry)
       else if (entry.load === 'arrivals') this.#playArrivals(entry, endUs)
+      else if (entry.load === 'rebalance') this.#playRebalance(entry)
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
   }
@@ -131,6 +136,13 @@ export class Workload {
       })
     }
     proceed()
+  }
+
+  #playRebalance(entry: RebalanceShape): void {
+    this.#after(durationUs(entry.at), () => {
+      const machine = this.#anyone()
+      if (machine !== undefined) this.rebalances.play(entry, machine)
+    })
   }
 
   /** Scales, edits or deletes a share of the jobs that exist now. */

@@ -1,5 +1,6 @@
 /** An event as people read it: whom it is about, what happened, and how good or bad that is. */
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
+import { eventWords } from '../../rebalance/words.ts'
 import { linkTo } from '../data/address.ts'
 import { duration } from '../data/amounts.ts'
 import type { State } from '../parts/state.tsx'
@@ -48,6 +49,8 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
       const text = `instance ${said('slot')} has lost its volume; the new one began ${began}`
       return { state: 'waiting', ...aboutJob, text }
     }
+    case 'rebalance-changed':
+      return ofRebalance(fields)
     case 'address-changed':
       return { state: 'waiting', ...aboutJob, text: `has another address${because}` }
     case 'secret-changed':
@@ -125,6 +128,11 @@ function ofRun(
   if (state === 'failed') return { state: 'failing', ...job, text: `${run} failed${because}` }
   if (state === 'complete') return { state: 'healthy', ...job, text: `${run} is complete` }
   return healthy ? { state: 'working', ...job, text: `${run} has begun` } : undefined
+}
+
+function ofRebalance(fields: { readonly [name: string]: unknown }): Sentence {
+  const state = fields.state === 'incomplete' ? 'waiting' : 'working'
+  return { state, subject: 'The rebalance', link: linkTo('capacity'), text: eventWords(fields) }
 }
 
 function ofClock(aheadMs: number, node: Subject): Sentence {

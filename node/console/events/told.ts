@@ -19,7 +19,13 @@ export const topics = {
     'volume-replaced',
     'address-changed',
   ],
-  nodes: ['member-changed', 'clock-changed', 'storage-failed', 'storage-recovered'],
+  nodes: [
+    'member-changed',
+    'rebalance-changed',
+    'clock-changed',
+    'storage-failed',
+    'storage-recovered',
+  ],
   secrets: ['secret-changed'],
   variables: ['variable-changed'],
 } as const

@@ -1,5 +1,6 @@
 /** Puts changes together: what would be lost, added, scaled or stopped. */
 import { useState } from 'preact/hooks'
+import { parseChange } from '../../../protocol/contract/change-words.ts'
 import type { Change } from '../../../protocol/contract/what-if.ts'
 import type { Node } from '../../api/nodes.ts'
 import { counted } from '../data/amounts.ts'
@@ -9,7 +10,7 @@ import { groupBy } from '../nodes/totals.ts'
 import { changes, setChanges } from './prediction.ts'
 import { sayChange } from './words.ts'
 
-type Kind = 'kill' | 'drain' | 'add' | 'scale' | 'stop'
+type Kind = 'kill' | 'drain' | 'add' | 'scale' | 'stop' | 'rebalance'
 
 const kinds: { readonly [kind in Kind]: string } = {
   kill: 'lose',
@@ -17,6 +18,7 @@ const kinds: { readonly [kind in Kind]: string } = {
   add: 'add',
   scale: 'scale',
   stop: 'stop',
+  rebalance: 'rebalance',
 }
 
 export function Builder() {
@@ -112,6 +114,11 @@ interface Choice {
   readonly word: string
 }
 
+const rebalances: Choice[] = [
+  { value: 'all', word: 'what can move without a pause' },
+  { value: 'all,stop-first,move-volumes', word: 'also what has to stop first' },
+]
+
 function jobChoices(): Choice[] {
   return (jobs.value.value ?? [])
     .filter(({ runOf, schedule }) => runOf === undefined && schedule === undefined)
@@ -122,6 +129,7 @@ function jobChoices(): Choice[] {
 function nodeChoices(all: readonly Node[], kind: Kind): Choice[] {
   const one = all.map(({ name }) => ({ value: name, word: name }))
   if (kind === 'add') return one
+  if (kind === 'rebalance') return rebalances
   const groups = groupingLabels(all).flatMap((label) =>
     groupBy(all, label)
       .filter(({ name, nodes }) => name !== '' && nodes.length > 1 && nodes.length < all.length)
@@ -140,6 +148,7 @@ function changeOf(
   all: readonly Node[],
 ): Change | undefined {
   if (chosen === '') return undefined
+  if (kind === 'rebalance') return parseChange(kind, chosen)
   if (kind === 'stop') return { type: kind, job: chosen }
   if (kind === 'scale') return { type: kind, job: chosen, count }
   if (kind === 'add') return count < 1 ? undefined : { type: kind, count, like: chosen, labels: {} }

@@ -16,6 +16,8 @@ export function sayChange(change: Change): string {
       return `scale ${change.job} to ${change.count}`
     case 'stop':
       return `stop ${change.job}`
+    case 'rebalance':
+      return 'rebalance'
     case 'deploy':
       return `run ${change.spec.id}`
   }

@@ -52,7 +52,8 @@ export function scoreOf(
   failures = 0,
 ): number {
   const { member } = candidate
-  const preferred = preference(requirements, candidate, occupancy)
+  const preferred =
+    spreadOf(requirements, candidate, occupancy) + affinityOf(requirements, candidate)
   return (
     fitOf(requirements, candidate) +
     penaltyOf(requirements, member, occupancy, failures) +
@@ -116,20 +117,28 @@ function leftover(amount: number, capacity: number): number {
   return capacity === 0 ? 0 : mulDiv(Math.max(0, amount), one, capacity)
 }
 
-function preference(
-  requirements: SlotRequirements,
-  { member, node }: Candidate,
+export function spreadOf(
+  { spec }: SlotRequirements,
+  { member, node }: Pick<Candidate, 'member' | 'node'>,
   occupancy: Occupancy,
 ): number {
-  const { spread, affinities } = requirements.spec
-  if (node === undefined || (spread.length === 0 && affinities.length === 0)) return 0
+  if (node === undefined) return 0
   let sum = 0
-  for (const { attribute } of spread) {
+  for (const { attribute } of spec.spread) {
     const value = attributeOf(attribute, member, node)
     // A node without the attribute belongs to no group. It is taken only if no group has room.
     sum += sameValue * (value === undefined ? limits.slotsPerJob : occupancy.at(attribute, value))
   }
-  for (const { attribute, value, weight } of affinities)
+  return sum
+}
+
+export function affinityOf(
+  { spec }: SlotRequirements,
+  { member, node }: Pick<Candidate, 'member' | 'node'>,
+): number {
+  if (node === undefined) return 0
+  let sum = 0
+  for (const { attribute, value, weight } of spec.affinities)
     if (attributeOf(attribute, member, node) === value) sum -= affinityUnit * weight
   return sum
 }

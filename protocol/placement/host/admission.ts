@@ -14,6 +14,7 @@ import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.t
 import { allocationIdOf } from '../../records/job/job-id.ts'
 import { add, type Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import type { Succession } from '../../records/rebalance.ts'
 import {
   describeRefusal,
   portIsTaken,
@@ -65,6 +66,7 @@ interface WantedSlot {
 export interface NewSlot extends WantedSlot {
   readonly failures: number
   readonly tries?: number | undefined
+  readonly succeeds?: Succession | undefined
   readonly ended: readonly string[]
 }
 
@@ -210,6 +212,7 @@ export function newAllocation(
     state: 'pending',
     healthy: false,
     ...(isStrict(spec) && { isStrict: true }),
+    ...(wanted.succeeds && { succeeds: wanted.succeeds }),
     resources: slotResources(spec),
     ports,
     ...(volumes && { volumes: volumes.ids }),

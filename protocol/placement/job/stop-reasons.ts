@@ -15,6 +15,7 @@ const reasons = {
   drain: 'its node is draining',
   leave: 'the node is leaving',
   move: 'its volumes go to another node',
+  rebalance: 'a rebalance moves it to another node',
   constraints: 'its node no longer meets the constraints of the job',
 } as const
 

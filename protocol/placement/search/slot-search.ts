@@ -134,10 +134,12 @@ export class SlotSearch {
     return found
   }
 
-  /** Why the member cannot take a slot with its volumes, for a person. */
-  refusalToMove(to: MemberId): string | undefined {
+  /** Why the member cannot take a slot with its volumes, for a person. `old` is the allocation that leaves. */
+  refusalToMove(to: MemberId, old?: Placed): string | undefined {
     const candidate = this.candidate(to)
+    if (old) this.occupancy.remove(old.member)
     const refusal = this.refusal(candidate)
+    if (old) this.occupancy.add(old.member)
     return refusal && describeRefusal(refusal, candidate, this.requirements.need)
   }
 

@@ -9,8 +9,9 @@
  * 4. One whose volumes have been used wins.
  * 5. One that does not have to leave its node wins. See `hasToLeave`.
  * 6. One whose tasks have not been lost wins.
- * 7. The job's `onHeal` decides.
- * 8. The one that comes first on the placement ring wins.
+ * 7. One that a rebalance has begun wins against the one that it succeeds.
+ * 8. The job's `onHeal` decides.
+ * 9. The one that comes first on the placement ring wins.
  */
 import { compareText, type MemberId } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
@@ -78,7 +79,11 @@ export function givesWay(
     return (
       winner.healthy || body.specHash === winner.specHash || body.createdStamp < winner.createdStamp
     )
-  return mustBeProven ? isProven(winner) : winner.healthy
+  return mustBeProven || isSucceededBy(body, winner) ? isProven(winner) : winner.healthy
+}
+
+export function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): boolean {
+  return succeeds?.allocation === id
 }
 
 /** One that has not begun gives way to the other: two of a batch's slot would do its work twice. */
@@ -98,14 +103,19 @@ export function winnerOf(
   if (live.length < 2) return live[0]
   let best: { placed: Placed; rank: readonly number[] } | undefined
   for (const placed of live) {
-    const rank = rankOf(job, placed, records)
+    const rank = rankOf(job, placed, live, records)
     if (best === undefined || isBetter({ placed, rank }, best)) best = { placed, rank }
   }
   return best?.placed
 }
 
 /** The lower number wins. The first one that differs decides. */
-function rankOf(job: Ranked, placed: Placed, records: MemberRecords): readonly number[] {
+function rankOf(
+  job: Ranked,
+  placed: Placed,
+  live: readonly Placed[],
+  records: MemberRecords,
+): readonly number[] {
   const { member, body } = placed
   const points = pointsOf(records.node(member)?.capacity)
   return [
@@ -115,6 +125,7 @@ function rankOf(job: Ranked, placed: Placed, records: MemberRecords): readonly n
     records.volumes.rankOf(placed),
     hasToLeave(job, member, records) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
+    live.some((other) => isSucceededBy(body, other.body)) ? 1 : 0,
     policyRank(job.spec.onHeal, member, body, records),
     clockwiseDistance(keyOfSlot(job.id, body.slot), member, points),
     body.createdStamp,

@@ -10,7 +10,7 @@
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
-import { SparseMap, SparseSet } from '../../base/sparse.ts'
+import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
   isNothing,
@@ -28,42 +28,17 @@ import { type Job, readJob } from '../job/job.ts'
 import { changedRuns, idOfRun, scheduleOfRun } from '../job/scheduled-run.ts'
 import type { PlacementContext } from './context.ts'
 import { Dependents } from './dependents.ts'
+import { type InventoryChange, Touched } from './inventory-change.ts'
 import { type Placed, readPlaced, takenBy } from './placed.ts'
 import { compareByJob, comparePlaced, replaced } from './placed-list.ts'
+import { RebalanceRecords } from './rebalance.ts'
 import { Volumes } from './volumes.ts'
 
-/** What a refresh has changed. Each list is sorted. */
-export interface InventoryChange {
-  /** Jobs whose spec or count has changed, and jobs that have come or gone. */
-  readonly jobs: readonly JobId[]
-  /** Members whose node record or drain has changed. */
-  readonly members: readonly MemberId[]
-  readonly allocations: readonly AllocationId[]
-  /** The jobs of `allocations`. */
-  readonly placedJobs: readonly JobId[]
-  /** Members whose allocations take another amount now, and those of them that take less of something. */
-  readonly recounted: readonly MemberId[]
-  readonly freed: readonly MemberId[]
-  /** What the changed jobs and allocations were before. Undefined for those that did not exist. */
-  readonly before: {
-    readonly jobs: ReadonlyMap<JobId, Job | undefined>
-    readonly allocations: ReadonlyMap<AllocationId, Placed | undefined>
-  }
-}
-
-/** The sets are sparse, because nearly all of them are empty nearly always. */
-class Touched {
-  /** As they were before the change. */
-  readonly jobs = new SparseMap<JobId, Job | undefined>()
-  readonly members = new SparseSet<MemberId>()
-  readonly allocations = new SparseMap<AllocationId, Placed | undefined>()
-  readonly placedJobs = new SparseSet<JobId>()
-  readonly recounted = new SparseSet<MemberId>()
-  readonly freed = new SparseSet<MemberId>()
-}
+export type { InventoryChange }
 
 export class Inventory {
   readonly volumes: Volumes
+  readonly rebalance: RebalanceRecords
   readonly #context: PlacementContext
   readonly #maps: BigMaps
   #jobs: BigMap<Job>
@@ -84,7 +59,8 @@ export class Inventory {
 
   constructor(context: PlacementContext, maps: BigMaps = plainMaps) {
     this.#context = context
-    this.volumes = new Volumes(context)
+    this.rebalance = new RebalanceRecords(context)
+    this.volumes = new Volumes(context, this.rebalance)
     this.#maps = maps
     this.#jobs = maps.create('jobs')
     this.#runs = maps.create('jobs')
@@ -108,6 +84,7 @@ export class Inventory {
     this.#gpuDemand.adopt(other.#gpuDemand)
     this.#dependents.adopt(other.#dependents)
     this.volumes.adopt(other.volumes)
+    this.rebalance.adopt(other.rebalance)
   }
 
   refresh(keys: readonly string[]): InventoryChange {
@@ -204,6 +181,8 @@ export class Inventory {
     else if (kind === kinds.drain) this.#refreshDrain(id!, touched)
     else if (kind === kinds.secret || kind === kinds.variable) this.#refreshUsers(key, touched)
     else if (Volumes.has(kind)) this.#touchJob(this.volumes.refresh(key), touched)
+    else if (RebalanceRecords.has(kind))
+      for (const job of this.rebalance.refresh()) this.#touchJob(job, touched)
     else if (kind.prefix === kinds.spec.prefix) {
       const schedule = scheduleOfRun(id!)
       this.#refreshJob(schedule ?? id!, touched, schedule === undefined ? undefined : id)

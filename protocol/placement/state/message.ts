@@ -19,6 +19,7 @@ import {
   text,
 } from '../../base/schema.ts'
 
+import { successionSchema } from '../../records/rebalance.ts'
 import { volumeIdLength, volumeSchema } from '../../records/volume.ts'
 
 const memberId = text({ min: 1, max: limits.memberIdLength })
@@ -49,6 +50,8 @@ export const placeRequestSchema = object({
   tries: optional(integer(0, 1_000_000)),
   /** The live allocation of the slot that the new one replaces, in an update or a drain. null if there is none. */
   replaces: nullable(allocationId),
+  /** This is set if a rebalance wants the slot on this member. */
+  succeeds: optional(successionSchema),
   /** The volume that the slot has lost, and whose place a new one is to take. The member has to know what was in it. */
   follows: optional(text({ min: 1, max: volumeIdLength })),
   /** Earlier allocations of the slot that have ended or are lost. The member may not have heard of that yet. */

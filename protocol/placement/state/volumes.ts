@@ -14,6 +14,7 @@ import { excessOf, generationOf, isHandedOver, type VolumeBody } from '../../rec
 import { leavesVolumes } from '../job/strict.ts'
 import type { PlacementContext } from './context.ts'
 import type { Placed } from './placed.ts'
+import type { RebalanceRecords } from './rebalance.ts'
 
 export interface PlacedVolume {
   readonly id: string
@@ -24,6 +25,7 @@ export interface PlacedVolume {
 
 export class Volumes {
   readonly #context: Pick<PlacementContext, 'read' | 'stateOf'>
+  readonly #rebalance: RebalanceRecords
   /** By the keys of their records. */
   readonly #all = new SparseMap<string, PlacedVolume>()
   readonly #byJob = new SparseMap<JobId, ReadonlySet<string>>()
@@ -39,8 +41,9 @@ export class Volumes {
     )
   }
 
-  constructor(context: Pick<PlacementContext, 'read' | 'stateOf'>) {
+  constructor(context: Pick<PlacementContext, 'read' | 'stateOf'>, rebalance: RebalanceRecords) {
     this.#context = context
+    this.#rebalance = rebalance
   }
 
   adopt(other: Volumes): void {
@@ -191,12 +194,20 @@ export class Volumes {
 
   /** Where somebody wants the volumes of the slot to go that the member has, and that have not gone yet. */
   wishFor(member: MemberId, job: JobId, slot: number): MemberId | undefined {
-    if (this.#wishes.size === 0) return undefined
+    const planned = this.#rebalance.volumeTargetOf(job, slot)
+    if (this.#wishes.size === 0 && planned === undefined) return undefined
+    const mayTry = planned !== member && !this.hasFailedToMove(job, slot)
     for (const placed of this.of(job, slot)) {
-      const to = this.#wishes.get(kinds.volume.key(placed.member, placed.id))
+      const wish = this.#wishes.get(kinds.volume.key(placed.member, placed.id))
+      const to = wish ?? (mayTry ? planned : undefined)
       if (placed.member === member && !isHandedOver(placed.body) && to !== undefined) return to
     }
     return undefined
+  }
+
+  /** Whether the last move of the slot's volumes has failed. A rebalance leaves them alone until one has succeeded. */
+  hasFailedToMove(job: JobId, slot: number): boolean {
+    return this.#heldFor(job, slot)?.body.moveFailure !== undefined
   }
 
   /** Whether the member's node is drained, and the volumes of its slots are to go to other nodes, too. */

@@ -46,6 +46,9 @@ import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
  */
 const slotsPerMs = 64
 
+/** A node that cannot take a slot of a rebalance is looked at again after this time. */
+const moveRetryMs = 2000
+
 /** What the steward shares with its evaluator. */
 export interface EvaluatorInit {
   readonly steward: StewardInit
@@ -87,7 +90,13 @@ export class Evaluator {
     )
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const plan = this.#reconcile(job, statusOf, now)
+    const plan = this.#move(this.#reconcile(job, statusOf, now), {
+      job,
+      statusOf,
+      budget,
+      now,
+      out,
+    })
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -180,6 +189,17 @@ export class Evaluator {
     return undefined
   }
 
+  /** Begins the moves of a rebalance. Returns what is left of the plan. */
+  #move(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): JobPlan {
+    if (plan.move.length === 0) return plan
+    const { slotPlacer, stewardship, pending } = this.#init
+    const stop = slotPlacer.move(plan.move, { ...evaluation, ring: stewardship.ring })
+    const asked = pending.slotsOf(evaluation.job.id)
+    const place = plan.place.filter(({ slot }) => !asked.has(slot))
+    const wakeAt = earliest(plan.wakeAt, evaluation.now + moveRetryMs)
+    return { ...plan, place, stop: [...plan.stop, ...stop], wakeAt }
+  }
+
   #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): number {
     const { job, now, out } = evaluation
     const result = this.#init.slotPlacer.place(plan, {
@@ -250,6 +270,7 @@ export class Evaluator {
         .allocationsOf(id)
         .filter((each) => statusOf(each.member).type !== 'lost'),
       plan: this.#reconcile(job, statusOf, now, isDryRun),
+      moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
       slotSearch: this.#init.slotPlacer.searchFor({ job, ring, statusOf, now }),
@@ -276,6 +297,7 @@ export class Evaluator {
       allocations,
       statusOf,
       records: inventory,
+      moves: inventory.rebalance.movesOf(job.id),
       asked: this.#init.pending.slotsOf(job.id),
       stopping: this.stops,
       missing: missingOf(job) ?? awaited,

@@ -7,6 +7,7 @@ import type { Job } from '../job/job.ts'
 import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
+import type { OpenMove } from '../state/rebalance.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
@@ -18,6 +19,8 @@ export interface ReconcileInput {
   readonly allocations: readonly Placed[]
   readonly statusOf: (member: MemberId) => MemberStatus
   readonly records: MemberRecords
+  /** The moves of a rebalance that may be made now. */
+  readonly moves?: readonly OpenMove[]
   /** The slots that have a pending request. */
   readonly asked: Pick<ReadonlySet<number>, 'has'>
   /** The allocations that were asked to stop, and whose records do not show it yet. */
@@ -69,6 +72,11 @@ export interface SlotToReplace extends SlotToPlace {
   readonly stopsOld: 'when-replaced' | 'for-room' | 'for-port' | 'first'
 }
 
+/** A rebalance wants the slot on another node. It is empty already if there is no `old`. */
+export interface SlotToMove extends SlotToPlace, Pick<OpenMove, 'to' | 'succeeds'> {
+  readonly old?: Placed
+}
+
 export interface AllocationToStop {
   readonly placed: Placed
   readonly reason: string
@@ -79,6 +87,8 @@ export interface AllocationToStop {
 export interface JobPlan {
   readonly place: readonly SlotToPlace[]
   readonly replace: readonly SlotToReplace[]
+  /** These slots are among `keep` or `place`, too. That holds for them if the node cannot take them. */
+  readonly move: readonly SlotToMove[]
   readonly stop: readonly AllocationToStop[]
   /** These run the current version on a node that stays, so nothing has to be done. */
   readonly keep: readonly Placed[]

@@ -18,7 +18,7 @@ import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
 import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
 import { findOutcome, progressDeadline } from './outcome.ts'
-import { planRollout } from './rollout.ts'
+import { planMoves, planRollout } from './rollout.ts'
 import { takeTurns } from './turns.ts'
 import { failureOf, type SlotView, viewSlot, waiting } from './verdict.ts'
 
@@ -39,6 +39,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const plan = {
     place: verdicts.filter((each) => each.type === 'place'),
     replace: rollout.replace,
+    move: rollout.replace.length > 0 ? [] : planMoves(slots, input),
     stop,
     keep: verdicts.flatMap((each) => (each.type === 'keep' ? [each.placed] : [])),
     wait,

@@ -12,11 +12,18 @@
  */
 import { earliest } from '../../base/deadline.ts'
 import type { Millis } from '../../base/id.ts'
+import { isSameContent } from '../../base/value.ts'
+import { hasKeptVolumes } from '../../records/job/volume.ts'
 import { hasCanaries, mayTry, nameOfNewest } from '../job/deployment.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { canariesOf, minHealthyOf, stopsFirst } from '../job/update-policy.ts'
-import { type SlotToReplace, volumeIsMoving } from './job-plan.ts'
+import {
+  type ReconcileInput,
+  type SlotToMove,
+  type SlotToReplace,
+  volumeIsMoving,
+} from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
 export interface Rollout {
@@ -56,6 +63,35 @@ export function planRollout(
     explain: standstill ?? (failing && waitingToRetry(job, failing)),
     wakeAt: earliest(...slots.map((each) => each.unprovenUntil)),
   }
+}
+
+/**
+ * Chooses the slots that move for a rebalance now. They have the same limits as those of a drain. Each move is tried
+ * once. Slots with volumes are not among them: they follow their volumes, as if somebody had moved those.
+ */
+export function planMoves(slots: readonly SlotView[], input: ReconcileInput): SlotToMove[] {
+  const { job, allocations, moves = [], missing } = input
+  if (moves.length === 0 || missing !== undefined) return []
+  if (fallbackOf(job) !== undefined || hasKeptVolumes(job.spec)) return []
+  const tried = allocations.flatMap(({ body }) => body.succeeds ?? [])
+  const empty: SlotToMove[] = []
+  const wanted = new Map<number, SlotToMove>()
+  const allowed: Outdated[] = []
+  for (const { slot, to, succeeds } of moves) {
+    const view = slots[slot]
+    if (view === undefined || tried.some((each) => isSameContent(each, succeeds))) continue
+    const { verdict } = view
+    if (verdict.type === 'place') empty.push({ slot, failures: verdict.failures, to, succeeds })
+    if (verdict.type !== 'keep' || verdict.placed.body.id !== succeeds.allocation) continue
+    const leaving = { slot, failures: 0, old: verdict.placed }
+    wanted.set(slot, { ...leaving, to, succeeds })
+    allowed.push({ ...view, verdict: { type: 'outdated', cause: 'drain', ...leaving } })
+  }
+  const unserved = slots.filter((each) => isUnserved(each, false)).length
+  return [
+    ...empty,
+    ...choose(job, slots, { allowed, unserved }).map(({ slot }) => wanted.get(slot)!),
+  ]
 }
 
 /**

@@ -13,6 +13,7 @@ import { Occupancy } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
+import { stopsFirst } from '../job/update-policy.ts'
 import type { CandidateSearch } from '../search/candidate-search.ts'
 import { CapacityIndex } from '../search/capacity-index.ts'
 import { SlotSearch } from '../search/slot-search.ts'
@@ -24,7 +25,13 @@ import { ofSlot } from '../state/placed-list.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
 import { FailureBaseline } from './failure-baseline.ts'
-import type { AllocationToStop, JobPlan, SlotToPlace, SlotToReplace } from './job-plan.ts'
+import type {
+  AllocationToStop,
+  JobPlan,
+  SlotToMove,
+  SlotToPlace,
+  SlotToReplace,
+} from './job-plan.ts'
 import { MemberRoom } from './member-room.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 import type { StewardInit } from './steward-init.ts'
@@ -52,7 +59,8 @@ export interface PlacingResult {
 /** 4^5 is more than the number of candidates. */
 const wideningsMax = 5
 
-type Wanted = SlotToPlace & Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'>>
+type Wanted = SlotToPlace &
+  Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'> & Pick<SlotToMove, 'succeeds'>>
 
 interface SlotResult {
   readonly seen: number
@@ -149,6 +157,20 @@ export class SlotPlacer {
       all.filter(({ slot }) => !asked.has(slot)),
       evaluation,
     )
+  }
+
+  /** Asks the members that a rebalance has chosen, if they can take the slots. Returns what has to stop first. */
+  move(moves: readonly SlotToMove[], evaluation: Evaluation): AllocationToStop[] {
+    const { job, now } = evaluation
+    const slotSearch = this.searchFor(evaluation)
+    return moves.flatMap((move) => {
+      const { slot, to, old } = move
+      if (this.#pending.isFull || this.#pending.avoided(job.id, slot, to, now)) return []
+      if (slotSearch.refusalToMove(to, old) !== undefined) return []
+      if (old && stopsFirst(job)) return { placed: old, reason: reasonOf('rebalance') }
+      this.#request(move, to, slotSearch, evaluation)
+      return []
+    })
   }
 
   #placeByVersion(all: readonly Wanted[], evaluation: Evaluation): PlacingResult {
@@ -250,7 +272,7 @@ export class SlotPlacer {
   }
 
   #request(
-    { slot, failures, tries, old }: Wanted,
+    { slot, failures, tries, old, succeeds }: Wanted,
     member: MemberId,
     slotSearch: SlotSearch,
     evaluation: Evaluation,
@@ -272,6 +294,7 @@ export class SlotPlacer {
       failures,
       ...(tries !== undefined && { tries }),
       replaces: old?.body.id ?? null,
+      ...(succeeds && { succeeds }),
       ...(follows && { follows: follows.id }),
       ended: this.#endedOf(slot, evaluation),
       records: [...hooks.records(job.id)],

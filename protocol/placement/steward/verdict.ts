@@ -14,7 +14,7 @@ import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
 import { stopsFirst } from '../job/update-policy.ts'
-import { givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
+import { givesWay, hasToLeave, isSucceededBy, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import {
   type AllocationToStop,
@@ -234,7 +234,9 @@ function losersOf(
     )
     .map((placed) => ({
       placed,
-      reason: `replaced by ${winner.body.id}`,
+      reason: isSucceededBy(placed.body, winner.body)
+        ? reasonOf('rebalance')
+        : `replaced by ${winner.body.id}`,
       winner: winner.body.id,
     }))
 }

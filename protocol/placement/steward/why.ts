@@ -10,6 +10,7 @@ import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
+import type { Move } from '../../records/rebalance.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
 import { policyWord } from '../fit/policy/rules.ts'
 import { nameOfNewest } from '../job/deployment.ts'
@@ -29,6 +30,7 @@ export interface WhyFacts {
   readonly steward: MemberId | undefined
   readonly allocations: readonly Placed[]
   readonly plan: JobPlan
+  readonly moves: readonly Move[]
   /** What the next run of a schedule waits for, if that follows other jobs. */
   readonly awaitedRuns: string | undefined
   readonly ring: PlacementRing
@@ -66,10 +68,18 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     facts.plan.explain ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
+    moveNote(facts) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts)
   return { job: facts.job.id, steward: facts.steward, note, slots }
+}
+
+function moveNote({ moves, slotSearch }: WhyFacts): string | undefined {
+  const nameOf = (member: MemberId) => slotSearch.candidate(member).node?.name ?? member
+  const told = moves.slice(0, 3).map(({ slot, to }) => `slot ${slot} to ${nameOf(to)}`)
+  const more = moves.length > told.length ? `, and ${moves.length - told.length} more` : ''
+  return told.length === 0 ? undefined : `a rebalance moves ${told.join(', ')}${more}`
 }
 
 /** Room may come by itself, but a policy stays until a person changes it or the job. */

@@ -89,6 +89,11 @@ export const updateSchema = object({
     'Whether the job goes back to the last healthy version when a new one has failed. If it is left out, it does.',
     optional(boolean()),
   ),
+  rebalance: described(
+    'Whether `starling rebalance` may move instances of the job. If it is left out, it may. A drain moves them anyway.',
+    optional(boolean()),
+    false,
+  ),
 })
 
 export const minHealthyDefault = '10s'

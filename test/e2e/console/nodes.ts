@@ -27,6 +27,28 @@ test('a node is drained and taken back, and its labels are changed and changed b
   assert.equal(complaints, [])
 })
 
+test('a node that was drained gets its instance back by a rebalance', async () => {
+  const [agent, drained] = [cluster.agents[0]!, cluster.agents[1]!]
+  const drain = (draining: boolean) =>
+    agent.request('POST', `/v1/nodes/${drained.name}/drain`, { draining })
+  const has = () => drained.taskAllocations().some((id) => id.startsWith('even.'))
+  await drain(true)
+  await agent.request('POST', '/v1/jobs', sleeper('even', 3, {}, { update: { minHealthyTime: '0s' } }))
+  await until(() => isRunning(agent, 'even', 3), 'the job runs', 30_000)
+  await drain(false)
+  await open('capacity')
+  await press('Show the plan')
+  await page.getByText('for spread').first().waitFor()
+  await press('Make these moves')
+  await until(has, 'an instance has moved', 30_000)
+  await page.getByText(/The rebalance is \w+: \d/).waitFor()
+  await press('Let it rebalance by itself')
+  await press('Turn that off')
+  await page.getByText('does not rebalance by itself').waitFor()
+  await agent.request('DELETE', '/v1/jobs/even')
+  assert.equal(complaints, [])
+})
+
 test('the map shows where a job runs, and opens a node by keyboard', async () => {
   await open('nodes?job=web')
   await page.getByText(/^3 instances on \d nodes?$/).waitFor()

@@ -256,8 +256,7 @@ export class Agents {
         capacity,
         runtimes: ['process'],
         host: this.#isOneMachine ? '10.0.0.1' : member,
-        version: 'test',
-        awayUntil: null,
+        ...{ version: 'test', awayUntil: null, canRebalance: true },
       },
     })
   }

@@ -19,6 +19,7 @@ export function readRollout(pod: Pod, isExclusive: boolean): Update {
   // Kubernetes never goes back by itself, and never gives up a pod that is not ready.
   return {
     ...strategy,
+    ...(staysPut(pod) && { rebalance: false }),
     minHealthyTime: seconds(owner.integer('minReadySeconds') ?? 0),
     ...{
       healthyDeadline: forEver,
@@ -26,6 +27,11 @@ export function readRollout(pod: Pod, isExclusive: boolean): Update {
       autoRevert: false,
     },
   }
+}
+
+/** The descheduler looks only at whether this annotation is there. */
+function staysPut({ annotations }: Pod): boolean {
+  return Object.hasOwn(annotations, 'descheduler.alpha.kubernetes.io/prefer-no-eviction')
 }
 
 function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {

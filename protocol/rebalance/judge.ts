@@ -1,0 +1,129 @@
+/**
+ * Tells from the records how far a move is, and what holds it up. The steward of the rebalance acts on that, and any
+ * member shows it.
+ */
+import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { Job } from '../placement/job/job.ts'
+import { progressDeadlineMs, stopsFirst } from '../placement/job/update-policy.ts'
+import type { Placed } from '../placement/state/placed.ts'
+import { ofSlot } from '../placement/state/placed-list.ts'
+import { isEnded, isLive, isProven, troubleOf } from '../records/allocation.ts'
+import { hasKeptVolumes } from '../records/job/volume.ts'
+import type { Mark, Move, RebalanceBody } from '../records/rebalance.ts'
+import { settledOf, whyItStays, whyNotNow } from './movable.ts'
+import { isOpen, type JobFacts, nameOf, type Sources } from './sources.ts'
+
+export type Finding =
+  | { readonly end: Mark }
+  /** The move ends with `otherwise` if this lasts too long. Without that it has a limit of its own. */
+  | { readonly waitsFor: string; readonly otherwise?: Mark; readonly limitMs?: Millis }
+
+export class Judge {
+  readonly #plan: RebalanceBody
+  readonly #sources: Sources
+  readonly #facts = new Map<JobId, { facts: JobFacts; settled: ReadonlySet<Placed> }>()
+
+  /** It is good for one moment. */
+  constructor(plan: RebalanceBody, sources: Sources) {
+    this.#plan = plan
+    this.#sources = sources
+  }
+
+  /** Returns undefined if the move can begin. */
+  waiting(move: Move): Finding | undefined {
+    const { inventory, stateOf } = this.#sources
+    const job = inventory.job(move.job)
+    const old = this.#oldOf(move)
+    if (job === undefined || old === undefined || !isLive(old.body.state))
+      return { end: this.#provenAt(move) === move.to ? 'done' : 'gone' }
+    if (whyItStays(job, this.#plan) !== undefined) return { end: 'stays' }
+    const target = nameOf(move.to, this.#sources)
+    if (!isOpen(move.to, this.#sources)) {
+      const why = stateOf(move.to) === 'alive' ? 'takes no instances' : 'is not here'
+      return { waitsFor: `${target} ${why}`, otherwise: 'targetGone' }
+    }
+    if (inventory.isCordoned(old.member)) return { end: 'stays' }
+    const { facts, settled } = this.#factsOf(job)
+    const unsettled = whyNotNow(facts) ?? (settled.has(old) ? undefined : 'it is not healthy')
+    if (unsettled !== undefined) return { waitsFor: unsettled, otherwise: 'unsettled' }
+    const refusal = refusalOf(move, old, facts)
+    return refusal === undefined
+      ? undefined
+      : { waitsFor: `${target} cannot take it: ${refusal}`, otherwise: 'refused' }
+  }
+
+  moving(move: Move): Finding {
+    const { inventory } = this.#sources
+    const job = inventory.job(move.job)
+    if (job === undefined || move.slot >= job.count) return { end: 'gone' }
+    if (inventory.volumes.hasFailedToMove(move.job, move.slot)) return { end: 'notCopied' }
+    const old = this.#oldOf(move)
+    const tried = this.#slotOf(move).findLast(
+      ({ body }) => body.succeeds?.rebalance === this.#plan.id,
+    )
+    if (old !== undefined && isLive(old.body.state)) return this.#beside(move, job, tried)
+    if (old !== undefined) return { waitsFor: 'the old instance is stopping' }
+    if (inventory.volumes.areMoving(move.job, move.slot))
+      return { waitsFor: 'its volumes are being copied' }
+    const at = this.#provenAt(move)
+    if (at === move.to) return { end: 'done' }
+    if (at !== undefined) return { end: tried || stopsFirst(job) ? 'elsewhere' : 'gone' }
+    return {
+      waitsFor: toProve(tried),
+      otherwise: 'elsewhere',
+      limitMs: progressDeadlineMs(job.spec),
+    }
+  }
+
+  /** The old instance still runs. */
+  #beside(move: Move, { spec }: Job, tried: Placed | undefined): Finding {
+    if (hasKeptVolumes(spec)) {
+      const waitsFor = 'it goes on until the new node has its files'
+      return { waitsFor, otherwise: 'notBegun', limitMs: progressDeadlineMs(spec) }
+    }
+    if (tried === undefined)
+      return this.waiting(move) ?? { waitsFor: 'it is about to begin', otherwise: 'notBegun' }
+    if (!this.#isHere(tried)) return { end: 'targetGone' }
+    if (isLive(tried.body.state)) return { waitsFor: toProve(tried) }
+    return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
+  }
+
+  /** Returns the allocation that is to be replaced, unless it has ended or is lost. */
+  #oldOf({ allocation }: Move): Placed | undefined {
+    const old = this.#sources.inventory.allocation(allocation)
+    return old !== undefined && !isEnded(old.body.state) && this.#isHere(old) ? old : undefined
+  }
+
+  #provenAt(move: Move): MemberId | undefined {
+    const isGood = (placed: Placed) =>
+      isLive(placed.body.state) && isProven(placed.body) && this.#isHere(placed)
+    return this.#slotOf(move).findLast(isGood)?.member
+  }
+
+  #isHere({ member, body }: Placed): boolean {
+    const job = this.#sources.inventory.job(body.job)
+    return job !== undefined && !this.#sources.isLost(job, member)
+  }
+
+  #slotOf({ job, slot }: Move): readonly Placed[] {
+    return ofSlot(this.#sources.inventory.allocationsOf(job), slot)
+  }
+
+  #factsOf(job: Job) {
+    if (!this.#facts.has(job.id)) {
+      const facts = this.#sources.factsOf(job)
+      this.#facts.set(job.id, { facts, settled: new Set(settledOf(facts, this.#sources)) })
+    }
+    return this.#facts.get(job.id)!
+  }
+}
+
+function refusalOf({ to, slot }: Move, old: Placed, { job, slotSearch }: JobFacts) {
+  const isGone = (placed: Placed) => placed === old && stopsFirst(job)
+  return slotSearch.refusalToMove(to, old) ?? slotSearch.portProblem(to, slot, isGone)
+}
+
+function toProve(tried: Placed | undefined): string {
+  const trouble = tried && troubleOf(tried.body)
+  return `the new instance has to prove itself${trouble === undefined ? '' : ` (${trouble})`}`
+}

@@ -1,0 +1,197 @@
+/**
+ * The cluster as it would be after the moves that are planned so far. The rules of placement say where an instance
+ * may go and how well its job likes it there, so a rebalance wants nothing that a steward would not.
+ */
+import { compareText, type MemberId } from '../base/id.ts'
+import { mulDiv } from '../base/integer.ts'
+import { limits } from '../base/limits.ts'
+import { lowerBound } from '../base/list.ts'
+import type { Candidate } from '../placement/fit/feasibility.ts'
+import { affinityOf, penaltyOf, spreadOf } from '../placement/fit/score.ts'
+import type { FailureCounts } from '../placement/search/failed-nodes.ts'
+import { numberedPorts } from '../placement/state/numbered-ports.ts'
+import type { Placed } from '../placement/state/placed.ts'
+import { isEnded } from '../records/allocation.ts'
+import { add, noResources, type Resources, subtract } from '../records/job/resources.ts'
+import type { NodeBody } from '../records/node.ts'
+import { type Aim, lineOf, type Move } from '../records/rebalance.ts'
+import type { JobFacts, Sources } from './sources.ts'
+
+/** This is the load of a node that is full. */
+export const full = 1_000_000
+
+export interface Site {
+  readonly member: MemberId
+  readonly node: NodeBody
+  /** These instances may still move away. */
+  readonly slots: Set<Slot>
+  taken: Resources
+  load: number
+  /** The planned moves have freed this much. It is negative where they fill the node. */
+  freed: Resources
+  candidate?: Candidate
+}
+
+export interface Service extends JobFacts {
+  readonly failures: FailureCounts
+}
+
+export interface Slot {
+  readonly service: Service
+  readonly placed: Placed
+  readonly site: Site
+}
+
+/** The load of a node is the greater one of the shares of its CPU and its memory that instances have asked for. */
+export function loadOf(taken: Resources, capacity: Resources): number {
+  const share = (amount: number, of: number) => (of === 0 ? 0 : Math.round((amount / of) * full))
+  return Math.max(share(taken.cpu, capacity.cpu), share(taken.memory, capacity.memory))
+}
+
+export function percentOf(load: number): number {
+  return mulDiv(load + full / 200, 100, full)
+}
+
+/** The lower the score, the better is the job spread with one more instance on the node. */
+export function spreadScore({ slotSearch }: Service, site: Site): number {
+  const { requirements, occupancy } = slotSearch
+  return (
+    penaltyOf(requirements, site.member, occupancy, 0) + spreadOf(requirements, site, occupancy)
+  )
+}
+
+/** This is the score of placement without the fit. */
+export function scoreAt(service: Service, site: Site): number {
+  return spreadScore(service, site) + affinityOf(service.slotSearch.requirements, site)
+}
+
+/** Returns what `look` finds while the job's other instances are counted, and not this one. */
+export function without<T>({ service, site }: Slot, look: () => T): T {
+  service.slotSearch.occupancy.remove(site.member)
+  const found = look()
+  service.slotSearch.occupancy.add(site.member)
+  return found
+}
+
+export function isCooler(a: Site, b: Site): boolean {
+  return (a.load - b.load || compareText(a.member, b.member)) < 0
+}
+
+export class Layout {
+  /** The least loaded one is the first. */
+  readonly sites: Site[]
+  readonly moves: Move[] = []
+  /** This is the load of all sites together. No move changes it. */
+  readonly load: number
+  /** A move was left out because the plan is full. */
+  isFull = false
+  readonly #sources: Sources
+  readonly #maxMoves: number
+  readonly #targets = new Set<MemberId>()
+  #bytes = 0
+  /** Each is a machine and a port that is taken there. Agents of one machine share its ports. */
+  #ports: Set<string> | undefined
+
+  constructor(members: readonly MemberId[], maxMoves: number, sources: Sources) {
+    const { inventory } = sources
+    this.#sources = sources
+    this.#maxMoves = maxMoves
+    this.sites = members
+      .map((member): Site => {
+        const [node, taken] = [inventory.node(member)!, inventory.committed(member)]
+        const load = loadOf(taken, node.capacity)
+        return { member, node, slots: new Set(), taken, load, freed: noResources }
+      })
+      .sort((a, b) => (isCooler(a, b) ? -1 : 1))
+    const sum = (of: (site: Site) => Resources) => this.sites.map(of).reduce(add, noResources)
+    this.load = loadOf(
+      sum(({ taken }) => taken),
+      sum(({ node }) => node.capacity),
+    )
+  }
+
+  /** Whether the node can take the instance. It has to be asked within `without`. */
+  takes(target: Site, slot: Slot): boolean {
+    const { service, placed, site } = slot
+    const { slotSearch, failures } = service
+    if (target === site || failures(placed.body.slot, target.member) > 0) return false
+    const candidate = candidateOf(target, service)
+    if (slotSearch.refusal(candidate) !== undefined) return false
+    // Placement keeps the CPU beside free GPUs for the slots that need them.
+    const strandsGpus = slotSearch.requirements.need.gpu === 0 && candidate.free.gpu > 0
+    if (strandsGpus && site.node.capacity.gpu === 0) return false
+    return !portsAt(target, slot).some((port) => this.#takenPorts().has(port))
+  }
+
+  /** Plans the move, unless the plan is full. An instance moves only once. */
+  move(slot: Slot, target: Site, aim: Aim): void {
+    const { service, placed, site } = slot
+    const { job, slot: number, id: allocation } = placed.body
+    const move = { job, slot: number, allocation, from: site.node.name, to: target.member, aim }
+    if (!this.#hasRoomFor(move)) return
+    this.moves.push(move)
+    site.slots.delete(slot)
+    const { occupancy, requirements } = service.slotSearch
+    occupancy.remove(site.member)
+    occupancy.add(target.member)
+    for (const port of portsAt(target, slot)) this.#takenPorts().add(port)
+    // The old copy of a volume stays on its disk.
+    this.#change(site, placed.body.resources)
+    this.#change(target, subtract(noResources, requirements.need))
+  }
+
+  #hasRoomFor(move: Move): boolean {
+    const ofTarget = this.#targets.has(move.to) ? 0 : move.to.length + 2
+    // A character takes up to 3 bytes, and only the name of a node has others than ASCII.
+    const beyondAscii = 2 * move.from.replace(/[ -~]/g, '').length
+    this.#bytes += lineOf(move, limits.rebalanceMoves).length + beyondAscii + 3 + ofTarget
+    this.#targets.add(move.to)
+    this.isFull ||= this.moves.length >= this.#maxMoves || this.#bytes > limits.rebalanceBytes
+    return !this.isFull
+  }
+
+  #change(site: Site, freed: Resources): void {
+    const placeOf = () => lowerBound(this.sites, (other) => isCooler(other, site))
+    this.sites.splice(placeOf(), 1)
+    site.freed = add(site.freed, freed)
+    site.taken = subtract(site.taken, freed)
+    site.load = loadOf(site.taken, site.node.capacity)
+    this.sites.splice(placeOf(), 0, site)
+  }
+
+  #takenPorts(): Set<string> {
+    const { inventory, present } = this.#sources
+    this.#ports ??= new Set(
+      present().flatMap((member) =>
+        inventory
+          .allocationsOn(member)
+          .flatMap(({ body }) => (isEnded(body.state) ? [] : Object.values(body.ports)))
+          .map((port) => `${inventory.node(member)?.host} ${port}`),
+      ),
+    )
+    return this.#ports
+  }
+}
+
+function candidateOf(site: Site, { slotSearch }: Service): Candidate {
+  site.candidate ??= slotSearch.candidate(site.member)
+  return { ...site.candidate, free: add(site.candidate.free, site.freed) }
+}
+
+function portsAt({ node }: Site, { service, placed }: Slot): string[] {
+  const ports = numberedPorts(service.job.spec, placed.body.slot, [placed])
+  return ports.map((port) => `${node.host} ${port}`)
+}
+
+/** It counts the nodes that a part of the planning may still look at. */
+export class Effort {
+  #left: number = limits.rebalanceLooks
+
+  spend(looks: number): void {
+    this.#left -= looks
+  }
+
+  get isSpent(): boolean {
+    return this.#left <= 0
+  }
+}
