@@ -63,7 +63,7 @@ export class Settlement {
     const { timekeeper, replica, placement, rebalancer } = this.#parts
     if (isDue(timekeeper.deadline(), now)) timekeeper.onDeadlines(now)
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)
-    if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now)
+    if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now, out)
     if (!isDue(placement.deadline(), now)) return
     // Placement acts on what it was told of members, so it hears first what this step has brought.
     this.#passOnMembers(now, out)

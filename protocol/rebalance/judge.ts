@@ -8,15 +8,27 @@ import { progressDeadlineMs, stopsFirst } from '../placement/job/update-policy.t
 import type { Placed } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { isEnded, isLive, isProven, troubleOf } from '../records/allocation.ts'
+import { durationMs } from '../records/job/duration.ts'
+import { minHealthyMs } from '../records/job/update.ts'
 import { hasKeptVolumes } from '../records/job/volume.ts'
 import type { Mark, Move, RebalanceBody } from '../records/rebalance.ts'
 import { settledOf, whyItStays, whyNotNow } from './movable.ts'
 import { isOpen, type JobFacts, nameOf, type Sources } from './sources.ts'
 
-export type Finding =
-  | { readonly end: Mark }
-  /** The move ends with `otherwise` if this lasts too long. Without that it has a limit of its own. */
-  | { readonly waitsFor: string; readonly otherwise?: Mark; readonly limitMs?: Millis }
+export type Finding = { readonly end: Mark } | Wait
+
+export interface Wait {
+  readonly waitsFor: string
+  /** The move ends with this if it waits too long. Without it, what it waits for has a limit of its own. */
+  readonly otherwise?: Mark
+  /** It may wait for this long instead of the usual time. */
+  readonly limitMs?: Millis
+  /** This new allocation has to be stopped before the move ends. */
+  readonly undo?: Placed
+}
+
+/** Jobs of Kubernetes have no deadline, and one pod that is never ready must not hold up all rebalances. */
+const startMaxMs = 1_800_000
 
 export class Judge {
   readonly #plan: RebalanceBody
@@ -71,7 +83,7 @@ export class Judge {
     return {
       waitsFor: toProve(tried),
       otherwise: 'elsewhere',
-      limitMs: progressDeadlineMs(job.spec),
+      limitMs: startMs(job.spec),
     }
   }
 
@@ -79,13 +91,16 @@ export class Judge {
   #beside(move: Move, { spec }: Job, tried: Placed | undefined): Finding {
     if (hasKeptVolumes(spec)) {
       const waitsFor = 'it goes on until the new node has its files'
-      return { waitsFor, otherwise: 'notBegun', limitMs: progressDeadlineMs(spec) }
+      return { waitsFor, otherwise: 'notBegun', limitMs: startMs(spec) }
     }
     if (tried === undefined)
       return this.waiting(move) ?? { waitsFor: 'it is about to begin', otherwise: 'notBegun' }
     if (!this.#isHere(tried)) return { end: 'targetGone' }
-    if (isLive(tried.body.state)) return { waitsFor: toProve(tried) }
-    return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
+    if (!isLive(tried.body.state))
+      return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
+    if (this.#sources.stateOf(tried.member) !== 'alive')
+      return { waitsFor: `${nameOf(tried.member, this.#sources)} is not here`, otherwise: 'targetGone' }
+    return { waitsFor: toProve(tried), otherwise: 'failed', limitMs: startMs(spec), undo: tried }
   }
 
   /** Returns the allocation that is to be replaced, unless it has ended or is lost. */
@@ -126,4 +141,9 @@ function refusalOf({ to, slot }: Move, old: Placed, { job, slotSearch }: JobFact
 function toProve(tried: Placed | undefined): string {
   const trouble = tried && troubleOf(tried.body)
   return `the new instance has to prove itself${trouble === undefined ? '' : ` (${trouble})`}`
+}
+
+function startMs(spec: Job['spec']): Millis {
+  const deadlineMs = Math.max(progressDeadlineMs(spec), durationMs(spec.update.healthyDeadline))
+  return Math.min(deadlineMs, startMaxMs) + minHealthyMs(spec)
 }

@@ -2,7 +2,7 @@
  * The cluster as it would be after the moves that are planned so far. The rules of placement say where an instance
  * may go and how well its job likes it there, so a rebalance wants nothing that a steward would not.
  */
-import { compareText, type MemberId } from '../base/id.ts'
+import { compareText, type MemberId, type Millis, millisOf } from '../base/id.ts'
 import { mulDiv } from '../base/integer.ts'
 import { limits } from '../base/limits.ts'
 import { lowerBound } from '../base/list.ts'
@@ -10,7 +10,7 @@ import type { Candidate } from '../placement/fit/feasibility.ts'
 import { affinityOf, penaltyOf, spreadOf } from '../placement/fit/score.ts'
 import type { FailureCounts } from '../placement/search/failed-nodes.ts'
 import { numberedPorts } from '../placement/state/numbered-ports.ts'
-import type { Placed } from '../placement/state/placed.ts'
+import { type Placed, takenBy } from '../placement/state/placed.ts'
 import { isEnded } from '../records/allocation.ts'
 import { add, noResources, type Resources, subtract } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
@@ -19,6 +19,13 @@ import type { JobFacts, Sources } from './sources.ts'
 
 /** This is the load of a node that is full. */
 export const full = 1_000_000
+
+export interface Scope {
+  /** These nodes take part. */
+  readonly members: readonly MemberId[]
+  /** Batches that were placed later do not count as load, since they may be gone before anything has moved. */
+  readonly batchesBefore?: Millis
+}
 
 export interface Site {
   readonly member: MemberId
@@ -92,13 +99,13 @@ export class Layout {
   /** Each is a machine and a port that is taken there. Agents of one machine share its ports. */
   #ports: Set<string> | undefined
 
-  constructor(members: readonly MemberId[], maxMoves: number, sources: Sources) {
+  constructor({ members, batchesBefore }: Scope, maxMoves: number, sources: Sources) {
     const { inventory } = sources
     this.#sources = sources
     this.#maxMoves = maxMoves
     this.sites = members
       .map((member): Site => {
-        const [node, taken] = [inventory.node(member)!, inventory.committed(member)]
+        const [node, taken] = [inventory.node(member)!, takenOn(member, batchesBefore, sources)]
         const load = loadOf(taken, node.capacity)
         return { member, node, slots: new Set(), taken, load, freed: noResources }
       })
@@ -171,6 +178,14 @@ export class Layout {
     )
     return this.#ports
   }
+}
+
+function takenOn(member: MemberId, batchesBefore: Millis | undefined, { inventory }: Sources): Resources {
+  if (batchesBefore === undefined) return inventory.committed(member)
+  const isBrief = ({ body }: Placed) =>
+    inventory.job(body.job)?.spec.type === 'batch' && millisOf(body.createdStamp) > batchesBefore
+  const brief = inventory.allocationsOn(member).filter(isBrief)
+  return brief.map(takenBy).reduce(subtract, inventory.committed(member))
 }
 
 function candidateOf(site: Site, { slotSearch }: Service): Candidate {

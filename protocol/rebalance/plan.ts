@@ -7,7 +7,7 @@ import type { Job } from '../placement/job/job.ts'
 import { failureCountsOf } from '../placement/search/failed-nodes.ts'
 import { isLive } from '../records/allocation.ts'
 import type { RebalanceOptions } from '../records/rebalance.ts'
-import { Layout, percentOf, type Service, type Site, type Slot } from './layout.ts'
+import { Layout, percentOf, type Scope, type Service, type Site, type Slot } from './layout.ts'
 import { Levelling } from './level.ts'
 import { settledOf, whyItStays, whyNotNow } from './movable.ts'
 import { Repair } from './repair.ts'
@@ -24,10 +24,10 @@ export function parallelFor(members: number): number {
 export function planRebalance(
   options: RebalanceOptions,
   sources: Sources,
-  members: readonly MemberId[] = openMembers(sources),
+  scope: Scope = { members: openMembers(sources) },
 ): RebalancePlan {
   const { only = ['spread', 'affinity', 'load'], maxMoves = limits.rebalanceMoves } = options
-  const layout = new Layout(members, maxMoves, sources)
+  const layout = new Layout(scope, maxMoves, sources)
   const loads = layout.sites.map((site) => ({ site, before: site.load })).reverse()
   const { services, staying, instances } = takeStock(layout, options, sources)
   const repair = new Repair(layout, only)

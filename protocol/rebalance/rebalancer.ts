@@ -9,6 +9,7 @@ import type { EffectSink } from '../contract/effect.ts'
 import type { RebalanceViews } from '../contract/rebalance.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Placement } from '../placement/placement.ts'
+import type { Placed } from '../placement/state/placed.ts'
 import type { Rebalance } from '../placement/state/rebalance.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
@@ -82,9 +83,9 @@ export class Rebalancer {
     else if (isNews) this.#lookAt = Math.min(this.#lookAt, now + lookMs)
   }
 
-  onDeadline(now: Millis): void {
+  onDeadline(now: Millis, out: EffectSink): void {
     const { newest, policy } = this.#init.placement.inventory.rebalance
-    if (newest !== undefined && !newest.isOver) this.#lookAt = this.#review(newest, now)
+    if (newest !== undefined && !newest.isOver) this.#lookAt = this.#review(newest, now, out)
     else this.#lookAt = policy && this.#beginByItself(policy, now)
   }
 
@@ -98,7 +99,7 @@ export class Rebalancer {
   }
 
   /** Returns when to look again. */
-  #review(rebalance: Rebalance, now: Millis): Millis {
+  #review(rebalance: Rebalance, now: Millis, out: EffectSink): Millis {
     const sources = this.#sources()
     const { id } = rebalance.plan
     const wasStill = this.#isStill
@@ -110,7 +111,9 @@ export class Rebalancer {
       return now + catchUpMs
     }
     if (this.#turns?.id !== id) this.#turns = new Turns(id, now)
-    const all = this.#turns.review(rebalance, sources, now)
+    const { stops } = this.#init.placement.steward.evaluator
+    const stop = (placed: Placed) => stops.send({ placed, reason: 'not healthy in time' }, now, out)
+    const all = this.#turns.review(rebalance, { sources, now, stop })
     if (all !== rebalance.marks)
       this.#init.replica.writeOwn(
         kinds.rebalanceProgress.key(theRebalance),
@@ -133,7 +136,7 @@ export class Rebalancer {
     const isMixed = whyTooOld(sources.present(), (member) => sources.inventory.node(member))
     if (seen === undefined || alive <= suspect + down || isMixed) return now + everyMs
     const steady = open.filter((member) => seen.lives.has(lifeOf(member)))
-    const { moves, parallel } = planRebalance(policy, sources, steady)
+    const { moves, parallel } = planRebalance(policy, sources, { members: steady, batchesBefore: this.#init.time() - everyMs })
     if (moves.length === 0) return now + everyMs
     const body: RebalanceBody = {
       id: rebalanceIdOf(replica.self, replica.stamp(now)),

@@ -4,13 +4,14 @@
  */
 import type { JobId, MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import type { Placed } from '../placement/state/placed.ts'
 import type { Rebalance } from '../placement/state/rebalance.ts'
 import { type Mark, type Move, marks, movesOf } from '../records/rebalance.ts'
 import { Judge } from './judge.ts'
 import type { Sources } from './sources.ts'
 
 /** A move is skipped if it cannot begin for this long. An agent that restarts is back by then. */
-export const patienceMs = 60_000
+const patienceMs = 60_000
 /** A node on which so many moves have failed gets no further ones. */
 export const failuresMax = 3
 
@@ -29,27 +30,31 @@ export class Turns {
   }
 
   /** Returns the marks as they are to be now. */
-  review(rebalance: Rebalance, sources: Sources, now: Millis): string {
+  review(rebalance: Rebalance, moment: Moment): string {
     const moves = movesOf(rebalance.plan)
-    const judge = new Judge(rebalance.plan, sources)
+    const judge = new Judge(rebalance.plan, moment.sources)
     const all = [...rebalance.marks]
     moves.forEach((move, i) => {
       if (all[i] !== marks.moving) return
-      all[i] = marks[this.#follow(i, move, { judge, sources, now })]
-      this.#idleSince = now
+      all[i] = marks[this.#follow(i, move, { ...moment, judge })]
+      this.#idleSince = moment.now
     })
     if (rebalance.isCancelled) return all.join('').replaceAll(marks.waiting, marks.cancelled)
-    this.#release(all, rebalance, { judge, sources, now })
+    this.#release(all, rebalance, { ...moment, judge })
     return all.join('')
   }
 
-  #follow(i: number, move: Move, { judge, now }: Look): Mark {
+  #follow(i: number, move: Move, { judge, now, stop }: Look): Mark {
     const finding = judge.moving(move)
     if ('end' in finding) return finding.end
-    const { otherwise, limitMs = patienceMs } = finding
+    const { otherwise, undo, limitMs = patienceMs } = finding
     if (otherwise === undefined) this.#held.delete(i)
     else if (this.#held.get(i)?.limitMs !== limitMs) this.#held.set(i, { since: now, limitMs })
-    else if (now - this.#held.get(i)!.since >= limitMs) return otherwise
+    else if (now - this.#held.get(i)!.since >= limitMs) {
+      if (undo === undefined) return otherwise
+      // The old instance may be about to stop for one that is healthy.
+      if (!undo.body.healthy) stop(undo)
+    }
     return 'moving'
   }
 
@@ -80,10 +85,14 @@ export class Turns {
   }
 }
 
-interface Look {
-  readonly judge: Judge
+interface Moment {
   readonly sources: Sources
   readonly now: Millis
+  stop(placed: Placed): void
+}
+
+interface Look extends Moment {
+  readonly judge: Judge
 }
 
 function countsOf<T>(all: readonly T[]): Map<T, number> {

@@ -27,6 +27,11 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     self,
     time: () => Date.now(),
     digest: () => '0123456789abcdef',
+    planRebalance: () => {
+      return { moves: [], parallel: 4, instances: 0, load: 0, nodes: [], staying: [], isPartial: false }
+    },
+    rebalance: () => undefined,
+    rebalancePolicy: () => undefined,
     apartMs: () => 0,
     travelTimes: () => [10, 20, 30],
     records: () => recordsOf(cluster),

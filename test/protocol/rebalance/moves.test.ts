@@ -8,6 +8,7 @@ import { Cluster, moved, optionsOf, second, withSixth } from './cluster.ts'
 
 const moves = suite('protocol/rebalance/moves')
 
+const on = (value: string) => [{ attribute: 'node.name', operator: '=', value }]
 const statesOf = ({ rebalance }: Cluster) => rebalance.moves.map(({ state }) => state)
 const hasBegun = (cluster: Cluster, tasks: number) => () => cluster.places().length > tasks
 
@@ -99,6 +100,23 @@ moves('new instances that crash cost nothing, and their node gets no more after 
     before,
   )
   assertWhole(cluster)
+})
+
+moves('a new instance that is never healthy is stopped, also if its job has no deadline', () => {
+  const checks = [{ type: 'command', command: ['true'] }]
+  const tasks = [{ name: 'main', process: { command: ['sleep', '1000'] }, checks }]
+  const cluster = crowded(2, { tasks, update: { healthyDeadline: '9999h' } })
+  for (const { allocation } of cluster.agents.starts) {
+    const passed = { allocation, task: 'main', check: 0, passing: true, output: '' }
+    cluster.agents.tell('a', { type: 'check-reported', ...passed })
+  }
+  cluster.settle()
+  cluster.begin()
+  cluster.agents.advance(29 * 60 * second)
+  assert.is(cluster.counts(), 'a:2 b:1')
+  assert.is(cluster.finish(), 'incomplete')
+  cluster.settle()
+  assert.equal([cluster.counts(), statesOf(cluster)], ['a:2 b:0', ['failed']])
 })
 
 moves('the new node dies in the middle: the old instances stay, and the moves say why', () => {
@@ -231,5 +249,20 @@ moves(
     assert.equal(stamps(), before)
   },
 )
+
+moves('by itself it moves nothing out of the way of a batch that has just begun', () => {
+  const cluster = new Cluster('ab')
+  cluster.submit('web', 4, { cpu: 500 })
+  // Each node gets one job that is then free to go.
+  for (const node of ['a', 'b']) cluster.submit(`on-${node}`, 1, { constraints: on(node) })
+  for (const node of ['a', 'b']) cluster.submit(`on-${node}`, 1)
+  cluster.ask({ type: 'automate-rebalance', policy: { ...optionsOf(), every: '20s', maxMoves: 9 } })
+  cluster.agents.advance(10 * second)
+  cluster.submit('work', 1, { type: 'batch', cpu: 3000 })
+  cluster.agents.advance(19 * second)
+  assert.is(cluster.plan().moves.length, 1)
+  assert.is(cluster.view.rebalance(), undefined)
+  cluster.until(() => cluster.view.rebalance() !== undefined, 20 * second)
+})
 
 moves.run()

@@ -41,6 +41,12 @@ workloads('a pod has the token of its account, and gets no other while its templ
   assert.is(secretsOf({ previous: jobOf({ objects: [shy] }) }), undefined)
 })
 
+workloads('pods that the descheduler would leave alone are not rebalanced', () => {
+  const annotations = { 'descheduler.alpha.kubernetes.io/prefer-no-eviction': '' }
+  assert.is(jobOf({ annotations }).update.rebalance, false)
+  assert.is(jobOf({}).update.rebalance, undefined)
+})
+
 workloads('a pod has the logins of its ServiceAccount, whose change replaces no pod', () => {
   const account = (name: string) => ({
     ...{ kind: 'ServiceAccount', metadata: { name: 'default' } },
