@@ -69,7 +69,7 @@ const troubled = {
 }
 
 rebalance('all promises hold while strict slots and volumes are rebalanced under faults', () => {
-  for (const seed of seedsOf(2)) assert.ok(run(seed, troubled)['rebalance.planned']! > 0)
+  for (const seed of seedsOf(1, 2)) assert.ok(run(seed, troubled)['rebalance.planned']! > 0)
 })
 
 rebalance('a what-if tells the moves, also if they take longer than the cluster has to rest', () => {
