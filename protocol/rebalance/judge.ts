@@ -99,7 +99,10 @@ export class Judge {
     if (!isLive(tried.body.state))
       return { end: isOpen(tried.member, this.#sources) ? 'failed' : 'targetGone' }
     if (this.#sources.stateOf(tried.member) !== 'alive')
-      return { waitsFor: `${nameOf(tried.member, this.#sources)} is not here`, otherwise: 'targetGone' }
+      return {
+        waitsFor: `${nameOf(tried.member, this.#sources)} is not here`,
+        otherwise: 'targetGone',
+      }
     return { waitsFor: toProve(tried), otherwise: 'failed', limitMs: startMs(spec), undo: tried }
   }
 

@@ -180,7 +180,11 @@ export class Layout {
   }
 }
 
-function takenOn(member: MemberId, batchesBefore: Millis | undefined, { inventory }: Sources): Resources {
+function takenOn(
+  member: MemberId,
+  batchesBefore: Millis | undefined,
+  { inventory }: Sources,
+): Resources {
   if (batchesBefore === undefined) return inventory.committed(member)
   const isBrief = ({ body }: Placed) =>
     inventory.job(body.job)?.spec.type === 'batch' && millisOf(body.createdStamp) > batchesBefore

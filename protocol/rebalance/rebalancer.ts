@@ -136,7 +136,10 @@ export class Rebalancer {
     const isMixed = whyTooOld(sources.present(), (member) => sources.inventory.node(member))
     if (seen === undefined || alive <= suspect + down || isMixed) return now + everyMs
     const steady = open.filter((member) => seen.lives.has(lifeOf(member)))
-    const { moves, parallel } = planRebalance(policy, sources, { members: steady, batchesBefore: this.#init.time() - everyMs })
+    const { moves, parallel } = planRebalance(policy, sources, {
+      members: steady,
+      batchesBefore: this.#init.time() - everyMs,
+    })
     if (moves.length === 0) return now + everyMs
     const body: RebalanceBody = {
       id: rebalanceIdOf(replica.self, replica.stamp(now)),

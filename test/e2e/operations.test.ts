@@ -164,18 +164,21 @@ operations('drain moves the work, never below the count, and a system job leaves
   await until(async () => (await everywhere()) === 'n1,n2,n3', 'back on each', patienceMs)
 })
 
-operations('rebalance gives the node that is back what the plan names, never below the count', async () => {
-  await says(agent(1), 'rebalance moved --plan', /^moved +\d +n[13] +n2 +spread\n\nNODE/m)
-  const unasked = await starling(agent(1), 'rebalance moved')
-  assert.equal([unasked.code, /add --yes/.test(unasked.err)], [1, true])
-  assert.match((await starling(agent(1), 'rebalance moves --plan')).err, 'no job moves')
-  const least = await leastHealthy('moved', () => said(agent(1), 'rebalance moved --yes'))
-  assert.is(least, 3)
-  assert.equal(await placesOf('moved'), ['n1', 'n2', 'n3'])
-  await says(agent(3), 'rebalance --status', /is complete: 1 of 1 moved/)
-  await says(agent(3), 'events --type rebalance-changed', /has begun.*\n.*is complete/)
-  assert.match((await starling(agent(1), 'rebalance --cancel')).err, 'no rebalance is under way')
-})
+operations(
+  'rebalance gives the node that is back what the plan names, never below the count',
+  async () => {
+    await says(agent(1), 'rebalance moved --plan', /^moved +\d +n[13] +n2 +spread\n\nNODE/m)
+    const unasked = await starling(agent(1), 'rebalance moved')
+    assert.equal([unasked.code, /add --yes/.test(unasked.err)], [1, true])
+    assert.match((await starling(agent(1), 'rebalance moves --plan')).err, 'no job moves')
+    const least = await leastHealthy('moved', () => said(agent(1), 'rebalance moved --yes'))
+    assert.is(least, 3)
+    assert.equal(await placesOf('moved'), ['n1', 'n2', 'n3'])
+    await says(agent(3), 'rebalance --status', /is complete: 1 of 1 moved/)
+    await says(agent(3), 'events --type rebalance-changed', /has begun.*\n.*is complete/)
+    assert.match((await starling(agent(1), 'rebalance --cancel')).err, 'no rebalance is under way')
+  },
+)
 
 operations('If-Match, ?w=, pages: over HTTP, on any agent', async () => {
   // A write is where it is asked for: on all three, with w=3.

@@ -54,7 +54,7 @@ const troubled = {
     { load: 'jobs', at: '1s', jobs: 4, count: '1..4' },
     { load: 'jobs', at: '1s', jobs: 2, count: '2..3', singleton: true },
     { load: 'jobs', at: '1s', jobs: 2, count: '2..3', onLost: 'copy' },
-    { load: 'arrivals', mean: '30s', acts: { submit: 1, scale: 2, edit: 2, delete: 1 } },
+    { load: 'arrivals', mean: '30s', acts: { submit: 1, scale: 2, edit: 0, delete: 1 } },
     { load: 'rebalance', at: '5s', every: '10s', stopFirst: true, moveVolumes: true },
   ],
   faults: [
@@ -72,14 +72,17 @@ rebalance('all promises hold while strict slots and volumes are rebalanced under
   for (const seed of seedsOf(1, 2)) assert.ok(run(seed, troubled)['rebalance.planned']! > 0)
 })
 
-rebalance('a what-if tells the moves, also if they take longer than the cluster has to rest', () => {
-  const snapshot = parseSnapshot(madeSnapshot({ members: 2, jobs: [job('web', 6)] }), 'x.json')
-  const acts = [parseChange('add', '1:like=n0'), parseChange('rebalance', 'spread')]
-  const { steps } = predict(snapshot, acts, { file: 'x.json', seed: 1, restMs: 15_000 })
-  const { moves, shortfalls, convergedMs } = steps[2]!
-  assert.equal([moves.map(({ to }) => to), shortfalls], [['new1', 'new1'], []])
-  assert.ok(convergedMs! > 20_000)
-  assert.throws(() => parseChange('rebalance', 'fast'), /is neither all nor/)
-})
+rebalance(
+  'a what-if tells the moves, also if they take longer than the cluster has to rest',
+  () => {
+    const snapshot = parseSnapshot(madeSnapshot({ members: 2, jobs: [job('web', 6)] }), 'x.json')
+    const acts = [parseChange('add', '1:like=n0'), parseChange('rebalance', 'spread')]
+    const { steps } = predict(snapshot, acts, { file: 'x.json', seed: 1, restMs: 15_000 })
+    const { moves, shortfalls, convergedMs } = steps[2]!
+    assert.equal([moves.map(({ to }) => to), shortfalls], [['new1', 'new1'], []])
+    assert.ok(convergedMs! > 20_000)
+    assert.throws(() => parseChange('rebalance', 'fast'), /is neither all nor/)
+  },
+)
 
 rebalance.run()

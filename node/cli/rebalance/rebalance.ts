@@ -81,8 +81,10 @@ async function perform(client: Client, jobs: string[], options: Options): Promis
   if (options.wait) return await follow(client, undefined, options)
   if (options.cancel) return await cancel(client, options)
   if (auto === undefined) return await begin(client, wish, options)
-  const asked = auto === 'on' ? { method: 'PUT', body: { ...wish, every } } : { method: 'DELETE' }
-  const status = (await client.ask({ ...asked, path: `${path}/automatic` })).body as RebalanceStatus
+  const method = auto === 'on' ? 'PUT' : 'DELETE'
+  const body = auto === 'on' ? { ...wish, every } : undefined
+  const answer = await client.ask({ method, path: `${path}/automatic`, body })
+  const status = answer.body as RebalanceStatus
   if (options.json) printJson(status)
   else print(`${automaticSentence(status.automatic)}\n`)
 }

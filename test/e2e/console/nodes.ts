@@ -33,7 +33,11 @@ test('a node that was drained gets its instance back by a rebalance', async () =
     agent.request('POST', `/v1/nodes/${drained.name}/drain`, { draining })
   const has = () => drained.taskAllocations().some((id) => id.startsWith('even.'))
   await drain(true)
-  await agent.request('POST', '/v1/jobs', sleeper('even', 3, {}, { update: { minHealthyTime: '0s' } }))
+  await agent.request(
+    'POST',
+    '/v1/jobs',
+    sleeper('even', 3, {}, { update: { minHealthyTime: '0s' } }),
+  )
   await until(() => isRunning(agent, 'even', 3), 'the job runs', 30_000)
   await drain(false)
   await open('capacity')

@@ -28,7 +28,15 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     time: () => Date.now(),
     digest: () => '0123456789abcdef',
     planRebalance: () => {
-      return { moves: [], parallel: 4, instances: 0, load: 0, nodes: [], staying: [], isPartial: false }
+      return {
+        moves: [],
+        parallel: 4,
+        instances: 0,
+        load: 0,
+        nodes: [],
+        staying: [],
+        isPartial: false,
+      }
     },
     rebalance: () => undefined,
     rebalancePolicy: () => undefined,
