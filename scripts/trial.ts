@@ -17,6 +17,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
@@ -44,6 +45,7 @@ const trials = {
   rbac: tryRbac,
   outlets: tryOutlets,
   resources: tryResources,
+  rebalance: tryRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -94,6 +96,8 @@ outlets: three machines send events, logs and traces to real receivers while age
 resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
   job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
   chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
+rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
+  rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

@@ -41,7 +41,7 @@ export function simulatedNode({
   labels,
   capacity,
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
-  const said = { addresses: [], host: name, version: 'sim', awayUntil: null }
+  const said = { addresses: [], host: name, version: 'sim', awayUntil: null, canRebalance: true }
   const { devices } = capacity
   const offered = { capacity: withDevices(capacity, undefined), ...(devices && { devices }) }
   return { ...said, name, labels, ...offered, runtimes: ['process'] }

@@ -14,6 +14,7 @@ import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.t
 import { allocationIdOf } from '../../records/job/job-id.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import type { Succession } from '../../records/rebalance.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
   describeRefusal,
@@ -66,6 +67,7 @@ interface WantedSlot {
 export interface NewSlot extends WantedSlot {
   readonly failures: number
   readonly tries?: number | undefined
+  readonly succeeds?: Succession | undefined
   readonly ended: readonly string[]
 }
 
@@ -213,6 +215,7 @@ export function newAllocation(
     state: 'pending',
     healthy: false,
     ...(isStrict(spec) && { isStrict: true }),
+    ...(wanted.succeeds && { succeeds: wanted.succeeds }),
     resources: withChosenGpu(slotResources(spec), free),
     ports,
     ...(volumes && { volumes: volumes.ids }),

@@ -50,6 +50,12 @@ workloads('extended resources are devices, cores and shares, and are shown as th
   assert.equal(shown.spec.template.spec.containers[0].resources.limits, limits)
 })
 
+workloads('pods that the descheduler would leave alone are not rebalanced', () => {
+  const annotations = { 'descheduler.alpha.kubernetes.io/prefer-no-eviction': '' }
+  assert.is(jobOf({ annotations }).update.rebalance, false)
+  assert.is(jobOf({}).update.rebalance, undefined)
+})
+
 workloads('a pod has the logins of its ServiceAccount, whose change replaces no pod', () => {
   const account = (name: string) => ({
     ...{ kind: 'ServiceAccount', metadata: { name: 'default' } },
