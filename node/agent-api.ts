@@ -27,6 +27,7 @@ import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import { doctorRoutes } from './doctor/routes.ts'
+import { quotaRoutes } from './quotas/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
@@ -103,6 +104,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...metricsRoutes(backend),
     ...ingressRoutes(backend, settings.ingress),
     ...variableRoutes(backend),
+    ...quotaRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),

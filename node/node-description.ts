@@ -97,6 +97,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),
     keys: offer.keys,
     hasRoster: true,
+    hasQuotas: true,
     host,
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),

@@ -16,6 +16,7 @@ import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
+import { viewQuotas } from './placement/contention/quota-view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
@@ -111,6 +112,7 @@ export function createView(sources: Sources): ClusterView {
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    quotas: () => viewQuotas(placement.steward.scarcity),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),
     slots: () => viewSlots(inventory, isLost, range),

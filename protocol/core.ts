@@ -217,6 +217,7 @@ export class MemberCore implements Core {
     if (!isMembershipMessage(message)) membership.onHeard(from, now, out)
     switch (message.type) {
       case 'place-request':
+      case 'preempt-request':
       case 'place-response':
       case 'begin-request':
       case 'begin-response':
@@ -229,6 +230,10 @@ export class MemberCore implements Core {
         placement.strictSlots.onHeard(from, now)
         return placement.onMessage(from, message, now, out)
       case 'stop-request':
+      case 'consent-request':
+      case 'consent-response':
+      case 'permit-request':
+      case 'permit-response':
       case 'volume-handover':
       case 'volume-receipt':
         return placement.onMessage(from, message, now, out)

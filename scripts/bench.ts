@@ -19,6 +19,7 @@ import { benchPlacement } from './benchmark/placement.ts'
 import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
 import { benchQueue } from './benchmark/queue.ts'
+import { benchHighLoad } from './benchmark/room/high-load.ts'
 import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
 import { benchStart } from './benchmark/start.ts'
@@ -28,7 +29,7 @@ import { commandLine, wrongUsage } from './command-line.ts'
 
 const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR]
 parts with real agents: submit start short-jobs dependent-jobs logs idle death false-deaths
-parts in the simulator: placement trace detection dissemination anti-entropy
+parts in the simulator: placement trace high-load detection dissemination anti-entropy
 the console:            console
 lookups of services:    dns
 calls of services:      services
@@ -38,6 +39,7 @@ the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
   --json FILE  where the figures go (bench.json)
   --quick      measure less, in minutes
   --trace DIR  the directory of Alibaba's GPU trace, for the part trace
+  --traces DIR a directory with one for each trace, named as for \`starling sim --trace\`, for the part high-load
 Without parts it measures all of them, which takes about an hour.
 `
 
@@ -47,6 +49,7 @@ const { values, positionals } = commandLine(usage, {
     json: { type: 'string' },
     quick: { type: 'boolean', default: false },
     trace: { type: 'string' },
+    traces: { type: 'string' },
   },
 })
 const quick = values.quick
@@ -72,6 +75,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   queue: () => benchQueue(quick ? [10_000] : [10_000, 100_000, 1_000_000, 10_000_000]),
   placement: () => benchPlacement(quick ? 1000 : 10_000),
   trace: () => (values.trace === undefined ? [] : benchTrace(values.trace, quick ? 1 : 5)),
+  'high-load': () => (values.traces === undefined ? [] : benchHighLoad(values.traces, quick ? 1 : 3)),
   detection: () => benchDetection(detectionPlans(quick)),
   dissemination: () => [
     ...benchDissemination(quick ? 1000 : 10_000, 250, 5),
@@ -97,6 +101,8 @@ const unknown = positionals.filter((name) => parts[name] === undefined)
 if (unknown.length > 0) wrongUsage(usage, `there is no part ${unknown.join(', ')}`)
 if (positionals.includes('trace') && values.trace === undefined)
   wrongUsage(usage, 'the part trace needs --trace DIR')
+if (positionals.includes('high-load') && values.traces === undefined)
+  wrongUsage(usage, 'the part high-load needs --traces DIR')
 const figures: Figure[] = []
 for (const name of positionals.length > 0 ? positionals : Object.keys(parts)) {
   const measured = await measure(name)

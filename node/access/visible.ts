@@ -1,12 +1,19 @@
 /** Takes out of answers what is not in the folders of the caller. */
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
+import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { callerOf, covers, type Received } from './caller.ts'
 
 /** Returns the cluster as the sender of the request may see it. Everybody sees all nodes. */
 export function viewFor(backend: { view(): ClusterView }, request: Received): ClusterView {
   const [view, caller] = [backend.view(), callerOf(request)]
-  return caller.folders === null ? view : within(view, (name) => covers(caller, name))
+  const { folders } = caller
+  if (folders === null) return view
+  // The quota of a folder further out holds for the caller's jobs, too.
+  const holds = ({ folder }: { folder: string }) =>
+    covers(caller, `${folder}/`) || folders.some((own) => isWithin(folder, own))
+  const quotas = () => ({ ...view.quotas(), quotas: view.quotas().quotas.filter(holds) })
+  return { ...within(view, (name) => covers(caller, name)), quotas }
 }
 
 function within(view: ClusterView, sees: (name: string) => boolean): ClusterView {

@@ -78,6 +78,8 @@ export const allocationShape: Shape = {
     comingUp: boolean(),
     /** Whether it has been healthy for `update.minHealthyTime`, and so may take the place of another. */
     proven: boolean(),
+    /** The job that gets its room. An instance of a batch is `failed` then, but has used up no attempt. */
+    preemptedFor: optional(anyText),
     resources,
     ports: wholeByName,
     tasks: list(taskSchema, 64),

@@ -14,7 +14,7 @@ import {
   object,
   optional,
 } from '../../protocol/base/schema.ts'
-import type { PlannedSlot, PlanView } from '../../protocol/contract/plan.ts'
+import type { PlannedSlot, PlannedVictim, PlanView } from '../../protocol/contract/plan.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { runsAlone } from '../../protocol/placement/job/strict.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
@@ -24,6 +24,7 @@ import { minHealthyDefault } from '../../protocol/records/job/update.ts'
 import { keptVolumes } from '../../protocol/records/job/volume.ts'
 import { isWish } from '../../protocol/routing/wish.ts'
 import { askedBy } from '../../protocol/routing/wishes.ts'
+import { callerOf, covers, type Received } from '../access/caller.ts'
 import { differences } from '../base/differences.ts'
 import { ifMatch, ifMatchOf } from '../http/preconditions.ts'
 import { fromCore, problemShape } from '../http/problem.ts'
@@ -56,6 +57,16 @@ const slotSchema = object({
   waitsFor: optional(anyText),
   /** Whether it would wait because no node has what it needs. */
   fitsNowhere: optional(boolean()),
+  /** The instances that would be stopped on that node. Those in the folders of others have only `because`. */
+  preempts: optional(
+    list(
+      object({
+        ...{ allocation: optional(anyText), job: optional(anyText), slot: optional(whole) },
+        because: literal('priority', 'borrowed'),
+      }),
+      limits.victimsPerSlot,
+    ),
+  ),
 })
 
 const planShape: Shape = {
@@ -106,11 +117,11 @@ const answers = {
 }
 
 export function planRoutes(backend: Backend): Route[] {
-  const plan = (spec: unknown, { headers }: { headers: IncomingHttpHeaders }) => {
+  const plan = (spec: unknown, request: Received & { headers: IncomingHttpHeaders }) => {
     const view = backend.view()
-    const found = view.plan(spec, ifMatchOf(headers))
+    const found = view.plan(spec, ifMatchOf(request.headers))
     if ('problem' in found) throw fromCore(found.problem)
-    return toPlan(found, nodeNames(view), view.volumes())
+    return toPlan(found, nodeNames(view), view.volumes(), (job) => covers(callerOf(request), job))
   }
   const common = { method: 'POST', headers: ifMatch, body: jobSpecShape, answers } as const
   return [
@@ -135,12 +146,13 @@ export function toPlan(
   plan: PlanView,
   nameOf: (member: string) => string,
   volumes: readonly VolumeView[] = [],
+  sees: (job: string) => boolean = () => true,
 ) {
   const { effect, from, to } = plan
   const current = from && specWithCount(from)
   const changes = current === undefined ? [] : differences(current, to, '').slice(0, changesMax)
   const isChanged = changes.some(({ path }) => path !== 'count')
-  const slots = plan.slots.map((each) => toSlot(each, isChanged, nameOf))
+  const slots = plan.slots.map((each) => ({ ...toSlot(each, isChanged, nameOf), ...victimsOf(each, sees) }))
   const count = (action: string) => slots.filter((each) => each.action === action).length
   return {
     job: to.id,
@@ -164,6 +176,7 @@ export function toPlan(
     ...((plan.nextTimes ?? []).length > 0 && { nextTimes: plan.nextTimes, ...zoneOf(to) }),
     notes: [
       ...notesOnFailed(plan, changes.length),
+      ...notesOnVictims(plan),
       ...notesOnFiles(plan),
       ...notesOnVolumes(plan, volumes),
       ...notesOnSchedule(to),
@@ -190,6 +203,19 @@ function toSlot(
     ...(waitsFor !== undefined && { waitsFor }),
     ...(fitsNowhere && { fitsNowhere }),
   }
+}
+
+type ShownVictim = Partial<PlannedVictim> & Pick<PlannedVictim, 'because'>
+
+function victimsOf({ preempts }: PlannedSlot, sees: (job: string) => boolean) {
+  const shown = preempts?.map((each): ShownVictim => (sees(each.job) ? each : { because: each.because }))
+  return { ...(shown && { preempts: shown }) }
+}
+
+function notesOnVictims({ slots }: PlanView): string[] {
+  const { length } = slots.flatMap(({ preempts = [] }) => preempts)
+  const what = length === 1 ? 'instance of another job is' : 'instances of other jobs are'
+  return length === 0 ? [] : [`${length} ${what} stopped to make room.`]
 }
 
 /** Whoever has submitted a version that failed may compare with that one. */

@@ -1,5 +1,5 @@
 /**
- * A backup holds the variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
+ * A backup holds the quotas, variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
  * the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
  */
 
@@ -17,7 +17,9 @@ import {
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
+import { quotaSchema } from '../../protocol/records/quota.ts'
 import { sealedSchema } from '../../protocol/records/secret.ts'
+import { wholeCluster } from '../../protocol/records/trust.ts'
 import { anyText } from '../api/shapes.ts'
 
 export const itemSchema = union('kind', {
@@ -27,6 +29,9 @@ export const itemSchema = union('kind', {
     value: text({ max: limits.variableLength }),
   }),
   secret: object({ kind: literal('secret'), name: anyText, sealed: sealedSchema }),
+  quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
+  /** Preemption is on. */
+  preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
   document: object({ kind: literal('document'), name: documentName, body: documentSchema }),
   job: object({
     kind: literal('job'),
@@ -49,7 +54,10 @@ export function itemsOf(view: ClusterView): Item[] {
   const documents = view.documents()
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
+  const { quotas, isPreempting } = view.quotas()
   return [
+    ...quotas.map(({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota })),
+    ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
     ...documents

@@ -32,6 +32,10 @@ function commandFor(item: Item, { sealer }: Target): Command {
   switch (item.kind) {
     case 'variable':
       return { type: 'set-variables', changes: { [name]: item.value }, copies: null }
+    case 'quota':
+      return { type: 'set-quota', folder: name, quota: item.quota, copies: null }
+    case 'preemption':
+      return { type: 'set-preemption', isOn: true, copies: null }
     case 'secret': {
       const value = sealer.open(name, item.sealed) ?? lacks(item.sealed.key)
       const [sealed, valueId] = [sealer.seal(name, value), sealer.nameOf(name, value, undefined)]

@@ -42,7 +42,8 @@ export function hasEnded({ state }: Pick<Allocation, 'state'>): boolean {
 }
 
 /** While a task of it waits for its next start, an allocation goes on, but people would not call it running. */
-export function shownState({ state, tasks, reason, stage }: Allocation): string {
+export function shownState({ state, tasks, reason, stage, preemptedFor }: Allocation): string {
+  if (preemptedFor !== undefined && hasEnded({ state })) return 'preempted'
   if (stage !== undefined) return stage
   if (state !== 'running' && state !== 'starting') return state
   if (reason !== undefined) return 'waiting'

@@ -65,6 +65,10 @@ export const verbFiles: readonly VerbFile[] = [
   },
   { verbs: ['vars'], load: async () => (await import('./stored/variables.ts')).addVariables },
   {
+    verbs: ['quotas', 'preemption'],
+    load: async () => (await import('./stored/quotas.ts')).addQuotas,
+  },
+  {
     verbs: ['volumes', 'volume'],
     load: async () => (await import('./stored/volumes.ts')).addVolumes,
   },

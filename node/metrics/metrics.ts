@@ -5,6 +5,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import { metricLimits } from '../base/limits.ts'
 import { version } from '../base/version.ts'
 import type { Driver } from '../driver.ts'
@@ -32,6 +33,7 @@ const neverMs = 2 ** 31 - 1
 export class Metrics {
   readonly #registry = new Registry()
   readonly #notifications: Counter
+  readonly #preemptions: Counter
   readonly #sources: MetricSources
   readonly #families: Families
   readonly #lag: EventLoopLag
@@ -45,6 +47,11 @@ export class Metrics {
       labelNames: ['type'],
       registers: [this.#registry],
     })
+    this.#preemptions = new Counter({
+      name: 'starling_preemptions_total',
+      help: 'Instances that this node has stopped to make room for others',
+      registers: [this.#registry],
+    })
     this.#sources = sources
     this.#families = new Families(this.#registry)
     this.#addDriver(sources)
@@ -54,6 +61,8 @@ export class Metrics {
 
   count(notification: Notification): void {
     this.#notifications.inc({ type: notification.type })
+    if (notification.type !== 'allocation-changed' || !isPreemption(notification)) return
+    if (notification.member === this.#sources.view().self) this.#preemptions.inc()
   }
 
   /** What the tasks of this node do is counted from now on. The view has to know already what the journal has told. */

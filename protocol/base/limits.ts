@@ -166,6 +166,18 @@ export const limits = {
   allocationsPerStep: 64,
   /** Candidates that one step looks at: 20,000 × 0.5 µs = 10 ms, or two slots that fit nowhere among 10,000 members. */
   candidatesPerStep: 20_000,
+  /** Nodes that could make room for a slot and are compared: 128 × 30 instances × 2 µs = 8 ms. */
+  preemptionNodes: 128,
+  /** Instances that stop for one slot: 256 × 144 B = 36 KiB in a request. */
+  victimsPerSlot: 256,
+  /** Slots for which one node makes room at a time. Each is looked at in every step: 64 × 20 µs. */
+  claimsPerMember: 64,
+  /** Waiting jobs that are compared with one that has found room: 256 × 2 µs. */
+  rivalsCompared: 256,
+  /** Quotas in the cluster: 4,096 × 300 B = 1.2 MB. */
+  quotas: 4096,
+  /** Open permits of one keeper. Each request adds them up: 1,024 × 2 µs. */
+  permits: 1024,
   /** Kinds of GPU slots that a score weighs: 16 candidates × 2 × 64 kinds × 8 devices = 16,000 comparisons. */
   gpuKinds: 64,
   /** Members that changed since a placement ring was made: one in eight, and at most 64 × 16 points × 40 B = 40 KiB. */

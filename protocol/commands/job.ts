@@ -31,6 +31,7 @@ import {
 } from './command.ts'
 import { inheritedHash } from './inherited-hash.ts'
 import { nodePortIssues } from './node-ports.ts'
+import { beyondLimits } from './quota.ts'
 
 type JobCommand = 'submit-job' | 'scale-job' | 'delete-job'
 
@@ -90,7 +91,7 @@ function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
     ...relationIssues(spec, (id) => specOf(facts.job(id))),
     ...takenRoutes(spec, facts),
   ]
-  if (issues.length === 0) return undefined
+  if (issues.length === 0) return beyondLimits(spec, facts)
   return { ...refusal('invalid', 'the job is not valid'), issues }
 }
 

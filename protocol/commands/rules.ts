@@ -7,6 +7,7 @@ import { deploymentRules } from './deployment.ts'
 import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
+import { quotaRules } from './quota.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
 import { trustRules } from './trust.ts'
@@ -27,6 +28,7 @@ const rules: Rules<CommandType> = {
   ...secretRules,
   ...variableRules,
   ...volumeRules,
+  ...quotaRules,
   ...togetherRules({ decide, keysOf }),
 }
 

@@ -1,5 +1,5 @@
 /** What submitting a job would do. */
-import type { MemberId, Millis } from '../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
 import type { JobSpec } from '../records/job/job.ts'
 
 /** What submitting a job would do, by what is known now. */
@@ -32,6 +32,16 @@ export interface PlannedSlot {
   because: string | undefined
   /** What it would wait for. */
   waitsFor: string | undefined
+  /** The instances of other jobs that would be stopped on that node, to make room for it. */
+  preempts?: PlannedVictim[]
   /** It waits because no node has what it needs. */
   fitsNowhere?: true
+}
+
+export interface PlannedVictim {
+  allocation: AllocationId
+  job: JobId
+  slot: number
+  /** `borrowed`: its folder has more than its share. `priority`: its job has a lower one. */
+  because: 'borrowed' | 'priority'
 }

@@ -148,6 +148,9 @@ export type Step =
       readonly before?: Sealed | undefined
     })
   | (GuardedWrite & { readonly type: 'delete-secret'; readonly name: string })
+  /** `quota` is what the client sent, or null to delete it. The core checks it. */
+  | (Write & { readonly type: 'set-quota'; readonly folder: string; readonly quota: unknown })
+  | (Write & { readonly type: 'set-preemption'; readonly isOn: boolean })
   /** `changes` is what the client sent: values by name, and null for what is deleted. The core checks it. */
   | (Write & { readonly type: 'set-variables'; readonly changes: unknown })
   /** With `isForced` also one that may be in use on a node that is gone. */

@@ -163,6 +163,7 @@ export function shownAllocation(
     createdAt: millisOf(body.createdStamp),
     ...(body.runningSince !== null && { runningSince: body.runningSince }),
     failures: body.failures,
+    ...(body.preemptedFor && { preemptedFor: body.preemptedFor.job }),
     ...(body.reason !== null && { reason: body.reason }),
     ...(trouble !== undefined && { trouble }),
     ...(stage !== undefined && { stage }),

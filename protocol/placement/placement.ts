@@ -17,6 +17,7 @@ import { isLive } from '../records/allocation.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { kinds } from '../records/kinds.ts'
 import type { NodeBody } from '../records/node.ts'
+import { Contention } from './contention/contention.ts'
 import { atOnce, dryRun } from './dry-run/dry-run.ts'
 import { dryRunSystemJob } from './dry-run/system-job.ts'
 import { areAllowed } from './fit/allowed-places.ts'
@@ -32,7 +33,7 @@ import { ClockNotifications } from './state/clock-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
-import type { PlacementMessage, PlaceRequest, StopRequest } from './state/message.ts'
+import type { PlacementMessage, StopRequest } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
 import { VolumeNotifications } from './state/volume-notifications.ts'
 import { Steward } from './steward/steward.ts'
@@ -59,13 +60,14 @@ export class Placement {
   readonly host: Host
   readonly availability: AvailabilityTable
   readonly strictSlots: StrictSlots
+  readonly #contention: Contention
   readonly #witness: Witness
   readonly #moves: VolumeMoves
   readonly #departures: Departures
   readonly #self: MemberId
   readonly #context: PlacementContext
   readonly #reconnected: ReconnectedMembers
-  readonly #asked: (PlaceRequest | StopRequest)[] = []
+  readonly #asked: PlacementMessage[] = []
   readonly #recordOf: PlacementInit['recordOf']
   readonly #news: 'all' | undefined
   #newsSince: Millis | undefined
@@ -93,6 +95,7 @@ export class Placement {
       witnessOf: (job, now) => this.#witnessOf(job, now),
       judge: (question, now) => this.#witness.judge(question, now),
       leases: this.strictSlots.leases,
+      claimed: () => this.#contention.claims.held,
     })
     this.#witness = new Witness({
       context,
@@ -128,6 +131,9 @@ export class Placement {
         askSelf: (request) => this.#asked.push(request),
       },
     })
+    const send = (to: MemberId, message: PlacementMessage, out: EffectSink) =>
+      to === context.self ? this.#asked.push(message) : out.push({ type: 'send', to, message })
+    this.#contention = new Contention({ config, host: this.host, steward: this.steward, recordOf, send })
   }
 
   /** Whoever was away a moment ago may not have heard of what others have begun. */
@@ -187,9 +193,9 @@ export class Placement {
         })
         return
       case 'place-response':
-        if (message.availability !== undefined) this.learn(from, [message.availability], now)
+        if (message.availability && from !== this.#self) this.learn(from, [message.availability], now)
         this.steward.onPlaceResponse(from, message, now)
-        return
+        return this.#contention.onPlaceResponse(message, out)
       case 'volume-handover':
         return this.#moves.onHandover(from, message, out)
       case 'volume-receipt':
@@ -202,13 +208,17 @@ export class Placement {
       case 'begin-response':
         return this.host.onBeginResponse(from, message, now, out)
       case 'awaited-news':
-      // The steward has seen the record that came with it.
+        // The steward has seen the record that came with it.
+        return
+      default:
+        return this.#contention.onMessage(from, message, now, out)
     }
   }
 
   onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
     const change = this.inventory.refresh(keys)
     this.strictSlots.onInventoryChanged(change, now)
+    this.#contention.onRecordsChanged(keys, change, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)
     this.#tellWaiting(change, out)
@@ -271,30 +281,28 @@ export class Placement {
   settle(now: Millis, out: EffectSink): boolean {
     const mayMove = this.#moves.hasWork && this.host.ownState().isSettled
     if (mayMove) this.#moves.review(now, out)
+    const hasAdmitted = this.#contention.claims.review(now, out)
     const own = this.host.availability(now)
     if (this.availability.setOwn(own, now)) this.steward.onAvailabilityChanged(this.#self, now)
-    if (this.#asked.length === 0) return mayMove
-    const asked = this.#asked.splice(0)
-    for (const request of asked) {
-      if (request.type === 'stop-request') {
-        this.#onStopRequest(request, now, out)
-        continue
-      }
-      const response = this.host.onPlaceRequest(request, now, out)
-      this.steward.onPlaceResponse(this.#self, response, now)
+    if (this.#asked.length === 0) return mayMove || hasAdmitted
+    for (const asked of this.#asked.splice(0)) {
+      const isForSlot = asked.type === 'place-request'
+      this.onMessage(this.#self, isForSlot ? this.host.onPlaceRequest(asked, now, out) : asked, now, out)
     }
     return true
   }
 
   deadline(): Millis | undefined {
     const next = earliest(this.host.deadline(), this.steward.deadline(), this.#moves.deadline())
-    return earliest(next, this.availability.deadline(), this.strictSlots.deadline)
+    const claims = this.#contention.claims.deadline()
+    return earliest(earliest(next, claims), this.availability.deadline(), this.strictSlots.deadline)
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
     this.strictSlots.onDeadlines(now, out)
     this.#moves.onDeadlines(now)
     this.host.onDeadlines(now, out)
+    this.#contention.claims.onDeadlines(now, out)
     this.steward.onDeadlines(now, out)
   }
 

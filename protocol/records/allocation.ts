@@ -85,6 +85,8 @@ export interface AllocationBody {
   readonly wasHealthy?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
+  /** The slot that gets its room, if it was stopped for another job. That is no failure. */
+  readonly preemptedFor?: { readonly job: JobId; readonly slot: number }
   readonly resources: Resources
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
@@ -242,6 +244,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
+    preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     resources: resourcesSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),

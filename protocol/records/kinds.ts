@@ -38,6 +38,7 @@ import { keptSchema } from './kept.ts'
 import { type RecordKind, recordKind } from './kind.ts'
 import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
+import { preemptionSchema, quotaSchema } from './quota.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
@@ -168,6 +169,10 @@ export const kinds = {
   accessToken: recordKind('access-token/<token>', { writer: 'people', body: accessTokenSchema }),
   /** Somebody wants all agents to have this version. There is one such record. */
   upgrade: recordKind('upgrade/<cluster>', { writer: 'people', body: upgradeSchema }),
+  /** What the jobs within the folder may take together. */
+  quota: recordKind('quota/<folder>', { writer: 'people', body: quotaSchema }),
+  /** It says whether jobs stop others that have a lower priority. There is one such record. */
+  preemption: recordKind('preemption/<cluster>', { writer: 'people', body: preemptionSchema }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

@@ -37,6 +37,8 @@ export interface NodeBody {
   readonly keys?: readonly string[] | undefined
   /** Its agent checks certificates, and follows a rotation of the key. Agents of older releases do neither. */
   readonly hasRoster?: boolean | undefined
+  /** Its agent keeps to quotas, and makes room for urgent jobs. Agents of older releases do neither. */
+  readonly hasQuotas?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
   /** The port at which other machines reach the API of its agent there. Left out if they cannot. */
@@ -68,6 +70,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
     hasRoster: optional(boolean()),
+    hasQuotas: optional(boolean()),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),

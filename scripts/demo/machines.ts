@@ -60,6 +60,7 @@ function describe(zone: string, z: number, i: number, size: number, random: Rand
     host,
     version: '0.1.0',
     awayUntil: null,
+    hasQuotas: true,
   }
   return { id: memberId(random), node }
 }

@@ -2,7 +2,7 @@
 
 import type { RunOptions } from '../scenario/run.ts'
 import type { Scenario } from '../scenario/shape.ts'
-import { readTrace } from '../trace/trace.ts'
+import { readTrace, type Trace } from '../trace/trace.ts'
 import type { ArrivalSource } from '../workload/arrival.ts'
 import { labelsOfMember, traceArrivals } from '../workload/trace-arrivals.ts'
 import type { Flags } from './flags.ts'
@@ -20,9 +20,12 @@ export function recordedCluster({ trace, speed = 1, words }: Flags): Recorded | 
   if (trace === undefined) return undefined
   const directory = words[0]
   if (directory === undefined) throw new UsageError('--trace NAME needs the directory of the trace')
-  const { members, tasks } = readTrace(trace, directory, speed)
+  const read = readTrace(trace, directory, speed)
+  return clusterOf(trace, read, `${read.tasks.length} tasks of ${trace}, ${speed}× as fast as recorded`)
+}
+
+export function clusterOf(trace: string, { members, tasks }: Trace, credit: string): Recorded {
   const member = (machine: number) => members[machine % members.length]!
-  const credit = `${tasks.length} tasks of ${trace}, ${speed}× as fast as recorded`
   const lastMs = tasks.at(-1)?.arrivalMs ?? 0
   return {
     credit,

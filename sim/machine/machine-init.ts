@@ -41,6 +41,6 @@ export function simulatedNode({
   labels,
   capacity,
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
-  const said = { addresses: [], host: name, version: 'sim', awayUntil: null }
+  const said = { addresses: [], host: name, version: 'sim', awayUntil: null, hasQuotas: true }
   return { ...said, name, labels, capacity, runtimes: ['process'] }
 }

@@ -18,7 +18,7 @@ import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
 import { Images } from './images.ts'
 import { HostPorts } from './ports.ts'
-import { lifetimeUs } from './task-life.ts'
+import { ignoredSignal, lifetimeUs } from './task-life.ts'
 import { VolumeCopies } from './volume-copies.ts'
 
 export interface RunningTask {
@@ -33,6 +33,7 @@ export interface RunningTask {
   readonly isContainer: boolean
   /** It is of a strict slot, and has a guard. */
   readonly isGuarded: boolean
+  readonly isSlowToStop: boolean
 }
 
 /** The process or container of a task that already runs, and for how long it has run. */
@@ -122,13 +123,14 @@ export class TaskRuntime {
     })
   }
 
-  stop({ id, allocation, task, delayMs }: StopTask): void {
+  stop({ id, allocation, task, delayMs, graceMs }: StopTask): void {
     const { life, nowUs } = this.#machine
     const key = keyOf(allocation, task)
     const held = this.#running.get(key)
     const delay = held?.isContainer ? delays.container.stop : delays.process.stop
     const beginsInUs = Math.max(0, (this.#starting.get(key)?.beginsAtUs ?? 0) - nowUs)
-    const stopsInUs = Math.max(beginsInUs, delayMs * 1000) + delay.drawUs(this.#random)
+    const waitMs = delayMs + (held?.isSlowToStop ? graceMs : 0)
+    const stopsInUs = Math.max(beginsInUs, waitMs * 1000) + delay.drawUs(this.#random)
     this.#later(stopsInUs, () => {
       this.#end(key)
       const stopped = { type: 'task-stopped', id, allocation, task, exitCode: terminated } as const
@@ -226,6 +228,7 @@ export class TaskRuntime {
     const running = {
       ...{ allocation, job, slot, task, resources, ports },
       ...{ pid, containerId, isContainer, isGuarded: guardedUntil !== undefined },
+      isSlowToStop: effect.task.stopSignal === ignoredSignal,
     }
     this.#running.set(key, running)
     this.#ended.delete(key)

@@ -13,6 +13,9 @@ export interface Lifetime {
   readonly exitCode: number
 }
 
+/** A simulated task goes on after this stop signal, as real programs do, until its `stopGrace` is over. */
+export const ignoredSignal = 'SIGWINCH'
+
 const killed = 137
 /** Quantiles of the exponential distribution, -ln(1 - p), in thousandths of the mean. */
 const exponential = new Delay({

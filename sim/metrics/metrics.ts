@@ -47,6 +47,10 @@ export class Metrics {
   readonly delivery = new Histogram()
   /** The time from the acknowledgement of a new job until all its slots run. */
   readonly placement = new Histogram()
+  /** The same for the jobs with a priority above the usual one. */
+  readonly urgent = new Histogram()
+  /** Instances that were stopped to make room for others. */
+  preemptions = 0
   /** An estimate of the bytes of all direct messages. */
   bytesWeighed = 0
   #unweighed = 0
@@ -62,7 +66,7 @@ export class Metrics {
   readonly #slots = new Map<string, string>()
   readonly #conditions: number[] = []
   /** New jobs that do not run completely yet: when they were acknowledged, and how many slots they have. */
-  readonly #placing = new Map<string, { readonly sinceUs: number; readonly count: number }>()
+  readonly #placing = new Map<string, { sinceUs: number; count: number; isUrgent: boolean }>()
 
   started(machine: number, nowUs: number): void {
     this.deaths.started(machine, nowUs)
@@ -108,10 +112,15 @@ export class Metrics {
   }
 
   /** A new job with so many slots was acknowledged. */
-  wanted(job: string, count: number, nowUs: number): void {
+  wanted(job: string, count: number, nowUs: number, isUrgent = false): void {
     if (count === 0) return
-    if ((this.runningOfJob.get(job) ?? 0) >= count) this.placement.add(0)
-    else this.#placing.set(job, { sinceUs: nowUs, count })
+    if ((this.runningOfJob.get(job) ?? 0) >= count) this.#placed(0, isUrgent)
+    else this.#placing.set(job, { sinceUs: nowUs, count, isUrgent })
+  }
+
+  #placed(afterUs: number, isUrgent: boolean): void {
+    this.placement.add(afterUs)
+    if (isUrgent) this.urgent.add(afterUs)
   }
 
   taskStarted({ job, slot, allocation, resources }: TaskSize, nowUs: number): void {
@@ -125,7 +134,7 @@ export class Metrics {
     const placing = this.#placing.get(job)
     if (placing === undefined || running < placing.count) return
     this.#placing.delete(job)
-    this.placement.add(nowUs - placing.sinceUs)
+    this.#placed(nowUs - placing.sinceUs, placing.isUrgent)
   }
 
   taskEnded({ job, slot, resources }: Pick<TaskSize, 'job' | 'slot' | 'resources'>): void {

@@ -98,6 +98,8 @@ export function measure(run: Run): Measured {
     'delivery.max': metrics.delivery.quantile(1_000_000),
     'placement.p50': metrics.placement.quantile(500_000),
     'placement.p99': metrics.placement.quantile(990_000),
+    'urgent.p99': metrics.urgent.quantile(990_000),
+    preemptions: scenario.preemption || scenario.quotas ? metrics.preemptions : undefined,
     running: wantsWork ? runningPpm(run) : undefined,
     'running.least': sampler.runningLeastPpm,
     acknowledged: workload.ledger.acknowledged.length,

@@ -68,6 +68,12 @@ export const measures = {
     better: less,
     about: 'from the acknowledgement of a job until all of it runs',
   },
+  'urgent.p99': {
+    unit: 'duration',
+    better: less,
+    about: 'the same for jobs with a priority above 50',
+  },
+  preemptions: { unit: 'count', better: less, about: 'instances stopped to make room for others' },
   running: { unit: 'share', better: more, about: 'wanted slots that run at the end' },
   'running.least': {
     unit: 'share',

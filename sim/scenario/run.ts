@@ -96,6 +96,7 @@ export class Run {
     this.bootUs = this.simulator.nowUs
     this.phase = 'safety'
     const safetyUs = durationUs(durations.safety)
+    this.workload.setRules(this.scenario)
     if (this.#arrivals === undefined) this.workload.play(workload, safetyUs)
     else this.workload.follow(this.#arrivals)
     this.nemesis.start(faults)

@@ -19,6 +19,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { submittedQuotaSchema } from '../../protocol/records/quota.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { bandwidth, duration, durationRange, share } from '../base/quantity.ts'
 import { faultSchema } from './fault-shape.ts'
@@ -140,6 +141,10 @@ export const scenarioSchema = object({
   members: membersSchema,
   links: withDefault(linksSchema, { sameRack: usualLink }),
   clocks: withDefault(clocksSchema, { skew: '0s', driftPpm: 0 }),
+  /** As after `starling preemption on`. */
+  preemption: optional(boolean()),
+  /** By folder, as `PUT /v1/quotas/FOLDER` takes them. */
+  quotas: optional(dictionary(submittedQuotaSchema, 64)),
   workload: withDefault(list(workloadSchema, limits.workloads), []),
   faults: withDefault(list(faultSchema, limits.faults), []),
   /** `warm` starts with members that know each other already (simulator/warm-start.ts). */

@@ -39,6 +39,12 @@ const sizeFields = {
   /** After this time a service is deleted, and a batch task ends. Left out, they run on. */
   runs: optional(durationRange),
   lifetimes: spreadKind,
+  folder: optional(text({ min: 1, max: 63 })),
+  priority: optional(integer(0, 100)),
+  /** As `update.minHealthy` of a job, such as `50%`. */
+  minHealthy: optional(text({ max: 4, pattern: /^(100|[1-9]?[0-9])%$/, hint: 'must be a share' })),
+  /** The tasks have this `stopGrace`, and take all of it to stop. */
+  stopGrace: optional(duration),
   /** The slots of the jobs are strict: see `singleton` in a job. */
   singleton: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */

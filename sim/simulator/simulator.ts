@@ -12,6 +12,7 @@ import type { Effect, Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import { markOf, TraceHash } from '../base/trace-hash.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
@@ -234,6 +235,8 @@ export class Simulator {
   notify(machine: number, notification: Notification): void {
     this.record(machine, `notify ${notification.type}`)
     this.onNotified?.(machine, notification)
+    if (isPreemption(notification) && 'member' in notification)
+      if (notification.member === this.machines[machine]?.id) this.metrics.preemptions++
     if (notification.type !== 'member-changed' || notification.update.state !== 'down') return
     const subject = this.byId.get(notification.update.member)?.index
     if (subject === undefined) return

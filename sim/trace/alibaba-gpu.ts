@@ -3,8 +3,8 @@
  * 2023). It is in the repository alibaba/clusterdata, directory cluster-trace-gpu-v2023.
  *
  * A task arrives when it was created. Its duration is the time from its scheduling, or from its creation if the trace
- * does not say when it was scheduled, to its deletion, and at least a second. The quality of service and the phase are
- * not used.
+ * does not say when it was scheduled, to its deletion, and at least a second. Each is urgent unless its quality of
+ * service is best effort. The phase is not used.
  */
 import { join } from 'node:path'
 import { type Row, readTable } from './table.ts'
@@ -88,5 +88,6 @@ function taskOf(row: Row): TraceTask {
     models: row.text('gpu_spec').split('|').filter(Boolean),
     arrivalMs: created * 1000,
     durationMs: Math.max(1, deleted - Math.min(scheduled, deleted)) * 1000,
+    isUrgent: row.text('qos') !== 'BE',
   }
 }

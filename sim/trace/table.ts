@@ -61,7 +61,7 @@ function rowOf(file: string, line: number, header: readonly string[], text: stri
   return new Row(file, line, header, fields)
 }
 
-function contentOf(file: string): string {
+export function contentOf(file: string): string {
   try {
     const bytes = readFileSync(file)
     if (bytes.length <= fileBytesMax) return bytes.toString('utf8')

@@ -3,8 +3,10 @@
  * share them. A task that needs a share fits only where a single device has that much left. A task that needs several
  * devices gets whole ones.
  */
+import { readAlibabaDlrm } from './alibaba-dlrm.ts'
 import { readAlibabaGpu } from './alibaba-gpu.ts'
 import { BrokenTrace } from './broken-trace.ts'
+import { readSwf } from './swf.ts'
 
 /** The thousandths of one whole device. */
 export const deviceMilli = 1000
@@ -38,6 +40,8 @@ export interface TraceTask extends Demand {
   /** Since the start of the trace, after the speed-up. */
   readonly arrivalMs: number
   readonly durationMs: number
+  /** It is of a class that should not wait. */
+  readonly isUrgent: boolean
 }
 
 export interface Trace {
@@ -48,6 +52,8 @@ export interface Trace {
 
 const readers: { readonly [name: string]: (directory: string) => Trace } = {
   'alibaba-gpu-2023': readAlibabaGpu,
+  'alibaba-dlrm-2025': readAlibabaDlrm,
+  swf: readSwf,
 }
 
 /** Reads a trace from its directory. With a `speedUp` of 60 an hour becomes a minute. */

@@ -1,7 +1,8 @@
 /** Draws jobs as users would submit them, with the sizes that a scenario gives. */
 import type { Random } from '../../protocol/base/random.ts'
 import { drawn } from '../base/distribution.ts'
-import { countRange, durationRangeUs, sharePpm } from '../base/quantity.ts'
+import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
+import { ignoredSignal } from '../machine/task-life.ts'
 import type { ArrivalsShape, JobsShape } from '../scenario/workload-shape.ts'
 
 export type Sizes = Pick<
@@ -17,6 +18,10 @@ export type Sizes = Pick<
   | 'lifetimes'
   | 'singleton'
   | 'onLost'
+  | 'priority'
+  | 'minHealthy'
+  | 'stopGrace'
+  | 'folder'
 >
 
 /** The sizes of a job if nobody gives them. */
@@ -55,6 +60,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     env: { EDITION: String(random.below(1_000_000)) },
     resources: { cpu, memory },
     ports: hasPort ? [{ name: 'http' }] : [],
+    ...(sizes.stopGrace && slowToStop(`${Math.ceil(durationUs(sizes.stopGrace) / 1000)}ms`)),
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
   const spec = {
@@ -63,6 +69,8 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     count,
     tasks: [task],
     ...(constraints.length > 0 && { constraints }),
+    ...(sizes.priority !== undefined && { priority: sizes.priority }),
+    ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
   }
@@ -72,4 +80,9 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
 /** The command of a task that ends after this time. The simulated runtime knows `sleep` (machine/task-life.ts). */
 export function sleepCommand(runsUs: number | undefined): string[] {
   return ['sleep', runsUs === undefined ? 'infinity' : String(Math.ceil(runsUs / 1000) / 1000)]
+}
+
+/** The fields of a task that runs on until it is killed. */
+export function slowToStop(stopGrace: string) {
+  return { stopGrace, stopSignal: ignoredSignal }
 }

@@ -8,6 +8,7 @@ import type { Command, Reply } from '../../protocol/contract/request.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
+import type { Scenario } from '../scenario/shape.ts'
 import type {
   ActShape,
   ArrivalsShape,
@@ -23,6 +24,7 @@ import { Ledger } from './ledger.ts'
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
 const triesMax = 20
 const slotsMax = 10_000
+const usualPriority = 50
 
 /** What follows for the slots of a job once a request is acknowledged. */
 interface Slots {
@@ -56,6 +58,18 @@ export class Workload {
       else if (entry.load === 'arrivals') this.#playArrivals(entry, endUs)
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
+  }
+
+  /** An admin says who gets the room when it is scarce. */
+  setRules({ preemption, quotas = {} }: Pick<Scenario, 'preemption' | 'quotas'>): void {
+    const commands = Object.entries(quotas).map(
+      ([folder, quota]): Command => ({ type: 'set-quota', folder, quota, copies: null }),
+    )
+    if (preemption) commands.push({ type: 'set-preemption', isOn: true, copies: null })
+    for (const command of commands)
+      this.#anyone()?.request(command, ({ ok }) => {
+        if (!ok) this.ledger.refused++
+      })
   }
 
   /** Submits the jobs of a source, each when its time comes. */
@@ -111,7 +125,7 @@ export class Workload {
         : asked.cpu * 1_000_000 >= room.cpu * fillPpm ||
           asked.memory * 1_000_000 >= room.memory * fillPpm
     while (!isEnough()) {
-      const job = drawJob(this.#name(), entry, this.#random)
+      const job = drawJob(this.#name(entry), entry, this.#random)
       jobs.push(job)
       asked.cpu += job.cpu
       asked.memory += job.memory
@@ -149,7 +163,7 @@ export class Workload {
   #act(act: Act, sizes: Sizes & { readonly type: string }): void {
     const job = this.#random.pick(this.#jobs)
     if (act === 'submit' || job === undefined) {
-      const drawn = drawJob(this.#name(), sizes, this.#random)
+      const drawn = drawJob(this.#name(sizes), sizes, this.#random)
       const runsUs = sizes.type === 'batch' ? undefined : drawn.runsUs
       this.#submit(drawn.spec.id as JobId, drawn.spec, drawn.count, runsUs)
     } else if (act === 'scale') this.#scale(job, even(this.#random, countRange(sizes.count)))
@@ -188,9 +202,9 @@ export class Workload {
     return this.ledger.wanted.get(job) ?? 0
   }
 
-  #name(): JobId {
+  #name({ folder }: Sizes): JobId {
     this.#named++
-    return `job-${this.#named - 1}`
+    return `${folder === undefined ? '' : `${folder}/`}job-${this.#named - 1}`
   }
 
   #askAnyone(job: JobId, slots: Slots, command: Command): void {
@@ -210,7 +224,8 @@ export class Workload {
     machine.request(command, (reply) => this.#note(job, slots, command, reply))
   }
 
-  #note(job: JobId, { wanted, placed }: Slots, { type }: Command, reply: Reply): void {
+  #note(job: JobId, { wanted, placed }: Slots, command: Command, reply: Reply): void {
+    const { type } = command
     if (!reply.ok) {
       this.ledger.refused++
       return
@@ -219,7 +234,9 @@ export class Workload {
     this.ledger.acknowledged.push({ job, type, atUs: nowUs, copies: reply.copies })
     if (wanted === 0 || this.ledger.deletes.has(job)) this.ledger.wanted.delete(job)
     else this.ledger.wanted.set(job, wanted)
-    if (type === 'submit-job' && reply.created) metrics.wanted(job, placed, nowUs)
+    if (command.type !== 'submit-job' || !reply.created) return
+    const { priority = usualPriority } = command.spec as { priority?: number }
+    metrics.wanted(job, placed, nowUs, priority > usualPriority)
   }
 
   #after(delayUs: number, run: () => void): void {

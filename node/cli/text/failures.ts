@@ -21,6 +21,7 @@ export function failuresOf(all: readonly Allocation[]): Map<Allocation, Failure>
   const last = new Map<string, Failure>()
   for (const allocation of all) {
     const { job, slot, state, trouble, failures: earlier, proven } = allocation
+    if (allocation.preemptedFor !== undefined) continue
     const isLive = state === 'pending' || state === 'starting' || state === 'running'
     const reason = state === 'failed' ? allocation.reason : trouble
     const failure = reason === undefined ? undefined : { reason, allocation }
@@ -80,7 +81,7 @@ export function failedAndAwaited(
   return jobs
     .filter(({ waiting, failed }) => waiting > 0 && failed === 0)
     .flatMap((job) => newestOfSlots(byJob.get(job.id) ?? [], job))
-    .filter(({ state }) => state === 'failed')
+    .filter(({ state, preemptedFor }) => state === 'failed' && preemptedFor === undefined)
 }
 
 export interface LastOutput {

@@ -1,6 +1,7 @@
 /** Shows what submitting a job would do. */
 import type { Plan } from '../../api/plan.ts'
 import type { Change } from '../../base/differences.ts'
+import { named } from '../../base/named.ts'
 import { type Colour, paint } from './colour.ts'
 import { type Cell, rowsOf, zonedTime } from './table.ts'
 
@@ -108,12 +109,18 @@ function showSlots(plan: Plan): string {
 }
 
 function rowOfSlot({ type }: Plan, planned: Plan['slots'][number]): Cell[] {
-  const { slot, action, node, to, because, waitsFor } = planned
+  const { slot, action, node, to, because, waitsFor, preempts = [] } = planned
   const [mark, what] = waitsFor === undefined ? marks[action] : marks.wait
   const where = node === to ? [to] : [node, to]
   const name = type === 'system' ? '' : `slot ${slot}`
   const place = where.filter((each) => each !== undefined).join(' → ')
-  return [sign(mark), name, what, place, waitsFor ?? because ?? '']
+  const stops = preempts.length === 0 ? undefined : `stops ${named(preempts.map(victimName))}`
+  return [sign(mark), name, what, place, waitsFor ?? [because, stops].filter(Boolean).join('; ')]
+}
+
+function victimName({ job, slot, because }: NonNullable<Plan['slots'][number]['preempts']>[number]) {
+  const name = job === undefined ? 'an instance in another folder' : `${job} slot ${slot}`
+  return `${name} (${because === 'borrowed' ? 'borrowed' : 'lower priority'})`
 }
 
 const marks = {

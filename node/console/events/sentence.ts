@@ -1,4 +1,5 @@
 /** An event as people read it: whom it is about, what happened, and how good or bad that is. */
+import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
 import { linkTo } from '../data/address.ts'
 import { duration } from '../data/amounts.ts'
@@ -104,6 +105,7 @@ function ofAllocation(event: PublicEvent, job: Subject, because: string): Senten
     .slice(job.subject.length + 1)
     .split('.')[0]
   const where = `instance ${instance} on ${event.node}`
+  if (isPreemption(event)) return { state: 'waiting', ...job, text: `${where} was ${event.reason}` }
   if (state === 'failed') return { state: 'failing', ...job, text: `${where} failed${because}` }
   // That of a batch has done its work, and that of a service was stopped.
   if (state === 'complete') return { state: 'gone', ...job, text: `${where} has ended` }
@@ -116,12 +118,14 @@ function ofAllocation(event: PublicEvent, job: Subject, because: string): Senten
 
 /** A run of a schedule is named by its time in UTC. Nobody wants to know whether it is healthy in between. */
 function ofRun(
-  { state, healthy, node }: PublicEvent,
+  event: PublicEvent,
   job: Subject,
   begun: string,
   because: string,
 ): Sentence | undefined {
+  const { state, healthy, node } = event
   const run = `run of ${begun.replace(/(..)(..)(..)/, '$1:$2:$3')} UTC on ${node}`
+  if (isPreemption(event)) return { state: 'waiting', ...job, text: `${run} was ${event.reason}` }
   if (state === 'failed') return { state: 'failing', ...job, text: `${run} failed${because}` }
   if (state === 'complete') return { state: 'healthy', ...job, text: `${run} is complete` }
   return healthy ? { state: 'working', ...job, text: `${run} has begun` } : undefined

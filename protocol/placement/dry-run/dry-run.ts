@@ -30,7 +30,7 @@ export function dryRun(job: Job, facts: WhyFacts): PlannedSlot[] {
       isLive(placed.body.state) &&
       (placed.body.slot >= job.count || (handled.has(placed.body.slot) && !wanted.has(placed))),
   )
-  const started = plan.place.map(({ slot }) => startOf(slot, room.find(slot), room))
+  const started = plan.place.map(({ slot }) => startOf(slot, room))
   const replaced = replaceAll(job, plan.replace, superfluous, room)
   const known = [
     ...started,
@@ -59,9 +59,19 @@ function slotOf(slot: number, fate: Fate): PlannedSlot {
   return { from: undefined, to: undefined, because: undefined, waitsFor: undefined, ...fate, slot }
 }
 
-function startOf(slot: number, { member, missing }: Place, room: Room): PlannedSlot {
-  if (member !== undefined) room.take(member)
-  if (missing === undefined) return slotOf(slot, { action: 'start', to: member })
+/** The instance starts at the place, which is one. */
+function startAt(slot: number, fate: Fate, place: Place, room: Room): PlannedSlot {
+  const { member: to, preempts } = place
+  room.take(slot, place)
+  return slotOf(slot, { ...fate, to, ...(preempts && { preempts }) })
+}
+
+function startOf(slot: number, room: Room): PlannedSlot {
+  const waitsFor = room.beyondLimit(slot)
+  if (waitsFor !== undefined) return slotOf(slot, { action: 'start', waitsFor })
+  const place = room.orPreempt(room.find(slot), slot)
+  const { missing } = place
+  if (missing === undefined) return startAt(slot, { action: 'start' }, place, room)
   return slotOf(slot, {
     action: 'start',
     waitsFor: `no node fits (${missing})`,
@@ -98,19 +108,21 @@ function replace(
 ): PlannedSlot {
   const because = cause === 'update' ? undefined : reasonOf(cause)
   const fate = { action: 'replace', from: old.member, because } as const
-  const beside = stopsOld === 'first' ? undefined : findBeside(old, leaving, room)
+  const waitsFor = room.beyondLimit(slot)
+  if (waitsFor !== undefined) return slotOf(slot, { ...fate, waitsFor })
+  const free = stopsOld === 'first' ? undefined : findBeside(old, leaving, room)
+  const mayPreempt = free !== undefined && !(stopsOld === 'for-room' && room.fitsInPlaceOf(old))
+  const beside = mayPreempt ? room.orPreempt(free, slot) : free
   if (beside !== undefined && beside.missing === undefined) {
-    if (beside.member !== undefined) room.take(beside.member)
     leaving.push(old)
-    return slotOf(slot, { ...fate, to: beside.member })
+    return startAt(slot, fate, beside, room)
   }
   if (stopsOld === 'when-replaced')
     return slotOf(slot, { ...fate, waitsFor: noRoomBeside(beside?.missing) })
   room.free(old)
-  const { member, missing } = room.find(slot)
-  if (member !== undefined) room.take(member)
-  if (missing === undefined) return slotOf(slot, { ...fate, to: member })
-  return slotOf(slot, { ...fate, waitsFor: `no node fits (${missing})` })
+  const place = room.find(slot)
+  if (place.missing === undefined) return startAt(slot, fate, place, room)
+  return slotOf(slot, { ...fate, waitsFor: `no node fits (${place.missing})` })
 }
 
 /** If there is no room for one more, the slot waits until the instances before it have stopped. */

@@ -5,8 +5,10 @@
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
+import type { PlannedVictim } from '../../contract/plan.ts'
 import { fixedPorts } from '../../records/job/job.ts'
 import { add, noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import { causeOf } from '../contention/victims.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
 import { findCandidates } from '../search/candidates.ts'
 import type { Placed } from '../state/placed.ts'
@@ -18,6 +20,8 @@ export interface Place {
   readonly member: MemberId | undefined
   /** What the nodes lack, if none fits. */
   readonly missing: string | undefined
+  /** The instances of other jobs that have to stop there first. */
+  readonly preempts?: PlannedVictim[]
 }
 
 /** So many reasons are named. */
@@ -81,9 +85,35 @@ export class Room {
     return { member: undefined, missing: missing.toString() }
   }
 
-  /** An instance starts on the member. */
-  take(member: MemberId): void {
-    const { occupancy, requirements } = this.#facts.slotSearch
+  /** If the place is none, this finds a node on which others can make room, and stops them. */
+  orPreempt(place: Place, slot: number): Place {
+    if (place.missing === undefined) return place
+    const { best, seen } = this.#facts.contest.preemption(slot)
+    this.#budget -= seen
+    if (best === undefined) return place
+    const { member, victims } = best
+    const preempts = victims.map(({ placed: { body }, rank }): PlannedVictim => {
+      this.#gained.set(member, add(this.#gainedOn(member), body.resources))
+      return { allocation: body.id, job: body.job, slot: body.slot, because: causeOf(rank) }
+    })
+    return { member, missing: undefined, ...(preempts.length > 0 && { preempts }) }
+  }
+
+  fitsInPlaceOf(old: Placed): boolean {
+    return this.#facts.slotSearch.fitsInPlaceOf(old)
+  }
+
+  beyondLimit(slot: number): string | undefined {
+    return this.#facts.contest.beyondLimit(slot)
+  }
+
+  /** An instance starts at the place, if that is one. */
+  take(slot: number, { member, preempts = [] }: Place): void {
+    if (member === undefined) return
+    const { job, contest, slotSearch } = this.#facts
+    const { occupancy, requirements } = slotSearch
+    const victims = preempts.map(({ allocation }) => allocation)
+    contest.noteThought({ job: job.id, slot, member, need: requirements.need, victims })
     occupancy.add(member)
     this.#taken.add(member)
     this.#gained.set(member, subtract(this.#gainedOn(member), requirements.need))
@@ -93,6 +123,7 @@ export class Room {
   free({ member, body }: Placed): void {
     this.#facts.slotSearch.occupancy.remove(member)
     this.#gone.add(body.id)
+    this.#facts.contest.standing.going.add(body.id)
     this.#gained.set(member, add(this.#gainedOn(member), body.resources))
   }
 

@@ -123,6 +123,13 @@ export class AllocationRunner implements Owner {
     if (!isFailure && this.#body.runningSince !== null) this.#stopDelay.begin(now)
   }
 
+  /** Stops it to make room for a slot of another job. */
+  preempt(preemptedFor: { job: string; slot: number }, reason: string, now: Millis): void {
+    if (this.isStopping || this.hasEnded) return
+    this.stop({ state: 'complete', reason }, now)
+    this.#change({ preemptedFor })
+  }
+
   /** The driver may have dropped requests to watch the checks, while the disk refused writes. */
   repeatWatches(): void {
     this.#tasks.repeatWatches()
@@ -225,6 +232,9 @@ export class AllocationRunner implements Owner {
     )
     this.#tasks.unwatch(out)
     this.#ports.release(out)
+    const { preemptedFor, tries = 0, tasks } = this.#body
+    const hasBegun = tries > 0 && tasks.some(({ startedAt }) => startedAt !== null)
+    if (preemptedFor && hasBegun && state === 'failed') this.#countTries(-1)
     this.#change({ state, reason, healthy: false })
   }
 

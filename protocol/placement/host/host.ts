@@ -15,7 +15,7 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event, TasksObserved } from '../../contract/event.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { type Resources, subtract } from '../../records/job/resources.ts'
+import { add, noResources, type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
@@ -35,6 +35,8 @@ import { isOutdated, PlaceRequests } from './place-requests.ts'
 export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'> {
   readonly random: Random
   readonly node: NodeBody
+  /** The free room that is kept for slots whose victims are stopping. */
+  readonly claimed?: () => Resources
 }
 
 /**
@@ -57,6 +59,7 @@ export class Host {
   readonly #placeRequests: PlaceRequests
   readonly #availability: OwnAvailability
   readonly #orphans: Orphans
+  readonly #claimed: HostInit['claimed']
   /** `work` for what a step had no time for, and `storage` while the disk refuses writes. */
   readonly #deadlines = new Deadlines()
   #node: NodeBody
@@ -73,6 +76,7 @@ export class Host {
     this.#inventory = inventory
     this.#recordOf = recordOf
     this.#node = node
+    this.#claimed = init.claimed
     this.#availability = new OwnAvailability(context.self)
     const ownState = (): OwnState => this.ownState()
     this.allocations = new OwnAllocations({
@@ -217,7 +221,12 @@ export class Host {
 
   availability(now: Millis): Availability {
     if (!this.#context.canPersist()) this.#deadlines.setEarliest('storage', now + storageRetryMs)
-    return this.#availability.entry(this.#node.capacity, this.allocations.volumes.committed, now)
+    return this.#availability.entry(this.#node.capacity, this.#taken, now)
+  }
+
+  get #taken(): Resources {
+    const [{ committed }, claimed] = [this.allocations.volumes, this.#claimed?.() ?? noResources]
+    return claimed === noResources ? committed : add(committed, claimed)
   }
 
   deadline(): Millis | undefined {
@@ -293,7 +302,7 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       canPersist: this.#context.canPersist(),
-      free: subtract(this.#node.capacity, volumes.committed),
+      free: subtract(this.#node.capacity, this.#taken),
       hostPorts: () => roster.hostPorts(),
       isOnThisMachine: (member) =>
         member !== self &&

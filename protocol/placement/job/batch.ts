@@ -1,7 +1,8 @@
 /**
  * How often the work of a batch's slot may be begun: once, and `restart.attempts` times again, on all nodes together. A
  * job that charges customers has to be able to say "never again". So a task that failed, a node that was lost and a
- * stop by hand all count the same, since nobody can tell how much of the work was done.
+ * stop by hand all count the same, since nobody can tell how much of the work was done. Only a preemption gives its
+ * try back, and a job that says "never again" is not preempted.
  */
 
 import type { AllocationBody } from '../../records/allocation.ts'
@@ -15,6 +16,11 @@ import { isSameWork } from './spec-hash.ts'
 /** A record without the count tells it by the restarts of its tasks. */
 export function triesOf({ tries, tasks }: Pick<AllocationBody, 'tries' | 'tasks'>): number {
   return tries ?? 1 + tasks.reduce((sum, task) => sum + task.restarts, 0)
+}
+
+/** Whether the work of the slot was ever begun, also by a try that was given back. */
+export function wasBegun(body: AllocationBody): boolean {
+  return triesOf(body) > 0 || (body.preemptedFor !== undefined && body.runningSince !== null)
 }
 
 /** The restart policy of the slot's allocation, as long as the work may be begun again. */

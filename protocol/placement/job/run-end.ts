@@ -35,7 +35,7 @@ export function endOfRun(run: Job, allocations: readonly Placed[], time: Millis)
 
 /** Whether two hosts have done the same work, each without knowing of the other. */
 export function isDoubled(allocations: readonly Placed[]): boolean {
-  const begun = allocations.filter(({ body }) => triesOf(body) > 0)
+  const begun = allocations.filter(({ body }) => triesOf(body) > 0 && !body.preemptedFor)
   const works = begun.map(({ body }) => `${body.slot} ${triesOf(body) - ownTries(body)}`)
   return new Set(works).size < works.length
 }

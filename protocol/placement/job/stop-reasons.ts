@@ -6,6 +6,7 @@
 import type { AllocationBody } from '../../records/allocation.ts'
 
 const madeWay = 'a new version replaces it'
+const preempted = 'preempted for '
 const scaled = 'the job was scaled to '
 /** An allocation of a system job is stopped for this reason when its node changes to the new version. */
 export const changedReason = 'the job was changed'
@@ -31,6 +32,21 @@ export function madeWayForUpdate({ reason }: Pick<AllocationBody, 'reason'>): bo
   return reason === madeWay
 }
 
-export function wasRetired({ reason }: Pick<AllocationBody, 'reason'>): boolean {
-  return madeWayForUpdate({ reason }) || reason?.startsWith(scaled) === true
+export function wasScaledAway({ reason }: Pick<AllocationBody, 'reason'>): boolean {
+  return reason?.startsWith(scaled) === true
+}
+
+export function wasRetired(body: Pick<AllocationBody, 'reason'>): boolean {
+  return madeWayForUpdate(body) || wasScaledAway(body)
+}
+
+export function preemptedReason(job: string, because: 'borrowed' | 'priority'): string {
+  const why = because === 'priority' ? 'which has a higher priority' : 'since its room was borrowed'
+  return `${preempted}${job}, ${why}`
+}
+
+/** Whether the event tells of the end of an allocation that was preempted. In a record `preemptedFor` says that. */
+export function isPreemption(event: object): boolean {
+  const { state, reason } = event as Partial<AllocationBody>
+  return (state === 'complete' || state === 'failed') && reason?.startsWith(preempted) === true
 }

@@ -35,9 +35,7 @@ export const availabilitySchema = object({
   used: vector,
 })
 
-/** Asks a member to take a slot. If the member has the slot already, it answers with the allocation that it has. */
-export const placeRequestSchema = object({
-  type: literal('place-request'),
+const slotFields = {
   job: jobId,
   slot: integer(0, limits.slotsPerJob - 1),
   version: text({ max: 32 }),
@@ -55,6 +53,51 @@ export const placeRequestSchema = object({
   ended: list(allocationId, limits.endedPerJob),
   /** The records that describe the job, and the newest of the secrets and variables for which it starts anew. */
   records: list(anything(), 7),
+}
+
+/** Asks a member to take a slot. If the member has the slot already, it answers with the allocation that it has. */
+export const placeRequestSchema = object({ type: literal('place-request'), ...slotFields })
+
+const victims = list(allocationId, limits.victimsPerSlot)
+
+/** Asks a member to stop others and then take a slot (contention/claims.ts). It is answered like a `place-request`. */
+export const preemptRequestSchema = object({
+  type: literal('preempt-request'),
+  ...slotFields,
+  victims,
+  /** If those will not do, the member may stop others that have at most this rank (contention/victims.ts). */
+  rankMax: integer(-1000, 1000),
+})
+
+/** Asks the steward of a job whether these instances of it may stop. `claim` is the allocation that gets their room. */
+export const consentRequestSchema = object({
+  type: literal('consent-request'),
+  claim: allocationId,
+  job: jobId,
+  victims,
+})
+
+export const consentResponseSchema = object({
+  type: literal('consent-response'),
+  claim: allocationId,
+  job: jobId,
+  isGiven: boolean(),
+})
+
+/** Asks the keeper of a folder whether a slot is within the limits (contention/permits.ts). */
+export const permitRequestSchema = object({
+  type: literal('permit-request'),
+  job: jobId,
+  slot: slotFields.slot,
+  allocation: allocationId,
+  use: object({ cpu: natural, memory: natural, disk: natural, gpu: natural, instances: natural }),
+})
+
+export const permitResponseSchema = object({
+  type: literal('permit-response'),
+  allocation: allocationId,
+  /** Why it is not, for a person. null if it is. */
+  refusal: nullable(text({ max: 512 })),
 })
 
 export const placeResponseSchema = object({
@@ -136,6 +179,11 @@ export const placementMessages = {
   'volume-receipt': volumeReceiptSchema,
   'place-request': placeRequestSchema,
   'place-response': placeResponseSchema,
+  'preempt-request': preemptRequestSchema,
+  'consent-request': consentRequestSchema,
+  'consent-response': consentResponseSchema,
+  'permit-request': permitRequestSchema,
+  'permit-response': permitResponseSchema,
   'stop-request': stopRequestSchema,
   'begin-request': beginRequestSchema,
   'begin-response': beginResponseSchema,
@@ -150,7 +198,19 @@ export type BeginResponse = Infer<typeof beginResponseSchema>
 export type AwaitedNews = Infer<typeof awaitedNewsSchema>
 export type VolumeHandover = Infer<typeof volumeHandoverSchema>
 export type VolumeReceipt = Infer<typeof volumeReceiptSchema>
+export type PreemptRequest = Infer<typeof preemptRequestSchema>
+export type ConsentRequest = Infer<typeof consentRequestSchema>
+export type ConsentResponse = Infer<typeof consentResponseSchema>
+export type PermitRequest = Infer<typeof permitRequestSchema>
+export type PermitResponse = Infer<typeof permitResponseSchema>
+export type ContentionMessage =
+  | PreemptRequest
+  | ConsentRequest
+  | ConsentResponse
+  | PermitRequest
+  | PermitResponse
 export type PlacementMessage =
+  | ContentionMessage
   | VolumeHandover
   | VolumeReceipt
   | PlaceRequest

@@ -1,8 +1,10 @@
 /** What a job can know of others, by what this member knows of them now. */
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
+import { jobOfRun } from '../../records/job/job-id.ts'
 import { failedForGood } from '../job/batch.ts'
 import { endOfBatch } from '../job/batch-end.ts'
 import { type OtherJobs, resultOf } from '../job/dependencies.ts'
+import { isExclusive } from '../job/earlier-run.ts'
 import type { Job } from '../job/job.ts'
 import type { PlacementContext } from './context.ts'
 import type { Inventory } from './inventory.ts'
@@ -35,4 +37,18 @@ export function otherJobs(
     presentOf,
     resultOf: result,
   }
+}
+
+/**
+ * The jobs that may have waited for this one. If it is a run, others may follow its job, and it may have held up the
+ * other runs.
+ */
+export function dependentsOf(id: JobId, inventory: Inventory): Iterable<JobId> {
+  const of = jobOfRun(id)
+  if (of === id) return inventory.dependentsOf(id)
+  const job = inventory.job(of)
+  const others = job !== undefined && isExclusive(job) ? inventory.runsOf(of) : []
+  const open = others.filter((run) => run.endedAt === undefined && !run.scheduled?.end)
+  const dependents = [...inventory.dependentsOf(id), ...inventory.dependentsOf(of)]
+  return [...dependents, ...open.map((run) => run.id)]
 }

@@ -9,6 +9,7 @@ import { compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { lowerBound } from '../../base/list.ts'
 import { SparseMap } from '../../base/sparse.ts'
+import { folderOf } from '../../records/job/job-id.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
 import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { countsSlots } from '../fit/occupancy.ts'
@@ -137,6 +138,7 @@ export function shapeOf({ id, spec }: Job, { need, runtimes, wishes }: SlotRequi
     runtimes,
     rules,
     wishes,
-    isOwn ? id : '',
+    // These decide whose room the job can take.
+    [isOwn ? id : folderOf(id), spec.priority, spec.preempt],
   ])
 }

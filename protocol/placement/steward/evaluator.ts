@@ -37,7 +37,7 @@ import type { Evaluation, SlotPlacer } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
-import { WaitingNotifications } from './waiting-notifications.ts'
+import { WaitingNotifications } from './unplaced.ts'
 import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
 
 /**
@@ -180,11 +180,12 @@ export class Evaluator {
     return undefined
   }
 
-  #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): number {
+  #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring' | 'wantedSlot'>): number {
     const { job, now, out } = evaluation
     const result = this.#init.slotPlacer.place(plan, {
       ...evaluation,
       ring: this.#init.stewardship.ring,
+      wantedSlot: (other) => this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot,
     })
     for (const stop of result.stop) this.stops.send(stop, now, out)
     if (result.isUnfinished) this.#init.queue.add(job.id)
@@ -243,6 +244,7 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
     const followed = this.#followedBy(job, now)
+    const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
       steward: isSystem ? undefined : this.#init.stewardship.stewardOf(id),
@@ -252,7 +254,8 @@ export class Evaluator {
       plan: this.#reconcile(job, statusOf, now, isDryRun),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
-      slotSearch: this.#init.slotPlacer.searchFor({ job, ring, statusOf, now }),
+      slotSearch,
+      contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
       config,
       settingsSince: (since) => settingsSetSince(job.spec, since, context),
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,

@@ -50,6 +50,8 @@ export interface SlotToPlace {
   readonly tries?: number
   /** True if the old allocation has already stopped to make way for this one. */
   readonly isChanging?: boolean
+  /** True if its last allocation was stopped for another job. */
+  readonly wasPreempted?: boolean
   /** True if the slot gets the last version that has proved itself, instead of the current one. */
   readonly isFallback?: boolean
 }

@@ -30,6 +30,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
+import type { PermitRequest, PlaceRequest, PreemptRequest } from '../state/message.ts'
 
 export interface PendingPlacement {
   readonly id: AllocationId
@@ -37,6 +38,14 @@ export interface PendingPlacement {
   readonly slot: number
   readonly member: MemberId
   readonly need: Resources
+  /** Set if the member is asked to make room, with the instances that are to stop. */
+  readonly victims?: readonly AllocationId[] | undefined
+  /** Set if the keeper of a limit is asked first. The request to the member is held until then. */
+  readonly permit?: {
+    readonly keeper: MemberId
+    readonly request: PermitRequest
+    readonly held: PlaceRequest | PreemptRequest
+  }
 }
 
 export interface Avoided {
@@ -45,6 +54,8 @@ export interface Avoided {
   readonly reason: string
   /** True if the member did not decline itself: it did not answer in time, or it is gone. */
   readonly isSilent: boolean
+  /** True if it was asked to make room. One that only had none may still be asked for that. */
+  readonly wasToMakeRoom: boolean
 }
 
 /** Why a member is avoided from now on. */
@@ -120,6 +131,10 @@ export class PendingPlacements {
     return this.#jobs.get(job)?.slots ?? noSlots
   }
 
+  all(): Iterable<PendingPlacement> {
+    return this.#pending.values()
+  }
+
   /** How much the pending requests take of the member. */
   reserved(member: MemberId): Resources {
     return this.#reserved.get(member) ?? noResources
@@ -127,11 +142,10 @@ export class PendingPlacements {
 
   /**
    * The member has taken the slot. Its availability and its record count the allocation from now on, so nothing is
-   * reserved any more.
+   * reserved any more. A member that makes room says so again and again, until the allocation is there.
    */
   accept(placement: PendingPlacement, now: Millis): void {
-    invariant(!this.isAccepted(placement), 'a request for a slot was accepted twice')
-    this.#release(placement)
+    if (!this.isAccepted(placement)) this.#release(placement)
     this.#accepted.add(placement.id)
     this.#jobs.get(placement.job)?.avoided.delete(placement.slot)
     this.#deadlines.set(placement.id, now + this.#config.waitingRetryMs)
@@ -149,14 +163,14 @@ export class PendingPlacements {
   }
 
   /** Avoids the member that was asked, for this slot. */
-  avoid({ job, slot, member }: PendingPlacement, reason: AvoidReason, now: Millis): void {
+  avoid({ job, slot, member, victims }: PendingPlacement, reason: AvoidReason, now: Millis): void {
     const { avoided } = this.#placementsOf(job)
     const members = avoided.get(slot) ?? new Map<MemberId, Avoided>()
     avoided.set(slot, members)
     const times = Math.min((members.get(member)?.times ?? 0) + 1, doublingsMax)
     const pauseMs = Math.min(declinePauseMs * 2 ** (times - 1), this.#config.waitingRetryMs)
     const until = now + pauseMs + 1 + this.#random.below(pauseMs)
-    members.set(member, { ...reason, until, times })
+    members.set(member, { ...reason, until, times, wasToMakeRoom: victims !== undefined })
   }
 
   /** Returns until when and why the member is avoided for the slot, or undefined when it may be asked. */

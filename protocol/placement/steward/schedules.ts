@@ -12,7 +12,7 @@ import { type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isSameContent, type Value } from '../../base/value.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { RunEnd, RunRecord } from '../../records/runs.ts'
-import { triesOf } from '../job/batch.ts'
+import { wasBegun } from '../job/batch.ts'
 import { type Followed, settledRuns } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { endOfRun } from '../job/run-end.ts'
@@ -97,7 +97,7 @@ export class Schedules {
         return noted(run, endOfRun(of, inventory.allocationsOf(of.id), time))
       }
       const allocations = inventory.allocationsOf(of.id)
-      const hasBegun = allocations.some(({ body }) => triesOf(body) > 0)
+      const hasBegun = allocations.some(({ body }) => wasBegun(body))
       // Whoever has begun the run in time has told everybody by then.
       const missedAt = run.startBy - context.medianTime(now) + now + newsMs
       if (!hasBegun && now >= missedAt) return noted(run, missedEnd(run, context, now))

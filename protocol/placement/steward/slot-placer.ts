@@ -3,11 +3,11 @@
  * with the reason. If all members that could take it have lately declined, it is reported with the time of the next
  * attempt.
  */
-import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
-import { limits } from '../../base/limits.ts'
+import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
-import { allocationIdOf } from '../../records/job/job-id.ts'
+import { Contest } from '../contention/contest.ts'
+import type { Scarcity } from '../contention/scarcity.ts'
 import { refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
@@ -17,19 +17,17 @@ import type { CandidateSearch } from '../search/candidate-search.ts'
 import { CapacityIndex } from '../search/capacity-index.ts'
 import { SlotSearch } from '../search/slot-search.ts'
 import type { MemberStatus } from '../state/member-status.ts'
-import type { PlaceRequest } from '../state/message.ts'
 import { numberedPorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
-import { ofSlot } from '../state/placed-list.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
 import { FailureBaseline } from './failure-baseline.ts'
-import type { AllocationToStop, JobPlan, SlotToPlace, SlotToReplace } from './job-plan.ts'
+import type { AllocationToStop, JobPlan, } from './job-plan.ts'
 import { MemberRoom } from './member-room.ts'
 import type { PendingPlacements } from './pending-placements.ts'
+import { type Placing, SlotRequests, type Wanted } from './slot-requests.ts'
 import type { StewardInit } from './steward-init.ts'
-import { PassedOver, refused, type Unplaced, withoutVolume } from './unplaced.ts'
-import type { WaitingSlot } from './waiting-notifications.ts'
+import { heldBack, PassedOver, refused, type Unplaced, type WaitingSlot, withoutVolume } from './unplaced.ts'
 
 export interface PlacingResult {
   /** The first slot that could not be placed, and why it has to wait. */
@@ -52,11 +50,14 @@ export interface PlacingResult {
 /** 4^5 is more than the number of candidates. */
 const wideningsMax = 5
 
-type Wanted = SlotToPlace & Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'>>
+/** A move that nothing forces is no reason to stop others. */
+const urgentCauses: readonly Wanted['cause'][] = [undefined, 'update', 'drain', 'constraints', 'leave']
 
 interface SlotResult {
   readonly seen: number
   readonly unplaced?: Unplaced | undefined
+  /** True if it is known already that no node fits, and that none could make room. */
+  readonly isKnown?: true
 }
 
 /** What all slots of a job have in common while the job is evaluated. */
@@ -64,6 +65,8 @@ export interface Evaluation {
   readonly job: Job
   readonly ring: PlacementRing
   readonly statusOf: (member: MemberId) => MemberStatus
+  /** Returns a slot of another job that its steward would place now. */
+  readonly wantedSlot: (job: Job) => number | undefined
   /** How many candidates may be looked at. */
   readonly budget: number
   readonly now: Millis
@@ -74,15 +77,19 @@ export class SlotPlacer {
   readonly #init: StewardInit
   readonly #pending: PendingPlacements
   readonly #blocked: BlockedJobs
+  readonly #scarcity: Scarcity
+  readonly #requests: SlotRequests
   readonly #room: MemberRoom
   readonly #capacityIndex = new CapacityIndex((member) => this.#room.known(member))
   readonly #failureBaseline: FailureBaseline
 
-  constructor(init: StewardInit, pending: PendingPlacements, blocked: BlockedJobs) {
+  constructor(init: StewardInit, pending: PendingPlacements, blocked: BlockedJobs, scarcity: Scarcity) {
     this.#init = init
     this.#failureBaseline = new FailureBaseline(init.config, init.inventory)
     this.#pending = pending
     this.#blocked = blocked
+    this.#scarcity = scarcity
+    this.#requests = new SlotRequests(init, { pending, scarcity, baseline: this.#failureBaseline })
     this.#room = new MemberRoom(init, pending)
   }
 
@@ -96,8 +103,17 @@ export class SlotPlacer {
     this.#failureBaseline.note(now)
   }
 
+  /** Whether such a slot may have a chance, now that the member has more room. */
+  isWorthTrying(requirements: SlotRequirements, member: MemberId, now: Millis): boolean {
+    return this.#fits(requirements, member, now) || this.#scarcity.mayHelp(requirements, this.#room.candidate(member), now)
+  }
+
+  contestFor(slotSearch: SlotSearch, of: Pick<Evaluation, 'job' | 'ring' | 'now'>): Contest {
+    return new Contest({ ...of, slotSearch, asked: () => this.#pending.all() }, this.#scarcity)
+  }
+
   /** Whether the member could take such a slot, if the job had no other slots. */
-  fits(requirements: SlotRequirements, member: MemberId, now: Millis): boolean {
+  #fits(requirements: SlotRequirements, member: MemberId, now: Millis): boolean {
     const nowhere = new Occupancy(requirements.spec, () => undefined)
     return refusalOf(requirements, this.#room.candidate(member), nowhere, now) === undefined
   }
@@ -168,6 +184,8 @@ export class SlotPlacer {
   /** Places slots that all get the same version of the job. */
   #placeAll(all: readonly Wanted[], evaluation: Evaluation): PlacingResult {
     const slotSearch = this.searchFor(evaluation)
+    const contest = this.contestFor(slotSearch, evaluation)
+    const placing = { ...evaluation, slotSearch, contest }
     let first: (WaitingSlot & Unplaced) | undefined
     const stop: AllocationToStop[] = []
     let isUnfinished = false
@@ -175,17 +193,24 @@ export class SlotPlacer {
     for (const wanted of all) {
       isUnfinished = this.#pending.isFull || seen >= evaluation.budget
       if (isUnfinished) break
-      const result = this.#placeOne(wanted, slotSearch, evaluation)
+      const barred = this.#requests.barOf(wanted.slot, placing)
+      const result = barred ? { seen: 1, unplaced: barred } : this.#placeOne(wanted, placing)
       seen += result.seen
       const { old, cause = 'update', stopsOld } = wanted
       // Only one allocation is stopped to make room at a time. The next evaluation then sees that its slot is empty.
-      const mayStop = stopsOld === 'first' || cause === 'leave' || stop.length === 0
+      const isTurn = stopsOld === 'first' || cause === 'leave' || stop.length === 0
+      const mayStop = isTurn && barred === undefined && !result.unplaced?.isYielding
       if (mayStop && old !== undefined && this.#stopsNow(wanted, result, slotSearch, evaluation)) {
         stop.push({ placed: old, reason: reasonOf(cause) })
         const freed = stopsOld === 'for-port' ? slotSearch.agentsBeside(old.member) : [old.member]
         for (const member of freed)
           this.#pending.forgiveMember(evaluation.job.id, wanted.slot, member)
-      } else if (result.unplaced !== undefined) first ??= { slot: wanted.slot, ...result.unplaced }
+        continue
+      }
+      const { unplaced, seen: more } = this.#makeRoom(wanted, result, placing)
+      seen += more
+      if (unplaced !== undefined) first ??= { slot: wanted.slot, ...unplaced }
+      if (unplaced?.isYielding) break
     }
     const { isRefused = false, retryAt } = first ?? {}
     const { job } = evaluation
@@ -193,10 +218,10 @@ export class SlotPlacer {
     return { waiting: first, isRefused, retryAt, stop, isUnfinished, job, requirements, seen }
   }
 
-  #placeOne(wanted: Wanted, slotSearch: SlotSearch, evaluation: Evaluation): SlotResult {
-    const { job, now } = evaluation
+  #placeOne(wanted: Wanted, placing: Placing): SlotResult {
+    const { job, now, slotSearch } = placing
     const because = this.#blocked.refusalOf(shapeOf(job, slotSearch.requirements))
-    if (because !== undefined) return { seen: 1, unplaced: refused(because) }
+    if (because !== undefined) return { seen: 1, unplaced: refused(because), isKnown: true }
     const declines = this.#pending.declines(job.id, wanted.slot)
     const passedOver = new PassedOver(this.#pending, { job: job.id, slot: wanted.slot, now })
     const skips = declines === 0 ? undefined : (member: MemberId) => passedOver.has(member)
@@ -208,9 +233,37 @@ export class SlotPlacer {
       : undefined
     if (old) slotSearch.occupancy.add(old.member)
     const chosen = this.#choose(search, declines)
-    if (chosen !== undefined && wanted.stopsOld !== 'first')
-      this.#request(wanted, chosen, slotSearch, evaluation)
-    return { seen: search.seen, unplaced }
+    if (chosen === undefined || wanted.stopsOld === 'first') return { seen: search.seen, unplaced }
+    const yielding = this.#yieldOf(chosen, placing)
+    if (yielding === undefined) this.#requests.send(wanted, { member: chosen }, placing)
+    return { seen: search.seen, unplaced: yielding }
+  }
+
+  /** A job that has waited leaves the room to a more urgent one that has, too. */
+  #yieldOf(member: MemberId, placing: Placing): Unplaced | undefined {
+    const { job, contest, wantedSlot, now } = placing
+    if (!this.#blocked.has(job.id)) return undefined
+    const fits = (requirements: SlotRequirements) => this.#fits(requirements, member, now)
+    const rivalry = { standing: contest.standing, member, fits, wantedSlot }
+    const first = this.#scarcity.precedence.yieldOf(rivalry, now)
+    return first && { ...heldBack(`${first.to} comes first`, first.until), isYielding: true }
+  }
+
+  /** Asks a member to stop others for a slot that fits nowhere. */
+  #makeRoom(wanted: Wanted, { unplaced, isKnown }: SlotResult, placing: Placing): SlotResult {
+    const { job, slotSearch, contest, now } = placing
+    if (isKnown || !unplaced?.hasNoRoom || !contest.mayStopOthers) return { seen: 0, unplaced }
+    // Another job of this shape may still find victims.
+    if (wanted.stopsOld === 'first' || !urgentCauses.includes(wanted.cause))
+      return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
+    const { slot, old } = wanted
+    const skips = (member: MemberId) =>
+      this.#pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false
+    if (old) slotSearch.occupancy.remove(old.member)
+    const { best, seen } = contest.preemption(slot, skips)
+    if (old) slotSearch.occupancy.add(old.member)
+    if (best !== undefined) this.#requests.send(wanted, best, placing)
+    return { seen, unplaced: best === undefined ? unplaced : undefined }
   }
 
   /**
@@ -247,45 +300,6 @@ export class SlotPlacer {
     const found = search.ranked()
     const among = Math.min(found.length, 4 ** Math.min(declines, wideningsMax))
     return found[this.#init.random.below(among)]?.member
-  }
-
-  #request(
-    { slot, failures, tries, old }: Wanted,
-    member: MemberId,
-    slotSearch: SlotSearch,
-    evaluation: Evaluation,
-  ): void {
-    const { job, now, out } = evaluation
-    const { random, hooks, context, inventory } = this.#init
-    const follows = inventory.volumes.lostBy(job.spec, slot, member)
-    const id = allocationIdOf(job.id, slot, random.hex(8))
-    this.#failureBaseline.asked(id, now)
-    this.#pending.add({ id, job: job.id, slot, member, need: slotSearch.requirements.need }, now)
-    slotSearch.occupancy.add(member)
-    const request: PlaceRequest = {
-      type: 'place-request',
-      job: job.id,
-      slot,
-      version: job.version,
-      specHash: job.specHash,
-      allocation: id,
-      failures,
-      ...(tries !== undefined && { tries }),
-      replaces: old?.body.id ?? null,
-      ...(follows && { follows: follows.id }),
-      ended: this.#endedOf(slot, evaluation),
-      records: [...hooks.records(job.id)],
-    }
-    if (member === context.self) hooks.askSelf(request)
-    else out.push({ type: 'send', to: member, message: request })
-  }
-
-  #endedOf(slot: number, { job, statusOf }: Evaluation): AllocationId[] {
-    const earlier = ofSlot(this.#init.inventory.allocationsOf(job.id), slot)
-    return earlier
-      .filter(({ member, body }) => !isLive(body.state) || statusOf(member).type === 'lost')
-      .slice(-limits.endedPerJob)
-      .map(({ body }) => body.id)
   }
 }
 

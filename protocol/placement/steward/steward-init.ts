@@ -6,7 +6,7 @@ import type { Random } from '../../base/random.ts'
 import type { Availability } from '../state/availability.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
-import type { PlaceRequest, StopRequest } from '../state/message.ts'
+import type { PlacementMessage } from '../state/message.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
 
 export interface StewardHooks {
@@ -15,7 +15,7 @@ export interface StewardHooks {
   /** The records that describe the job, to attach to a request for a slot. */
   records(job: JobId): readonly unknown[]
   /** Sends a request to this member itself. An effect never does that. */
-  askSelf(request: PlaceRequest | StopRequest): void
+  askSelf(request: PlacementMessage): void
 }
 
 export interface StewardInit {

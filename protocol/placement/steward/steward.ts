@@ -22,11 +22,13 @@ import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PastUpdate } from '../../membership/member.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
+import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
-import { isExclusive } from '../job/earlier-run.ts'
+import type { Job } from '../job/job.ts'
 import type { InventoryChange } from '../state/inventory.ts'
 import { Absences } from '../state/member-status.ts'
 import type { PlaceResponse } from '../state/message.ts'
+import { dependentsOf } from '../state/other-jobs.ts'
 import { type RingWeight, RingWeights } from '../state/ring-weights.ts'
 import { BlockedJobs, byUrgency } from './blocked-jobs.ts'
 import { EndedBatches } from './ended-batches.ts'
@@ -43,7 +45,8 @@ export class Steward {
   readonly #init: StewardInit
   readonly stewardship: Stewardship
   readonly evaluator: Evaluator
-  readonly #pending: PendingPlacements
+  readonly pending: PendingPlacements
+  readonly scarcity: Scarcity
   readonly #blocked = new BlockedJobs()
   readonly #slotPlacer: SlotPlacer
   readonly #holdOff: HoldOff
@@ -62,12 +65,13 @@ export class Steward {
     this.stewardship = new Stewardship(context.self, init.maps)
     this.#members = new FollowedMembers(context, init.inventory)
     this.#ringWeights = new RingWeights(init)
-    this.#pending = new PendingPlacements(config, random)
-    this.#slotPlacer = new SlotPlacer(init, this.#pending, this.#blocked)
+    this.pending = new PendingPlacements(config, random)
+    this.scarcity = new Scarcity(init)
+    this.#slotPlacer = new SlotPlacer(init, this.pending, this.#blocked, this.scarcity)
     this.evaluator = new Evaluator({
       steward: init,
       stewardship: this.stewardship,
-      pending: this.#pending,
+      pending: this.pending,
       blocked: this.#blocked,
       slotPlacer: this.#slotPlacer,
       absences: this.#absences,
@@ -82,6 +86,7 @@ export class Steward {
   adopt(other: Steward): void {
     this.#members.adopt(other.#members)
     this.#holdOff.adopt(other.#holdOff)
+    this.scarcity.rules.adopt(other.scarcity.rules)
     this.#endedBatches.adopt(other.#endedBatches)
     for (const job of this.stewardship.adopt(other.stewardship)) this.#queue.add(job)
   }
@@ -114,7 +119,7 @@ export class Steward {
 
   /** True if nothing has to be placed and nothing waits for room. */
   get isIdle(): boolean {
-    return this.#blocked.isEmpty && this.#queue.isEmpty && this.#pending.isEmpty
+    return this.#blocked.isEmpty && this.#queue.isEmpty && this.pending.isEmpty
   }
 
   onInventoryChanged(change: InventoryChange, now: Millis): void {
@@ -126,7 +131,7 @@ export class Steward {
     for (const id of change.allocations) this.#onAllocationChanged(id, now)
     for (const id of change.placedJobs) this.#enqueue(id)
     for (const id of [...change.jobs, ...change.placedJobs])
-      for (const dependent of this.#dependentsOf(id)) this.#enqueue(dependent)
+      for (const dependent of dependentsOf(id, this.#init.inventory)) this.#enqueue(dependent)
     for (const member of change.freed) this.#freed.add(member)
     this.#scheduleWork(now)
   }
@@ -143,19 +148,34 @@ export class Steward {
 
   onPlaceResponse(from: MemberId, response: PlaceResponse, now: Millis): void {
     this.#followMembers(now)
-    this.#pending.noteAnswer(response.requested, now)
-    const placement = this.#pending.get(response.requested)
+    this.pending.noteAnswer(response.requested, now)
+    const placement = this.pending.get(response.requested)
     if (placement === undefined || placement.member !== from) return
-    // A member that answers twice must not release its reservation twice.
-    if (this.#pending.isAccepted(placement)) return
+    if (this.pending.isAccepted(placement) && placement.victims === undefined) return
     const { allocation, reason } = response
     if (allocation === null)
       this.#onDeclined(placement, { reason: reason ?? 'no reason given', isSilent: false }, now)
     else if (this.#init.inventory.allocation(allocation) !== undefined)
-      this.#pending.close(placement)
-    else this.#pending.accept(placement, now)
+      this.pending.close(placement)
+    else this.pending.accept(placement, now)
     this.#enqueue(placement.job)
     this.#scheduleWork(now)
+  }
+
+  /** The slot is not asked for after all. */
+  withdraw(placement: PendingPlacement, now: Millis): void {
+    this.pending.close(placement)
+    this.#enqueue(placement.job)
+    this.#scheduleWork(now)
+  }
+
+  retryBlocked(now: Millis): void {
+    if (!this.#blocked.isEmpty) this.#deadlines.set('sweep', now)
+  }
+
+  /** Whether this member is the steward of the job, and knows enough to act. */
+  decides(job: Job, now: Millis): boolean {
+    return this.stewardship.isMine(job.id) && this.#holdOff.until(job, now) === undefined
   }
 
   onScheduleTimeMoved(now: Millis): void {
@@ -164,12 +184,12 @@ export class Steward {
   }
 
   postponeAsks(byMs: Millis): void {
-    this.#pending.postpone(byMs)
+    this.pending.postpone(byMs)
   }
 
   deadline(): Millis | undefined {
     const next = earliest(this.#deadlines.next(), this.#ringWeights.deadline())
-    return earliest(next, this.#pending.deadline(), this.evaluator.stops.deadline())
+    return earliest(next, this.pending.deadline(), this.evaluator.stops.deadline())
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
@@ -177,9 +197,9 @@ export class Steward {
     for (const key of this.#deadlines.due(now)) this.#onDue(key)
     this.#setMembers(this.#ringWeights.takeSilent(now))
     for (const job of this.evaluator.stops.takeDue(now)) this.#enqueue(job)
-    const overdue = (): PendingPlacement | undefined => this.#pending.takeDue(now)
+    const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
-      if (this.#pending.isAccepted(placement)) this.#pending.close(placement)
+      if (this.pending.isAccepted(placement)) this.pending.close(placement)
       else {
         const because = { reason: `no answer from ${placement.member}`, isSilent: true }
         this.#onDeclined(placement, because, now)
@@ -240,8 +260,8 @@ export class Steward {
     const placed = this.#init.inventory.allocation(id)
     if (placed === undefined) return this.evaluator.stops.close(id)
     this.evaluator.stops.onChanged(placed.body)
-    const placement = this.#pending.get(id)
-    if (placement !== undefined) this.#pending.close(placement)
+    const placement = this.pending.get(id)
+    if (placement !== undefined) this.pending.close(placement)
     this.#noteNews(placed.body.job, millisOf(placed.stamp), now)
   }
 
@@ -251,7 +271,7 @@ export class Steward {
 
   #giveUpOn(member: MemberId, now: Millis): void {
     this.#slotPlacer.noteDeparture(now)
-    for (const placement of this.#pending.awaitedFrom(member)) {
+    for (const placement of this.pending.awaitedFrom(member)) {
       this.#onDeclined(placement, { reason: `${member} is gone`, isSilent: true }, now)
       this.#enqueue(placement.job)
     }
@@ -259,8 +279,8 @@ export class Steward {
 
   /** The reservation for the request ends, so other slots may fit on the member now. */
   #onDeclined(placement: PendingPlacement, reason: AvoidReason, now: Millis): void {
-    this.#pending.avoid(placement, reason, now)
-    this.#pending.close(placement)
+    this.pending.avoid(placement, reason, now)
+    this.pending.close(placement)
     this.#freed.add(placement.member)
   }
 
@@ -269,21 +289,6 @@ export class Steward {
     if (this.stewardship.isMine(job)) this.#queue.add(job)
     const schedule = jobOfRun(job)
     if (schedule !== job && this.stewardship.isMine(schedule)) this.#queue.add(schedule)
-  }
-
-  /**
-   * The jobs that may have waited for this one. If it is a run, others may follow its job, and it may have held up the
-   * other runs.
-   */
-  #dependentsOf(id: JobId): Iterable<JobId> {
-    const { inventory } = this.#init
-    const of = jobOfRun(id)
-    if (of === id) return inventory.dependentsOf(id)
-    const job = inventory.job(of)
-    const others = job !== undefined && isExclusive(job) ? inventory.runsOf(of) : []
-    const open = others.filter((run) => run.endedAt === undefined && !run.scheduled?.end)
-    const dependents = [...inventory.dependentsOf(id), ...inventory.dependentsOf(of)]
-    return [...dependents, ...open.map((run) => run.id)]
   }
 
   #enqueueJobsOn(member: MemberId): void {
@@ -299,7 +304,7 @@ export class Steward {
   /** Sets a deadline for now if there is something to do, so the work is done in the next step. */
   #scheduleWork(now: Millis): void {
     if (this.#blocked.isEmpty) this.#freed.clear()
-    const canAct = !this.#queue.isEmpty && !this.#pending.isFull
+    const canAct = !this.#queue.isEmpty && !this.pending.isFull
     if (canAct || this.#freed.size > 0) this.#deadlines.set('work', now)
     if (this.#blocked.isEmpty) this.#deadlines.clear('sweep')
     else if (!this.#deadlines.has('sweep'))
@@ -309,8 +314,8 @@ export class Steward {
   #work(now: Millis, out: EffectSink): void {
     const { inventory } = this.#init
     const inOrder = (ids: JobId[]) => byUrgency(ids.flatMap((id) => inventory.job(id) ?? []))
-    let budget = limits.candidatesPerStep - this.#retryBlocked(now)
-    for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.#pending.isFull; jobs++) {
+    let budget = limits.candidatesPerStep - this.#tryFreed(now)
+    for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.pending.isFull; jobs++) {
       const id = this.#queue.take(inOrder)
       if (id === undefined) return
       budget -= this.#evaluate(id, budget, now, out)
@@ -318,11 +323,11 @@ export class Steward {
   }
 
   /** Lets blocked jobs try members that have more room now. Returns how many comparisons that took. */
-  #retryBlocked(now: Millis): number {
+  #tryFreed(now: Millis): number {
     let checks = 0
     const fits = (requirements: SlotRequirements, member: MemberId): boolean => {
       checks += 1
-      return this.#slotPlacer.fits(requirements, member, now)
+      return this.#slotPlacer.isWorthTrying(requirements, member, now)
     }
     for (const member of this.#freed) {
       if (checks >= limits.candidatesPerStep) break
@@ -343,7 +348,7 @@ export class Steward {
   }
 
   #forget(id: JobId): void {
-    for (const placement of this.#pending.forget(id)) this.#freed.add(placement.member)
+    for (const placement of this.pending.forget(id)) this.#freed.add(placement.member)
     this.evaluator.forget(id)
   }
 }

@@ -52,6 +52,12 @@ export class StopRequests {
     else out.push({ type: 'send', to: placed.member, message: request })
   }
 
+  /** The member of the allocation is about to stop it for another job, with the consent of this steward. */
+  expect({ id, job }: AllocationBody, now: Millis): void {
+    this.#asked.set(id, { job, unlessHealthy: false })
+    this.#deadlines.set(id, now + this.#init.config.waitingRetryMs)
+  }
+
   /** The record has changed. If it shows that the allocation stops, or that it goes on, the request is done. */
   onChanged({ id, state, healthy }: AllocationBody): void {
     const asked = this.#asked.get(id)

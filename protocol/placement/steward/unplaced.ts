@@ -1,8 +1,10 @@
 /**
  * Why a slot could not be placed: either all members refuse it, or some are avoided because they have lately declined
- * it.
+ * it, or a quota holds it back.
  */
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
+import { SparseMap } from '../../base/sparse.ts'
+import type { EffectSink } from '../../contract/effect.ts'
 import type { Refusal } from '../fit/feasibility.ts'
 import { nameOfRule } from '../fit/policy/rules.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
@@ -14,6 +16,8 @@ export interface Unplaced {
   /** True if no member has room for the slot. A member that has not answered may have room after all. */
   readonly hasNoRoom: boolean
   readonly retryAt: Millis | undefined
+  /** True if the slot lets another job go first. That is over in a moment, and is no news. */
+  readonly isYielding?: true
 }
 
 /** The members that are avoided for a slot. It notes them as the search passes over them. */
@@ -51,6 +55,11 @@ export function refused(because: string): Unplaced {
   return { because, isRefused: true, hasNoRoom: true, retryAt: undefined }
 }
 
+/** The slot waits for something else than room. */
+export function heldBack(because: string, retryAt?: Millis): Unplaced {
+  return { because, isRefused: false, hasNoRoom: false, retryAt }
+}
+
 /** The slot waits for the one node that has its volume. Other slots of the same job may fit elsewhere. */
 export function withoutVolume(slotSearch: SlotSearch, slot: number): Unplaced | undefined {
   const because = slotSearch.volumeProblem(slot)
@@ -70,4 +79,26 @@ function nameOf(refusal: Refusal): string {
   if ('rule' in refusal) return nameOfRule(refusal)
   const { attribute, operator, value } = refusal
   return value === undefined ? `${attribute} ${operator}` : `${attribute} ${operator} ${value}`
+}
+
+export interface WaitingSlot {
+  readonly slot: number
+  readonly because: string
+  readonly isYielding?: true
+}
+
+/** Tells people why a job waits, once for each reason, although a waiting job is evaluated again and again. */
+export class WaitingNotifications {
+  readonly #told = new SparseMap<JobId, string>()
+
+  tell(job: JobId, { slot, because: reason, isYielding }: WaitingSlot, out: EffectSink): void {
+    if (isYielding || this.#told.get(job) === reason) return
+    this.#told.set(job, reason)
+    out.push({ type: 'notify', notification: { type: 'slot-waiting', job, slot, reason } })
+  }
+
+  /** The job no longer waits. If it has to wait again, that is told again. */
+  forget(job: JobId): void {
+    this.#told.delete(job)
+  }
 }

@@ -259,6 +259,7 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
     ...tries,
     ...isFallback,
     ...isChanging,
+    ...(latest?.body.preemptedFor && { wasPreempted: true }),
   }
 }
 
@@ -321,7 +322,7 @@ export function failureOf(job: Job, placed: readonly Placed[]): Failure | undefi
   const latest = placed.findLast(
     ({ body }) => isCurrent(job, body) && (!isLive(body.state) || isProven(body)),
   )
-  if (latest?.body.state !== 'failed') return undefined
+  if (latest?.body.state !== 'failed' || latest.body.preemptedFor) return undefined
   if (job.spec.type === 'service' && latest.body.createdStamp < job.stamp) return undefined
   const endedMs = millisOf(latest.stamp)
   const failures = failuresAfter(latest.body, endedMs, job.spec.restart)

@@ -10,6 +10,7 @@ import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
+import type { Contest } from '../contention/contest.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
 import { policyWord } from '../fit/policy/rules.ts'
 import { nameOfNewest } from '../job/deployment.ts'
@@ -33,6 +34,7 @@ export interface WhyFacts {
   readonly awaitedRuns: string | undefined
   readonly ring: PlacementRing
   readonly slotSearch: SlotSearch
+  readonly contest: Contest
   readonly config: Config
   /** The variables and secrets of the job that somebody has set after this time. */
   readonly settingsSince: (since: Stamp) => readonly Setting[]
@@ -49,10 +51,11 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
   const statuses = slotStatuses(facts)
   const isExplained = (slot: number) =>
     only === undefined || only === slot || facts.plan.replace.some((each) => each.slot === slot)
+  const contested = contestNote(facts, statuses)
   let budget: number = limits.candidatesPerStep
   const slots = statuses.map((status, slot) => {
     // No node takes a slot whose secret is not set, whatever else it has.
-    const isClear = status.reason !== undefined && status.reason === facts.plan.missing
+    const isClear = status.reason !== undefined && [facts.plan.missing, contested].includes(status.reason)
     if (isClear || !isExplained(slot)) return { slot, ...status, candidates: [] }
     const breadth = isPlaced(status) ? facts.config.candidates : facts.ring.members.length
     const candidates = explainSlot(slot, status, Math.min(breadth, budget), facts)
@@ -64,12 +67,23 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     (hasOnlyRuns(facts.job.spec) ? 'only its runs have instances' : undefined) ??
     facts.plan.missing ??
     facts.plan.explain ??
+    contested ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts)
   return { job: facts.job.id, steward: facts.steward, note, slots }
+}
+
+/** Tells of the first slot that waits for a quota, or for others to stop. */
+function contestNote({ plan, contest }: WhyFacts, statuses: readonly SlotStatus[]) {
+  const open = statuses.flatMap((status, slot) => (isPlaced(status) || !status.reason ? [] : slot))
+  for (const slot of [...open, ...plan.replace.map((each) => each.slot)]) {
+    const note = contest.explain(slot)
+    if (note !== undefined) return note
+  }
+  return undefined
 }
 
 /** Room may come by itself, but a policy stays until a person changes it or the job. */
@@ -183,7 +197,8 @@ function whyNotHealthy(body: Placed['body']): string | undefined {
   return trouble ?? (body.healthy ? undefined : (stageOf(body) ?? 'not healthy'))
 }
 
-function slotStatuses({ job, plan, allocations, asked, slotSearch }: WhyFacts): SlotStatus[] {
+function slotStatuses(facts: WhyFacts): SlotStatus[] {
+  const { job, plan, allocations, asked, slotSearch, contest } = facts
   const statuses: SlotStatus[] = Array.from({ length: job.count }, () => ({
     member: undefined,
     state: 'waiting' as const,
@@ -213,12 +228,14 @@ function slotStatuses({ job, plan, allocations, asked, slotSearch }: WhyFacts): 
       wait.reason === 'away' && isStrict(job.spec)
         ? `${host} may still run it`
         : reasonOf(wait, ofSlot, job)
-    set(slot, { ...status, reason, until })
+    set(slot, { ...status, reason: wait.reason === 'asked' ? contest.awaited(slot) : reason, until })
   }
   for (const [slot, member] of holders)
     if (statuses[slot]?.state === 'waiting') set(slot, { member, state: 'placed' })
-  for (const { slot } of plan.place)
-    set(slot, { member: undefined, state: 'waiting', reason: slotSearch.volumeProblem(slot) })
+  for (const { slot } of plan.place) {
+    const reason = contest.explain(slot) ?? slotSearch.volumeProblem(slot)
+    set(slot, { member: undefined, state: 'waiting', reason })
+  }
   return statuses
 }
 
@@ -235,7 +252,6 @@ function slotStatus(
 }
 
 function reasonOf({ reason }: Wait, ofSlot: readonly Placed[], job: Job): string | undefined {
-  if (reason === 'asked') return undefined
   if (reason === 'queued') return `${job.spec.batch?.parallelism} run at the same time`
   if (reason === 'over') return failureOf(ofSlot) ?? 'it was not begun'
   if (reason === 'draining')

@@ -8,7 +8,7 @@
  */
 import type { Millis } from '../../base/id.ts'
 import { type AllocationBody, isLive } from '../../records/allocation.ts'
-import { lastTry, triesOf } from '../job/batch.ts'
+import { lastTry, triesOf, wasBegun } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { lateReason, scheduleOfRun } from '../job/scheduled-run.ts'
 import { hasStrictVersion } from '../job/strict.ts'
@@ -103,6 +103,6 @@ function whyTooLate(
   if (scheduled === undefined) return undefined
   if (scheduled.end !== undefined) return scheduled.end.reason ?? 'the run has ended'
   const isInTime = medianTime(now) <= scheduled.startBy
-  if (isInTime || others.some(({ body }) => triesOf(body) > 0)) return undefined
+  if (isInTime || others.some(({ body }) => wasBegun(body))) return undefined
   return lateReason(scheduled, scheduleLag())
 }

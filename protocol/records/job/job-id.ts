@@ -54,7 +54,7 @@ export const jobIdSchema: Schema<JobId> = {
 /** Says why nothing can have this id, or returns undefined if something may. */
 export function idProblem(
   id: string,
-  of: 'job' | 'secret' | 'variable' = 'job',
+  of: 'job' | 'secret' | 'variable' | 'folder' = 'job',
 ): string | undefined {
   const checked = check(jobIdSchema, id)
   if (checked.ok) return undefined
@@ -96,6 +96,13 @@ function folderProblem(folder: string): string | undefined {
 /** Returns the folder that the job is in, or an empty text if it is in none. */
 export function folderOf(id: JobId): string {
   return id.slice(0, Math.max(0, id.lastIndexOf('/')))
+}
+
+/** Returns the folders that the job is within, the outermost first. */
+export function foldersOf(id: JobId): string[] {
+  const folders: string[] = []
+  for (let at = id.indexOf('/'); at >= 0; at = id.indexOf('/', at + 1)) folders.push(id.slice(0, at))
+  return folders
 }
 
 /** Whether the job is in the folder or in a folder within it. */

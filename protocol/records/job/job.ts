@@ -71,10 +71,11 @@ export const jobSchema = refine(
       'add a replica with the option replicas',
     ),
     priority: described(
-      'While there is not enough room, jobs with a higher priority are placed first. They stop nothing that ' +
-        'runs.',
+      'While there is not enough room, jobs with a higher priority are placed first. After `starling preemption on` ' +
+        'they also stop instances that have a lower one, as far as their `update.minHealthy` allows.',
       withDefault(integer(0, 100), 50),
     ),
+    preempt: described('With false, nothing is ever stopped for this job.', optional(boolean())),
     labels: described(
       'Notes for you and your tools. Starling uses only those that begin with `package`, and its ingress those ' +
         'of Traefik and marathon-lb.',

@@ -66,6 +66,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         ),
     allocation: (id) => cluster.allocations.get(id),
     secrets: () => [...cluster.secrets.values()],
+    quotas: () => ({ isPreempting: false, quotas: [] }),
     volumes: () => (volumesIn.get(cluster) ?? [{}]).map((each) => ({ ...volumeOf(self), ...each })),
     secret: (name) => cluster.secrets.get(name),
     jobIds: () => [...cluster.jobs.keys()].sort(),

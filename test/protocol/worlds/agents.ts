@@ -258,6 +258,7 @@ export class Agents {
         host: this.#isOneMachine ? '10.0.0.1' : member,
         version: 'test',
         awayUntil: null,
+        hasQuotas: true,
       },
     })
   }

@@ -10,6 +10,7 @@ import { ingresses, toFirstIngress } from './ingresses.ts'
 import { namespaces } from './namespaces.ts'
 import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
+import { priorityClasses, resourceQuotas } from './quotas.ts'
 import type { Held, Resource } from './resource.ts'
 import { controllerRevisions, replicaSets } from './revisions.ts'
 import { rolesAndBindings } from './roles.ts'
@@ -42,6 +43,8 @@ export const currentResources: readonly Resource[] = [
     endpointSlices,
     ingresses,
     ...rolesAndBindings,
+    priorityClasses,
+    resourceQuotas,
     ...storedOnly,
   ],
 ]

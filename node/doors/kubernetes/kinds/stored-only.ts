@@ -37,11 +37,6 @@ export const storedOnly: readonly Resource[] = [
   networkPolicies,
   kept('v1', 'PersistentVolume', onlyPaths, { isGlobal: true, shortNames: ['pv'] }),
   kept('storage.k8s.io/v1', 'StorageClass', noVolumes, { isGlobal: true, shortNames: ['sc'] }),
-  kept('scheduling.k8s.io/v1', 'PriorityClass', 'it changes the priority of no job', {
-    isGlobal: true,
-    shortNames: ['pc'],
-  }),
-  kept('v1', 'ResourceQuota', 'it limits nothing', { shortNames: ['quota'] }),
   kept('v1', 'LimitRange', 'it gives neither defaults nor limits', { shortNames: ['limits'] }),
   kept('v1', 'PodTemplate', undefined),
   kept('coordination.k8s.io/v1', 'Lease', noLock),

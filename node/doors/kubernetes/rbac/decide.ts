@@ -27,6 +27,7 @@ function roleFor({ verb, plural, isGlobal, namespace, subresource = '' }: Wish):
   if (plural === '*' || verb === 'bind' || verb === 'escalate')
     return namespace === undefined ? 'admin' : 'operate'
   if (plural === 'nodes') return 'operate'
+  if (plural === 'resourcequotas') return 'admin'
   return isGlobal && plural !== 'namespaces' ? 'admin' : 'submit'
 }
 
@@ -51,6 +52,8 @@ function beyondFolders(grant: Grant, wish: Wish): string | undefined {
   if (grant.folders === null || isServedInPart(grant, wish)) return undefined
   const { namespace, verb, plural } = wish
   const only = `the token is for ${foldersText(grant)}`
+  if (plural === 'resourcequotas' && !readVerbs.includes(verb))
+    return `${only}, and only a token for the whole cluster changes quotas`
   if (namespace !== undefined)
     return seesNamespace(grant, namespace)
       ? undefined

@@ -61,10 +61,11 @@ export class Chores {
     const written = [...jobs].filter(
       ([namespace]) => documents.has(namespace) || before.has(namespace),
     )
+    const classes = state.stored('priorityclasses', undefined)
     this.#looked = new Map(
       written.map(([namespace, inIt]) => {
         const print = printOfValue(
-          documents.get(namespace)?.map(({ name, stamp }) => [name, stamp]) ?? [],
+          [...(documents.get(namespace) ?? []), ...classes].map(({ name, stamp }) => [name, stamp]),
         )
         const corrections =
           before.get(namespace)?.documents === print ? before.get(namespace)!.corrections : 0

@@ -43,8 +43,8 @@ function withoutCount<T extends Fields>(step: T): T {
 }
 
 /** Only these are compared. A new release may translate the rest in another way, and that must not restart anything. */
-function partsOf({ services, volumes, update, slotAddresses, singleton }: JobSpec) {
-  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton }
+function partsOf({ services, volumes, update, slotAddresses, singleton, priority }: JobSpec) {
+  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton, priority }
 }
 
 function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: string[] } {

@@ -65,6 +65,7 @@ export function surroundingsOf(state: State, namespace: string): KubeObject[] {
         state.stored(plural, namespace),
       ),
       ...state.stored('persistentvolumes', undefined),
+      ...state.stored('priorityclasses', undefined),
       ...ofJobs,
     ]
     return all.map((stored) => stored.content().object)

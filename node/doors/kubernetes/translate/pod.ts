@@ -6,7 +6,7 @@ import { Fields, type Labels } from './fields.ts'
 
 /** What a workload is translated with. */
 export interface Surroundings {
-  /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace. All else is passed over. */
+  /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace, and the PriorityClasses. */
   readonly objects: readonly JsonObject[]
   /** This map tells for the name of each claim which job has its volume now. */
   readonly holders?: ReadonlyMap<string, Holder>
@@ -102,12 +102,8 @@ export function checkPod({ spec }: Pod): void {
   for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace'])
     spec.ignore(name, namespaces, false)
   spec.ignore('schedulerName', 'Starling places all pods itself', 'default-scheduler')
-  spec.ignore('priorityClassName', 'all pods have the same priority')
-  spec.ignore('priority', 'all pods have the same priority', 0)
   spec.ignore('readinessGates', 'a pod is ready when its containers are')
   spec.ignore('tolerations', 'no taint keeps a pod from a node')
-  // No pod is ever stopped to make room for another.
-  spec.accept('preemptionPolicy')
   spec.forbid('hostUsers', 'containers have the users of their node; remove it', true)
   spec.forbid(
     'runtimeClassName',

@@ -1,8 +1,8 @@
-/** Reads on which nodes the pods of a workload may run, and which they prefer. */
+/** Reads on which nodes the pods of a workload may run, which they prefer, and how urgent they are. */
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import { type JobDraft, unlessEmpty } from './draft.ts'
 import type { Fields } from './fields.ts'
-import type { Pod } from './pod.ts'
+import { nameOf, objectsOf, type Pod } from './pod.ts'
 import { selects } from './selector.ts'
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution'
@@ -157,4 +157,30 @@ function readSpread(pod: Pod): string[] {
       )
     return ownTopology(each, pod)
   })
+}
+
+const builtInClasses = new Map([
+  ['system-cluster-critical', 99],
+  ['system-node-critical', 100],
+])
+
+/** The value 0 is the usual priority of 50. Each factor of ten is five steps from there, up to 95 for a billion. */
+export function priorityOfValue(value: number): number {
+  const steps = Math.max(1, Math.round(5 * Math.log10(Math.abs(value))))
+  return 50 + Math.sign(value) * steps
+}
+
+export function readPriority(pod: Pod): Pick<JobDraft, 'priority' | 'preempt'> {
+  const { spec } = pod
+  const name = spec.text('priorityClassName') || undefined
+  const found = objectsOf(pod, 'PriorityClass').find((each) =>
+    name === undefined ? each.flag('globalDefault') : nameOf(each) === name,
+  )
+  const ofClass = builtInClasses.get(name ?? '') ?? (found && priorityOfValue(found.integer('value') ?? 0))
+  if (name !== undefined && ofClass === undefined)
+    spec.warn('priorityClassName', `names no PriorityClass: the pods have the usual priority until ${name} is there`)
+  if (name === undefined) spec.ignore('priority', 'only a PriorityClass gives a priority', 0)
+  else spec.accept('priority')
+  const policies = [spec, found].map((each) => each?.text('preemptionPolicy'))
+  return { priority: ofClass, preempt: policies.includes('Never') ? false : undefined }
 }

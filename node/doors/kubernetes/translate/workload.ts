@@ -13,7 +13,7 @@ import { jobIdOf, podNamePattern, templateHash, workloadKinds } from './names.ts
 import { checkPod, containersOf, type Pod, type Surroundings } from './pod.ts'
 import { PodPorts } from './ports.ts'
 import { readRollout } from './rollout.ts'
-import { readScheduling } from './scheduling.ts'
+import { readPriority, readScheduling } from './scheduling.ts'
 import { checkProfileAnnotations } from './security.ts'
 import { servicesOf } from './services.ts'
 import { readVolumes, volumesOfJob } from './volumes.ts'
@@ -134,6 +134,7 @@ function readPod(pod: Pod): JobDraft {
     // No pod of a StatefulSet ever runs twice. A volume sees to that, too.
     singleton: (isStateful && !isKept) || undefined,
     ...readScheduling(pod),
+    ...readPriority(pod),
     update: type === 'batch' ? undefined : readRollout(pod, isExclusive),
   }
 }

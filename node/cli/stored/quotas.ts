@@ -1,0 +1,128 @@
+/** `quotas` and `preemption`: who gets the room when it is scarce. */
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import type { Written } from '../../api/shapes.ts'
+import type { Quotas, ShownQuota } from '../../quotas/routes.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
+import { CommandFailure } from '../failure.ts'
+import { readFolder } from '../names.ts'
+import { table } from '../text/table.ts'
+
+type Amounts = NonNullable<ShownQuota['limit']>
+
+interface SetOptions extends CommonOptions {
+  limit?: Amounts | typeof none
+  share?: Amounts | typeof none
+  weight?: number | typeof none
+  maxPriority?: number | typeof none
+}
+
+const none = 'none'
+const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
+
+const examples = `
+  starling quotas                                       all of them, with what is used
+  starling quotas set shop --limit cpu=8000,memory=16384    never more; millicores and MiB
+  starling quotas set data --share gpu=8                more is borrowed, and stopped when others need it
+  starling quotas set lab --weight 2 --max-priority 40
+  starling quotas set shop --limit none                 what you leave out stays as it is
+  starling quotas rm shop
+`
+
+export function addQuotas(program: Command): void {
+  reading(program, 'quotas', 'List the quotas of folders, or set and delete one')
+    .addArgument(new Argument('[action]').choices(['ls', 'set', 'rm']).default('ls'))
+    .argument('[folder]')
+    .option('--limit <amounts>', `the most that it gets, of ${measures.join(', ')}`, orNone(readAmounts))
+    .option('--share <amounts>', 'what it has without borrowing', orNone(readAmounts))
+    .option('--weight <number>', 'its part of what is borrowed', orNone(readNumber))
+    .option('--max-priority <number>', 'the highest priority that counts', orNone(readNumber))
+    .addHelpText('after', examples)
+    .action(async (action: string, name: string | undefined, options: SetOptions, command) => {
+      const client = clientOf(options, command)
+      const folder = name && readFolder(name).replace(/\/$/, '')
+      if (action === 'ls') return show(client, folder, options)
+      if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
+      const path = `/v1/quotas/${encodeURIComponent(folder)}`
+      const body = action === 'set' ? await changed(client, folder, options) : undefined
+      const answer = await client.ask({ method: body ? 'PUT' : 'DELETE', path, body })
+      tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
+    })
+  reading(program, 'preemption', 'Show or set whether jobs stop others that have a lower priority')
+    .addArgument(new Argument('[state]').choices(['on', 'off']))
+    .action(async (state: string | undefined, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      if (state === undefined) {
+        const { preemption: on } = await client.get<Quotas>('/v1/quotas')
+        return options.json ? printJson({ on }) : print(preemptionIs(on))
+      }
+      const body = { on: state === 'on' }
+      const answer = await client.ask({ method: 'PUT', path: '/v1/preemption', body })
+      tell(answer.body as Written, `preemption is ${state}`, options)
+    })
+}
+
+function orNone<T>(read: (text: string) => T): (text: string) => T | typeof none {
+  return (text) => (text === none ? none : read(text))
+}
+
+function readAmounts(text: string): Amounts {
+  const pairs = text.split(',').map((pair) => {
+    const [, name, amount] = /^([a-z]+)=([0-9]{1,12})$/.exec(pair) ?? []
+    if (measures.some((each) => each === name)) return [name, Number(amount)]
+    throw new InvalidArgumentError(
+      `write whole numbers, as in cpu=8000,memory=16384; there are ${measures.join(', ')}.`,
+    )
+  })
+  return Object.fromEntries(pairs)
+}
+
+/** Returns the quota that the folder has, with what the options change. */
+async function changed(client: Client, folder: string, options: SetOptions): Promise<object> {
+  const { items } = await client.get<Quotas>('/v1/quotas')
+  const held = items.find((each) => each.folder === folder)
+  const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
+    const [given, before] = [options[name], held?.[name]]
+    if (typeof given === 'object') return [name, { ...(before as Amounts), ...given }]
+    return [name, given === none ? undefined : (given ?? before)]
+  })
+  return Object.fromEntries(fields)
+}
+
+function tell(written: Written, what: string, { json }: CommonOptions): void {
+  if (json) return printJson(written)
+  print(`${what}, known to ${written.copies === 1 ? 'one node only' : `${written.copies} nodes`}\n`)
+}
+
+function preemptionIs(isOn: boolean): string {
+  return isOn
+    ? 'preemption is on: a job that finds no room stops instances that have a lower priority\n'
+    : 'preemption is off: a priority only decides who is placed first\n'
+}
+
+async function show(client: Client, within: string | undefined, { json }: CommonOptions) {
+  const { preemption, items: all } = await client.get<Quotas>('/v1/quotas')
+  const items = all.filter(({ folder }) => !within || `${folder}/`.startsWith(`${within}/`))
+  if (json) return printJson({ preemption, items })
+  const heads = ['FOLDER', 'OF', 'USED', 'SHARE', 'LIMIT', 'NOTE']
+  print(items.length === 0 ? 'no quotas\n' : table(heads, items.flatMap(rowsOf)))
+  print(preemptionIs(preemption))
+}
+
+function rowsOf(quota: ShownQuota): string[][] {
+  const { folder, used, limit = {}, weight, maxPriority, borrowing } = quota
+  const share: Amounts = quota.share ?? {}
+  const named = measures.filter((each) => (limit[each] ?? share[each]) !== undefined)
+  const notes = [
+    measures.some((each) => used[each] > (limit[each] ?? Infinity)) && 'over its limit',
+    borrowing && 'borrows',
+    weight !== undefined && `weight ${weight}`,
+    maxPriority !== undefined && `priority at most ${maxPriority}`,
+  ].filter(Boolean)
+  return (named.length > 0 ? named : (['cpu', 'memory'] as const)).map((each, i) => [
+    i === 0 ? folder : '',
+    each,
+    ...[used[each], share[each], limit[each]].map((amount) => String(amount ?? '-')),
+    i === 0 ? notes.join(', ') : '',
+  ])
+}

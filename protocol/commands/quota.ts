@@ -1,0 +1,99 @@
+/** The commands that set the quota of a folder, and that turn preemption on or off. */
+import { limits } from '../base/limits.ts'
+import { check } from '../base/schema.ts'
+import { isSameContent, type Value } from '../base/value.ts'
+import type { Problem } from '../contract/request.ts'
+import { excessOf, useOf } from '../placement/contention/use.ts'
+import { hasOnlyRuns, type JobSpec, slotResources } from '../records/job/job.ts'
+import { foldersOf, idProblem, isWithin, newIdProblem } from '../records/job/job-id.ts'
+import { kinds } from '../records/kinds.ts'
+import { type Quota, submittedQuotaSchema } from '../records/quota.ts'
+import { wholeCluster } from '../records/trust.ts'
+import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
+
+const preemptionKey = kinds.preemption.key(wholeCluster)
+
+export const quotaRules: Rules<'set-quota' | 'set-preemption'> = {
+  'set-quota': { decide: setQuota, keysOf: ({ folder }) => [kinds.quota.key(folder)] },
+  'set-preemption': { decide: setPreemption, keysOf: () => [preemptionKey] },
+}
+
+function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outcome {
+  const wrongName = idProblem(folder, 'folder') ?? newIdProblem(`${folder}/a`)
+  if (wrongName !== undefined) return { problem: refusal('invalid', wrongName) }
+  const key = kinds.quota.key(folder)
+  const isNew = quotaOf(folder, facts) === undefined
+  if (quota === null)
+    return isNew
+      ? { problem: refusal('not-found', `the folder ${folder} has no quota`) }
+      : write(folder, key, null, facts)
+  const checked = check(submittedQuotaSchema, quota)
+  if (!checked.ok)
+    return { problem: { ...refusal('invalid', 'the quota is not valid'), issues: checked.issues } }
+  const problem = quotaProblem(folder, checked.value, isNew, facts) ?? olderAgents('quotas', facts)
+  return problem === undefined ? write(folder, key, checked.value as Value, facts) : { problem }
+}
+
+function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts) {
+  if (Object.keys(quota).length === 0)
+    return refusal('invalid', 'a quota needs one of limit, share, weight and maxPriority')
+  if (isNew && facts.keys(kinds.quota.prefix).length >= limits.quotas)
+    return refusal('invalid', `the cluster has ${limits.quotas} quotas already: delete one`)
+  const isSystem = ({ id, type }: JobSpec) => type === 'system' && isWithin(folder, id)
+  const system = quota.limit && [...facts.jobs()].find(({ spec }) => isSystem(spec))
+  if (!system) return undefined
+  return refusal(
+    'invalid',
+    `no limit holds for the system job ${system.id}, which each node starts by itself: move it to another folder`,
+  )
+}
+
+function setPreemption({ isOn }: CommandOf<'set-preemption'>, facts: Facts): Outcome {
+  const problem = isOn ? olderAgents('preemption', facts) : undefined
+  return problem === undefined ? write('preemption', preemptionKey, { isOn }, facts) : { problem }
+}
+
+function write(id: string, key: string, body: Value, facts: Facts): Outcome {
+  const held = facts.record(key)?.body ?? null
+  const accepted = { created: held === null, id, version: null }
+  if (isSameContent(held, body)) return { accepted, confirm: [key] }
+  return { writes: [{ key, body }], accepted: () => accepted }
+}
+
+/** An older agent would place the jobs that it looks after as if nothing were set. */
+function olderAgents(what: string, facts: Facts): Problem | undefined {
+  const names = facts.keys(kinds.node.prefix).flatMap((key) => {
+    const node = kinds.node.read(facts.record(key)!.body)
+    const isOlder = node !== undefined && !node.hasQuotas
+    return isOlder && facts.isPresent(kinds.node.idsOf(key)[0]) ? [node.name] : []
+  })
+  if (names.length === 0) return undefined
+  const named = names.sort().slice(0, 5).join(', ')
+  return refusal('invalid', `some agents know no ${what}: upgrade ${named} first`)
+}
+
+function quotaOf(folder: string, facts: Pick<Facts, 'record'>): Quota | undefined {
+  return kinds.quota.read(facts.record(kinds.quota.key(folder))?.body ?? null)
+}
+
+/** Says why the job could never run within the limits of its folders. */
+export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Problem | undefined {
+  for (const folder of foldersOf(spec.id)) {
+    const limit = quotaOf(folder, facts)?.limit
+    if (limit === undefined) continue
+    if (spec.type === 'system')
+      return refusal(
+        'invalid',
+        `the quota of ${folder} has a limit, which cannot hold for a system job: submit it in another folder`,
+      )
+    const isEmpty = spec.count === 0 && !hasOnlyRuns(spec)
+    const excess = isEmpty ? undefined : excessOf(useOf(slotResources(spec)), limit)
+    if (excess !== undefined)
+      return refusal(
+        'invalid',
+        `one instance needs more than the quota of ${folder} allows (${excess} ${limit[excess]}): ask for less, ` +
+          'or let an admin raise the limit',
+      )
+  }
+  return undefined
+}

@@ -1,0 +1,137 @@
+/**
+ * What quotas and priorities mean for the slots of one job, while it is evaluated or its plan is thought through. The
+ * steward acts on the answers, and `why` and the plan print them.
+ */
+import type { MemberId, Millis } from '../../base/id.ts'
+import { isEnded } from '../../records/allocation.ts'
+import { slotResources } from '../../records/job/job.ts'
+import { hasKeptVolumes } from '../../records/job/volume.ts'
+import type { Job } from '../job/job.ts'
+import type { SlotSearch } from '../search/slot-search.ts'
+import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
+import { beyondLimit, growthBy, type SlotUse } from './permits.ts'
+import { findPreemption, type Preemption } from './preemption.ts'
+import { type Asked, type Sources, Standing } from './standing.ts'
+import { noUse, plus, type Use, useOf } from './use.ts'
+
+export interface ContestInit {
+  readonly job: Job
+  readonly ring: PlacementRing
+  readonly slotSearch: SlotSearch
+  /** What this steward has asked for, of all jobs. */
+  readonly asked: () => Iterable<Asked>
+  readonly now: Millis
+}
+
+export class Contest {
+  readonly #init: ContestInit
+  readonly #sources: Sources
+  /** These are made when they are first needed, which is never while there is room and no quota. */
+  #standing: Standing | undefined
+  #coming: Use | undefined
+  #victims: Map<number, string> | undefined
+  #isHopeless = false
+
+  constructor(init: ContestInit, sources: Sources) {
+    this.#init = init
+    this.#sources = sources
+  }
+
+  get standing(): Standing {
+    const { job, asked, now } = this.#init
+    this.#standing ??= new Standing(job.spec, asked(), this.#sources, now)
+    return this.#standing
+  }
+
+  get mayStopOthers(): boolean {
+    return this.#sources.rules.mayStopOthers(this.#init.job.spec)
+  }
+
+  /** `asked` of the init has this as well from now on. */
+  note(asked: Asked): void {
+    this.#standing?.note(asked)
+    if (this.#coming !== undefined) this.#coming = plus(this.#coming, this.#growthBy(asked.slot))
+  }
+
+  /** A dry run would ask for this. */
+  noteThought(asked: Asked): void {
+    this.standing.note(asked)
+    if (this.#coming !== undefined) this.#coming = plus(this.#coming, this.#growthBy(asked.slot))
+  }
+
+  /** Says which limit the slot would break, or returns undefined. */
+  beyondLimit(slot: number): string | undefined {
+    const { job, asked } = this.#init
+    if (this.#sources.rules.limitsOf(job.id).length === 0) return undefined
+    this.#coming ??= [...asked()]
+      .filter((each) => each.job === job.id)
+      .reduce((sum, each) => plus(sum, this.#growthBy(each.slot)), noUse)
+    return beyondLimit(this.#useBy(slot), () => this.#coming!, this.#sources)
+  }
+
+  /** Returns the folder whose keeper has to permit the slot, and what the slot takes. */
+  permitFor(slot: number): { readonly folder: string; readonly use: Use } | undefined {
+    const [outermost] = this.#sources.rules.limitsOf(this.#init.job.id)
+    if (outermost === undefined) return undefined
+    const grows = Object.values(this.#growthBy(slot)).some((amount) => amount > 0)
+    return grows ? { folder: outermost.folder, use: this.#useBy(slot).use } : undefined
+  }
+
+  /** Finds the node on which others can make room for the slot. */
+  preemption(
+    slot: number,
+    skips: (member: MemberId) => boolean = () => false,
+  ): { readonly best: Preemption | undefined; readonly seen: number } {
+    if (!this.mayStopOthers || this.#isHopeless) return { best: undefined, seen: 0 }
+    const { job, ring, slotSearch } = this.#init
+    let hasSkipped = false
+    const found = findPreemption(
+      ring.walk(keyOfSlot(job.id, slot)),
+      {
+        slot,
+        standing: this.standing,
+        candidate: (member) => {
+          if (!skips(member)) return slotSearch.candidate(member)
+          hasSkipped = true
+          return undefined
+        },
+        fits: (candidate) => slotSearch.refusal(candidate, slot) === undefined,
+      },
+      this.#sources,
+    )
+    this.#isHopeless = found.best === undefined && !hasSkipped && !hasKeptVolumes(job.spec)
+    return found
+  }
+
+  /** Says what the slot waits for, if that is a quota, or instances that are stopping for it. */
+  explain(slot: number): string | undefined {
+    return this.awaited(slot) ?? this.beyondLimit(slot)
+  }
+
+  awaited(slot: number): string | undefined {
+    this.#victims ??= this.#findVictims()
+    return this.#victims.get(slot)
+  }
+
+  #findVictims(): Map<number, string> {
+    const { job, ring } = this.#init
+    const { inventory } = this.#sources
+    const found = new Map<number, string>()
+    for (const member of this.mayStopOthers ? ring.members : [])
+      for (const { body } of inventory.allocationsOn(member)) {
+        if (body.preemptedFor?.job !== job.id || isEnded(body.state)) continue
+        const node = inventory.node(member)?.name ?? member
+        found.set(body.preemptedFor.slot, `other instances are being stopped on ${node} to make room`)
+      }
+    return found
+  }
+
+  #useBy(slot: number): SlotUse {
+    const { id, spec } = this.#init.job
+    return { job: id, slot, use: useOf(slotResources(spec)) }
+  }
+
+  #growthBy(slot: number): Use {
+    return growthBy(this.#useBy(slot), this.#sources)
+  }
+}

@@ -1,0 +1,179 @@
+/**
+ * What the jobs of each folder take, and which jobs have slots without an instance. It follows from the records and
+ * from who is present. It is made when somebody first asks, so a member that never meets a quota or a full cluster pays
+ * nothing for it. From then on the jobs that have changed are counted again at the next question.
+ */
+import type { JobId, MemberId } from '../../base/id.ts'
+import { isPresent } from '../../base/member-state.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
+import { isEnded, isLive } from '../../records/allocation.ts'
+import { hasOnlyRuns } from '../../records/job/job.ts'
+import { folderOf, foldersOf } from '../../records/job/job-id.ts'
+import { completeSlots } from '../job/batch.ts'
+import type { Job } from '../job/job.ts'
+import { wasScaledAway } from '../job/stop-reasons.ts'
+import type { PlacementContext } from '../state/context.ts'
+import type { Inventory, InventoryChange } from '../state/inventory.ts'
+import type { Placed } from '../state/placed.ts'
+import { ofSlot } from '../state/placed-list.ts'
+import { most, noUse, plus, type Use, useOf } from './use.ts'
+
+export interface FolderUse {
+  /** What counts against a limit: see `heldBy`. */
+  readonly held: Use
+  /** What counts against a share: what runs and is not stopping, and what is being stopped for the folder. */
+  readonly live: Use
+}
+
+interface Entry {
+  /** By job. What a victim takes counts for the job that gets its room. */
+  readonly uses: readonly (FolderUse & { readonly job: JobId })[]
+  /** Set if the job has slots without an instance. */
+  readonly group: string | undefined
+}
+
+const unused: FolderUse = { held: noUse, live: noUse }
+
+export class Ledger {
+  readonly #context: PlacementContext
+  readonly #inventory: Inventory
+  /** Who was present at the last question. Undefined before the first. */
+  #present: readonly MemberId[] | undefined
+  #capacity: Use | undefined
+  readonly #stale = new SparseSet<JobId>()
+  readonly #entries = new SparseMap<JobId, Entry>()
+  readonly #folders = new SparseMap<string, FolderUse>()
+  readonly #unfilled = new SparseMap<string, Map<JobId, Job>>()
+
+  constructor(context: PlacementContext, inventory: Inventory) {
+    this.#context = context
+    this.#inventory = inventory
+  }
+
+  note({ jobs, placedJobs, members }: InventoryChange): void {
+    if (this.#present === undefined) return
+    if (members.length > 0) this.#capacity = undefined
+    for (const id of [...jobs, ...placedJobs]) {
+      const isKnown = this.#entries.has(id) || this.#inventory.job(id) !== undefined
+      if (isKnown || this.#inventory.allocationsOf(id).length > 0) this.#stale.add(id)
+      else this.#stale.delete(id)
+    }
+  }
+
+  /** Includes the folders within it. */
+  of(folder: string): FolderUse {
+    this.#refresh()
+    return this.#folders.get(folder) ?? unused
+  }
+
+  /** The jobs with slots that have no instance, in groups that have the same folder and priority. */
+  unfilled(): Iterable<ReadonlyMap<JobId, Job>> {
+    this.#refresh()
+    return this.#unfilled.values()
+  }
+
+  /** What the present nodes have together. */
+  capacity(): Use {
+    this.#refresh()
+    this.#capacity ??= this.#present!.reduce((sum, member) => {
+      const node = this.#inventory.node(member)
+      return node === undefined ? sum : plus(sum, useOf(node.capacity))
+    }, noUse)
+    return this.#capacity
+  }
+
+  /**
+   * A slot counts once, with the most that one of its instances takes, so a folder at its limit can still roll out and
+   * be drained. The slot keeps its place while its node is lost, and that of a service also between two instances.
+   */
+  heldBy(id: JobId, slot: number): Use {
+    const job = this.#inventory.job(id)
+    const all = ofSlot(this.#inventory.allocationsOf(id), slot)
+    const counted = all.filter(
+      (placed) => this.#takesRoom(placed) || (placed === all.at(-1) && keepsPlace(job, placed)),
+    )
+    return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
+  }
+
+  #takesRoom({ member, body }: Placed): boolean {
+    return !isEnded(body.state) && isPresent(this.#context.stateOf(member))
+  }
+
+  #refresh(): void {
+    const present = this.#context.present()
+    if (present !== this.#present) {
+      this.#present = present
+      this.#capacity = undefined
+      const inventory = this.#inventory
+      const runs = inventory.jobIds().flatMap((id) => inventory.runsOf(id).map((run) => run.id))
+      for (const id of [...inventory.jobIds(), ...runs, ...inventory.placedJobIds()])
+        this.#stale.add(id)
+    }
+    if (this.#stale.size === 0) return
+    for (const id of this.#stale) this.#recount(id)
+    this.#stale.clear()
+  }
+
+  #recount(id: JobId): void {
+    const before = this.#entries.get(id)
+    const job = this.#inventory.job(id)
+    const uses = this.#usesOf(id, job)
+    const group = job && this.#isUnfilled(job) ? `${job.spec.priority} ${folderOf(id)}` : undefined
+    this.#count(before?.uses ?? [], -1)
+    this.#count(uses, 1)
+    if (before?.group !== undefined && before.group !== group) {
+      const jobs = this.#unfilled.get(before.group)!
+      if (jobs.delete(id) && jobs.size === 0) this.#unfilled.delete(before.group)
+    }
+    if (group !== undefined)
+      this.#unfilled.set(group, (this.#unfilled.get(group) ?? new Map()).set(id, job))
+    if (uses.length === 0 && group === undefined) this.#entries.delete(id)
+    else this.#entries.set(id, { uses, group })
+  }
+
+  #count(uses: Entry['uses'], sign: 1 | -1): void {
+    for (const { job, held, live } of uses)
+      for (const folder of foldersOf(job)) {
+        const sum = this.#folders.get(folder) ?? unused
+        const after = { held: plus(sum.held, held, sign), live: plus(sum.live, live, sign) }
+        if (after.held.instances + after.live.instances === 0) this.#folders.delete(folder)
+        else this.#folders.set(folder, after)
+      }
+  }
+
+  #usesOf(id: JobId, job: Job | undefined): Entry['uses'] {
+    const all = this.#inventory.allocationsOf(id)
+    const here = all.filter((placed) => this.#takesRoom(placed))
+    const sumOf = (uses: readonly Use[]) => uses.reduce((sum, use) => plus(sum, use), noUse)
+    const given = here.flatMap(({ body: { preemptedFor, resources } }) =>
+      preemptedFor ? [{ job: preemptedFor.job, held: noUse, live: useOf(resources) }] : [],
+    )
+    if (!id.includes('/') || all.length === 0) return given
+    const running = here.filter(({ body }) => isLive(body.state))
+    const live = sumOf(running.map(({ body }) => useOf(body.resources)))
+    const slots = [...new Set(all.map(({ body }) => body.slot))]
+    // A system job has the same slot on each node.
+    const held = job?.spec.type === 'system' ? live : sumOf(slots.map((n) => this.heldBy(id, n)))
+    return [...given, { job: id, held, live }]
+  }
+
+  #isUnfilled(job: Job): boolean {
+    if (job.spec.type === 'system' || hasOnlyRuns(job.spec) || hasEnded(job)) return false
+    const all = this.#inventory.allocationsOf(job.id)
+    const filled = new Set(job.spec.type === 'batch' ? completeSlots(job, all) : [])
+    for (const placed of all)
+      if (this.#takesRoom(placed) && placed.body.slot < job.count) filled.add(placed.body.slot)
+    return filled.size < job.count
+  }
+}
+
+function hasEnded({ endedAt, scheduled }: Job): boolean {
+  return endedAt !== undefined || scheduled?.end !== undefined
+}
+
+/** `placed` is the newest allocation of its slot, and has ended or is lost. */
+function keepsPlace(job: Job | undefined, { body }: Placed): boolean {
+  if (job === undefined || body.slot >= job.count || hasEnded(job)) return false
+  if (body.createdStamp < job.born || body.preemptedFor || wasScaledAway(body)) return false
+  return job.spec.type === 'service' || !isEnded(body.state)
+}

@@ -1,0 +1,84 @@
+/**
+ * Keeps folders within their limits. The jobs of a folder have different stewards, which decide at the same time. So a
+ * steward gets a permit before it asks a node for a slot that would take more. One member gives all permits of a folder:
+ * its keeper, which is the first on the placement ring after the hash of the outermost folder with a limit. It counts
+ * what the records say, and each permit until the allocation is in them.
+ *
+ * A keeper keeps nothing on its disk. Its successor does not know the permits of the last seconds.
+ */
+import type { AllocationId, JobId, Millis } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import { SparseMap } from '../../base/sparse.ts'
+import { isWithin } from '../../records/job/job-id.ts'
+import type { PermitRequest } from '../state/message.ts'
+import type { Sources } from './standing.ts'
+import { excessOf, growthOf, noUse, plus, type Use } from './use.ts'
+
+export interface SlotUse {
+  readonly job: JobId
+  readonly slot: number
+  readonly use: Use
+}
+
+interface Permit extends SlotUse {
+  readonly allocation: AllocationId
+  readonly until: Millis
+}
+
+/** A request for a slot is answered within 5 s, and its record takes 2 s to get here. The rest is a margin. */
+const permitMs = 10_000
+
+export function growthBy({ job, slot, use }: SlotUse, { ledger }: Sources): Use {
+  return growthOf(use, ledger.heldBy(job, slot))
+}
+
+/**
+ * Says which limit the slot would break, or returns undefined. `coming` tells what a folder is about to take beyond its
+ * records. The words have no counts that change, since each new reason is an event.
+ */
+export function beyondLimit(
+  wanted: SlotUse,
+  coming: (folder: string) => Use,
+  sources: Sources,
+): string | undefined {
+  for (const { folder, quota } of sources.rules.limitsOf(wanted.job)) {
+    const held = plus(sources.ledger.of(folder).held, coming(folder))
+    const excess = excessOf(growthBy(wanted, sources), quota.limit!, held)
+    if (excess !== undefined)
+      return `quota: ${folder} would be over its limit of ${excess} ${quota.limit![excess]}`
+  }
+  return undefined
+}
+
+export class Permits {
+  readonly #sources: Sources
+  /** By job and slot. */
+  readonly #given = new SparseMap<string, Permit>()
+
+  constructor(sources: Sources) {
+    this.#sources = sources
+  }
+
+  /** Returns why there is no permit, or null. A steward asks again for as long as a node makes room for the slot. */
+  ask({ job, slot, allocation, use }: PermitRequest, now: Millis): string | null {
+    const key = `${job} ${slot}`
+    const isRenewed = this.#given.get(key)?.allocation === allocation
+    this.#given.delete(key)
+    for (const [other, permit] of [...this.#given])
+      if (now >= permit.until || this.#sources.inventory.allocation(permit.allocation))
+        this.#given.delete(other)
+    if (this.#given.size >= limits.permits) return 'quota: too many slots are being placed just now'
+    const coming = (folder: string) => this.#comingIn(folder)
+    const refusal = isRenewed ? undefined : beyondLimit({ job, slot, use }, coming, this.#sources)
+    if (refusal !== undefined) return refusal
+    this.#given.set(key, { job, slot, use, allocation, until: now + permitMs })
+    return null
+  }
+
+  #comingIn(folder: string): Use {
+    let sum = noUse
+    for (const permit of this.#given.values())
+      if (isWithin(folder, permit.job)) sum = plus(sum, growthBy(permit, this.#sources))
+    return sum
+  }
+}

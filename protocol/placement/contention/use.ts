@@ -1,0 +1,64 @@
+/** What slots take of a quota. GPUs are counted in thousandths, so that shares of one add up. */
+import type { Resources } from '../../records/job/resources.ts'
+import type { Quota } from '../../records/quota.ts'
+
+export const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
+export type Measure = (typeof measures)[number]
+export type Use = { readonly [measure in Measure]: number }
+type Amounts = NonNullable<Quota['limit']>
+
+export const noUse: Use = { cpu: 0, memory: 0, disk: 0, gpu: 0, instances: 0 }
+
+const perGpu = 1000
+
+export function useOf({ cpu, memory, disk, gpu }: Resources): Use {
+  return { cpu, memory, disk, gpu: gpu * perGpu, instances: 1 }
+}
+
+function combined(a: Use, b: Use, combine: (a: number, b: number) => number): Use {
+  return {
+    cpu: combine(a.cpu, b.cpu),
+    memory: combine(a.memory, b.memory),
+    disk: combine(a.disk, b.disk),
+    gpu: combine(a.gpu, b.gpu),
+    instances: combine(a.instances, b.instances),
+  }
+}
+
+export function plus(a: Use, b: Use, times = 1): Use {
+  return combined(a, b, (x, y) => x + times * y)
+}
+
+export function most(a: Use, b: Use): Use {
+  return combined(a, b, Math.max)
+}
+
+/** What `need` has more of than `held`. */
+export function growthOf(need: Use, held: Use): Use {
+  return combined(need, held, (x, y) => Math.max(0, x - y))
+}
+
+/** In the units in which people write a quota. */
+export function shownUse(use: Use): Use {
+  return { ...use, gpu: use.gpu / perGpu }
+}
+
+/** Returns the first measure that grows, and is then beyond the limit. */
+export function excessOf(growth: Use, limit: Amounts, held = noUse): Measure | undefined {
+  const after = shownUse(plus(held, growth))
+  return measures.find((each) => growth[each] > 0 && after[each] > (limit[each] ?? Infinity))
+}
+
+/**
+ * How much a folder has borrowed, as in Dominant Resource Fairness (Ghodsi et al., NSDI 2011): the largest part of the
+ * cluster that it has beyond its share, of any resource, divided by its weight.
+ */
+export function borrowedOf(use: Use, { share, weight = 1 }: Quota, cluster: Use): number {
+  const [has, all] = [shownUse(use), shownUse(cluster)]
+  let largest = 0
+  for (const each of ['cpu', 'memory', 'disk', 'gpu'] as const) {
+    const own = share === undefined ? 0 : (share[each] ?? Infinity)
+    if (all[each] > 0) largest = Math.max(largest, (has[each] - own) / all[each])
+  }
+  return largest / weight
+}
