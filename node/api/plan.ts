@@ -152,7 +152,10 @@ export function toPlan(
   const current = from && specWithCount(from)
   const changes = current === undefined ? [] : differences(current, to, '').slice(0, changesMax)
   const isChanged = changes.some(({ path }) => path !== 'count')
-  const slots = plan.slots.map((each) => ({ ...toSlot(each, isChanged, nameOf), ...victimsOf(each, sees) }))
+  const slots = plan.slots.map((each) => ({
+    ...toSlot(each, isChanged, nameOf),
+    ...victimsOf(each, sees),
+  }))
   const count = (action: string) => slots.filter((each) => each.action === action).length
   return {
     job: to.id,
@@ -208,7 +211,9 @@ function toSlot(
 type ShownVictim = Partial<PlannedVictim> & Pick<PlannedVictim, 'because'>
 
 function victimsOf({ preempts }: PlannedSlot, sees: (job: string) => boolean) {
-  const shown = preempts?.map((each): ShownVictim => (sees(each.job) ? each : { because: each.because }))
+  const shown = preempts?.map(
+    (each): ShownVictim => (sees(each.job) ? each : { because: each.because }),
+  )
   return { ...(shown && { preempts: shown }) }
 }
 

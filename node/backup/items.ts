@@ -56,7 +56,9 @@ export function itemsOf(view: ClusterView): Item[] {
   const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
   const { quotas, isPreempting } = view.quotas()
   return [
-    ...quotas.map(({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota })),
+    ...quotas.map(
+      ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
+    ),
     ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),

@@ -2,10 +2,11 @@
  * `events`: what has happened of late, and what happens now. After a lost connection it goes on where it was.
  * `failures` counts how often tasks have failed.
  */
-import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
+
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import type { PublicEvent } from '../api/cluster/event-feed.ts'
 import type { Failures } from '../api/cluster/failure-counts.ts'
 import { clockTrouble } from '../base/clock-trouble.ts'
@@ -123,7 +124,8 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
     case 'deployment-changed':
       return `${said('job')} version ${said('version')} ${isNow(said('state'))}${because}`
     case 'allocation-changed': {
-      if (isPreemption(fields)) return `${said('allocation')} on ${said('node')} was ${said('reason')}`
+      if (isPreemption(fields))
+        return `${said('allocation')} on ${said('node')} was ${said('reason')}`
       const health =
         fields.state === 'running' ? (fields.healthy ? ', healthy' : ', not healthy') : ''
       return `${said('allocation')} ${isNow(said('state'))}${health} on ${said('node')}${because}`

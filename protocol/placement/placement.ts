@@ -24,8 +24,6 @@ import { areAllowed } from './fit/allowed-places.ts'
 import { awaitedNews } from './host/awaited-news.ts'
 import { Host } from './host/host.ts'
 import type { Job } from './job/job.ts'
-import { scheduleOfRun } from './job/scheduled-run.ts'
-import { newestSettings } from './job/settings.ts'
 import type { Availability } from './state/availability.ts'
 import { AvailabilityTable } from './state/availability-table.ts'
 import { notificationsOf } from './state/change-notifications.ts'
@@ -33,6 +31,7 @@ import { ClockNotifications } from './state/clock-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
+import { recordsOfJob } from './state/job-records.ts'
 import type { PlacementMessage, StopRequest } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
 import { VolumeNotifications } from './state/volume-notifications.ts'
@@ -115,6 +114,7 @@ export class Placement {
       destinationOf: ({ id: job }, slot, now) =>
         this.#findPlace({ job, slot, isUsed: true, avoids: () => false }, now).to,
     })
+    const askSelf = (message: PlacementMessage) => void this.#asked.push(message)
     this.steward = new Steward({
       config,
       context,
@@ -124,16 +124,11 @@ export class Placement {
       maps,
       hooks: {
         availability: (member) => this.availability.get(member),
-        records: (job) => [
-          ...jobRecords(job, recordOf),
-          ...newestSettings(this.inventory.job(job)?.spec, context).map(recordOf),
-        ],
-        askSelf: (request) => this.#asked.push(request),
+        records: (job) => recordsOfJob(job, { context, inventory: this.inventory, recordOf }),
+        askSelf,
       },
     })
-    const send = (to: MemberId, message: PlacementMessage, out: EffectSink) =>
-      to === context.self ? this.#asked.push(message) : out.push({ type: 'send', to, message })
-    this.#contention = new Contention({ config, host: this.host, steward: this.steward, recordOf, send })
+    this.#contention = new Contention(this, { config, recordOf, askSelf })
   }
 
   /** Whoever was away a moment ago may not have heard of what others have begun. */
@@ -193,7 +188,8 @@ export class Placement {
         })
         return
       case 'place-response':
-        if (message.availability && from !== this.#self) this.learn(from, [message.availability], now)
+        if (message.availability && from !== this.#self)
+          this.learn(from, [message.availability], now)
         this.steward.onPlaceResponse(from, message, now)
         return this.#contention.onPlaceResponse(message, out)
       case 'volume-handover':
@@ -286,8 +282,8 @@ export class Placement {
     if (this.availability.setOwn(own, now)) this.steward.onAvailabilityChanged(this.#self, now)
     if (this.#asked.length === 0) return mayMove || hasAdmitted
     for (const asked of this.#asked.splice(0)) {
-      const isForSlot = asked.type === 'place-request'
-      this.onMessage(this.#self, isForSlot ? this.host.onPlaceRequest(asked, now, out) : asked, now, out)
+      const told = asked.type === 'place-request' ? this.host.onPlaceRequest(asked, now, out) : asked
+      this.onMessage(this.#self, told, now, out)
     }
     return true
   }
@@ -345,14 +341,4 @@ export class Placement {
     ]
     for (const notification of news) out.push({ type: 'notify', notification })
   }
-}
-
-/** The records by which a host decides. A request has room for seven. Gossip brings the others. */
-const toldOfJobs = [kinds.spec, kinds.count, kinds.proven, kinds.outcomes]
-const toldOfRuns = [kinds.spec, kinds.runs]
-
-function jobRecords(job: JobId, recordOf: (key: string) => unknown): unknown[] {
-  const schedule = scheduleOfRun(job)
-  const told = schedule === undefined ? toldOfJobs : toldOfRuns
-  return told.flatMap((kind) => recordOf(kind.key(schedule ?? job)) ?? [])
 }

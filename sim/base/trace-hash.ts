@@ -87,10 +87,16 @@ function markOfMessage(message: Message): number {
     case 'suspect':
       return chain(kind, chain(hashText(message.subject), message.incarnation))
     case 'place-request':
+    case 'preempt-request':
+    case 'permit-request':
+    case 'permit-response':
     case 'stop-request':
     case 'begin-request':
     case 'begin-response':
       return chain(kind, hashText(message.allocation))
+    case 'consent-request':
+    case 'consent-response':
+      return chain(kind, hashText(message.claim))
     case 'volume-handover':
     case 'volume-receipt':
       return chain(kind, hashText(message.volumes.map((each) => each.id).join()))

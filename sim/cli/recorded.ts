@@ -21,7 +21,11 @@ export function recordedCluster({ trace, speed = 1, words }: Flags): Recorded | 
   const directory = words[0]
   if (directory === undefined) throw new UsageError('--trace NAME needs the directory of the trace')
   const read = readTrace(trace, directory, speed)
-  return clusterOf(trace, read, `${read.tasks.length} tasks of ${trace}, ${speed}× as fast as recorded`)
+  return clusterOf(
+    trace,
+    read,
+    `${read.tasks.length} tasks of ${trace}, ${speed}× as fast as recorded`,
+  )
 }
 
 export function clusterOf(trace: string, { members, tasks }: Trace, credit: string): Recorded {

@@ -18,7 +18,7 @@ import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
 import { Images } from './images.ts'
 import { HostPorts } from './ports.ts'
-import { ignoredSignal, lifetimeUs } from './task-life.ts'
+import { ignoresStop, lifetimeUs } from './task-life.ts'
 import { VolumeCopies } from './volume-copies.ts'
 
 export interface RunningTask {
@@ -228,7 +228,7 @@ export class TaskRuntime {
     const running = {
       ...{ allocation, job, slot, task, resources, ports },
       ...{ pid, containerId, isContainer, isGuarded: guardedUntil !== undefined },
-      isSlowToStop: effect.task.stopSignal === ignoredSignal,
+      isSlowToStop: ignoresStop in effect.task.env,
     }
     this.#running.set(key, running)
     this.#ended.delete(key)

@@ -13,8 +13,8 @@ export interface Lifetime {
   readonly exitCode: number
 }
 
-/** A simulated task goes on after this stop signal, as real programs do, until its `stopGrace` is over. */
-export const ignoredSignal = 'SIGWINCH'
+/** A simulated task with this variable in its `env` goes on after its stop signal, until `stopGrace` is over. */
+export const ignoresStop = 'SIM_IGNORES_STOP'
 
 const killed = 137
 /** Quantiles of the exponential distribution, -ln(1 - p), in thousandths of the mean. */

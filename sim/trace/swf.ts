@@ -22,7 +22,11 @@ export function readSwf(directory: string): Trace {
   const content = contentOf(file)
   const processors = Number(/^; *MaxProcs: *(\d+)/m.exec(content)?.[1])
   if (!(processors > 0 && processors <= processorsMax))
-    throw new BrokenTrace(file, undefined, `needs a line "; MaxProcs: N" with up to ${processorsMax}`)
+    throw new BrokenTrace(
+      file,
+      undefined,
+      `needs a line "; MaxProcs: N" with up to ${processorsMax}`,
+    )
   const tasks = content.split(/\r?\n/).flatMap((line, i) => {
     if (/^\s*(;|$)/.test(line)) return []
     const numbers = line.trim().split(/\s+/).map(Number)

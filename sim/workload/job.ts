@@ -2,7 +2,7 @@
 import type { Random } from '../../protocol/base/random.ts'
 import { drawn } from '../base/distribution.ts'
 import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
-import { ignoredSignal } from '../machine/task-life.ts'
+import { ignoresStop } from '../machine/task-life.ts'
 import type { ArrivalsShape, JobsShape } from '../scenario/workload-shape.ts'
 
 export type Sizes = Pick<
@@ -60,14 +60,13 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     env: { EDITION: String(random.below(1_000_000)) },
     resources: { cpu, memory },
     ports: hasPort ? [{ name: 'http' }] : [],
-    ...(sizes.stopGrace && slowToStop(`${Math.ceil(durationUs(sizes.stopGrace) / 1000)}ms`)),
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
   const spec = {
     id,
     type: sizes.type,
     count,
-    tasks: [task],
+    tasks: [sizes.stopGrace ? slowToStop(task, durationUs(sizes.stopGrace) / 1000) : task],
     ...(constraints.length > 0 && { constraints }),
     ...(sizes.priority !== undefined && { priority: sizes.priority }),
     ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
@@ -82,7 +81,7 @@ export function sleepCommand(runsUs: number | undefined): string[] {
   return ['sleep', runsUs === undefined ? 'infinity' : String(Math.ceil(runsUs / 1000) / 1000)]
 }
 
-/** The fields of a task that runs on until it is killed. */
-export function slowToStop(stopGrace: string) {
-  return { stopGrace, stopSignal: ignoredSignal }
+/** Returns the task as one that runs on until it is killed. */
+export function slowToStop(task: { readonly env?: object }, graceMs: number): object {
+  return { ...task, stopGrace: `${Math.ceil(graceMs)}ms`, env: { ...task.env, [ignoresStop]: '1' } }
 }

@@ -96,7 +96,8 @@ export class FailureCounts {
     const allocation = view.allocation(notification.allocation)
     this.#advance(at)
     if (allocation !== undefined) this.#countRestarts(allocation.body)
-    if (notification.state === 'failed' && !isPreemption(notification)) this.#add(notification.job, 1)
+    if (notification.state === 'failed' && !isPreemption(notification))
+      this.#add(notification.job, 1)
     if (!isLive(notification.state as AllocationBody['state']))
       this.#counted.delete(notification.allocation)
   }

@@ -33,7 +33,11 @@ export function addQuotas(program: Command): void {
   reading(program, 'quotas', 'List the quotas of folders, or set and delete one')
     .addArgument(new Argument('[action]').choices(['ls', 'set', 'rm']).default('ls'))
     .argument('[folder]')
-    .option('--limit <amounts>', `the most that it gets, of ${measures.join(', ')}`, orNone(readAmounts))
+    .option(
+      '--limit <amounts>',
+      `the most that it gets, of ${measures.join(', ')}`,
+      orNone(readAmounts),
+    )
     .option('--share <amounts>', 'what it has without borrowing', orNone(readAmounts))
     .option('--weight <number>', 'its part of what is borrowed', orNone(readNumber))
     .option('--max-priority <number>', 'the highest priority that counts', orNone(readNumber))

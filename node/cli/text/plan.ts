@@ -118,7 +118,11 @@ function rowOfSlot({ type }: Plan, planned: Plan['slots'][number]): Cell[] {
   return [sign(mark), name, what, place, waitsFor ?? [because, stops].filter(Boolean).join('; ')]
 }
 
-function victimName({ job, slot, because }: NonNullable<Plan['slots'][number]['preempts']>[number]) {
+function victimName({
+  job,
+  slot,
+  because,
+}: NonNullable<Plan['slots'][number]['preempts']>[number]) {
   const name = job === undefined ? 'an instance in another folder' : `${job} slot ${slot}`
   return `${name} (${because === 'borrowed' ? 'borrowed' : 'lower priority'})`
 }

@@ -60,14 +60,16 @@ export function PlanView({ plan }: { plan: Plan }) {
 }
 
 function Victims({ plan }: { plan: Plan }) {
-  const all = plan.slots.flatMap(({ to, preempts = [] }) => preempts.map((each) => ({ ...each, to })))
+  const all = plan.slots.flatMap(({ to, preempts = [] }) =>
+    preempts.map((each) => ({ ...each, to })),
+  )
   if (all.length === 0) return null
   return (
     <Point title={`${counted(all.length, 'other instance')} would have to go`} state="waiting">
       {all.slice(0, changesMax).map(({ job, slot, because, to }, i) => (
         <p key={i}>
-          {job === undefined ? 'An instance in another folder' : `Instance ${slot} of ${job}`} on {to}{' '}
-          {because === 'borrowed' ? 'has borrowed its room' : 'has a lower priority'}.
+          {job === undefined ? 'An instance in another folder' : `Instance ${slot} of ${job}`} on{' '}
+          {to} {because === 'borrowed' ? 'has borrowed its room' : 'has a lower priority'}.
         </p>
       ))}
     </Point>

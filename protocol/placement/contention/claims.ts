@@ -14,7 +14,13 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isLive } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
-import { add, greatest, noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import {
+  add,
+  greatest,
+  noResources,
+  type Resources,
+  subtract,
+} from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import { refusalToHost } from '../host/admission.ts'
 import type { Host } from '../host/host.ts'
@@ -102,7 +108,8 @@ export class Claims {
   onConsent({ claim: id, job, isGiven }: ConsentResponse, now: Millis, out: EffectSink): void {
     const claim = [...this.#claims.values()].find(({ request }) => request.allocation === id)
     if (claim === undefined || now >= claim.dueAt || !claim.awaited.delete(job)) return
-    if (!isGiven) this.#drop(claim, 'a job that would have to stop needs all of its instances', now, out)
+    if (!isGiven)
+      this.#drop(claim, 'a job that would have to stop needs all of its instances', now, out)
     else if (claim.awaited.size === 0) this.#stopVictims(claim, now, out)
   }
 
@@ -115,7 +122,8 @@ export class Claims {
       const { request } = claim
       const free = add(host.ownState().free, this.held)
       if (this.#isPlacedElsewhere(request)) this.#drop(claim, 'the slot runs elsewhere', now, out)
-      else if (this.#refusal(request, free, now) === undefined) hasAdmitted = this.#admit(claim, now, out)
+      else if (this.#refusal(request, free, now) === undefined)
+        hasAdmitted = this.#admit(claim, now, out)
       else if (this.#leavingFor(claim).length === 0)
         this.#drop(claim, this.#refusal(request, free, now)!, now, out)
     }
@@ -130,7 +138,8 @@ export class Claims {
   onDeadlines(now: Millis, out: EffectSink): void {
     for (const claim of [...this.#claims.values()].filter(({ dueAt }) => now >= dueAt)) {
       if (claim.awaited.size === 0) this.#answer(claim, null, now, out)
-      else this.#drop(claim, 'the steward of a job that would have to stop does not answer', now, out)
+      else
+        this.#drop(claim, 'the steward of a job that would have to stop does not answer', now, out)
     }
   }
 
@@ -214,7 +223,8 @@ export class Claims {
   #answer(claim: Claim, reason: string | null, now: Millis, out: EffectSink): void {
     const { job, slot, allocation: requested } = claim.request
     const allocation = reason === null ? requested : null
-    if (claim.awaited.size === 0) claim.dueAt = now + Math.ceil(this.#init.config.waitingRetryMs / 3)
+    if (claim.awaited.size === 0)
+      claim.dueAt = now + Math.ceil(this.#init.config.waitingRetryMs / 3)
     const availability = this.#init.host.availability(now)
     const answer = { job, slot, requested, allocation, reason, availability, records: [] }
     this.#init.send(claim.from, { type: 'place-response', ...answer }, out)

@@ -15,34 +15,34 @@ import type {
   PlaceResponse,
 } from '../state/message.ts'
 import type { Steward } from '../steward/steward.ts'
-import { Claims } from './claims.ts'
+import { Claims, type ClaimsInit } from './claims.ts'
 import { Permits } from './permits.ts'
 import { Spare } from './promise.ts'
 
 export interface ContentionInit {
   readonly config: Config
-  readonly host: Host
-  readonly steward: Steward
   readonly recordOf: (key: string) => unknown
-  /** The message may be for this member itself. */
-  readonly send: (to: MemberId, message: PlacementMessage, out: EffectSink) => void
+  readonly askSelf: (message: PlacementMessage) => void
 }
 
 export class Contention {
   readonly claims: Claims
   readonly #steward: Steward
   readonly #permits: Permits
-  readonly #send: ContentionInit['send']
+  readonly #send: ClaimsInit['send']
 
-  constructor({ config, host, steward, recordOf, send }: ContentionInit) {
+  constructor({ host, steward }: { host: Host; steward: Steward }, { config, recordOf, askSelf }: ContentionInit) {
     const { context, inventory, rules, ledger } = steward.scarcity
     this.#steward = steward
-    this.#send = send
+    this.#send = (to, message, out) => {
+      if (to === context.self) askSelf(message)
+      else out.push({ type: 'send', to, message })
+    }
     this.#permits = new Permits(steward.scarcity)
     this.claims = new Claims({
       ...{ config, host, recordOf, context, inventory, rules, ledger },
       stewardOf: (job) => steward.stewardship.stewardOf(job),
-      send,
+      send: this.#send,
     })
   }
 

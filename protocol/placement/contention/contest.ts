@@ -121,7 +121,10 @@ export class Contest {
       for (const { body } of inventory.allocationsOn(member)) {
         if (body.preemptedFor?.job !== job.id || isEnded(body.state)) continue
         const node = inventory.node(member)?.name ?? member
-        found.set(body.preemptedFor.slot, `other instances are being stopped on ${node} to make room`)
+        found.set(
+          body.preemptedFor.slot,
+          `other instances are being stopped on ${node} to make room`,
+        )
       }
     return found
   }

@@ -49,7 +49,11 @@ export function findPreemption(
   return { best, seen }
 }
 
-export function victimsOn(member: MemberId, wanted: Wanted, sources: Sources): Victim[] | undefined {
+export function victimsOn(
+  member: MemberId,
+  wanted: Wanted,
+  sources: Sources,
+): Victim[] | undefined {
   const { standing } = wanted
   const all = sources.inventory.allocationsOn(member).filter(({ body }) => !isEnded(body.state))
   const pool = all.flatMap((placed) => standing.victimOf(placed) ?? [])

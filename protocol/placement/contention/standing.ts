@@ -7,8 +7,8 @@
  * more than the one that loses it.
  */
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
-import { type JobSpec, slotResources } from '../../records/job/job.ts'
 import { isLive } from '../../records/allocation.ts'
+import { type JobSpec, slotResources } from '../../records/job/job.ts'
 import { isWithin } from '../../records/job/job-id.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
 import { mayBorrow } from '../../records/quota.ts'
@@ -115,7 +115,12 @@ export class Standing {
     const priority = rules.priorityOf(job.spec)
     const own = this.#borrowed(this.spec.id, job.id, this.#need)
     const before = this.#borrowed(job.id, this.spec.id, noUse, beside)
-    const after = this.#borrowed(job.id, this.spec.id, plus(noUse, useOf(body.resources), -1), beside)
+    const after = this.#borrowed(
+      job.id,
+      this.spec.id,
+      plus(noUse, useOf(body.resources), -1),
+      beside,
+    )
     if (after < before && own <= after) return priority - borrowedRanks
     const isAbove = rules.isPreempting && own === 0 && rules.priorityOf(this.spec) > priority
     return isAbove ? priority : undefined

@@ -15,7 +15,7 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event, TasksObserved } from '../../contract/event.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { add, noResources, type Resources, subtract } from '../../records/job/resources.ts'
+import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
@@ -29,14 +29,12 @@ import { ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs } from './local-jobs.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
-import { OwnAvailability } from './own-availability.ts'
+import { type Claimed, OwnAvailability } from './own-availability.ts'
 import { isOutdated, PlaceRequests } from './place-requests.ts'
 
-export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'> {
+export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'>, Claimed {
   readonly random: Random
   readonly node: NodeBody
-  /** The free room that is kept for slots whose victims are stopping. */
-  readonly claimed?: () => Resources
 }
 
 /**
@@ -59,7 +57,6 @@ export class Host {
   readonly #placeRequests: PlaceRequests
   readonly #availability: OwnAvailability
   readonly #orphans: Orphans
-  readonly #claimed: HostInit['claimed']
   /** `work` for what a step had no time for, and `storage` while the disk refuses writes. */
   readonly #deadlines = new Deadlines()
   #node: NodeBody
@@ -76,8 +73,7 @@ export class Host {
     this.#inventory = inventory
     this.#recordOf = recordOf
     this.#node = node
-    this.#claimed = init.claimed
-    this.#availability = new OwnAvailability(context.self)
+    this.#availability = new OwnAvailability(context.self, init)
     const ownState = (): OwnState => this.ownState()
     this.allocations = new OwnAllocations({
       ...init,
@@ -221,12 +217,7 @@ export class Host {
 
   availability(now: Millis): Availability {
     if (!this.#context.canPersist()) this.#deadlines.setEarliest('storage', now + storageRetryMs)
-    return this.#availability.entry(this.#node.capacity, this.#taken, now)
-  }
-
-  get #taken(): Resources {
-    const [{ committed }, claimed] = [this.allocations.volumes, this.#claimed?.() ?? noResources]
-    return claimed === noResources ? committed : add(committed, claimed)
+    return this.#availability.entry(this.#node.capacity, this.allocations.volumes.committed, now)
   }
 
   deadline(): Millis | undefined {
@@ -302,7 +293,7 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       canPersist: this.#context.canPersist(),
-      free: subtract(this.#node.capacity, this.#taken),
+      free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),
       hostPorts: () => roster.hostPorts(),
       isOnThisMachine: (member) =>
         member !== self &&

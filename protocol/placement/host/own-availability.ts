@@ -3,23 +3,36 @@
  * The entry stays the same object until something changes, so it costs nothing to ask for it in every step.
  */
 import { type MemberId, type Millis, stampsPerMs } from '../../base/id.ts'
-import { dimensions, noResources, type Resources } from '../../records/job/resources.ts'
+import { add, dimensions, noResources, type Resources } from '../../records/job/resources.ts'
 import type { Availability } from '../state/availability.ts'
 
+export interface Claimed {
+  /** The free room that is kept for slots whose victims are stopping (contention/claims.ts). */
+  readonly claimed?: () => Resources
+}
+
 export class OwnAvailability {
+  readonly #claimed: Claimed['claimed']
   readonly #member: MemberId
   #used: Resources = noResources
   #last: Availability | undefined
 
-  constructor(member: MemberId) {
+  constructor(member: MemberId, { claimed }: Claimed) {
     this.#member = member
+    this.#claimed = claimed
+  }
+
+  withClaims(committed: Resources): Resources {
+    const claimed = this.#claimed?.() ?? noResources
+    return claimed === noResources ? committed : add(committed, claimed)
   }
 
   setUsed(used: Resources): void {
     this.#used = used
   }
 
-  entry(capacity: Resources, committed: Resources, now: Millis): Availability {
+  entry(capacity: Resources, admitted: Resources, now: Millis): Availability {
+    const committed = this.withClaims(admitted)
     const last = this.#last
     const used = this.#used
     if (

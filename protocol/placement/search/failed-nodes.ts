@@ -13,7 +13,9 @@ export type FailureCounts = (slot: number, member: MemberId) => number
 const none: FailureCounts = () => 0
 
 export function failureCountsOf(job: Job, allocations: readonly Placed[]): FailureCounts {
-  const failed = allocations.filter(({ body }) => body.state === 'failed' && !body.preemptedFor && isCurrent(job, body))
+  const failed = allocations.filter(
+    ({ body }) => body.state === 'failed' && !body.preemptedFor && isCurrent(job, body),
+  )
   if (failed.length === 0) return none
   return (slot, member) =>
     failed.filter((each) => each.body.slot === slot && each.member === member).length

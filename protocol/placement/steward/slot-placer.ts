@@ -22,12 +22,19 @@ import type { Placed } from '../state/placed.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
 import { FailureBaseline } from './failure-baseline.ts'
-import type { AllocationToStop, JobPlan, } from './job-plan.ts'
+import type { AllocationToStop, JobPlan } from './job-plan.ts'
 import { MemberRoom } from './member-room.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 import { type Placing, SlotRequests, type Wanted } from './slot-requests.ts'
 import type { StewardInit } from './steward-init.ts'
-import { heldBack, PassedOver, refused, type Unplaced, type WaitingSlot, withoutVolume } from './unplaced.ts'
+import {
+  heldBack,
+  PassedOver,
+  refused,
+  type Unplaced,
+  type WaitingSlot,
+  withoutVolume,
+} from './unplaced.ts'
 
 export interface PlacingResult {
   /** The first slot that could not be placed, and why it has to wait. */
@@ -51,7 +58,13 @@ export interface PlacingResult {
 const wideningsMax = 5
 
 /** A move that nothing forces is no reason to stop others. */
-const urgentCauses: readonly Wanted['cause'][] = [undefined, 'update', 'drain', 'constraints', 'leave']
+const urgentCauses: readonly Wanted['cause'][] = [
+  undefined,
+  'update',
+  'drain',
+  'constraints',
+  'leave',
+]
 
 interface SlotResult {
   readonly seen: number
@@ -83,7 +96,12 @@ export class SlotPlacer {
   readonly #capacityIndex = new CapacityIndex((member) => this.#room.known(member))
   readonly #failureBaseline: FailureBaseline
 
-  constructor(init: StewardInit, pending: PendingPlacements, blocked: BlockedJobs, scarcity: Scarcity) {
+  constructor(
+    init: StewardInit,
+    pending: PendingPlacements,
+    blocked: BlockedJobs,
+    scarcity: Scarcity,
+  ) {
     this.#init = init
     this.#failureBaseline = new FailureBaseline(init.config, init.inventory)
     this.#pending = pending
@@ -105,7 +123,10 @@ export class SlotPlacer {
 
   /** Whether such a slot may have a chance, now that the member has more room. */
   isWorthTrying(requirements: SlotRequirements, member: MemberId, now: Millis): boolean {
-    return this.#fits(requirements, member, now) || this.#scarcity.mayHelp(requirements, this.#room.candidate(member), now)
+    return (
+      this.#fits(requirements, member, now) ||
+      this.#scarcity.mayHelp(requirements, this.#room.candidate(member), now)
+    )
   }
 
   contestFor(slotSearch: SlotSearch, of: Pick<Evaluation, 'job' | 'ring' | 'now'>): Contest {

@@ -55,7 +55,8 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
   let budget: number = limits.candidatesPerStep
   const slots = statuses.map((status, slot) => {
     // No node takes a slot whose secret is not set, whatever else it has.
-    const isClear = status.reason !== undefined && [facts.plan.missing, contested].includes(status.reason)
+    const isClear =
+      status.reason !== undefined && [facts.plan.missing, contested].includes(status.reason)
     if (isClear || !isExplained(slot)) return { slot, ...status, candidates: [] }
     const breadth = isPlaced(status) ? facts.config.candidates : facts.ring.members.length
     const candidates = explainSlot(slot, status, Math.min(breadth, budget), facts)
@@ -228,7 +229,11 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
       wait.reason === 'away' && isStrict(job.spec)
         ? `${host} may still run it`
         : reasonOf(wait, ofSlot, job)
-    set(slot, { ...status, reason: wait.reason === 'asked' ? contest.awaited(slot) : reason, until })
+    set(slot, {
+      ...status,
+      reason: wait.reason === 'asked' ? contest.awaited(slot) : reason,
+      until,
+    })
   }
   for (const [slot, member] of holders)
     if (statuses[slot]?.state === 'waiting') set(slot, { member, state: 'placed' })

@@ -101,7 +101,8 @@ export function folderOf(id: JobId): string {
 /** Returns the folders that the job is within, the outermost first. */
 export function foldersOf(id: JobId): string[] {
   const folders: string[] = []
-  for (let at = id.indexOf('/'); at >= 0; at = id.indexOf('/', at + 1)) folders.push(id.slice(0, at))
+  for (let at = id.indexOf('/'); at >= 0; at = id.indexOf('/', at + 1))
+    folders.push(id.slice(0, at))
   return folders
 }
 

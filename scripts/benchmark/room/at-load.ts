@@ -7,12 +7,20 @@
 import type { Random } from '../../../protocol/base/random.ts'
 import { exponential } from '../../../sim/base/distribution.ts'
 import { gpuMilliOf } from '../../../sim/trace/inflate.ts'
-import { deviceMilli, type Trace, type TraceMember, type TraceTask } from '../../../sim/trace/trace.ts'
+import {
+  deviceMilli,
+  type Trace,
+  type TraceMember,
+  type TraceTask,
+} from '../../../sim/trace/trace.ts'
 import { median } from '../figure.ts'
 
 export const resources = {
   cpu: { ofTask: (task: TraceTask) => task.cpu, ofMember: (each: TraceMember) => each.cpu },
-  memory: { ofTask: (task: TraceTask) => task.memory, ofMember: (each: TraceMember) => each.memory },
+  memory: {
+    ofTask: (task: TraceTask) => task.memory,
+    ofMember: (each: TraceMember) => each.memory,
+  },
   gpu: { ofTask: gpuMilliOf, ofMember: (each: TraceMember) => each.devices * deviceMilli },
 }
 
@@ -39,7 +47,9 @@ export function atLoad(trace: Trace, { machines, share, seconds }: Load, random:
   const first = random.below(all.length)
   const tasks: TraceTask[] = []
   const asked = names.map(() => 0)
-  const has = names.map((name) => members.reduce((sum, each) => sum + resources[name].ofMember(each), 0))
+  const has = names.map((name) =>
+    members.reduce((sum, each) => sum + resources[name].ofMember(each), 0),
+  )
   const fullest = () => asked.findIndex((sum, i) => sum > share * has[i]! * seconds * 1000)
   while (fullest() < 0) {
     const task = all[(first + tasks.length) % all.length]!
@@ -61,5 +71,10 @@ const names = ['cpu', 'memory', 'gpu'] as const
 
 function fits(task: TraceTask, member: TraceMember): boolean {
   const isModel = task.models.length === 0 || task.models.includes(member.model)
-  return isModel && task.cpu <= member.cpu && task.memory <= member.memory && task.devices <= member.devices
+  return (
+    isModel &&
+    task.cpu <= member.cpu &&
+    task.memory <= member.memory &&
+    task.devices <= member.devices
+  )
 }

@@ -136,6 +136,8 @@ function byJobs({ shop: team }: Teams, { shop, plain }: Tokens): Attack[] {
 function onOthers({ shop: team, bank }: Teams, { shop, plain, reader }: Tokens): Attack[] {
   const wish = (body: object): [string, Sent] => ['POST /v1/tokens', { body }]
   return [
+    ["lifting one's own quota", shop, 'DELETE /v1/quotas/shop', {}, 403, 'whole cluster'],
+    ['the same by Kubernetes', shop, 'DELETE /api/v1/namespaces/shop/resourcequotas/a', {}, 403, 'changes quotas'],
     ['two variables', shop, 'POST /v1/variables', { body: { 'shop/a': '', 'bank/limit': '' } }, 403, elsewhere],
     ['taking a volume', shop, `POST /v1/volumes/${bank.volume}/give`, { body: { job: 'shop/a' } }, 403, elsewhere],
     ['planting a volume', shop, `POST /v1/volumes/${team.volume}/give`, { body: { job: 'bank/a' } }, 403, elsewhere],

@@ -27,6 +27,17 @@ test('a node is drained and taken back, and its labels are changed and changed b
   assert.equal(complaints, [])
 })
 
+test('a quota is set, shows what is used of it, and is deleted', async () => {
+  await open('capacity')
+  await page.getByLabel('Folder').fill('lab')
+  await page.getByLabel('Limit').fill('cpu=2000, instances=3')
+  await press('Set the quota')
+  await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()
+  await press('Delete the quota of lab')
+  await page.getByText('No folder has a quota.').waitFor()
+  assert.equal(complaints, [])
+})
+
 test('the map shows where a job runs, and opens a node by keyboard', async () => {
   await open('nodes?job=web')
   await page.getByText(/^3 instances on \d nodes?$/).waitFor()

@@ -257,8 +257,7 @@ export class Agents {
         runtimes: ['process'],
         host: this.#isOneMachine ? '10.0.0.1' : member,
         version: 'test',
-        awayUntil: null,
-        hasQuotas: true,
+        ...{ awayUntil: null, hasQuotas: true },
       },
     })
   }

@@ -76,7 +76,7 @@ export class Stage {
         records: (job) => [`${job} records`],
         askSelf: (request) => {
           if (request.type === 'place-request') this.#asked.push({ to: self, request })
-          else this.#stops.push({ to: self, request })
+          else if (request.type === 'stop-request') this.#stops.push({ to: self, request })
         },
       },
     })

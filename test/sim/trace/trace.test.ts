@@ -36,6 +36,17 @@ trace('members and tasks, in order of arrival', () => {
   assert.is(never?.durationMs, 60_000, 'what was never scheduled counts from its creation')
 })
 
+trace('the other formats, and which of their tasks are urgent', () => {
+  const brief = (name: string) => {
+    const { members, tasks } = readTrace(name, sample)
+    const rows = tasks.map((each) => [each.cpu, each.arrivalMs, each.durationMs, each.isUrgent])
+    return [members.length, ...rows]
+  }
+  const wide = [5000, 60_000, false]
+  assert.equal(brief('swf'), [2, [1000, 0, 9000, true], [8000, ...wide], [2000, ...wide]])
+  assert.equal(brief('alibaba-dlrm-2025'), [2000, [64_000, 10_000, 120_000, true]])
+})
+
 trace('sped up by any factor', () => {
   const { tasks } = readTrace('alibaba-gpu-2023', sample, 100)
   assert.equal([tasks[1]?.arrivalMs, tasks[1]?.durationMs], [600, 35_990])

@@ -38,7 +38,10 @@ export function readGroups(body: unknown, around: string, place = ''): GivenGrou
     throw invalidField(field, `This must name a group within /${around}.`)
   if (id !== '') requireUsable(`${id}/a`, field)
   if (value.enforceRole)
-    throw invalidField(join(place, 'enforceRole'), 'Starling has no roles of Mesos, and no quotas.')
+    throw invalidField(
+      join(place, 'enforceRole'),
+      'Starling has no roles of Mesos; `starling quotas` limits a group.',
+    )
   if (value.scaleBy !== undefined)
     throw invalidField(join(place, 'scaleBy'), 'This must be the only field of the request.')
   const apps = value.apps?.map((each, i) => {

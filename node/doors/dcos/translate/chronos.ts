@@ -57,6 +57,7 @@ function translate(job: ChronosJob, around: Surroundings, notes: Notes): object 
     ...runsOf(program, told, around, notes),
     labels: { [markLabel]: 'chronos' },
     constraints: constraintsOf(job.constraints, 'constraints', around, notes),
+    ...(job.highPriority && { priority: 60 }),
     restart: { attempts: job.retries },
     batch: { deadline: deadline ? durationOfSeconds(deadline) : undefined },
     schedule: scheduleOf(job, around.needs, notes),
@@ -72,7 +73,6 @@ function remarkOn(job: ChronosJob, notes: Notes): void {
     notes.warn('owner', 'Starling sends no mail. Its webhooks can tell of runs that fail.')
   if (job.softError)
     notes.warn('softError', 'The jobs that follow this one run only after a success.')
-  if (job.highPriority) notes.warn('highPriority', 'The job has the usual priority.')
   if (job.shell && job.command !== '' && job.arguments.length > 0)
     notes.warn('arguments', 'These count only with shell: false.')
 }

@@ -111,5 +111,5 @@ export function pictureOfLabels({ labels }: JobSpec): Labels {
 
 export function warnOfRole(role: string, id: string, notes: Notes): void {
   if (!['*', 'slave_public', id.split('/')[0]].includes(role))
-    notes.warn('role', 'Starling has no roles of Mesos, and no quotas.')
+    notes.warn('role', 'Starling has no roles of Mesos; `starling quotas` limits a group.')
 }

@@ -102,7 +102,11 @@ function jobStatus(workload: Workload, state: State): Fields {
   const counts = {
     active: instancesOf(state, workload).filter((each) => !isOver(each)).length,
     succeeded: job.complete,
-    failed: Math.max(job.failed, all.filter((each) => each.state === 'failed' && !each.body.preemptedFor).length) + repeated,
+    failed:
+      Math.max(
+        job.failed,
+        all.filter((each) => each.state === 'failed' && !each.body.preemptedFor).length,
+      ) + repeated,
   }
   const status = {
     ...Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)),

@@ -82,10 +82,17 @@ function stepsFor(state: State, next: KubeObject | undefined, before: KubeObject
   const kept = Object.entries(held?.limit ?? {}).filter(([measure]) => !dropped.includes(measure))
   const all = { ...Object.fromEntries(kept), ...limit }
   const { share, weight, maxPriority } = held ?? {}
-  const fields = { limit: Object.keys(all).length > 0 ? all : undefined, share, weight, maxPriority }
+  const fields = {
+    limit: Object.keys(all).length > 0 ? all : undefined,
+    share,
+    weight,
+    maxPriority,
+  }
   const isEmpty = Object.values(fields).every((each) => each === undefined)
   if (isEmpty && held === undefined) return []
-  return [{ type: 'set-quota', folder, quota: isEmpty ? null : fields, copies: null }] satisfies Step[]
+  return [
+    { type: 'set-quota', folder, quota: isEmpty ? null : fields, copies: null },
+  ] satisfies Step[]
 }
 
 function amountsIn(object: KubeObject): (readonly [keyof Limit, number])[] {
@@ -108,7 +115,9 @@ function statusOf(state: State, object: KubeObject) {
     return [name, canonicalQuantity(`${held!.used[measure]}${suffix}`)]
   })
   const hard = names.map((name) => [name, object.spec.hard[name]])
-  return names.length === 0 ? {} : { hard: Object.fromEntries(hard), used: Object.fromEntries(used) }
+  return names.length === 0
+    ? {}
+    : { hard: Object.fromEntries(hard), used: Object.fromEntries(used) }
 }
 
 function requestsOf({ status: { hard = {}, used } }: KubeObject): string {
@@ -136,7 +145,8 @@ export const priorityClasses: Resource = {
       .find((other) => other.metadata.name !== metadata.name && isAlike(other.value ?? 0, value))
     const isIdle = !state.view.quotas().isPreempting && preemptionPolicy !== 'Never' && value > 0
     const warnings = [
-      alike && `has the priority ${priority} of 100, as ${alike.metadata.name} has: make one value twice the other`,
+      alike &&
+        `has the priority ${priority} of 100, as ${alike.metadata.name} has: make one value twice the other`,
       isIdle && 'stops no other pods until an admin runs `starling preemption on`',
     ]
     const told = warnings.flatMap((each) => (each ? `PriorityClass ${metadata.name} ${each}` : []))

@@ -37,7 +37,10 @@ function namespaceOf(object: JsonObject): string {
 
 function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): ConvertedJob {
   const objects = all.filter(
-    (each) => each.kind === 'PersistentVolume' || each.kind === 'PriorityClass' || namespaceOf(each) === namespaceOf(workload),
+    (each) =>
+      each.kind === 'PersistentVolume' ||
+      each.kind === 'PriorityClass' ||
+      namespaceOf(each) === namespaceOf(workload),
   )
   const { draft, isPaused, ...remarks } = translateWorkload(workload, { objects })
   if (isPaused)

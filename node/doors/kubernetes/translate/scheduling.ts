@@ -176,9 +176,13 @@ export function readPriority(pod: Pod): Pick<JobDraft, 'priority' | 'preempt'> {
   const found = objectsOf(pod, 'PriorityClass').find((each) =>
     name === undefined ? each.flag('globalDefault') : nameOf(each) === name,
   )
-  const ofClass = builtInClasses.get(name ?? '') ?? (found && priorityOfValue(found.integer('value') ?? 0))
+  const ofClass =
+    builtInClasses.get(name ?? '') ?? (found && priorityOfValue(found.integer('value') ?? 0))
   if (name !== undefined && ofClass === undefined)
-    spec.warn('priorityClassName', `names no PriorityClass: the pods have the usual priority until ${name} is there`)
+    spec.warn(
+      'priorityClassName',
+      `names no PriorityClass: the pods have the usual priority until ${name} is there`,
+    )
   if (name === undefined) spec.ignore('priority', 'only a PriorityClass gives a priority', 0)
   else spec.accept('priority')
   const policies = [spec, found].map((each) => each?.text('preemptionPolicy'))

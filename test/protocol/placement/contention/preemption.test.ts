@@ -1,0 +1,185 @@
+/** Priorities in whole clusters: who waits, who is stopped, and what is never touched. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { PlanView } from '../../../../protocol/contract/plan.ts'
+import {
+  ask,
+  batch,
+  counts,
+  finish,
+  job,
+  preempted,
+  running,
+  second,
+  start,
+  stopMs,
+  submit,
+  turnOn,
+  watch,
+} from './scarce.ts'
+
+const preemption = suite('protocol/placement/contention/preemption')
+const urgent = { priority: 90 }
+
+preemption(
+  'nothing is stopped until it is turned on, and then within a second beyond the stop',
+  () => {
+    const agents = start()
+    submit(agents, batch('low', 12, 10))
+    submit(agents, job('web', 2, urgent), 2 * stopMs)
+    assert.equal(counts(agents, 'low', 'web'), [12, 0])
+    turnOn(agents)
+    for (const member of 'abc')
+      assert.match(
+        agents.core(member).view().why('web')!.note!,
+        /are being stopped on . to make room/,
+      )
+    agents.advance(stopMs)
+    assert.equal(counts(agents, 'low', 'web'), [10, 2])
+    assert.is(preempted(agents).length, 2)
+  },
+)
+
+preemption(
+  'the plan names those that go: the lowest priority, then the fewest, then the youngest',
+  () => {
+    const agents = start()
+    turnOn(agents)
+    submit(agents, batch('middle', 1, 40, 4000))
+    submit(agents, batch('old', 1, 10, 2000))
+    submit(agents, batch('young', 1, 10, 2000))
+    submit(agents, batch('small', 4, 10))
+    for (const [i, victims] of [['young'], ['old'], ['small', 'small']].entries()) {
+      const spec = job(`web${i}`, 1, urgent, 2000)
+      const [slot] = (agents.core('b').view().plan(spec, null) as PlanView).slots
+      assert.equal(
+        slot!.preempts!.map((each) => each.job),
+        victims,
+      )
+      const before = preempted(agents)
+      submit(agents, spec, stopMs + second)
+      const named = slot!.preempts!.map(({ allocation }) => allocation)
+      assert.equal(preempted(agents), [...before, ...named].sort())
+      assert.is(running(agents, spec.id)[0]?.member, slot!.to)
+    }
+  },
+)
+
+preemption('one large victim makes room for several slots, also of several jobs', () => {
+  const agents = start()
+  turnOn(agents)
+  submit(agents, batch('low', 3, 10, 4000))
+  submit(agents, job('web', 2, urgent), second)
+  submit(agents, job('api', 2, urgent), stopMs + second)
+  assert.equal(counts(agents, 'low', 'web', 'api'), [2, 2, 2])
+})
+
+preemption('many jobs at once never take a service below its minHealthy', () => {
+  for (const seed of [1, 2, 3]) {
+    const agents = start('abcd', seed)
+    turnOn(agents)
+    submit(agents, job('low', 16, { priority: 10, update: { minHealthy: 13 } }))
+    for (const [i, member] of [...'abcdabcd'].entries())
+      agents.submit(member, job(`web${i}`, 1, urgent))
+    watch(agents, 3 * stopMs, () => assert.ok(running(agents, 'low').length >= 13, `seed ${seed}`))
+    assert.equal([agents.tasks().length, ...counts(agents, 'low')], [16, 13])
+  }
+})
+
+preemption('a roll-out does not spend what a preemption has spent already', () => {
+  const agents = start('a')
+  turnOn(agents)
+  const low = { priority: 10, update: { minHealthy: 3, order: 'stop-first' } }
+  submit(agents, job('low', 4, low), 15 * second)
+  submit(agents, job('web', 1, urgent), stopMs + second)
+  agents.submit('a', job('low', 4, low, 999))
+  watch(agents, 2 * stopMs, () => assert.equal(counts(agents, 'low', 'web'), [3, 1]))
+})
+
+preemption('these are never stopped, or stop nothing', () => {
+  const cases = [
+    [job('low', 4, { priority: 10 }), urgent],
+    [{ ...batch('low', 4, 10), restart: { attempts: 0 } }, urgent],
+    [{ ...batch('low', 4, 10), update: { minHealthy: '100%' } }, urgent],
+    [job('low', 1, { type: 'system', priority: 10 }, 4000), urgent],
+    [batch('low', 4, 90), urgent],
+    [batch('low', 4, 10), { ...urgent, preempt: false }],
+    [
+      batch('low', 4, 10),
+      { ...urgent, constraints: [{ attribute: 'label.no', operator: '=', value: 'x' }] },
+    ],
+  ] as const
+  for (const [low, more] of cases) {
+    const agents = start('a')
+    turnOn(agents)
+    submit(agents, low)
+    submit(agents, job('web', 1, more), 6 * second)
+    assert.equal(preempted(agents), [], JSON.stringify([low, more]))
+    assert.is(agents.core('a').view().job('web')!.waiting, 1)
+  }
+})
+
+preemption('a batch uses up no attempt, however often it gives way', () => {
+  const agents = start('a')
+  turnOn(agents)
+  submit(agents, { ...batch('low', 1, 10, 4000), restart: { attempts: 1, delay: '1m' } })
+  for (const id of ['one', 'two', 'three']) {
+    submit(agents, batch(id, 1, 90), stopMs + second)
+    assert.equal(counts(agents, 'low', id), [0, 1])
+    finish(agents, id, 1)
+  }
+  finish(agents, 'low', 1)
+  assert.is(agents.core('a').view().job('low')!.state, 'complete')
+})
+
+preemption('the room of a victim goes to nobody else while another one is still stopping', () => {
+  const agents = start('ab')
+  turnOn(agents)
+  submit(agents, batch('low', 20, 10))
+  submit(agents, job('web', 1, urgent, 3000), second)
+  const [first] = preempted(agents)
+  agents.exit(agents.core('a').view().allocation(first!)!.member, first!, 143)
+  agents.advance(stopMs)
+  assert.equal([...counts(agents, 'low', 'web'), preempted(agents).length], [5, 1, 3])
+})
+
+preemption('the slot gets its room although its steward or its host dies meanwhile', () => {
+  for (const dead of 'abc') {
+    const agents = start()
+    turnOn(agents)
+    submit(agents, batch('low', 12, 10))
+    submit(agents, job('web', 1, urgent), second)
+    agents.powerOff(dead)
+    agents.advance(3 * stopMs)
+    assert.equal(counts(agents, 'low', 'web'), [7, 1], dead)
+  }
+})
+
+preemption('a job that is deleted meanwhile gives the room back', () => {
+  const agents = start('ab')
+  turnOn(agents)
+  submit(agents, batch('low', 8, 10))
+  submit(agents, job('web', 2, urgent), second)
+  ask(agents, { type: 'delete-job', job: 'web', ifMatch: null, copies: null })
+  agents.advance(stopMs + 2 * second)
+  assert.equal(counts(agents, 'low', 'web'), [8, 0])
+})
+
+preemption(
+  'without preemption, room that comes free goes by priority, whoever the stewards are',
+  () => {
+    const agents = start('abcd')
+    submit(agents, batch('first', 16))
+    const waiting = [10, 20, 30, 40, 60, 70].map((priority) => batch(`p${priority}`, 1, priority))
+    for (const spec of waiting) submit(agents, spec, 100)
+    assert.ok(new Set(waiting.map(({ id }) => agents.core('a').view().stewardOf(id))).size > 1)
+    agents.advance(second)
+    for (const _ of waiting) finish(agents, 'first', 1)
+    assert.equal(
+      agents.starts.slice(16).map(({ slot }) => slot),
+      waiting.map(({ id }) => `${id}.0`).reverse(),
+    )
+  },
+)
+
+preemption.run()
