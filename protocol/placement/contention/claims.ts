@@ -52,6 +52,8 @@ interface Claim extends Asked {
   readonly chosen: readonly Victim[]
   /** The chosen ones, and those that were leaving anyway. */
   readonly victims: readonly AllocationId[]
+  /** The allocations of the slot in spite of which the steward has asked. */
+  readonly earlier: readonly (AllocationId | null)[]
   /** The jobs whose stewards have not consented yet. */
   readonly awaited: Set<JobId>
   /** When the wait for consents ends, or else when the steward is answered again. */
@@ -98,6 +100,7 @@ export class Claims {
     const claim: Claim = {
       ...{ from, request, job, slot, spec, ...found },
       ...{ member: context.self, need: slotResources(spec) },
+      earlier: [...this.#liveOf(request), ...request.ended, request.replaces],
       ...{ awaited: new Set(promising.map(({ id }) => id)), dueAt: now + consentMs },
     }
     this.#claims.set(keyOf(request), claim)
@@ -121,7 +124,7 @@ export class Claims {
     for (const claim of [...this.#claims.values()]) {
       const { request } = claim
       const free = add(host.ownState().free, this.held)
-      if (this.#isPlacedElsewhere(request)) this.#drop(claim, 'the slot runs elsewhere', now, out)
+      if (this.#isPlacedElsewhere(claim)) this.#drop(claim, 'the slot runs elsewhere', now, out)
       else if (this.#refusal(request, free, now) === undefined)
         hasAdmitted = this.#admit(claim, now, out)
       else if (this.#leavingFor(claim).length === 0)
@@ -230,14 +233,13 @@ export class Claims {
     this.#init.send(claim.from, { type: 'place-response', ...answer }, out)
   }
 
-  #isPlacedElsewhere({ job, slot, replaces, ended }: PlaceRequest): boolean {
-    const { inventory, context } = this.#init
-    return ofSlot(inventory.allocationsOf(job), slot).some(
-      ({ member, body }) =>
-        isLive(body.state) &&
-        context.stateOf(member) === 'alive' &&
-        ![replaces, ...ended].includes(body.id),
-    )
+  #isPlacedElsewhere(claim: Claim): boolean {
+    return this.#liveOf(claim).some((id) => !claim.earlier.includes(id))
+  }
+
+  #liveOf({ job, slot }: Pick<Asked, 'job' | 'slot'>): AllocationId[] {
+    const all = ofSlot(this.#init.inventory.allocationsOf(job), slot)
+    return all.flatMap(({ body }) => (isLive(body.state) ? body.id : []))
   }
 
   #leavingFor({ victims }: Claim) {

@@ -2,8 +2,11 @@
  * What the jobs of each folder take, and which jobs have slots without an instance. It follows from the records and
  * from who is present. It is made when somebody first asks, so a member that never meets a quota or a full cluster pays
  * nothing for it. From then on the jobs that have changed are counted again at the next question.
+ *
+ * Invariant: no answer depends on when it was asked before. Views ask as well, and they are in no flight record.
  */
-import type { JobId, MemberId } from '../../base/id.ts'
+import { compareText, type JobId, type MemberId } from '../../base/id.ts'
+import { lowerBound } from '../../base/list.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
@@ -43,7 +46,7 @@ export class Ledger {
   readonly #stale = new SparseSet<JobId>()
   readonly #entries = new SparseMap<JobId, Entry>()
   readonly #folders = new SparseMap<string, FolderUse>()
-  readonly #unfilled = new SparseMap<string, Map<JobId, Job>>()
+  readonly #unfilled = new SparseMap<string, Job[]>()
 
   constructor(context: PlacementContext, inventory: Inventory) {
     this.#context = context
@@ -67,9 +70,10 @@ export class Ledger {
   }
 
   /** The jobs with slots that have no instance, in groups that have the same folder and priority. */
-  unfilled(): Iterable<ReadonlyMap<JobId, Job>> {
+  unfilled(): (readonly Job[])[] {
     this.#refresh()
-    return this.#unfilled.values()
+    const groups = [...this.#unfilled.values()]
+    return groups.sort(([a], [b]) => b!.spec.priority - a!.spec.priority || compareText(a!.id, b!.id))
   }
 
   /** What the present nodes have together. */
@@ -121,14 +125,20 @@ export class Ledger {
     const group = job && this.#isUnfilled(job) ? `${job.spec.priority} ${folderOf(id)}` : undefined
     this.#count(before?.uses ?? [], -1)
     this.#count(uses, 1)
-    if (before?.group !== undefined && before.group !== group) {
-      const jobs = this.#unfilled.get(before.group)!
-      if (jobs.delete(id) && jobs.size === 0) this.#unfilled.delete(before.group)
-    }
-    if (group !== undefined)
-      this.#unfilled.set(group, (this.#unfilled.get(group) ?? new Map()).set(id, job))
+    if (before?.group !== undefined) this.#list(before.group, id, undefined)
+    if (group !== undefined) this.#list(group, id, job)
     if (uses.length === 0 && group === undefined) this.#entries.delete(id)
     else this.#entries.set(id, { uses, group })
+  }
+
+  /** Puts the job into the group, or takes it out. */
+  #list(group: string, id: JobId, job: Job | undefined): void {
+    const jobs = this.#unfilled.get(group) ?? []
+    const at = lowerBound(jobs, (each) => compareText(each.id, id) < 0)
+    if (job === undefined) jobs.splice(at, 1)
+    else jobs.splice(at, 0, job)
+    if (jobs.length === 0) this.#unfilled.delete(group)
+    else this.#unfilled.set(group, jobs)
   }
 
   #count(uses: Entry['uses'], sign: 1 | -1): void {

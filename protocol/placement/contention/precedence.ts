@@ -68,10 +68,11 @@ export class Precedence {
   *#moreUrgent(standing: Standing): Iterable<Job> {
     let left: number = limits.rivalsCompared
     for (const group of this.#sources.ledger.unfilled()) {
-      const [first] = group.values()
+      const [first] = group
       if (left-- <= 0) return
       if (standing.compareWith(first!.spec) <= 0) continue
-      for (const job of group.values()) if (left-- > 0) yield job
+      for (const job of group.slice(0, left)) yield job
+      left -= group.length
     }
   }
 

@@ -78,7 +78,7 @@ export function victimsOn(
 
 /** A job may claim the room of an instance that is stopping anyway, unless more urgent jobs could want that. */
 function isWorthWaiting({ body }: Placed, standing: Standing, sources: Sources): boolean {
-  if (standing.going.has(body.id)) return true
+  if (standing.going.has(body.id) || body.job === standing.spec.id) return true
   const other = sources.inventory.job(body.preemptedFor?.job ?? body.job)
   if (other === undefined) return false
   const order = standing.compareWith(other.spec)
