@@ -1,6 +1,6 @@
 /**
- * A backup holds the quotas, variables, secrets, documents and jobs that people have asked for. Unlike a snapshot, it has
- * the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
+ * A backup holds the quotas, variables, secrets, documents and jobs that people have asked for. Unlike a snapshot,
+ * it has the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
  */
 
 import { limits } from '../../protocol/base/limits.ts'

@@ -282,7 +282,8 @@ export class Placement {
     if (this.availability.setOwn(own, now)) this.steward.onAvailabilityChanged(this.#self, now)
     if (this.#asked.length === 0) return mayMove || hasAdmitted
     for (const asked of this.#asked.splice(0)) {
-      const told = asked.type === 'place-request' ? this.host.onPlaceRequest(asked, now, out) : asked
+      const told =
+        asked.type === 'place-request' ? this.host.onPlaceRequest(asked, now, out) : asked
       this.onMessage(this.#self, told, now, out)
     }
     return true

@@ -31,7 +31,10 @@ export class Contention {
   readonly #permits: Permits
   readonly #send: ClaimsInit['send']
 
-  constructor({ host, steward }: { host: Host; steward: Steward }, { config, recordOf, askSelf }: ContentionInit) {
+  constructor(
+    { host, steward }: { host: Host; steward: Steward },
+    { config, recordOf, askSelf }: ContentionInit,
+  ) {
     const { context, inventory, rules, ledger } = steward.scarcity
     this.#steward = steward
     this.#send = (to, message, out) => {
@@ -50,7 +53,7 @@ export class Contention {
     const { rules, ledger, precedence, context } = this.#steward.scarcity
     ledger.note(change)
     precedence.note(change)
-    if (rules.refresh(keys, context)) this.#steward.retryBlocked(now)
+    if (rules.refresh(keys, context)) this.#steward.retry(now)
   }
 
   onMessage(from: MemberId, message: ContentionMessage, now: Millis, out: EffectSink): void {
@@ -86,7 +89,8 @@ export class Contention {
     if (placement?.permit === undefined || pending.isAccepted(placement)) return
     if (refusal === null) return this.#send(placement.member, placement.permit.held, out)
     scarcity.noteRefusal(placement.job, refusal, now)
-    this.#steward.withdraw(placement, now)
+    pending.close(placement)
+    this.#steward.retry(now, placement.job)
   }
 
   /**

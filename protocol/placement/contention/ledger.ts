@@ -73,7 +73,9 @@ export class Ledger {
   unfilled(): (readonly Job[])[] {
     this.#refresh()
     const groups = [...this.#unfilled.values()]
-    return groups.sort(([a], [b]) => b!.spec.priority - a!.spec.priority || compareText(a!.id, b!.id))
+    return groups.sort(
+      ([a], [b]) => b!.spec.priority - a!.spec.priority || compareText(a!.id, b!.id),
+    )
   }
 
   /** What the present nodes have together. */

@@ -1,8 +1,8 @@
 /**
  * Keeps folders within their limits. The jobs of a folder have different stewards, which decide at the same time. So a
- * steward gets a permit before it asks a node for a slot that would take more. One member gives all permits of a folder:
- * its keeper, which is the first on the placement ring after the hash of the outermost folder with a limit. It counts
- * what the records say, and each permit until the allocation is in them.
+ * steward gets a permit before it asks a node for a slot that would take more. One member gives all permits of a
+ * folder: its keeper, which is the first on the placement ring after the hash of the outermost folder with a limit. It
+ * counts what the records say, and each permit until the allocation is in them.
  *
  * A keeper keeps nothing on its disk. Its successor does not know the permits of the last seconds.
  */

@@ -162,15 +162,10 @@ export class Steward {
     this.#scheduleWork(now)
   }
 
-  /** The slot is not asked for after all. */
-  withdraw(placement: PendingPlacement, now: Millis): void {
-    this.pending.close(placement)
-    this.#enqueue(placement.job)
+  /** Evaluates the job again. Without one, all that are blocked are tried. */
+  retry(now: Millis, job?: JobId): void {
+    for (const id of job === undefined ? this.#blocked.retryAll() : [job]) this.#enqueue(id)
     this.#scheduleWork(now)
-  }
-
-  retryBlocked(now: Millis): void {
-    if (!this.#blocked.isEmpty) this.#deadlines.set('sweep', now)
   }
 
   /** Whether this member is the steward of the job, and knows enough to act. */

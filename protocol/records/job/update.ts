@@ -63,9 +63,9 @@ export const updateSchema = object({
   ),
   minHealthy: described(
     'So many instances, or such a share of them, are always healthy while others are replaced, moved or preempted. ' +
-      'If it is left out, all are, or `parallel` fewer where the old instance has to stop first: with `order: stop-first`, or ' +
-      'with a fixed host port. Where there is no room for one more instance, the roll-out waits. A batch that ' +
-      'leaves it out can be preempted as a whole.',
+      'If it is left out, all are, or `parallel` fewer where the old instance has to stop first: with ' +
+      '`order: stop-first`, or with a fixed host port. Where there is no room for one more instance, the roll-out ' +
+      'waits. A batch that leaves it out can be preempted as a whole.',
     optional(countOrShare),
     '80%',
   ),

@@ -60,6 +60,7 @@ function figuresOf(trace: string, on: Replayed, off: Replayed, note: string): Fi
   const late = on.waitsMs.filter((ms) => ms >= graceMs + 1000).length
   const waited = on.waitsMs.filter((ms) => ms >= graceMs).length
   const percent = (part: number, of: number) => (100 * part) / of
+  const plain = percent(off.sums.batch, off.sums.left).toFixed(1)
   return [
     atMost(1000, {
       name: `${trace}: urgent tasks wait beyond stopGrace, p99`,
@@ -71,7 +72,7 @@ function figuresOf(trace: string, on: Replayed, off: Replayed, note: string): Fi
     atLeast(90, {
       name: `${trace}: batch gets of what is left`,
       ...{ value: percent(batch, left), unit: '%' },
-      note: `${percent(lost, batch).toFixed(1)} % of that is lost by preemptions; without them it gets ${percent(off.sums.batch, off.sums.left).toFixed(1)} %`,
+      note: `${percent(lost, batch).toFixed(1)} % of that is lost by preemptions; without them it gets ${plain} %`,
     }),
     {
       name: `${trace}: preemptions`,
