@@ -16,3 +16,7 @@ export interface QuotasView {
   /** They are sorted by folder. */
   quotas: QuotaView[]
 }
+
+export interface QuotaViews {
+  quotas(): QuotasView
+}

@@ -17,12 +17,12 @@ import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
-import type { QuotasView } from './quota.ts'
+import type { QuotaViews } from './quota.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 
-export interface ClusterView {
+export interface ClusterView extends QuotaViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis
@@ -96,7 +96,6 @@ export interface ClusterView {
   certificates(): { member: MemberId; name: string; issuer: MemberId; issuedAt: Millis }[]
   /** By job, slot and name. */
   volumes(): VolumeView[]
-  quotas(): QuotasView
   services(): ServiceView[]
   service(name: string): ServiceView | undefined
   /** The slots that have addresses of their own. */

@@ -214,7 +214,7 @@ export class Placement {
   onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
     const change = this.inventory.refresh(keys)
     this.strictSlots.onInventoryChanged(change, now)
-    this.#contention.onRecordsChanged(keys, change, now)
+    this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)
     this.#tellWaiting(change, out)

@@ -74,9 +74,7 @@ export class Claims {
 
   /** The part of the free room that the claims need beyond that of their victims. */
   get held(): Resources {
-    return this.#claims.size === 0
-      ? noResources
-      : greatest(noResources, subtract(noResources, this.#surplus()))
+    return this.#claims.size === 0 ? noResources : this.#heldBy([...this.#claims.values()])
   }
 
   onRequest(from: MemberId, preempt: PreemptRequest, now: Millis, out: EffectSink): void {
@@ -116,19 +114,21 @@ export class Claims {
     else if (claim.awaited.size === 0) this.#stopVictims(claim, now, out)
   }
 
-  /** Admits the slots that fit by now, and gives up those that never will. Returns true if one was admitted. */
+  /**
+   * Admits the slots that fit by now, without the room that earlier claims wait for. It gives up those that never will.
+   * Returns true if one was admitted.
+   */
   review(now: Millis, out: EffectSink): boolean {
     if (this.#claims.size === 0) return false
-    const { host } = this.#init
+    const waiting: Claim[] = []
     let hasAdmitted = false
     for (const claim of [...this.#claims.values()]) {
-      const { request } = claim
-      const free = add(host.ownState().free, this.held)
+      const free = subtract(add(this.#init.host.ownState().free, this.held), this.#heldBy(waiting))
+      const refusal = this.#refusal(claim.request, free, now)
       if (this.#isPlacedElsewhere(claim)) this.#drop(claim, 'the slot runs elsewhere', now, out)
-      else if (this.#refusal(request, free, now) === undefined)
-        hasAdmitted = this.#admit(claim, now, out)
-      else if (this.#leavingFor(claim).length === 0)
-        this.#drop(claim, this.#refusal(request, free, now)!, now, out)
+      else if (refusal === undefined) hasAdmitted = this.#admit(claim, now, out)
+      else if (this.#leavingFor(claim).length === 0) this.#drop(claim, refusal, now, out)
+      else waiting.push(claim)
     }
     return hasAdmitted
   }
@@ -246,12 +246,11 @@ export class Claims {
     return victims.flatMap((id) => this.#init.host.allocations.roster.get(id)?.body ?? [])
   }
 
-  /** What the victims will free, less what the claims need. */
-  #surplus(): Resources {
-    const claims = [...this.#claims.values()]
+  #heldBy(claims: readonly Claim[]): Resources {
     const leaving = new Set(claims.flatMap((claim) => this.#leavingFor(claim)))
-    const coming = [...leaving].reduce((sum, { resources }) => add(sum, resources), noResources)
-    return claims.reduce((sum, { need }) => subtract(sum, need), coming)
+    const needed = claims.reduce((sum, { need }) => add(sum, need), noResources)
+    const lacking = [...leaving].reduce((rest, { resources }) => subtract(rest, resources), needed)
+    return greatest(noResources, lacking)
   }
 }
 

@@ -6,7 +6,6 @@ import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Host } from '../host/host.ts'
-import type { InventoryChange } from '../state/inventory.ts'
 import type {
   ConsentRequest,
   ContentionMessage,
@@ -49,10 +48,8 @@ export class Contention {
     })
   }
 
-  onRecordsChanged(keys: readonly string[], change: InventoryChange, now: Millis): void {
-    const { rules, ledger, precedence, context } = this.#steward.scarcity
-    ledger.note(change)
-    precedence.note(change)
+  onRecordsChanged(keys: readonly string[], now: Millis): void {
+    const { rules, context } = this.#steward.scarcity
     if (rules.refresh(keys, context)) this.#steward.retry(now)
   }
 

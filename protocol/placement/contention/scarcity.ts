@@ -5,7 +5,7 @@ import { isWithin } from '../../records/job/job-id.ts'
 import { type Candidate, refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import type { PlacementContext } from '../state/context.ts'
-import type { Inventory } from '../state/inventory.ts'
+import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { keyOfJob, type PlacementRing } from '../state/placement-ring.ts'
 import { Ledger } from './ledger.ts'
 import { Precedence } from './precedence.ts'
@@ -29,6 +29,11 @@ export class Scarcity implements Sources {
     this.inventory = inventory
     this.ledger = new Ledger(context, inventory)
     this.precedence = new Precedence(this)
+  }
+
+  note(change: InventoryChange): void {
+    this.ledger.note(change)
+    this.precedence.note(change)
   }
 
   keeperOf(folder: string, ring: PlacementRing): MemberId {

@@ -125,6 +125,7 @@ export class Steward {
   onInventoryChanged(change: InventoryChange, now: Millis): void {
     this.#followMembers(now)
     this.#slotPlacer.note([...change.members, ...change.recounted])
+    this.scarcity.note(change)
     this.#onNodesChanged(change.members, now)
     for (const id of change.jobs) this.#onJobChanged(id, now)
     for (const id of this.#endedBatches.crowdOut()) this.#enqueue(id)

@@ -3,11 +3,13 @@
  * `stopGrace` to stop, and one that was preempted begins again from its start. The figures come from the simulated
  * runtimes, and leave out the minutes in which the cluster fills up.
  */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Random } from '../../../protocol/base/random.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { clusterOf } from '../../../sim/cli/recorded.ts'
 import { Run } from '../../../sim/scenario/run.ts'
+import { BrokenTrace } from '../../../sim/trace/broken-trace.ts'
 import { readTrace, type TraceTask } from '../../../sim/trace/trace.ts'
 import type { ArrivalSource } from '../../../sim/workload/arrival.ts'
 import { slowToStop } from '../../../sim/workload/job.ts'
@@ -30,7 +32,10 @@ interface Replayed {
 }
 
 export function benchHighLoad(directory: string, seeds: number): Figure[] {
-  return Object.entries(machinesOf).flatMap(([name, machines]) => {
+  const there = Object.entries(machinesOf).filter(([name]) => existsSync(join(directory, name)))
+  if (there.length === 0)
+    throw new BrokenTrace(directory, undefined, `has none of ${Object.keys(machinesOf).join(', ')}`)
+  return there.flatMap(([name, machines]) => {
     const trace = readTrace(name, join(directory, name))
     const load = { machines, share: 0.95, seconds: (fillingMs + measuredMs) / 1000 }
     const loads = Array.from({ length: seeds }, (_, i) => atLoad(trace, load, new Random(i + 1)))

@@ -143,6 +143,20 @@ preemption('the room of a victim goes to nobody else while another one is still 
   assert.equal([...counts(agents, 'low', 'web'), preempted(agents).length], [5, 1, 3])
 })
 
+preemption('a later claim on a node does not take what an earlier one waits for', () => {
+  const agents = start('a')
+  turnOn(agents)
+  submit(agents, batch('low', 4, 10))
+  submit(agents, job('large', 1, urgent, 2000), second)
+  const [first] = preempted(agents)
+  submit(agents, job('small', 1, urgent), second)
+  agents.exit('a', first!, 143)
+  agents.advance(stopMs - 1500)
+  assert.equal(counts(agents, 'large', 'small'), [1, 0])
+  agents.advance(second)
+  assert.equal([...counts(agents, 'small'), preempted(agents).length], [1, 3])
+})
+
 preemption('the slot gets its room although its steward or its host dies meanwhile', () => {
   for (const dead of 'abc') {
     const agents = start()
