@@ -45,6 +45,7 @@ import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
 import { quotaRoutes } from './quotas/routes.ts'
+import { rebalanceRoutes } from './rebalance/routes.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -95,6 +96,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
+    ...rebalanceRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),

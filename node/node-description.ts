@@ -98,6 +98,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     keys: offer.keys,
     hasRoster: true,
     hasQuotas: true,
+    canRebalance: true,
     host,
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),

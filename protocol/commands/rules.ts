@@ -8,6 +8,7 @@ import { jobRules } from './job.ts'
 import { joinTokenRules } from './join-token.ts'
 import { nodeRules } from './node.ts'
 import { quotaRules } from './quota.ts'
+import { rebalanceRules } from './rebalance.ts'
 import { secretRules } from './secret.ts'
 import { togetherRules } from './together.ts'
 import { trustRules } from './trust.ts'
@@ -24,6 +25,7 @@ const rules: Rules<CommandType> = {
   ...trustRules,
   ...accessTokenRules,
   ...upgradeRules,
+  ...rebalanceRules,
   ...allocationRules,
   ...secretRules,
   ...variableRules,

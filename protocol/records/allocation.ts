@@ -29,6 +29,7 @@ import type { Resources } from './job/resources.ts'
 import { resourcesSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import { type Succession, successionSchema } from './rebalance.ts'
 import { volumeIdLength } from './volume.ts'
 
 export type AllocationState =
@@ -87,6 +88,8 @@ export interface AllocationBody {
   readonly isStrict?: boolean
   /** The slot that gets its room, if it was stopped for another job. That is no failure. */
   readonly preemptedFor?: { readonly job: JobId; readonly slot: number }
+  /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
+  readonly succeeds?: Succession
   readonly resources: Resources
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
@@ -245,6 +248,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
+    succeeds: optional(successionSchema),
     resources: resourcesSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),

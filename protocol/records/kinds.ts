@@ -39,6 +39,12 @@ import { type RecordKind, recordKind } from './kind.ts'
 import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { preemptionSchema, quotaSchema } from './quota.ts'
+import {
+  rebalanceCancellationSchema,
+  rebalancePolicySchema,
+  rebalanceProgressSchema,
+  rebalanceSchema,
+} from './rebalance.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
 import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
@@ -173,6 +179,28 @@ export const kinds = {
   quota: recordKind('quota/<folder>', { writer: 'people', body: quotaSchema }),
   /** It says whether jobs stop others that have a lower priority. There is one such record. */
   preemption: recordKind('preemption/<cluster>', { writer: 'people', body: preemptionSchema }),
+  /** Somebody wants these moves. There is one such record, as of each of the next four kinds. */
+  rebalance: recordKind('rebalance/<cluster>/plan', { writer: 'people', body: rebalanceSchema }),
+  /** No further move of this rebalance begins. */
+  rebalanceCancellation: recordKind('rebalance/<cluster>/cancellation', {
+    writer: 'people',
+    body: rebalanceCancellationSchema,
+  }),
+  /** Somebody wants the cluster to rebalance by itself. */
+  rebalancePolicy: recordKind('rebalance/<cluster>/policy', {
+    writer: 'people',
+    body: rebalancePolicySchema,
+  }),
+  /** These moves follow from that policy. */
+  automaticRebalance: recordKind('rebalance/<cluster>/automatic', {
+    writer: 'stewards',
+    body: rebalanceSchema,
+  }),
+  /** It says which moves may be made now, and how the earlier ones have ended. */
+  rebalanceProgress: recordKind('rebalance/<cluster>/progress', {
+    writer: 'stewards',
+    body: rebalanceProgressSchema,
+  }),
   /** A text that only tasks that name it may see. */
   secret: recordKind('secret/<name>', {
     writer: 'people',

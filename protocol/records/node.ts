@@ -39,6 +39,8 @@ export interface NodeBody {
   readonly hasRoster?: boolean | undefined
   /** Its agent keeps to quotas, and makes room for urgent jobs. Agents of older releases do neither. */
   readonly hasQuotas?: boolean | undefined
+  /** Its agent knows that a new instance may take over from a healthy one in a rebalance. Older agents do not. */
+  readonly canRebalance?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
   /** The port at which other machines reach the API of its agent there. Left out if they cannot. */
@@ -71,6 +73,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     keys: optional(list(text({ max: 64 }), 16)),
     hasRoster: optional(boolean()),
     hasQuotas: optional(boolean()),
+    canRebalance: optional(boolean()),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),

@@ -3,7 +3,8 @@
  * they are asked, all at the same time.
  */
 import type { MemberId } from '../../../protocol/base/id.ts'
-import type { ClusterView, WatchFinding } from '../../../protocol/contract/view.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { WatchFinding } from '../../../protocol/contract/watch.ts'
 
 export interface Watcher extends Partial<WatchFinding> {
   readonly node: string

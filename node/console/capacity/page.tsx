@@ -14,6 +14,7 @@ import { AdviceList } from './advice.tsx'
 import './capacity.css'
 import { FitForm } from './fit.tsx'
 import { QuotaList } from './quotas.tsx'
+import { RebalanceSection } from './rebalance.tsx'
 import { averageAsk, fitOf, largestRoom, openNodes, strandedOf } from './room.ts'
 import { Waiting } from './waiting.tsx'
 
@@ -33,6 +34,7 @@ export function CapacityPage() {
       </div>
       <Waiting jobs={allJobs} />
       <QuotaList />
+      {may('read everywhere') && <RebalanceSection />}
       <AdviceList />
     </>
   )

@@ -46,6 +46,9 @@ import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
  */
 const slotsPerMs = 64
 
+/** A node that cannot take a slot of a rebalance is looked at again after this time. */
+const moveRetryMs = 2000
+
 /** What the steward shares with its evaluator. */
 export interface EvaluatorInit {
   readonly steward: StewardInit
@@ -87,7 +90,10 @@ export class Evaluator {
     )
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const plan = this.#reconcile(job, statusOf, now)
+    const wantedSlot = (other: Job) =>
+      this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
+    const evaluation = { job, statusOf, wantedSlot, budget, now, out }
+    const plan = this.#move(this.#reconcile(job, statusOf, now), evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -101,7 +107,7 @@ export class Evaluator {
       context.write(kinds.end.key(id), null)
     }
     if (plan.place.length > 0 || plan.replace.length > 0)
-      return this.#place(plan, { job, statusOf, budget, now, out })
+      return this.#place(plan, evaluation)
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)
@@ -180,12 +186,22 @@ export class Evaluator {
     return undefined
   }
 
-  #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring' | 'wantedSlot'>): number {
+  /** Begins the moves of a rebalance. Returns what is left of the plan. */
+  #move(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): JobPlan {
+    if (plan.move.length === 0) return plan
+    const { slotPlacer, stewardship, pending } = this.#init
+    const stop = slotPlacer.move(plan.move, { ...evaluation, ring: stewardship.ring })
+    const asked = pending.slotsOf(evaluation.job.id)
+    const place = plan.place.filter(({ slot }) => !asked.has(slot))
+    const wakeAt = earliest(plan.wakeAt, evaluation.now + moveRetryMs)
+    return { ...plan, place, stop: [...plan.stop, ...stop], wakeAt }
+  }
+
+  #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): number {
     const { job, now, out } = evaluation
     const result = this.#init.slotPlacer.place(plan, {
       ...evaluation,
       ring: this.#init.stewardship.ring,
-      wantedSlot: (other) => this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot,
     })
     for (const stop of result.stop) this.stops.send(stop, now, out)
     if (result.isUnfinished) this.#init.queue.add(job.id)
@@ -252,6 +268,7 @@ export class Evaluator {
         .allocationsOf(id)
         .filter((each) => statusOf(each.member).type !== 'lost'),
       plan: this.#reconcile(job, statusOf, now, isDryRun),
+      moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
       slotSearch,
@@ -279,6 +296,7 @@ export class Evaluator {
       allocations,
       statusOf,
       records: inventory,
+      moves: inventory.rebalance.movesOf(job.id),
       asked: this.#init.pending.slotsOf(job.id),
       stopping: this.stops,
       missing: missingOf(job) ?? awaited,

@@ -13,6 +13,7 @@ import { Occupancy } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
+import { stopsFirst } from '../job/update-policy.ts'
 import type { CandidateSearch } from '../search/candidate-search.ts'
 import { CapacityIndex } from '../search/capacity-index.ts'
 import { SlotSearch } from '../search/slot-search.ts'
@@ -22,10 +23,10 @@ import type { Placed } from '../state/placed.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
 import { FailureBaseline } from './failure-baseline.ts'
-import type { AllocationToStop, JobPlan } from './job-plan.ts'
+import type { AllocationToStop, JobPlan, SlotToMove } from './job-plan.ts'
 import { MemberRoom } from './member-room.ts'
 import type { PendingPlacements } from './pending-placements.ts'
-import { type Placing, SlotRequests, type Wanted } from './slot-requests.ts'
+import { type Placing, SlotRequests, type SlotResult, type Wanted } from './slot-requests.ts'
 import type { StewardInit } from './steward-init.ts'
 import {
   heldBack,
@@ -56,22 +57,6 @@ export interface PlacingResult {
 
 /** 4^5 is more than the number of candidates. */
 const wideningsMax = 5
-
-/** A move that nothing forces is no reason to stop others. */
-const urgentCauses: readonly Wanted['cause'][] = [
-  undefined,
-  'update',
-  'drain',
-  'constraints',
-  'leave',
-]
-
-interface SlotResult {
-  readonly seen: number
-  readonly unplaced?: Unplaced | undefined
-  /** True if it is known already that no node fits, and that none could make room. */
-  readonly isKnown?: true
-}
 
 /** What all slots of a job have in common while the job is evaluated. */
 export interface Evaluation {
@@ -188,6 +173,21 @@ export class SlotPlacer {
     )
   }
 
+  /** Asks the members that a rebalance has chosen, if they can take the slots. Returns what has to stop first. */
+  move(moves: readonly SlotToMove[], evaluation: Evaluation): AllocationToStop[] {
+    const { job, now } = evaluation
+    const slotSearch = this.searchFor(evaluation)
+    const placing = { ...evaluation, slotSearch, contest: this.contestFor(slotSearch, evaluation) }
+    return moves.flatMap((move) => {
+      const { slot, to, old } = move
+      if (this.#pending.isFull || this.#pending.avoided(job.id, slot, to, now)) return []
+      if (slotSearch.refusalToMove(to, old) || this.#requests.barOf(slot, placing)) return []
+      if (old && stopsFirst(job)) return { placed: old, reason: reasonOf('rebalance') }
+      this.#requests.send(move, { member: to }, placing)
+      return []
+    })
+  }
+
   #placeByVersion(all: readonly Wanted[], evaluation: Evaluation): PlacingResult {
     const lost = all.filter((each) => each.isFallback)
     const fallback = lost.length === 0 ? undefined : fallbackOf(evaluation.job)
@@ -228,7 +228,7 @@ export class SlotPlacer {
           this.#pending.forgiveMember(evaluation.job.id, wanted.slot, member)
         continue
       }
-      const { unplaced, seen: more } = this.#makeRoom(wanted, result, placing)
+      const { unplaced, seen: more } = this.#requests.makeRoom(wanted, result, placing)
       seen += more
       if (unplaced !== undefined) first ??= { slot: wanted.slot, ...unplaced }
       if (unplaced?.isYielding) break
@@ -268,23 +268,6 @@ export class SlotPlacer {
     const rivalry = { standing: contest.standing, member, fits, wantedSlot }
     const first = this.#scarcity.precedence.yieldOf(rivalry, now)
     return first && { ...heldBack(`${first.to} comes first`, first.until), isYielding: true }
-  }
-
-  /** Asks a member to stop others for a slot that fits nowhere. */
-  #makeRoom(wanted: Wanted, { unplaced, isKnown }: SlotResult, placing: Placing): SlotResult {
-    const { job, slotSearch, contest, now } = placing
-    if (isKnown || !unplaced?.hasNoRoom || !contest.mayStopOthers) return { seen: 0, unplaced }
-    // Another job of this shape may still find victims.
-    if (wanted.stopsOld === 'first' || !urgentCauses.includes(wanted.cause))
-      return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
-    const { slot, old } = wanted
-    const skips = (member: MemberId) =>
-      this.#pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false
-    if (old) slotSearch.occupancy.remove(old.member)
-    const { best, seen } = contest.preemption(slot, skips)
-    if (old) slotSearch.occupancy.add(old.member)
-    if (best !== undefined) this.#requests.send(wanted, best, placing)
-    return { seen, unplaced: best === undefined ? unplaced : undefined }
   }
 
   /**

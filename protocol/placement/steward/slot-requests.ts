@@ -10,18 +10,25 @@ import type { SlotSearch } from '../search/slot-search.ts'
 import type { PlaceRequest, PreemptRequest } from '../state/message.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { FailureBaseline } from './failure-baseline.ts'
-import type { SlotToPlace, SlotToReplace } from './job-plan.ts'
+import type { SlotToMove, SlotToPlace, SlotToReplace } from './job-plan.ts'
 import type { PendingPlacement, PendingPlacements } from './pending-placements.ts'
 import type { Evaluation } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import { heldBack, type Unplaced } from './unplaced.ts'
 
-export type Wanted = SlotToPlace & Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'>>
+export type Wanted = SlotToPlace & Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'> & Pick<SlotToMove, 'succeeds'>>
 
 /** What the slots have in common that get the same version of a job. */
 export interface Placing extends Evaluation {
   readonly slotSearch: SlotSearch
   readonly contest: Contest
+}
+
+export interface SlotResult {
+  readonly seen: number
+  readonly unplaced?: Unplaced | undefined
+  /** True if it is known already that no node fits, and that none could make room. */
+  readonly isKnown?: true
 }
 
 interface Place {
@@ -51,6 +58,23 @@ export class SlotRequests {
     if (because !== undefined) return heldBack(because)
     const refusal = this.#parts.scarcity.refusalOf(job.id, now)
     return refusal && contest.permitFor(slot) && heldBack(refusal.because, refusal.retryAt)
+  }
+
+  /** Asks a member to stop others for a slot that fits nowhere. */
+  makeRoom(wanted: Wanted, { unplaced, isKnown }: SlotResult, placing: Placing): SlotResult {
+    const { job, slotSearch, contest, now } = placing
+    if (isKnown || !unplaced?.hasNoRoom || !contest.mayStopOthers) return { seen: 0, unplaced }
+    // Such a slot is not asked for before its old instance has stopped. Another job of this shape may still find victims.
+    if (wanted.stopsOld === 'first')
+      return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
+    const { slot, old } = wanted
+    const skips = (member: MemberId) =>
+      this.#parts.pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false
+    if (old) slotSearch.occupancy.remove(old.member)
+    const { best, seen } = contest.preemption(slot, skips)
+    if (old) slotSearch.occupancy.add(old.member)
+    if (best !== undefined) this.send(wanted, best, placing)
+    return { seen, unplaced: best === undefined ? unplaced : undefined }
   }
 
   send(wanted: Wanted, place: Place, placing: Placing): void {
@@ -86,7 +110,7 @@ export class SlotRequests {
 
   #requestOf(
     allocation: AllocationId,
-    { slot, failures, tries, old }: Wanted,
+    { slot, failures, tries, old, succeeds }: Wanted,
     { member, victims }: Place,
     placing: Placing,
   ): PlaceRequest | PreemptRequest {
@@ -102,6 +126,7 @@ export class SlotRequests {
       failures,
       ...(tries !== undefined && { tries }),
       replaces: old?.body.id ?? null,
+      ...(succeeds && { succeeds }),
       ...(follows && { follows: follows.id }),
       ended: this.#endedOf(slot, placing),
       records: [...this.#init.hooks.records(job.id)],
