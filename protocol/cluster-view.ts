@@ -10,6 +10,7 @@ import type { Outcome } from './commands/command.ts'
 import type { Requests } from './commands/requests.ts'
 import type { Problem } from './contract/request.ts'
 import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from './contract/view.ts'
+import { viewCounts } from './counts-view.ts'
 import { troubleWith, viewDeployments } from './deployment-view.ts'
 import type { AddressRange } from './discovery/address-range.ts'
 import { slotAddress } from './discovery/service-addresses.ts'
@@ -125,13 +126,7 @@ export function createView(sources: Sources): ClusterView {
         : undefined,
     addresses: () => viewAddresses(inventory, range),
     movedAddresses: () => viewMovedAddresses(inventory, range),
-    counts: () => ({
-      members: membership.census.counts(),
-      ...replica.size(),
-      jobs: inventory.jobIds().length,
-      rejections: Object.fromEntries([...sources.rejections].sort(([a], [b]) => compareText(a, b))),
-      storageFailed: replica.storageFailed,
-    }),
+    counts: () => viewCounts(sources),
   }
 }
 

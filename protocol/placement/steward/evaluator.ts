@@ -106,8 +106,7 @@ export class Evaluator {
       const { context } = this.#init.steward
       context.write(kinds.end.key(id), null)
     }
-    if (plan.place.length > 0 || plan.replace.length > 0)
-      return this.#place(plan, evaluation)
+    if (plan.place.length > 0 || plan.replace.length > 0) return this.#place(plan, evaluation)
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)

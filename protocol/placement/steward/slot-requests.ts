@@ -16,7 +16,8 @@ import type { Evaluation } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import { heldBack, type Unplaced } from './unplaced.ts'
 
-export type Wanted = SlotToPlace & Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'> & Pick<SlotToMove, 'succeeds'>>
+export type Wanted = SlotToPlace &
+  Partial<Pick<SlotToReplace, 'old' | 'cause' | 'stopsOld'> & Pick<SlotToMove, 'succeeds'>>
 
 /** What the slots have in common that get the same version of a job. */
 export interface Placing extends Evaluation {
@@ -64,9 +65,8 @@ export class SlotRequests {
   makeRoom(wanted: Wanted, { unplaced, isKnown }: SlotResult, placing: Placing): SlotResult {
     const { job, slotSearch, contest, now } = placing
     if (isKnown || !unplaced?.hasNoRoom || !contest.mayStopOthers) return { seen: 0, unplaced }
-    // Such a slot is not asked for before its old instance has stopped. Another job of this shape may still find victims.
-    if (wanted.stopsOld === 'first')
-      return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
+    // Such a slot is not asked for before its old instance has stopped. Others of its shape may find victims.
+    if (wanted.stopsOld === 'first') return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
     const { slot, old } = wanted
     const skips = (member: MemberId) =>
       this.#parts.pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false
