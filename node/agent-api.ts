@@ -44,6 +44,7 @@ import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
+import { quotaRoutes } from './quotas/routes.ts'
 import { rebalanceRoutes } from './rebalance/routes.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
@@ -105,6 +106,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...metricsRoutes(backend),
     ...ingressRoutes(backend, settings.ingress),
     ...variableRoutes(backend),
+    ...quotaRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),

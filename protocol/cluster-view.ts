@@ -10,12 +10,14 @@ import type { Outcome } from './commands/command.ts'
 import type { Requests } from './commands/requests.ts'
 import type { Problem } from './contract/request.ts'
 import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from './contract/view.ts'
+import { viewCounts } from './counts-view.ts'
 import { troubleWith, viewDeployments } from './deployment-view.ts'
 import type { AddressRange } from './discovery/address-range.ts'
 import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
+import { viewQuotas } from './placement/contention/quota-view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
@@ -114,6 +116,7 @@ export function createView(sources: Sources): ClusterView {
     ...viewAdmissions(replica),
     ...sources.rebalancer.views(),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    quotas: () => viewQuotas(placement.steward.scarcity),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),
     slots: () => viewSlots(inventory, isLost, range),
@@ -123,13 +126,7 @@ export function createView(sources: Sources): ClusterView {
         : undefined,
     addresses: () => viewAddresses(inventory, range),
     movedAddresses: () => viewMovedAddresses(inventory, range),
-    counts: () => ({
-      members: membership.census.counts(),
-      ...replica.size(),
-      jobs: inventory.jobIds().length,
-      rejections: Object.fromEntries([...sources.rejections].sort(([a], [b]) => compareText(a, b))),
-      storageFailed: replica.storageFailed,
-    }),
+    counts: () => viewCounts(sources),
   }
 }
 

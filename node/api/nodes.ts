@@ -15,7 +15,8 @@ import {
   withDefault,
 } from '../../protocol/base/schema.ts'
 import { shownNode } from '../../protocol/contract/shown.ts'
-import type { NodeView, WatchFinding } from '../../protocol/contract/view.ts'
+import type { NodeView } from '../../protocol/contract/view.ts'
+import type { WatchFinding } from '../../protocol/contract/watch.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { labelChangesSchema } from '../../protocol/records/node.ts'
 import { policySchema } from '../../protocol/records/policy.ts'

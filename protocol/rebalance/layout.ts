@@ -12,7 +12,7 @@ import type { FailureCounts } from '../placement/search/failed-nodes.ts'
 import { numberedPorts } from '../placement/state/numbered-ports.ts'
 import { type Placed, takenBy } from '../placement/state/placed.ts'
 import { isEnded } from '../records/allocation.ts'
-import { add, noResources, type Resources, subtract } from '../records/job/resources.ts'
+import { add, gpuMilliOf, noResources, type Resources, subtract } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
 import { type Aim, lineOf, type Move } from '../records/rebalance.ts'
 import type { JobFacts, Sources } from './sources.ts'
@@ -125,7 +125,8 @@ export class Layout {
     const candidate = candidateOf(target, service)
     if (slotSearch.refusal(candidate) !== undefined) return false
     // Placement keeps the CPU beside free GPUs for the slots that need them.
-    const strandsGpus = slotSearch.requirements.need.gpu === 0 && candidate.free.gpu > 0
+    const strandsGpus =
+      gpuMilliOf(slotSearch.requirements.need) === 0 && gpuMilliOf(candidate.free) > 0
     if (strandsGpus && site.node.capacity.gpu === 0) return false
     return !portsAt(target, slot).some((port) => this.#takenPorts().has(port))
   }

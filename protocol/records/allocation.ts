@@ -86,6 +86,8 @@ export interface AllocationBody {
   readonly wasHealthy?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
+  /** The slot that gets its room, if it was stopped for another job. That is no failure. */
+  readonly preemptedFor?: { readonly job: JobId; readonly slot: number }
   /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
   readonly succeeds?: Succession
   readonly resources: Resources
@@ -245,6 +247,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
+    preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),
     resources: takenSchema,
     ports: hostPorts,

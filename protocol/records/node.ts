@@ -42,6 +42,8 @@ export interface NodeBody {
   readonly keys?: readonly string[] | undefined
   /** Its agent checks certificates, and follows a rotation of the key. Agents of older releases do neither. */
   readonly hasRoster?: boolean | undefined
+  /** Its agent keeps to quotas, and makes room for urgent jobs. Agents of older releases do neither. */
+  readonly hasQuotas?: boolean | undefined
   /** Its agent knows that a new instance may take over from a healthy one in a rebalance. Older agents do not. */
   readonly canRebalance?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -77,6 +79,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
     hasRoster: optional(boolean()),
+    hasQuotas: optional(boolean()),
     canRebalance: optional(boolean()),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),

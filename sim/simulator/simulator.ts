@@ -10,6 +10,7 @@ import { Random } from '../../protocol/base/random.ts'
 import { shareAmongMembers } from '../../protocol/base/sharing.ts'
 import type { Effect, Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
 import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
@@ -236,6 +237,8 @@ export class Simulator {
   notify(machine: number, notification: Notification): void {
     this.record(machine, `notify ${notification.type}`)
     this.onNotified?.(machine, notification)
+    if (isPreemption(notification) && 'member' in notification)
+      if (notification.member === this.machines[machine]?.id) this.metrics.preemptions++
     if (notification.type !== 'member-changed' || notification.update.state !== 'down') return
     const subject = this.byId.get(notification.update.member)?.index
     if (subject === undefined) return

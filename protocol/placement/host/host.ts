@@ -29,10 +29,10 @@ import { ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs } from './local-jobs.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
-import { OwnAvailability } from './own-availability.ts'
+import { type Claimed, OwnAvailability } from './own-availability.ts'
 import { isOutdated, PlaceRequests } from './place-requests.ts'
 
-export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'> {
+export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'>, Claimed {
   readonly random: Random
   readonly node: NodeBody
 }
@@ -73,7 +73,7 @@ export class Host {
     this.#inventory = inventory
     this.#recordOf = recordOf
     this.#node = node
-    this.#availability = new OwnAvailability(context.self)
+    this.#availability = new OwnAvailability(context.self, init)
     const ownState = (): OwnState => this.ownState()
     this.allocations = new OwnAllocations({
       ...init,
@@ -293,7 +293,7 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       canPersist: this.#context.canPersist(),
-      free: subtract(this.#node.capacity, volumes.committed),
+      free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),
       hostPorts: () => roster.hostPorts(),
       isOnThisMachine: (member) =>
         member !== self &&

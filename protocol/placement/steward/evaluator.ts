@@ -37,7 +37,7 @@ import type { Evaluation, SlotPlacer } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
-import { WaitingNotifications } from './waiting-notifications.ts'
+import { WaitingNotifications } from './unplaced.ts'
 import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
 
 /**
@@ -90,13 +90,10 @@ export class Evaluator {
     )
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const plan = this.#move(this.#reconcile(job, statusOf, now), {
-      job,
-      statusOf,
-      budget,
-      now,
-      out,
-    })
+    const wantedSlot = (other: Job) =>
+      this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
+    const evaluation = { job, statusOf, wantedSlot, budget, now, out }
+    const plan = this.#move(this.#reconcile(job, statusOf, now), evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -109,8 +106,7 @@ export class Evaluator {
       const { context } = this.#init.steward
       context.write(kinds.end.key(id), null)
     }
-    if (plan.place.length > 0 || plan.replace.length > 0)
-      return this.#place(plan, { job, statusOf, budget, now, out })
+    if (plan.place.length > 0 || plan.replace.length > 0) return this.#place(plan, evaluation)
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)
@@ -263,6 +259,7 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
     const followed = this.#followedBy(job, now)
+    const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
       steward: isSystem ? undefined : this.#init.stewardship.stewardOf(id),
@@ -273,7 +270,8 @@ export class Evaluator {
       moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
-      slotSearch: this.#init.slotPlacer.searchFor({ job, ring, statusOf, now }),
+      slotSearch,
+      contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
       config,
       settingsSince: (since) => settingsSetSince(job.spec, since, context),
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,

@@ -27,6 +27,17 @@ test('a node is drained and taken back, and its labels are changed and changed b
   assert.equal(complaints, [])
 })
 
+test('a quota is set, shows what is used of it, and is deleted', async () => {
+  await open('capacity')
+  await page.getByLabel('Folder').fill('lab')
+  await page.getByLabel('Limit').fill('cpu=2000, instances=3')
+  await press('Set the quota')
+  await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()
+  await press('Delete the quota of lab')
+  await page.getByText('No folder has a quota.').waitFor()
+  assert.equal(complaints, [])
+})
+
 test('a node that was drained gets its instance back by a rebalance', async () => {
   const [agent, drained] = [cluster.agents[0]!, cluster.agents[1]!]
   const drain = (draining: boolean) =>
