@@ -9,7 +9,7 @@ import type { Driver } from './driver.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { describeNode } from './node-description.ts'
-import { cpuOf } from './runtime/resources/settings.ts'
+import { cpuOf, deviceTroubles } from './runtime/resources/settings.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
@@ -77,7 +77,7 @@ export class NodeReporter {
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader } = this.#init
     const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs]
-    const troubles = sources.flatMap((each) => each.troubles())
+    const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
       addresses: network.addresses(),
       capacity: this.#capacity,

@@ -1,5 +1,5 @@
 /** The settings by which an operator says what the node offers beyond its CPU and memory. */
-import { globSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, globSync, realpathSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import {
   deviceKind,
@@ -33,6 +33,8 @@ export const resourceSettings = {
 export interface ResourceSettings {
   readonly cpuOvercommit: number
   readonly offer: Offer
+  /** What `--devices` names and the machine lacks. An unplugged device must not keep the agent from starting. */
+  readonly missingDevices: readonly string[]
 }
 
 const overcommitMax = 20
@@ -43,9 +45,22 @@ export function readResources(
   given: (name: keyof typeof resourceSettings) => Given | undefined,
 ): ResourceSettings {
   const [devices, cores] = [given('devices'), given('cores')]
-  const offer = new Map(devices && readDevices(devices))
+  const named = [...(devices ? readDevices(devices) : [])]
+  const offer = new Map(named.map(([kind, units]) => [kind, units.filter(isThere)]))
+  const missing = named.flatMap(([, units]) => units.filter((unit) => !isThere(unit)))
   if (cores !== undefined && cores.text !== 'none') offer.set(ownCores, readCores(cores))
-  return { cpuOvercommit: readFactor(given('cpu-overcommit')), offer: withGpus(offer) }
+  return {
+    cpuOvercommit: readFactor(given('cpu-overcommit')),
+    offer: withGpus(offer),
+    missingDevices: missing.map(({ name }) => name),
+  }
+}
+
+export function deviceTroubles({ missingDevices: [first] }: ResourceSettings): string[] {
+  if (first === undefined) return []
+  return [
+    `--devices names ${first}, which the machine lacked when the agent started: mend that, and restart the agent`,
+  ]
 }
 
 /** The millicores that there are, and those that are offered. Cores that tasks can have to themselves count once. */
@@ -53,7 +68,7 @@ export function cpuOf({
   cpu,
   cpuOvercommit,
   offer,
-}: ResourceSettings & { readonly cpu: number | undefined }) {
+}: Omit<ResourceSettings, 'missingDevices'> & { readonly cpu: number | undefined }) {
   const real = cpu ?? availableParallelism() * millicoresPerCore
   const shared = Math.max(0, real - coresIn(offer).length * millicoresPerCore)
   return { real, offered: Math.min(cpuMax, real + Math.round(shared * (cpuOvercommit - 1))) }
@@ -102,7 +117,10 @@ function readDevices({ text, from }: Given): Offer {
   // One place is kept for the cores.
   if (offer.size >= deviceKindsMax || units.some(({ length }) => length > devicesOfKindMax))
     throw invalid(`${from}: at most ${deviceKindsMax - 1} kinds of ${devicesOfKindMax} are allowed`)
-  const files = units.flat().flatMap((unit) => unit.files.map((file) => realpathSync(file)))
+  const files = units
+    .flat()
+    .filter(isThere)
+    .flatMap((unit) => unit.files.map((file) => realpathSync(file)))
   const twice = files.find((file, i) => files.indexOf(file) < i)
   if (twice !== undefined) throw invalid(`${from}: ${twice} is named twice`)
   return offer
@@ -116,8 +134,8 @@ function unitsOf(value: string, first: number, from: string): Unit[] {
   const matches = isPattern ? globSync(value).sort() : []
   return (matches.length > 0 ? matches : [value]).map((each) => {
     const files = each.split('+')
-    const wrong = files.find((file) => !file.startsWith('/') || !isDevice(file))
-    if (wrong !== undefined) throw invalid(`${from}: there is no device file ${wrong}`)
+    const wrong = files.find((file) => !file.startsWith('/') || isNoDevice(file))
+    if (wrong !== undefined) throw invalid(`${from}: ${wrong} is no device file`)
     return { name: each, files }
   })
 }
@@ -126,7 +144,11 @@ function invalid(message: string): AgentError {
   return new AgentError('setting-invalid', message)
 }
 
-function isDevice(file: string): boolean {
+function isThere({ files }: Unit): boolean {
+  return files.every((file) => existsSync(file))
+}
+
+function isNoDevice(file: string): boolean {
   const found = statSync(file, { throwIfNoEntry: false })
-  return found !== undefined && (found.isCharacterDevice() || found.isBlockDevice())
+  return found !== undefined && !found.isCharacterDevice() && !found.isBlockDevice()
 }

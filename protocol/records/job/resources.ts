@@ -9,6 +9,7 @@ import {
   object,
   optional,
   refine,
+  type Schema,
   withDefault,
 } from '../../base/schema.ts'
 import { shared } from '../../base/sharing.ts'
@@ -45,6 +46,17 @@ export type Dimension = (typeof dimensions)[number]
 
 export const millicoresPerCore = 1000
 
+const count = integer(0, 1024)
+const wholeGpus: Schema<number> = {
+  ...count,
+  read(value, path, issues) {
+    if (typeof value !== 'number' || !(value > 0 && value < 1))
+      return count.read(value, path, issues)
+    issues.push({ path, message: `must be whole: write gpuShare: ${Math.ceil(value * wholeGpu)}` })
+    return 0
+  },
+}
+
 const amounts = {
   cpu: described(
     'CPU in millicores: 1000 is one core. On a busy node each task gets its share by this number. What others leave ' +
@@ -63,7 +75,7 @@ const amounts = {
   gpu: described(
     'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers. A constraint ' +
       'on the label `gpu-model` chooses their type.',
-    withDefault(integer(0, 1024), 0),
+    withDefault(wholeGpus, 0),
   ),
 }
 

@@ -1,5 +1,6 @@
 /** How long a web job takes to answer beside a batch that takes every core, with each kind of protection. */
 import { execFile } from 'node:child_process'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -19,10 +20,10 @@ interface Case {
 }
 
 const cases = {
-  idle: { web: { cpu: 250 } },
-  unprotected: { web: { cpu: 250 }, batch: {} },
-  'sensitive web': { web: { cpu: 250, latency: 'sensitive' }, batch: {} },
-  'tolerant batch': { web: { cpu: 250 }, batch: { latency: 'tolerant' } },
+  idle: { web: { cpu: 400 } },
+  unprotected: { web: { cpu: 400 }, batch: {} },
+  'sensitive web': { web: { cpu: 400, latency: 'sensitive' }, batch: {} },
+  'tolerant batch': { web: { cpu: 400 }, batch: { latency: 'tolerant' } },
   'own core': { web: { cores: 1 }, batch: {} },
 } satisfies { [name: string]: Case }
 
@@ -63,7 +64,7 @@ async function measure(agent: LocalAgent, { web, batch }: Case): Promise<number>
     ports: [{ name: 'http' }],
     checks: [{ type: 'tcp', port: 'http', interval: '1s' }],
   })
-  const { ports } = await healthy(agent, 'web')
+  const { ports, tasks } = await healthy(agent, 'web')
   if (batch !== undefined) {
     const spin = `timeout 30 sh -c 'while :; do :; done' & `.repeat(2 * cores.length)
     const resources = { cpu: machineCpu - (web.cpu ?? 1000), ...batch }
@@ -71,13 +72,30 @@ async function measure(agent: LocalAgent, { web, batch }: Case): Promise<number>
     await submit(agent, 'batch', task, { type: 'batch' })
     await healthy(agent, 'batch')
   }
-  // A real client is on another machine, so this one must never wait for a core.
-  const client = [process.execPath, join(import.meta.dirname, 'client.mjs'), ports.http, requests]
-  const { stdout } = await promisify(execFile)('chrt', ['--fifo', '1', ...client.map(String)], {
-    timeout: 30_000,
-  })
+  const times = await aheadOfOtherPrograms(tasks[0]!.pid!, () => ask(ports.http!))
   await remove(agent, 'batch', 'web')
-  return quantile(JSON.parse(stdout), 0.99)
+  return quantile(times, 0.99)
+}
+
+/** A real client is on another machine, so this one must never wait for a core. */
+async function ask(port: number): Promise<number[]> {
+  const client = [process.execPath, join(import.meta.dirname, 'client.mjs'), port, requests]
+  const words = ['--fifo', '1', ...client.map(String)]
+  return JSON.parse((await promisify(execFile)('chrt', words, { timeout: 30_000 })).stdout)
+}
+
+/**
+ * Gives the group that has all tasks of the agent the highest weight for a moment. A node's cores are there for its
+ * tasks, and those of this machine may not be. It changes nothing between the tasks.
+ */
+async function aheadOfOtherPrograms<T>(pid: number, act: () => Promise<T>): Promise<T> {
+  const [, group] = /\/(starling-\w+)\//.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8'))!
+  const [file, highest] = existsSync(`/sys/fs/cgroup/${group}`)
+    ? [`/sys/fs/cgroup/${group}/cpu.weight`, '10000']
+    : [`/sys/fs/cgroup/cpu/${group}/cpu.shares`, '262144']
+  const before = readFileSync(file)
+  writeFileSync(file, highest)
+  return await act().finally(() => writeFileSync(file, before))
 }
 
 function quantile(values: readonly number[], share: number): number {

@@ -216,10 +216,12 @@ test('a wrong setting says what is wrong', () => {
     [{ cores: '9999' }, /has no core 9999/],
     [{ cores: cores.join() }, /leave one core out/],
     [{ devices: '/dev/null' }, /KIND=FILE is expected/],
-    [{ devices: 'fpga=/etc/passwd' }, /no device file \/etc\/passwd/],
+    [{ devices: 'fpga=/etc/passwd' }, /passwd is no device file/],
     [{ devices: 'a=/dev/null,b=/dev/nul*' }, /\/dev\/null is named twice/],
   ]
   for (const [texts, message] of rows) assert.throws(() => settingsOf(texts), message)
+  const { offer, missingDevices } = settingsOf({ devices: 'a=/dev/null,/dev/unplugged' })
+  assert.equal([offer.get('a')!.length, missingDevices], [1, ['/dev/unplugged']])
 })
 
 test.run()
