@@ -21,6 +21,7 @@ import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
 import { artifactRoutes } from './artifacts/routes.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
+import { AutoscaleMount } from './autoscale/mount.ts'
 import { backupRoutes } from './backup/routes.ts'
 import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
@@ -63,7 +64,7 @@ export interface BackendParts {
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
-  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles'>
+  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles' | 'valueOf'>
   readonly driver: Driver
   readonly network: Network
   readonly runtimes: Runtimes
@@ -73,7 +74,7 @@ export interface BackendParts {
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
-  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges'>
+  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges' | 'onTraffic'>
   view(): ClusterView
   readonly begun: Promise<void>
   ready(): boolean
@@ -90,7 +91,9 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
   )
+  const autoscale = new AutoscaleMount(backend, parts, logger)
   const routes = [
+    ...autoscale.routes,
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
@@ -136,7 +139,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
-  const api = ingress.beside(createApi(backend, options), settings, { backend, logger, begun })
+  const around = { backend, logger, begun, onTraffic: autoscale.onTraffic }
+  const api = autoscale.beside(ingress.beside(createApi(backend, options), settings, around))
   return {
     ...api,
     async listen(host, port) {

@@ -53,6 +53,8 @@ export interface Settings {
   readonly oidc: string | undefined
   /** The file that says where events, logs and traces are sent (outlets/config.ts). */
   readonly outlets: string | undefined
+  /** The file that says which machines may be asked for, and how (autoscale/pools/config.ts). */
+  readonly pools: string | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -191,6 +193,7 @@ export const settingTable = {
     help: 'webhooks, and where logs of tasks and traces go',
     fallback: 'none',
   },
+  pools: { value: 'FILE', help: 'machines to ask for while jobs wait for room', fallback: 'none' },
   names: {
     value: 'auto|off',
     help: 'names and addresses of services on this machine',
@@ -307,6 +310,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),
     outlets: text('outlets'),
+    pools: text('pools'),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),
     joinToken: joinToken(given('join-token')),

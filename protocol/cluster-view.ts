@@ -16,6 +16,7 @@ import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
+import { viewAutoscale } from './placement/autoscale/view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
@@ -110,6 +111,7 @@ export function createView(sources: Sources): ClusterView {
     },
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
+    ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),

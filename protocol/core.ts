@@ -200,6 +200,8 @@ export class MemberCore implements Core {
         return this.#node.change(event.node, now, out)
       case 'resources-measured':
         return placement.host.setUsed(event.used)
+      case 'load-measured':
+        return placement.steward.evaluator.autoscaler.onMeasured(event.loads, now, out)
       case 'request-received':
         return this.#onRequest(event, now, out)
       case 'leave-requested':
@@ -232,6 +234,8 @@ export class MemberCore implements Core {
       case 'volume-handover':
       case 'volume-receipt':
         return placement.onMessage(from, message, now, out)
+      case 'load-report':
+        return placement.steward.evaluator.autoscaler.onReport(from, message, now, out)
       case 'replicate':
       case 'replicated':
       case 'introduce':

@@ -9,6 +9,7 @@ import type { Job } from './placement/job/job.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { isServing } from './records/allocation.ts'
+import { countsTraffic, wakeTimeoutMs } from './records/job/autoscale.ts'
 import { isUdp, leadsTo, listenPortOf, serviceIn } from './records/job/service.ts'
 
 const nothingOffered: OfferedService = { ports: [], udpPorts: [], isSticky: false }
@@ -23,7 +24,7 @@ export function viewServices(
   if (offering.length === 0) return []
   const offered = new Map<string, OfferedService>()
   const owners = nodePortOwners(offering)
-  for (const { id, spec } of offering)
+  for (const { id, spec, scaling } of offering)
     for (const service of spec.services) {
       const name = serviceIn(id, service.name)
       const before = offered.get(name) ?? nothingOffered
@@ -37,6 +38,7 @@ export function viewServices(
             nodePorts: { ...before.nodePorts, [service.nodePort]: listen },
           }),
         ...(service.slotNames && { slotNames: { ...before.slotNames, [id]: service.slotNames } }),
+        ...(scaling && countsTraffic(scaling.policy) && { scaled: { ...before.scaled, [id]: wakeTimeoutMs(scaling.policy) } }),
         ports: isUdp(spec.tasks, service) ? ports : ports.concat(listen),
         udpPorts: isUdp(spec.tasks, service) ? udpPorts.concat(listen) : udpPorts,
         isSticky: isSticky || service.sessionAffinity === 'client-ip',

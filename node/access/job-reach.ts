@@ -7,6 +7,7 @@ import { usualNodePorts } from '../../protocol/commands/node-ports.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { secretsOf, variablesOf } from '../../protocol/placement/job/documents.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
+import { passwordsOf, sourcesOf } from '../../protocol/records/job/autoscale.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
@@ -46,6 +47,12 @@ export function hostFieldsOf({ tasks }: Pick<JobSpec, 'tasks'>): string[] {
   })
 }
 
+/** The agent asks them from its own machine, which reaches more than a container does. */
+function askedUrls({ autoscale }: JobSpec): string[] {
+  const kinds = (['queue', 'query'] as const).filter((kind) => autoscale?.[kind]?.url !== undefined)
+  return kinds.map((kind) => `autoscale.${kind}.url`)
+}
+
 /** A team gets only the usual ports, because it could take any other from a program that is being restarted. */
 function unusualNodePorts({ services }: JobSpec): Issue[] {
   const { first, count } = usualNodePorts
@@ -73,7 +80,10 @@ function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] 
   const volumes = containers
     .flatMap(({ mounts }) => mounts.map(({ source }) => source))
     .filter((source) => !source.includes('/'))
+  const asked = sourcesOf(spec.autoscale).flatMap(({ service }) => service ?? [])
   return [
+    ...all('autoscale', 'service', asked),
+    ...all('autoscale', 'secret', passwordsOf(spec.autoscale)),
     ...all('tasks', 'secret', [...secretsOf(spec), ...bundled('secret'), ...logins]),
     ...all('services', 'secret', certificatesOf(spec)),
     ...all('tasks', 'variable', [...variablesOf(spec), ...bundled('var')]),
@@ -97,7 +107,7 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
       path,
       message: `may not name ${what}, because the token is for ${foldersText(grant)}`,
     })),
-    ...(grant.hostAccess ? [] : hostFieldsOf(spec)).map((path) => ({
+    ...(grant.hostAccess ? [] : [...hostFieldsOf(spec), ...askedUrls(spec)]).map((path) => ({
       path,
       message: 'reaches the node itself, which needs a token that was made with --host-access',
     })),

@@ -72,6 +72,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
     name: [
       'GET /v1/jobs/:id',
       'GET /v1/jobs/:id/allocations',
+      'GET /v1/jobs/:id/autoscale',
       'GET /v1/jobs/:id/deployments',
       'GET /v1/jobs/:id/file',
       'GET /v1/jobs/:id/history',
@@ -88,7 +89,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/allocations/:id/stats',
     ],
     spec: ['POST /v1/plan', 'POST /v1/jobs/:id/plan'],
-    cluster: ['POST /v1/what-if', 'GET /v1/routes/config'],
+    cluster: ['POST /v1/what-if', 'GET /v1/routes/config', 'GET /v1/pools', 'POST /v1/pools/plan'],
   },
   submit: {
     // A job can have any node get any of these files and images as well.

@@ -59,6 +59,8 @@ const jobFields = {
   troubled: whole,
   /** What a job with a schedule does, and has done. */
   schedule: optional(scheduleSchema),
+  /** It is there if the count follows the load. */
+  autoscale: optional(object({ min: whole, max: whole })),
   /** The newest deployment of a service. */
   deployment: optional(deploymentSchema),
   /** The job that was dispatched, if this one is a run of it. */

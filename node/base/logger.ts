@@ -72,8 +72,8 @@ export function logNotification(
       return logger.debug({ from, reason, detail }, 'message rejected')
     }
     case 'job-changed': {
-      const { job, member, change } = notification
-      return member === self ? logger.info({ job }, `job ${change}`) : undefined
+      const { job, member, change, count, reason } = notification
+      return member === self ? logger.info({ job, count, reason }, `job ${change}`) : undefined
     }
     case 'secret-changed': {
       const { secret, member, change } = notification

@@ -112,6 +112,7 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
     case 'member-changed':
       return `${said('node')} is ${said('state')}${fields.previous ? `, was ${said('previous')}` : ''}`
     case 'job-changed':
+      if (fields.reason) return `${said('job')} scaled to ${said('count')}${because}`
       return `${said('job')} ${said('change')} at ${said('node')}`
     case 'secret-changed':
       return `${said('secret')} ${said('change')} at ${said('node')}`

@@ -81,7 +81,7 @@ function aboutVolumes({ id, count: before }: Job, count: number): string {
   return `${own}those of the stopped ones stay, and \`starling scale ${id} ${before}\` uses them again\n`
 }
 
-async function specOf(client: Client, job: string, version: string): Promise<unknown> {
+export async function specOf(client: Client, job: string, version: string): Promise<unknown> {
   const changes = await client.list<Change>(`${jobPath(job)}/history`)
   return changes.find((each) => each.version === version)?.value
 }
@@ -115,7 +115,8 @@ function showJobs(jobs: readonly BriefJob[], folders: string): string {
     job.id,
     job.type,
     stateCell(job.state),
-    ...[job.count, job.running, job.healthy, job.waiting].map(String),
+    job.autoscale ? `${job.count} (${job.autoscale.min}-${job.autoscale.max})` : String(job.count),
+    ...[job.running, job.healthy, job.waiting].map(String),
     job.type === 'batch' ? String(job.complete) : '-',
     versionCell(job),
     ...(hasSchedule ? scheduleCells(job) : []),

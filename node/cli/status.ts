@@ -9,6 +9,7 @@ import type { Cluster } from '../api/cluster.ts'
 import type { Deployment } from '../api/deployments.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
+import type { Autoscale } from '../autoscale/routes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
@@ -16,6 +17,7 @@ import { showDeployments } from './deployments.ts'
 import { Downloads } from './downloads.ts'
 import { jobPath, pathOf } from './names.ts'
 import { hasEnded, shownState } from './ps.ts'
+import { showAutoscale } from './text/autoscale.ts'
 import { showCluster } from './text/cluster.ts'
 import { stateCell } from './text/colour.ts'
 import {
@@ -40,6 +42,7 @@ interface Status {
   /** How far the files and images are for which instances wait. */
   readonly download?: string | undefined
   readonly volumes?: readonly Volume[]
+  readonly autoscale?: Autoscale | undefined
 }
 
 export function addStatus(program: Command): void {
@@ -66,7 +69,8 @@ export function addStatus(program: Command): void {
     const volumes = job.spec.volumes
       ? await client.list<Volume>('/v1/volumes', { job: job.id })
       : []
-    const status = { job, runs, deployments, allocations, why, outputs, download, volumes }
+    const autoscale = job.autoscale && (await client.get<Autoscale>(`${path}/autoscale`))
+    const status = { job, runs, deployments, allocations, why, outputs, download, volumes, autoscale }
     if (options.json) printJson(status)
     else print(showStatus(status, Date.now()))
   })
@@ -91,6 +95,7 @@ export function showStatus(status: Status, now: number): string {
   const { job, runs, deployments, outputs } = status
   const sections = [
     head(status),
+    status.autoscale ? showAutoscale(status.autoscale, now) : '',
     runs.length > 0 ? showRuns(runs, now) : '',
     deployments.length > 1 ? showDeployments(deployments) : '',
     showSlots(status, now),

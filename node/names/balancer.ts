@@ -5,6 +5,7 @@
  */
 import { hashText } from '../../protocol/base/hash.ts'
 import { remembered } from '../../protocol/base/remembered.ts'
+import type { Metered } from '../autoscale/traffic/metered.ts'
 import type { Instance, InstancesByPort, NameTable } from './table.ts'
 
 export type Protocol = 'tcp' | 'udp'
@@ -15,6 +16,7 @@ interface Target {
   readonly isSticky: boolean
   /** Some instances are to get more than others. */
   readonly isWeighted: boolean
+  readonly metered: Metered | undefined
 }
 
 /** More than the rank of any other living instance. */
@@ -35,9 +37,9 @@ export class Balancer {
   update({ self, services, nodes }: BalancedTable): void {
     this.#place = { self, nodes }
     this.#targets = new Map()
-    for (const { address, ports, udpPorts = {}, isSticky = false } of services) {
-      this.#addTargets(`tcp ${address}`, ports, isSticky)
-      this.#addTargets(`udp ${address}`, udpPorts, isSticky)
+    for (const { address, ports, udpPorts = {}, isSticky = false, metered } of services) {
+      this.#addTargets(`tcp ${address}`, ports, { isSticky, metered })
+      this.#addTargets(`udp ${address}`, udpPorts, { isSticky, metered })
     }
   }
 
@@ -55,6 +57,10 @@ export class Balancer {
       lowest = rank
     }
     return best
+  }
+
+  meteredAt(called: string): Metered | undefined {
+    return this.#targets.get(called)?.metered
   }
 
   /** The instance has not answered, so for a while the others come first. */
@@ -81,10 +87,10 @@ export class Balancer {
     }
   }
 
-  #addTargets(address: string, ports: InstancesByPort, isSticky: boolean): void {
+  #addTargets(address: string, ports: InstancesByPort, how: Pick<Target, 'isSticky' | 'metered'>): void {
     for (const [port, instances] of Object.entries(ports)) {
       const isWeighted = instances.some(({ weight }) => weight !== instances[0]!.weight)
-      this.#targets.set(`${address}:${port}`, { instances, isSticky, isWeighted })
+      this.#targets.set(`${address}:${port}`, { instances, isWeighted, ...how })
     }
   }
 

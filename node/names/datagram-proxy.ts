@@ -5,6 +5,7 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
+import { Meters } from '../autoscale/traffic/meters.ts'
 import type { Balancer } from './balancer.ts'
 import type { Instance } from './table.ts'
 
@@ -28,10 +29,12 @@ interface Session {
 
 export class DatagramProxy {
   readonly #balancer: Balancer
+  readonly #meters: Meters
   /** By service and client. The one that was silent for longest comes first. */
   readonly #sessions = new Map<string, Session>()
 
-  constructor(balancer: Balancer) {
+  constructor(balancer: Balancer, meters = new Meters()) {
+    this.#meters = meters
     this.#balancer = balancer
     setInterval(() => this.#endIdle(performance.now() - idleMs), sweepMs).unref()
   }
@@ -51,6 +54,8 @@ export class DatagramProxy {
     const called = `udp ${address}:${port}`
     socket.on('error', () => undefined)
     socket.on('message', (packet, client) => {
+      const metered = this.#balancer.meteredAt(called)
+      if (metered !== undefined) this.#meters.of(metered).requests++
       const key = `${called} ${client.address}:${client.port}`
       const session = this.#sessions.get(key) ?? this.#begin(key, called, client, socket)
       if (session === undefined) return

@@ -8,6 +8,7 @@ import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import type { Traffic } from '../autoscale/traffic/meters.ts'
 import { version } from '../base/version.ts'
 import { removeDeadSockets } from './dead-sockets.ts'
 import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
@@ -74,6 +75,13 @@ export class Feeders {
     if (isDeepStrictEqual(state, this.#state)) return
     this.#state = state
     this.#answerAll()
+  }
+
+  /** An agent that does not read gets no more of it. */
+  tellTraffic(traffic: Traffic): void {
+    const socket = this.#first()?.socket
+    if (socket?.writableNeedDrain === false)
+      socket.write(toLine({ isServing: true, takesChanges: true, ...this.#state, traffic }))
   }
 
   #welcome(socket: Socket): void {

@@ -1,7 +1,7 @@
 /**
  * The rules of nftables by which the kernel itself sends connections to the instances of a service. It does so only in
  * the easy cases: TCP from programs of the machine's own network, to instances that are all on other nodes and equally
- * far away. All else is for the proxy, to which a connection goes that no rule is about.
+ * far away. All else is for the proxy, to which a connection goes that no rule is about. Only the proxy counts requests.
  *
  * An instance may have ended a moment ago, or its node. So no client hears that it refuses a connection. The client's
  * machine asks again a second later, as if the answer had been lost. From then on it is the proxy's turn for a while,
@@ -17,7 +17,7 @@ export type Rules = ReadonlyMap<string, string>
 
 export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>): Rules {
   const rules = new Map<string, string>()
-  for (const { address, ports, isSticky } of names.services)
+  for (const { address, ports, isSticky, metered } of names.services)
     for (const [port, instances] of Object.entries(ports)) {
       const [nearest = 0, ...others] = instances.map(({ node }) => distance(names, node))
       const isEasy = nearest > 0 && others.every((each) => each === nearest)
@@ -25,7 +25,7 @@ export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>):
       const isSure = instances.every(
         ({ host, node }) => isIPv4(host) && !names.nodes[node]?.isSuspect,
       )
-      if (!isEasy || isSticky || !isSure) continue
+      if (!isEasy || isSticky || !isSure || metered) continue
       rules.set(`${address} . ${port}`, destination(instances))
     }
   return rules

@@ -103,11 +103,11 @@ export function nodePortServices({
     own.includes(port) || ingressPorts.some(([first, last]) => first <= port && port <= last)
   const address = nodes[self]?.host ?? ''
   if (!isIP(address)) return []
-  return services.flatMap(({ name, ports, isSticky = false, nodePorts }) => {
+  return services.flatMap(({ name, ports, isSticky = false, nodePorts, metered }) => {
     if (nodePorts === undefined) return []
     const free = Object.entries(nodePorts).filter(([nodePort]) => !isOwn(Number(nodePort)))
     const open = free.map(([nodePort, port]) => [nodePort, ports[port] ?? []])
-    return [{ name, address, isSticky, ports: Object.fromEntries(open) }]
+    return [{ name, address, isSticky, ports: Object.fromEntries(open), ...(metered && { metered }) }]
   })
 }
 

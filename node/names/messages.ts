@@ -1,6 +1,7 @@
 /** How agents and the names process talk: lines of JSON, on a socket that only root can open. */
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import type { Traffic } from '../autoscale/traffic/meters.ts'
 import type { NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
 
@@ -27,6 +28,8 @@ export interface ToAgent {
   readonly usesKernel?: boolean
   /** Processes of older releases do not, and have to be told the whole table. */
   readonly takesChanges?: boolean
+  /** Only the agent whose table counts is told. */
+  readonly traffic?: Traffic
 }
 
 export function toLine(message: FromAgent | ToAgent): string {

@@ -1,5 +1,6 @@
 /** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
 import { rmSync } from 'node:fs'
+import { Meters } from '../autoscale/traffic/meters.ts'
 import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
@@ -26,12 +27,14 @@ export class NamesServer {
   readonly #network: number
   readonly #predecessor: Predecessor | undefined
   readonly #balancer = new Balancer()
+  readonly #meters = new Meters((traffic) => this.#feeders.tellTraffic(traffic))
   readonly #connections = new ServiceProxy(
     this.#balancer,
+    this.#meters,
     (server) =>
       server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && leadsToSquatter(server),
   )
-  readonly #datagrams = new DatagramProxy(this.#balancer)
+  readonly #datagrams = new DatagramProxy(this.#balancer, this.#meters)
   readonly #dns = new DnsServer()
   readonly #listeners: Listeners
   #kernel: KernelPath | undefined

@@ -68,6 +68,8 @@ const restFactor = 20
 const acquaintanceMs = 10_000
 
 export class Names {
+  /** It is told what the proxy counts. */
+  onTraffic: ((traffic: NonNullable<ToAgent['traffic']>) => void) | undefined
   readonly #init: NamesInit
   readonly #command: readonly string[]
   #socket: Socket | undefined
@@ -246,7 +248,8 @@ export class Names {
       )
   }
 
-  #note(state: ToAgent): void {
+  #note({ traffic, ...state }: ToAgent): void {
+    if (traffic !== undefined) this.onTraffic?.(traffic)
     const isNews = state.trouble !== this.#state.trouble
     this.#state = state
     this.#answered.resolve()

@@ -4,10 +4,12 @@
  * ended, so that clients notice it at once.
  *
  * If none of the instances answers, the client waits and all are tried again. One of them may have been listed before
- * it listens, or it has just ended, and this machine has not heard yet which one takes its place.
+ * it listens, or it has just ended, and this machine has not heard yet which one takes its place. A client
+ * of a job that sleeps waits until that has been woken.
  */
 import type { Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
+import { type Meter, Meters } from '../autoscale/traffic/meters.ts'
 import { type Balancer, keyOf } from './balancer.ts'
 import { dial } from './dial.ts'
 import { relay } from './relay.ts'
@@ -34,9 +36,11 @@ export class ServiceProxy {
   /** Clients that have no instance yet. They count, too, because each of them has its files. */
   #waiting = 0
   readonly #isImpostor: (server: Socket) => boolean
+  readonly #meters: Meters
 
   /** `isImpostor` is asked for each new connection to an instance, before anything is sent in it. */
-  constructor(balancer: Balancer, isImpostor: (server: Socket) => boolean = () => false) {
+  constructor(balancer: Balancer, meters = new Meters(), isImpostor: (server: Socket) => boolean = () => false) {
+    this.#meters = meters
     this.#isImpostor = isImpostor
     this.#balancer = balancer
   }
@@ -66,22 +70,29 @@ export class ServiceProxy {
     client.on('error', () => client.destroy())
     client.setNoDelay(true)
     this.#waiting++
-    const isJoined = await this.#findInstance(client, called).finally(() => this.#waiting--)
-    if (!isJoined) client.resetAndDestroy()
+    const metered = this.#balancer.meteredAt(called)
+    const meter = metered ? this.#meters.of(metered) : { requests: 0, open: 0 }
+    meter.requests++
+    meter.open++
+    const isJoined = await this.#findInstance(client, called, meter).finally(() => this.#waiting--)
+    if (isJoined) return
+    meter.open--
+    client.resetAndDestroy()
   }
 
   /** Resolves with whether the client is connected to an instance now. */
-  async #findInstance(client: Socket, called: string): Promise<boolean> {
+  async #findInstance(client: Socket, called: string, meter: Meter): Promise<boolean> {
     const caller = client.remoteAddress ?? ''
-    const until = performance.now() + patienceMs
+    const waitMs = () => this.#balancer.meteredAt(called)?.waitMs ?? 0
+    const until = performance.now() + Math.max(patienceMs, waitMs())
     let tried: string[] = []
     while (!this.#isFull && performance.now() < until && !client.destroyed) {
       const instance = this.#balancer.best(called, caller, tried)
       if (instance === undefined) {
-        if (this.#balancer.best(called, caller) === undefined) return false
+        if (this.#balancer.best(called, caller) === undefined && waitMs() === 0) return false
         tried = []
         await pause(againMs)
-      } else if (await this.#connect(client, instance)) return true
+      } else if (await this.#connect(client, instance, meter)) return true
       else tried.push(keyOf(instance))
     }
     return false
@@ -91,11 +102,14 @@ export class ServiceProxy {
     return this.#links.size + this.#waiting > connectionsMax
   }
 
-  async #connect(client: Socket, instance: Instance): Promise<boolean> {
+  async #connect(client: Socket, instance: Instance, meter: Meter): Promise<boolean> {
     const discount = this.#balancer.count(instance)
     const server = await dial(instance)
     if (server !== undefined && !client.destroyed && !this.#isImpostor(server)) {
-      this.#join(instance, relay(client, server), discount)
+      this.#join(instance, relay(client, server, meter), () => {
+        meter.open--
+        discount()
+      })
       return true
     }
     discount()

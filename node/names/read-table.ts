@@ -3,6 +3,7 @@ import { isPresent } from '../../protocol/base/member-state.ts'
 import type { EndpointView, ServiceView, SlotView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { AddressRange } from '../../protocol/discovery/address-range.ts'
+import { meteredOf } from '../autoscale/traffic/metered.ts'
 import { parseHostPort, toHostPort } from '../network/wire/address.ts'
 import type {
   Instance,
@@ -74,7 +75,8 @@ function toNamed(service: ServiceView): NamedService[] {
   if (address === undefined) return []
   const [udp, tcp] = [true, false].map((type) => endpoints.filter(({ isUdp }) => isUdp === type))
   const byProtocol = { ports: instancesAt(ports, tcp!), udpPorts: instancesAt(udpPorts, udp!) }
-  return [{ name, address, ...byProtocol, isSticky, ...(nodePorts && { nodePorts }) }]
+  const more = { ...(nodePorts && { nodePorts }), ...meteredOf([[service, 1]]) }
+  return [{ name, address, ...byProtocol, isSticky, ...more }]
 }
 
 function membersOf(

@@ -23,11 +23,22 @@ let waiting: Piece[] = []
 
 /**
  * Both must be paused, and may not have read anything. Returns the sockets that take their places, in the same order.
+ *
+ * The meter gets one more request each time that the first speaks after the second has answered it. That is right for
+ * HTTP/1.1 and most protocols of databases, without knowing any of them. The first request came with the connection.
  */
-export function relay(first: Socket, second: Socket): [Socket, Socket] {
+export function relay(first: Socket, second: Socket, meter = { requests: 0 }): [Socket, Socket] {
+  let turn: 'new' | 'asked' | 'answered' = 'new'
   const pair: [Socket, Socket] = [
-    replace(first, (bytes) => keep({ bytes, from: pair[0], to: pair[1] })),
-    replace(second, (bytes) => keep({ bytes, from: pair[1], to: pair[0] })),
+    replace(first, (bytes) => {
+      if (turn === 'answered') meter.requests++
+      turn = 'asked'
+      keep({ bytes, from: pair[0], to: pair[1] })
+    }),
+    replace(second, (bytes) => {
+      if (turn === 'asked') turn = 'answered'
+      keep({ bytes, from: pair[1], to: pair[0] })
+    }),
   ]
   const endAfter = (from: Socket, to: Socket) =>
     from.once('end', () => {

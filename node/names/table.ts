@@ -1,5 +1,6 @@
 /** All names and addresses of the cluster, as an agent sees them. */
 
+import type { Metered } from '../autoscale/traffic/metered.ts'
 import type { HostPort } from '../network/wire/address.ts'
 
 /** Where one instance is reached. */
@@ -26,6 +27,8 @@ export interface NamedService {
   readonly udpPorts?: InstancesByPort
   /** Connections of one client go to the same instance. */
   readonly isSticky?: boolean
+  /** It is set if the count of a job follows these requests. */
+  readonly metered?: Metered | undefined
   /** By the ports that each node has for it: the ports at its address. */
   readonly nodePorts?: { readonly [nodePort: string]: number }
   /** If it has these, its name leads to them in place of its address. They are by names such as `pg-0`. */

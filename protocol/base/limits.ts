@@ -136,6 +136,8 @@ export const limits = {
 
   // Jobs.
 
+  /** A load takes up to 300 B, so a report has less than 80 kB. */
+  loadsPerReport: 256,
   /** So many slots are reconciled by an agent on two cores in a second. */
   slotsPerJob: 10_000,
   tasksPerJob: 64,

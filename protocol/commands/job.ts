@@ -7,6 +7,7 @@ import { isSameContent, type Value } from '../base/value.ts'
 import type { Notification } from '../contract/effect.ts'
 import type { Problem } from '../contract/request.ts'
 import { addressesToKeep } from '../discovery/service-addresses.ts'
+import { periodIssues } from '../placement/autoscale/bounds.ts'
 import { interrupts, isComplete } from '../placement/job/batch.ts'
 import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
@@ -87,6 +88,7 @@ function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
   const found = schedule === undefined ? [] : scheduleIssues(schedule, clocks)
   const issues = [
     ...found.map(({ path, message }) => ({ path: `schedule.${path}`, message })),
+    ...periodIssues(spec.autoscale, clocks),
     ...relationIssues(spec, (id) => specOf(facts.job(id))),
     ...takenRoutes(spec, facts),
   ]
@@ -96,10 +98,12 @@ function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
 
 /**
  * Whether a submission says nothing about the count, and there is a job. That keeps its count then, since somebody may
- * have set it by hand.
+ * have set it by hand. It also keeps one that follows the load, for as long as it does.
  */
 export function keepsCount(submitted: unknown, job: Job | undefined): job is Job {
-  return job !== undefined && (submitted as Partial<JobSpec>).count === undefined
+  const { count, autoscale } = submitted as Partial<JobSpec>
+  if (job?.scaling !== undefined && autoscale !== undefined) return true
+  return job !== undefined && count === undefined
 }
 
 function specOf(job: Job | undefined): JobSpec | undefined {
@@ -135,6 +139,13 @@ function isSameJob(job: Job, spec: JobSpec): boolean {
 
 function ownedRun({ id, spec }: Job): string {
   return `${id} is a run of ${spec.run!.job}: cancel it to end it, or delete ${spec.run!.job} with all its runs`
+}
+
+function scalesItself(id: JobId): string {
+  return (
+    `the count of ${id} follows its load: change its bounds with \`starling autoscale ${id} --min N --max N\`, ` +
+    'or end that with --off'
+  )
 }
 
 function underWay(id: JobId): string {
@@ -179,7 +190,9 @@ export function writeSpec(
   const writes: Write[] = [{ key: kinds.spec.key(spec.id), body: body as unknown as Value }]
   // A new job is one record: its count stands in the spec until somebody scales it.
   const count = job?.count ?? (hasValue(kinds.count.key(spec.id), facts) ? undefined : spec.count)
-  if (count !== spec.count)
+  // This write also ends what stewards have found.
+  const endsScaling = job?.scaling !== undefined && spec.autoscale === undefined
+  if (count !== spec.count || endsScaling)
     writes.push({ key: kinds.count.key(spec.id), body: { count: spec.count } })
   return {
     writes,
@@ -221,6 +234,7 @@ function scale(command: CommandOf<'scale-job'>, facts: Facts): Outcome {
   if (job.spec.slotAddresses && count > slotsWithAddress)
     return { problem: refusal('invalid', tooManyAddresses) }
   if (count === job.count) return { accepted: unchanged(job), confirm: keysOf(job.id) }
+  if (job.scaling !== undefined) return { problem: refusal('invalid', scalesItself(job.id)) }
   if (job.spec.fixedCount !== undefined)
     return { problem: refusal('invalid', `${job.id} cannot be scaled: ${job.spec.fixedCount}`) }
   return {

@@ -214,6 +214,9 @@ export type Notification =
       /** The member that took the command. */
       readonly member: MemberId
       readonly change: 'submitted' | 'updated' | 'scaled' | 'deleted'
+      /** These are set if the count follows the load. The member is then the steward. */
+      readonly count?: number
+      readonly reason?: string
     }
   | {
       readonly type: 'secret-changed'

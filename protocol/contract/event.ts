@@ -1,5 +1,6 @@
 /** What the world tells the core, as plain data. The names are in the past tense. */
 import type { AllocationId, EffectId, MemberId, Millis, RequestId } from '../base/id.ts'
+import type { JobLoad } from '../placement/state/message.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { VolumeCopy } from '../records/volume.ts'
@@ -88,6 +89,8 @@ export type Event =
   | TasksObserved
   | { readonly type: 'node-changed'; readonly node: NodeBody }
   | { readonly type: 'resources-measured'; readonly used: Resources }
+  /** Each load takes the place of the last one of its job. */
+  | { readonly type: 'load-measured'; readonly loads: readonly JobLoad[] }
   | { readonly type: 'request-received'; readonly request: RequestId; readonly command: Command }
   /**
    * The agent is to end. It stops its tasks, or with `keepTasks` leaves them running for the next agent, and tells

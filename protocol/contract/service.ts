@@ -1,5 +1,5 @@
 /** What can be read of a service: its address, and where its instances are reached. */
-import type { AllocationId, JobId, MemberId } from '../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
 
 export interface ServiceView {
   /** With the folder of its jobs, such as `shop/db`. */
@@ -16,6 +16,11 @@ export interface ServiceView {
   nodePorts?: { readonly [nodePort: string]: number }
   /** By job: how its slots are called below the name of the service. Left out if no job says so. */
   slotNames?: { readonly [job: JobId]: string }
+  /**
+   * These are its jobs whose counts follow their requests. Each has the time for which a request waits for an instance,
+   * which is 0 unless the job may sleep. Left out if there are none.
+   */
+  scaled?: { readonly [job: JobId]: Millis }
 }
 
 /** A slot with an address of its own. `healthy` says that it takes connections, which it does as soon as it runs. */

@@ -84,6 +84,7 @@ export function shownJob(job: JobView, nameOf: NameOf) {
     ...counts,
     ...explained,
     ...(schedule && { schedule }),
+    ...(spec.autoscale && { autoscale: { min: spec.autoscale.min, max: spec.autoscale.max } }),
     ...(spec.run && { runOf: spec.run.job }),
     ...(awaits.length > 0 && { awaits }),
     priority: spec.priority,

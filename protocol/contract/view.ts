@@ -15,13 +15,14 @@ import type { NodeBody } from '../records/node.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
+import type { AutoscaleViews } from './autoscale.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 
-export interface ClusterView {
+export interface ClusterView extends AutoscaleViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis

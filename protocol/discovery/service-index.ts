@@ -11,7 +11,7 @@ export type NamedEndpoint = EndpointView & { readonly service: string }
 /** What the jobs say about a service. Ports may be there twice. */
 export type OfferedService = Pick<
   ServiceView,
-  'ports' | 'udpPorts' | 'isSticky' | 'slotNames' | 'nodePorts'
+  'ports' | 'udpPorts' | 'isSticky' | 'slotNames' | 'nodePorts' | 'scaled'
 >
 
 /** Sorted by name of the service. In each, healthy endpoints come first, then they are sorted by allocation. */
@@ -23,7 +23,7 @@ export function serviceViews(
   const byName = new Map<string, EndpointView[]>([...offered.keys()].map((name) => [name, []]))
   for (const { service, ...endpoint } of endpoints) byName.get(service)?.push(endpoint)
   return sortedEntries(byName).map(([name, found]) => {
-    const { ports, udpPorts, isSticky, slotNames, nodePorts } = offered.get(name)!
+    const { ports, udpPorts, isSticky, slotNames, nodePorts, scaled } = offered.get(name)!
     return {
       name,
       address: addresses.get(name),
@@ -32,6 +32,7 @@ export function serviceViews(
       isSticky,
       ...(nodePorts && { nodePorts }),
       ...(slotNames && { slotNames }),
+      ...(scaled && { scaled }),
       endpoints: found.sort(compareEndpoints),
     }
   })

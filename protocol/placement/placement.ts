@@ -23,8 +23,6 @@ import { areAllowed } from './fit/allowed-places.ts'
 import { awaitedNews } from './host/awaited-news.ts'
 import { Host } from './host/host.ts'
 import type { Job } from './job/job.ts'
-import { scheduleOfRun } from './job/scheduled-run.ts'
-import { newestSettings } from './job/settings.ts'
 import type { Availability } from './state/availability.ts'
 import { AvailabilityTable } from './state/availability-table.ts'
 import { notificationsOf } from './state/change-notifications.ts'
@@ -34,6 +32,7 @@ import { DocumentNotifications } from './state/document-notifications.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
 import type { PlacementMessage, PlaceRequest, StopRequest } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
+import { toldRecords } from './state/told-records.ts'
 import { VolumeNotifications } from './state/volume-notifications.ts'
 import { Steward } from './steward/steward.ts'
 import { StrictSlots } from './strict/strict-slots.ts'
@@ -121,10 +120,7 @@ export class Placement {
       maps,
       hooks: {
         availability: (member) => this.availability.get(member),
-        records: (job) => [
-          ...jobRecords(job, recordOf),
-          ...newestSettings(this.inventory.job(job)?.spec, context).map(recordOf),
-        ],
+        records: (job) => toldRecords(job, this.inventory.job(job), context, recordOf),
         askSelf: (request) => this.#asked.push(request),
       },
     })
@@ -337,14 +333,4 @@ export class Placement {
     ]
     for (const notification of news) out.push({ type: 'notify', notification })
   }
-}
-
-/** The records by which a host decides. A request has room for seven. Gossip brings the others. */
-const toldOfJobs = [kinds.spec, kinds.count, kinds.proven, kinds.outcomes]
-const toldOfRuns = [kinds.spec, kinds.runs]
-
-function jobRecords(job: JobId, recordOf: (key: string) => unknown): unknown[] {
-  const schedule = scheduleOfRun(job)
-  const told = schedule === undefined ? toldOfJobs : toldOfRuns
-  return told.flatMap((kind) => recordOf(kind.key(schedule ?? job)) ?? [])
 }

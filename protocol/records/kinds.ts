@@ -39,6 +39,7 @@ import { type RecordKind, recordKind } from './kind.ts'
 import type { Moved } from './moved-times.ts'
 import { drainSchema, moveNodeTimes, nodeLabelsSchema, nodeSchema } from './node.ts'
 import { moveRunTimes, runsSchema } from './runs.ts'
+import { scaleSchema } from './scale.ts'
 import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
 import { upgradeSchema } from './upgrade.ts'
@@ -89,6 +90,12 @@ export const kinds = {
   count: recordKind('job/<job>/count', {
     writer: 'people',
     body: object({ count: slotCount }, open),
+  }),
+  /** The count that the load of a job with `autoscale` asks for. */
+  scale: recordKind('job/<job>/scale', {
+    writer: 'stewards',
+    body: scaleSchema,
+    moveTimes: moveBirth,
   }),
   /** The last version of a service that has proved itself. */
   proven: recordKind('job/<job>/proven', {

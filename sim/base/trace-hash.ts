@@ -105,6 +105,8 @@ function markOfMessage(message: Message): number {
       return chain(kind, Number(message.isReply))
     case 'awaited-news':
       return kind
+    case 'load-report':
+      return chain(kind, message.loads.length)
     case 'introduce':
       return chain(kind, Number(message.isNew))
     case 'clock':

@@ -13,6 +13,7 @@ import { Opening, Section } from '../parts/section.tsx'
 import { AdviceList } from './advice.tsx'
 import './capacity.css'
 import { FitForm } from './fit.tsx'
+import { Pools } from './pools.tsx'
 import { averageAsk, fitOf, largestRoom, openNodes, strandedOf } from './room.ts'
 import { Waiting } from './waiting.tsx'
 
@@ -31,6 +32,7 @@ export function CapacityPage() {
         <FitForm nodes={open} average={average} />
       </div>
       <Waiting jobs={allJobs} />
+      {may('read everywhere') && <Pools />}
       <AdviceList />
     </>
   )

@@ -22,6 +22,8 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
     case 'member-changed':
       return ofNode(said('state'), fields.previous as string | null, aboutNode)
     case 'job-changed': {
+      if (fields.reason !== undefined)
+        return { state: 'working', ...aboutJob, text: `was scaled to ${said('count')}: ${said('reason')}` }
       // The button that does it says so, too.
       const change = fields.change === 'deleted' ? 'stopped' : said('change')
       return { state: 'working', ...aboutJob, text: `was ${change} at ${said('node')}` }

@@ -5,6 +5,7 @@ import { useLive } from '../data/live.ts'
 import { JobList } from '../jobs/list.tsx'
 import { Opening } from '../parts/section.tsx'
 import { StateShape } from '../parts/state.tsx'
+import { Autoscaling } from './autoscale.tsx'
 import { Decisions } from './decisions.tsx'
 import { Dock } from './dock.tsx'
 import { type Facts, followFacts, followUse } from './facts.ts'
@@ -78,6 +79,7 @@ function Present({ facts, refresh, explain }: PresentProps) {
           )}
         </div>
         <div class="side-part">
+          {job.autoscale && <Autoscaling job={job} refresh={refresh} />}
           {chosen?.allocation && <InstanceDetails job={job} instance={chosen} refresh={refresh} />}
           {chosen?.slot && <WhyThere slot={chosen.slot} name={nameInText(chosen)} />}
           <Versions facts={facts} refresh={refresh} />

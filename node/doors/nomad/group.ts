@@ -23,6 +23,7 @@ export function jobOfGroup(job: Field, group: Field, id: string) {
       count: type === 'system' ? undefined : count,
       priority: job.get('priority')?.number(),
     },
+    autoscale: autoscaleOf(block(group, 'scaling'), count),
     labels: Object.fromEntries(meta),
     ...tasksOf(group, id, { meta, parameters: parameters?.required ?? [] }),
     volumes: blocks(group, 'volume').map(volumeOf),
@@ -91,6 +92,23 @@ function tasksOf(
     }),
   )
   return { tasks: made, services: services.map(({ service }) => service) }
+}
+
+/** Other checks than these stay unread, and so get a note. */
+function autoscaleOf(scaling: Field | undefined, count = 1) {
+  const policy = block(scaling, 'policy')
+  if (scaling?.get('enabled')?.flag() === false) return scaling.accept()
+  const targets = blocks(policy, 'check').flatMap((check) => {
+    const [, metric] = /^avg_(cpu|memory)-allocated$/.exec(check.get('query')?.text() ?? '') ?? []
+    const strategy = blocks(check, 'strategy').find((each) => labelOf(each) === 'target-value')
+    if (metric === undefined || strategy === undefined)
+      return check.warn('Write this check as `queue` or `query` in `autoscale`.') ?? []
+    for (const name of ['label', 'source']) check.get(name)?.accept()
+    return [[metric, strategy.get('target')?.number()]]
+  })
+  if (targets.length === 0) return undefined
+  const [min = count, max] = ['min', 'max'].map((name) => scaling!.get(name)?.number())
+  return { min, max, ...Object.fromEntries(targets), cooldown: durationOf(policy!.get('cooldown')) }
 }
 
 function volumeOf(volume: Field) {

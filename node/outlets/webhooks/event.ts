@@ -49,8 +49,10 @@ const unique = (): Identity => ({ key: [randomUUID()], keepers: 0 })
 const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity | undefined } = {
   'member-changed': ofMember,
   'allocation-changed': ofAllocation,
-  'job-changed': ({ job, member, change }, view) =>
-    ofWrite((change === 'scaled' ? kinds.count : kinds.spec).key(job), member, view),
+  'job-changed': ({ job, member, change, reason }, view) => {
+    const ofCount = reason === undefined ? kinds.count : kinds.scale
+    return ofWrite((change === 'scaled' ? ofCount : kinds.spec).key(job), member, view)
+  },
   'secret-changed': ({ secret, member }, view) => ofWrite(kinds.secret.key(secret), member, view),
   'variable-changed': ({ variable, member }, view) =>
     ofWrite(kinds.variable.key(variable), member, view),

@@ -7,6 +7,7 @@ import type { Settings } from '../../records/deployment.ts'
 import { hasOnlyRuns, type JobSpec } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { RunRecord } from '../../records/runs.ts'
+import { type Scaling, withScaling } from '../autoscale/finding.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
 import type { Deployment } from './deployment.ts'
 import { type ProvenVersion, provenFrom } from './proven-version.ts'
@@ -23,6 +24,8 @@ export interface Job extends SpecHashes {
   readonly generation: number
   /** How many slots it has: 0 for a job that has only runs. */
   readonly count: number
+  /** Set if the count follows the load. */
+  readonly scaling?: Scaling
   readonly spec: JobSpec
   /** Left out if it has none, or if one of them is not set. */
   readonly settings?: Settings | undefined
@@ -68,7 +71,7 @@ export function isCurrent(
   return isHashOf(job, specHash) && createdStamp > Math.max(job.born, job.restarted ?? 0)
 }
 
-/** The count that people have set. */
+/** The count that people have set, or that the load asks for. */
 export function countOf({ spec, count }: Pick<Job, 'spec' | 'count'>): number {
   return hasOnlyRuns(spec) ? spec.count : count
 }
@@ -101,7 +104,8 @@ export function readJob(context: Records, id: JobId, held: Job | undefined): Job
   const counted = context.read(kinds.count.key(id))
   const proven = context.read(kinds.proven.key(id))
   const createdStamp = held?.createdStamp ?? written.stamp
-  const job = jobFrom(written, id, counted, proven, createdStamp, bornWith(context, id))
+  const asWritten = jobFrom(written, id, counted, proven, createdStamp, bornWith(context, id))
+  const job = asWritten && withScaling(asWritten, context)
   const found = job && presentSettings(job.spec, context)
   if (job === undefined || found === undefined) return job
   const { settings, stamp } = found

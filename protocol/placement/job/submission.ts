@@ -7,6 +7,7 @@ import { limits } from '../../base/limits.ts'
 import { nearest } from '../../base/nearest.ts'
 import { check, type Issue, join, refine } from '../../base/schema.ts'
 import { type ArtifactSpec, isArchiveName } from '../../records/job/artifact.ts'
+import { checkAutoscale } from '../../records/job/autoscale.ts'
 import { plainPathOf } from '../../records/job/file.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../records/job/job.ts'
 import { jobIdSchema, newIdProblem } from '../../records/job/job-id.ts'
@@ -24,6 +25,7 @@ export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
   if (job.parameters !== undefined) checkPayload(job, path, complain)
   checkServices(job, path, complain)
   checkGroupPorts(job, path, complain)
+  checkAutoscale(job, join(path, 'autoscale'), complain)
   const parameters = (job.parameters?.required ?? []).map((name) => `parameter.${name}`)
   job.tasks.forEach((task, i) => {
     for (const issue of placeholderIssues(task, [...placeholderNames(task, job), ...parameters]))

@@ -42,6 +42,11 @@ function notificationsOfJob(
   const now = sources.inventory.job(id)
   const isNewSpec = submittedVersion(before) !== submittedVersion(now)
   if (!isNewSpec && before?.count === now?.count) return []
+  const finding = now?.scaling?.finding
+  if (!isNewSpec && finding !== undefined) {
+    const scaled = { job: id, change: 'scaled', count: now!.count, reason: finding.body.reason } as const
+    return isNews(finding, sources) ? [{ type: 'job-changed', member: finding.author, ...scaled }] : []
+  }
   const record = sources.context.read((isNewSpec ? kinds.spec : kinds.count).key(id))
   if (record === undefined || !isNews(record, sources)) return []
   const loser = isNewSpec && before && now && lostVersion(before, sources.context)

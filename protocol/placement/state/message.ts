@@ -131,7 +131,39 @@ export const volumeReceiptSchema = object({
   volumes: list(object({ id: text({ min: 1, max: volumeIdLength }) }), limits.volumesPerJob),
 })
 
+/** A thousand members that each report the most still add up to less than 2^53. */
+export const loadMax = 1e12
+const load = optional(integer(0, loadMax))
+const reading = optional(object({ value: load, trouble: optional(text({ max: 200 })) }))
+
+/** What one member has measured of a job with `autoscale`. All but `open` and `instances` are in thousandths. */
+const jobLoadSchema = object(
+  {
+    job: jobId,
+    /** How many its proxies see in a second, and how many requests and connections are open there. */
+    requests: load,
+    open: load,
+    /** So many of its instances were measured. They use so many percent of what each has asked for, in sum. */
+    instances: load,
+    cpu: load,
+    memory: load,
+    /** Only the agent of the steward asks for these. */
+    queue: reading,
+    query: reading,
+  },
+  { keepUnknown: true },
+)
+
+/** It goes to the steward of the jobs every two seconds, for as long as there is something to tell. */
+export const loadReportSchema = object({
+  type: literal('load-report'),
+  loads: list(jobLoadSchema, limits.loadsPerReport),
+  /** The member that has measured them, if the sender only passes them on (autoscale/relay.ts). */
+  origin: optional(memberId),
+})
+
 export const placementMessages = {
+  'load-report': loadReportSchema,
   'volume-handover': volumeHandoverSchema,
   'volume-receipt': volumeReceiptSchema,
   'place-request': placeRequestSchema,
@@ -150,7 +182,10 @@ export type BeginResponse = Infer<typeof beginResponseSchema>
 export type AwaitedNews = Infer<typeof awaitedNewsSchema>
 export type VolumeHandover = Infer<typeof volumeHandoverSchema>
 export type VolumeReceipt = Infer<typeof volumeReceiptSchema>
+export type LoadReport = Infer<typeof loadReportSchema>
+export type JobLoad = Infer<typeof jobLoadSchema>
 export type PlacementMessage =
+  | LoadReport
   | VolumeHandover
   | VolumeReceipt
   | PlaceRequest

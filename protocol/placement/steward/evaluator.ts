@@ -12,6 +12,7 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { WhyView } from '../../contract/view.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
+import { Autoscaler } from '../autoscale/autoscaler.ts'
 import { triesOf } from '../job/batch.ts'
 import { endIsNotedAt, endOfBatch, keptUntil } from '../job/batch-end.ts'
 import { type AwaitedJob, awaitedJob, type OtherJobs, skippedBecause } from '../job/dependencies.ts'
@@ -62,6 +63,7 @@ export interface EvaluatorInit {
 
 export class Evaluator {
   readonly stops: StopRequests
+  readonly autoscaler: Autoscaler
   readonly #init: EvaluatorInit
   readonly #schedules: Schedules
   readonly #reasons = new WaitingNotifications()
@@ -70,7 +72,12 @@ export class Evaluator {
   constructor(init: EvaluatorInit) {
     this.#init = init
     this.stops = new StopRequests(init.steward)
+    this.autoscaler = new Autoscaler(init.steward, init.stewardship)
     this.#schedules = new Schedules(init.steward)
+  }
+
+  deadline(): Millis | undefined {
+    return earliest(this.stops.deadline(), this.autoscaler.deadline())
   }
 
   /** The job was evaluated just now. Returns when that may be done again, or undefined for at once. */
@@ -85,6 +92,7 @@ export class Evaluator {
       job.spec.type !== 'system',
       'a steward evaluated a system job, which each node places itself',
     )
+    this.autoscaler.follow(job, now)
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
     const plan = this.#reconcile(job, statusOf, now)
@@ -223,6 +231,7 @@ export class Evaluator {
   forget(id: JobId): void {
     this.#unblock(id)
     this.#reasons.forget(id)
+    this.autoscaler.forget(id)
     this.#pacedUntil.delete(id)
     this.#init.deadlines.clear(`job ${id}`)
   }

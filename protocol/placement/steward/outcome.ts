@@ -5,9 +5,10 @@
  * second try (rollout.ts). All is computed from the records, so every steward finds the same.
  */
 import { type Millis, millisOf } from '../../base/id.ts'
-import { isProven } from '../../records/allocation.ts'
+import { isLive, isProven } from '../../records/allocation.ts'
 import type { Outcome } from '../../records/deployment.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
+import { scaledAt } from '../autoscale/finding.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { madeWayForUpdate } from '../job/stop-reasons.ts'
@@ -60,5 +61,9 @@ export function progressDeadline(job: Job, allocations: readonly Placed[]): Mill
   const proven = allocations.filter(({ body }) => isCurrent(job, body) && isProven(body))
   const provenAt = proven.map(({ body }) => millisOf(body.createdStamp) + minHealthyMs(job.spec))
   const changedAt = job.deployment?.changedAt ?? 0
-  return Math.max(millisOf(job.stamp), changedAt, ...provenAt) + progressDeadlineMs(job.spec)
+  // A version that came while the job slept has its time from when that was woken.
+  const live = allocations.filter(({ body }) => isLive(body.state))
+  const wokenAt = millisOf(Math.min(scaledAt(job), ...live.map(({ body }) => body.createdStamp)))
+  const since = Math.max(millisOf(job.stamp), changedAt, wokenAt, ...provenAt)
+  return since + progressDeadlineMs(job.spec)
 }

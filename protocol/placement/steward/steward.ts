@@ -169,7 +169,7 @@ export class Steward {
 
   deadline(): Millis | undefined {
     const next = earliest(this.#deadlines.next(), this.#ringWeights.deadline())
-    return earliest(next, this.#pending.deadline(), this.evaluator.stops.deadline())
+    return earliest(next, this.#pending.deadline(), this.evaluator.deadline())
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
@@ -186,6 +186,7 @@ export class Steward {
       }
       this.#enqueue(placement.job)
     }
+    this.evaluator.autoscaler.onDeadlines(now, out)
     this.#work(now, out)
     this.#scheduleWork(now)
   }

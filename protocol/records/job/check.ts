@@ -16,7 +16,7 @@ import {
   withDefault,
 } from '../../base/schema.ts'
 import { duration, durationMs } from './duration.ts'
-import { shortName } from './name.ts'
+import { shortName } from './job-id.ts'
 import { argument } from './placeholder.ts'
 
 const status = integer(100, 599)

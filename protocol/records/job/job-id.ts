@@ -18,6 +18,9 @@ export const namePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/
 export const nameHint =
   'must be lower-case letters, digits, dots and dashes, and start and end with a letter or digit'
 
+/** A name within a job, such as that of a task or a port. */
+export const shortName = text({ min: 1, max: 63, pattern: namePattern, hint: nameHint })
+
 /**
  * In the key of a record each `/` of an id takes three characters. The longest key with an id of a job has 4 + 128 + 7
  * × 2 + 7 = 153 characters, of the 256 that a key may have.

@@ -21,6 +21,7 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
 import { afterSchema, needsSchema } from './dependencies.ts'
@@ -63,6 +64,11 @@ export const jobSchema = refine(
         'number, from 0 on, in `$STARLING_SLOT`. Whoever changes a job and leaves this out keeps the count that it ' +
         'has, such as that of the last `starling scale`. It means nothing for a system job.',
       withDefault(slotCount, 1),
+    ),
+    autoscale: described(
+      'Lets the count follow the load. `count` is then only its first value, and `starling scale` is refused.',
+      optional(autoscaleSchema),
+      { min: 1, max: 10, cpu: 70 },
     ),
     fixedCount: described(
       'Says what to do instead of `starling scale`, which is then refused. It is for programs that another number of ' +

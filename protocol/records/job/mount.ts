@@ -13,7 +13,7 @@ import {
 } from '../../base/schema.ts'
 import { leadsOutside } from './file.ts'
 import { jobIdSchema } from './job-id.ts'
-import { shortName } from './name.ts'
+import { shortName } from './job-id.ts'
 import { argument, type NamedDocument } from './placeholder.ts'
 
 export const absolutePath = text({

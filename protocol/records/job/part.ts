@@ -59,6 +59,7 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
   ['initContainers init_containers', 'write a task with role: init'],
   ['name', 'the name of a job is its id'],
   ['replicas instances scale', 'write count'],
+  ['scaling autoscaling hpa', 'write autoscale: { min: 1, max: 10, cpu: 70 }'],
   ['restartPolicy restart_policy reschedule backoffLimit', 'write restart: { attempts: 3 }'],
   [
     'completions',

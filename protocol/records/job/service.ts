@@ -19,7 +19,7 @@ import {
 import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
 import { folderOf, jobIdSchema } from './job-id.ts'
-import { shortName } from './name.ts'
+import { shortName } from './job-id.ts'
 import type { TaskSpec } from './task.ts'
 
 const tlsSchema = refine(

@@ -1,7 +1,7 @@
 /** The volumes of a job: directories that stay when the tasks that use them end. */
 import { choice, described, type Infer, integer, list, optional, text } from '../../base/schema.ts'
 import { duration } from './duration.ts'
-import { shortName } from './name.ts'
+import { shortName } from './job-id.ts'
 import { part } from './part.ts'
 import { noResources, type Resources } from './resources.ts'
 

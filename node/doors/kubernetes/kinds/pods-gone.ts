@@ -20,7 +20,7 @@ export function podsGone(state: State, since: Stamp): Named[] | undefined {
   if (state.changedSince(kinds.kept, since).length > 0) return undefined
   const lost = state.view.allocations().filter((each) => each.state === 'lost')
   const touched = [
-    ...[kinds.spec, kinds.count, kinds.runs].flatMap((kind) =>
+    ...[kinds.spec, kinds.count, kinds.scale, kinds.runs].flatMap((kind) =>
       state.changedSince(kind, since).map(({ ids }) => ids[0]),
     ),
     ...state
@@ -47,7 +47,8 @@ function podsEverOf(state: State, job: string, since: Stamp): Named[] {
   const versions = history.flatMap(({ field, value }) =>
     field === 'spec' ? [value as JobSpec] : [],
   )
-  const most = Math.max(0, ...history.map(({ value }) => (value as JobSpec).count ?? value))
+  const counts = history.map(({ value }) => (value as JobSpec).count ?? value)
+  const most = Math.max(0, ...counts, ...versions.map(({ autoscale }) => autoscale?.max ?? 0))
   const from = Math.max(since, history.at(-1)?.stamp ?? 0)
   const bySlot = Map.groupBy(all, ({ slot }) => slot)
   const waited = [...Array(most).keys()].filter((slot) =>

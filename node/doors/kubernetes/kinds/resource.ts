@@ -42,6 +42,8 @@ export interface Resource extends Naming {
   readonly fields?: readonly string[]
   /** The columns that follow the name. */
   readonly columns: readonly Column[]
+  /** Asks other agents for what a status needs, before a client reads the objects. It never rejects. */
+  prepare?(state: State, scope: Scope): Promise<void>
   /** Returns the objects in any order. If two have one name, the first counts. */
   list(state: State, scope: Scope): readonly Held[]
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */

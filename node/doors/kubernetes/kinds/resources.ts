@@ -16,7 +16,8 @@ import { rolesAndBindings } from './roles.ts'
 import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
-import { autoscalers, fromFirstAutoscaler, storedOnly, toFirstAutoscaler } from './stored-only.ts'
+import { autoscalers, fromFirstAutoscaler, toFirstAutoscaler } from './autoscalers.ts'
+import { storedOnly } from './stored-only.ts'
 
 /** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */
 export const currentResources: readonly Resource[] = [

@@ -1,8 +1,7 @@
 /** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
-import type { Fields, KubeObject } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { age } from './columns.ts'
-import { type Resource, storedKind, withStatus } from './resource.ts'
+import { type Resource, storedKind } from './resource.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
@@ -46,53 +45,3 @@ export const storedOnly: readonly Resource[] = [
   kept('v1', 'PodTemplate', undefined),
   kept('coordination.k8s.io/v1', 'Lease', noLock),
 ]
-
-const scalers = storedKind(
-  'autoscaling/v2',
-  'HorizontalPodAutoscaler',
-  'horizontalpodautoscalers',
-  'it does nothing yet: use `kubectl scale`',
-)
-
-export const autoscalers: Resource = {
-  ...{ ...scalers, shortNames: ['hpa'], isInAll: true },
-  columns: [
-    ['Reference', ({ spec }) => `${spec.scaleTargetRef?.kind}/${spec.scaleTargetRef?.name}`],
-    ['Targets', () => '<unknown>'],
-    ['MinPods', ({ spec }) => spec.minReplicas],
-    ['MaxPods', ({ spec }) => spec.maxReplicas],
-    ['Replicas', ({ status }) => status.currentReplicas],
-    age,
-  ],
-  list: (state, scope) =>
-    scalers
-      .list(state, scope)
-      .map((held) => withStatus(held, { currentReplicas: 0, desiredReplicas: 0 })),
-}
-
-const isOfCpu = ({ resource }: Fields) =>
-  resource?.name === 'cpu' && resource.target?.type === 'Utilization'
-
-/** `autoscaling/v1` knows only a target for the CPU. */
-export function toFirstAutoscaler({
-  spec: { metrics = [], behavior: _, ...spec },
-  ...rest
-}: KubeObject): KubeObject {
-  const targetCPUUtilizationPercentage = metrics.find(isOfCpu)?.resource.target.averageUtilization
-  return {
-    ...rest,
-    spec: { ...spec, ...(targetCPUUtilizationPercentage && { targetCPUUtilizationPercentage }) },
-  }
-}
-
-/** What the first version cannot express stays as it is in `live`. */
-export function fromFirstAutoscaler(object: KubeObject, live: KubeObject | undefined): KubeObject {
-  const { targetCPUUtilizationPercentage: averageUtilization, ...spec } = object.spec
-  const others = (live?.spec.metrics ?? []).filter((each: Fields) => !isOfCpu(each))
-  const cpu = {
-    type: 'Resource',
-    resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
-  }
-  const metrics = averageUtilization === undefined ? others : [cpu, ...others]
-  return { ...object, spec: { ...live?.spec, ...spec, metrics } }
-}

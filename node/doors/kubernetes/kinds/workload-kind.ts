@@ -62,7 +62,7 @@ export function versionsSince(state: State, since: Stamp): JobSpec[] {
 
 export function heldWorkload(state: State, workload: Workload, status: Fields): HeldWorkload {
   const { object, written, job } = workload
-  const findings = [kinds.proven, kinds.outcomes, kinds.runs].map((kind) =>
+  const findings = [kinds.proven, kinds.outcomes, kinds.runs, kinds.scale].map((kind) =>
     state.stampOf(kind.key(job.id)),
   )
   const changed = instancesOf(state, workload).reduce(

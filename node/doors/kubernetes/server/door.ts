@@ -117,7 +117,8 @@ export class Door {
     // A token is only signed, and not written. It ends with its maker, of whom the steward is not told.
     const isWrite =
       request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
-    return isWrite ? throughSteward(call, handle) : handle()
+    if (isWrite) return throughSteward(call, handle)
+    return resource.prepare?.(state, place.namespace).then(handle) ?? handle()
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {

@@ -1,14 +1,17 @@
 /**
- * Keeps jobs in line with what is around them. A Service is a part of each job that it selects, and so are claims and
- * disruption budgets. They may be written before or after the workload, or at another agent in the same moment.
+ * Keeps jobs in line with what is around them. A Service is a part of each job that it selects, and so are claims,
+ * disruption budgets and autoscalers. They may be written before or after the workload, or at another agent in the same
+ * moment.
  */
 import { stampAt } from '../../../../protocol/base/id.ts'
+import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { ServiceSpec } from '../../../../protocol/records/job/service.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { type Fields, type KubeObject, namedBy, templateIn, without } from '../objects/object.ts'
 import { selects } from '../objects/selectors.ts'
 import { StatusError } from '../schema/status-error.ts'
+import { withAutoscaler } from './autoscalers.ts'
 import { documentOf } from './documents.ts'
 import { isTranslation, printOfValue, selectedTag } from './marks.ts'
 import type { State } from './state.ts'
@@ -27,7 +30,8 @@ const youngMs = 30_000
 export function alignments(state: State, namespace: string): Correction[] {
   return workloadsIn(state, namespace).flatMap((workload) => {
     const { id, spec } = workload.job
-    const { job, warnings } = wantedOf(state, workload)
+    const { job: wanted, warnings } = wantedOf(state, workload)
+    const job = withAutoscaler(state, wanted, spec)
     const isSame = !workload.isBehind && printOfValue(partsOf(job)) === printOfValue(partsOf(spec))
     if (isSame && warnings.length === 0) return []
     const isYoung = state.stampOf(kinds.spec.key(id)) > stampAt(state.now - youngMs)
@@ -43,8 +47,9 @@ function withoutCount<T extends Fields>(step: T): T {
 }
 
 /** Only these are compared. A new release may translate the rest in another way, and that must not restart anything. */
-function partsOf({ services, volumes, update, slotAddresses, singleton }: JobSpec) {
-  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton }
+function partsOf({ services, volumes, update, slotAddresses, singleton, autoscale, labels }: JobSpec) {
+  const scaling = { autoscale, by: labels[autoscalerLabel] }
+  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton, scaling }
 }
 
 function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: string[] } {

@@ -4,6 +4,7 @@
  */
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
+import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import {
   type Fields,
@@ -21,7 +22,7 @@ const [ofObject, ofTemplate, ofJob] = ['kubernetes.object', 'kubernetes.template
 /** A job has up to 64 labels. */
 const labelsMax = 48
 
-export const markNames = [ofObject, ofTemplate, ofJob]
+export const markNames = [ofObject, ofTemplate, ofJob, autoscalerLabel]
 
 /** The tag of those services of a job that it has because a Service selects it. */
 export const selectedTag = 'kubernetes-selector'
@@ -58,7 +59,7 @@ export function originOf({
   return jobIdOf(kind, namespaceOf(id), name) === id ? { kind, name, uid } : undefined
 }
 
-/** Whether the job is what the door has made of an object, apart from its count. */
+/** Whether the job is what the door has made of an object, apart from its count and what that follows. */
 export const isTranslation = remembered((job: JobSpec) => job.labels[ofJob] === printOf(job))
 
 /** Names the template of the job's pods: their `pod-template-hash`. A run has that of its schedule. */
@@ -68,7 +69,8 @@ export const hashOf = remembered((job: JobSpec): string => {
 })
 
 function printOf(job: JobSpec): string {
-  return printOfValue({ ...job, count: 0, labels: without(job.labels, ofJob) })
+  const labels = without(job.labels, ofJob, autoscalerLabel)
+  return printOfValue({ ...job, count: 0, autoscale: undefined, labels })
 }
 
 /** The order of fields does not count, because a record that has travelled has another one. */

@@ -14,15 +14,16 @@ import {
 } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
 import { isEqual, type Json } from '../schema/json.ts'
+import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Remark } from '../translate/fields.ts'
 import { templateHash } from '../translate/names.ts'
+import { withAutoscaler } from './autoscalers.ts'
 import { claimsNamedBy, noteUsers, storedClaim, volumesOf } from './claims.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
 import type { State } from './state.ts'
 import {
   revisionsOf,
-  scalableKinds,
   translate,
   type Workload,
   withRevision,
@@ -51,11 +52,12 @@ export function sentenceOf({ path, message }: Remark): string {
 /** `held` is what the object replaces. Throws 422 if it cannot run here. */
 export function planWorkload(state: State, object: KubeObject, held: Workload | undefined): Plan {
   const running = asItRuns(state, object, held)
-  const { job, warnings } =
+  const translated =
     held === undefined || (held.content !== undefined && isTranslation(held.job.spec))
       ? translateWhole(state, running, held?.job.spec, true)
       : translateChange(state, running, held)
-  const replaced = held ?? adopted(state, object, job.id)
+  const replaced = held ?? adopted(state, object, translated.job.id)
+  const { job, warnings } = asScaled(state, translated, replaced?.job)
   const content = contentOf(state, object, running, hashOf(job), held)
   const claims = claimsNamedBy(running).flatMap(
     (name) => storedClaim(state, object.metadata.namespace!, name) ?? [],
@@ -77,6 +79,15 @@ export function planWorkload(state: State, object: KubeObject, held: Workload | 
     after: pauses(job.id, object, held?.object),
     warnings: warnings.map(sentenceOf),
   }
+}
+
+/** While the count follows the load, `replicas` is only its first value. */
+function asScaled(state: State, translated: Translated, held: JobView | undefined): Translated {
+  const job = withAutoscaler(state, translated.job, held?.spec)
+  if (!job.autoscale || !held?.spec.autoscale || job.count === held.count) return { ...translated, job }
+  const message = `stays ${held.count}, since it follows the load: change minReplicas and maxReplicas of the autoscaler`
+  const warnings = [...translated.warnings, { path: 'spec.replicas', message }]
+  return { job: { ...job, count: held.count }, warnings }
 }
 
 /** Returns what a deleted Deployment has left under this id, if anything. Throws 422 if something else has the id. */

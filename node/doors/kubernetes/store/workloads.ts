@@ -21,8 +21,10 @@ import {
   withMetadata,
   withTemplate,
 } from '../objects/object.ts'
+import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Holder } from '../translate/pod.ts'
 import { translateWorkload } from '../translate/workload.ts'
+import { autoscalerPlural } from './autoscalers.ts'
 import { claimPlural, volumesOf } from './claims.ts'
 import type { Content, Revision } from './documents.ts'
 import { hashOf, isTranslation, originOf } from './marks.ts'
@@ -41,8 +43,6 @@ export interface Workload {
   readonly isBehind: boolean
 }
 
-export const scalableKinds = ['Deployment', 'StatefulSet', 'ReplicaSet', 'ReplicationController']
-
 /** The runs of schedules are not among them. */
 export function workloadsIn(state: State, scope: Scope): Workload[] {
   return state.once(`workloads ${scope}`, () =>
@@ -52,7 +52,7 @@ export function workloadsIn(state: State, scope: Scope): Workload[] {
   )
 }
 
-export const surroundingPlurals = ['services', 'persistentvolumeclaims', 'poddisruptionbudgets']
+export const surroundingPlurals = ['services', 'persistentvolumeclaims', 'poddisruptionbudgets', autoscalerPlural]
 
 /** What the translation of a workload depends on, besides the workload. */
 export function surroundingsOf(state: State, namespace: string): KubeObject[] {
@@ -115,7 +115,7 @@ function isIdle(job: JobView | undefined): boolean {
   const { count, state, spec } = job
   return spec.type === 'batch'
     ? ['complete', 'failed', 'cancelled'].includes(state)
-    : spec.type === 'service' && count === 0
+    : spec.type === 'service' && count === 0 && spec.autoscale === undefined
 }
 
 export function bornOf(state: State, id: JobId): Stamp {

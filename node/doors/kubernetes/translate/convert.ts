@@ -1,6 +1,9 @@
 /** The objects of a manifest as native jobs, for `starling convert`. */
+import { slotResources } from '../../../../protocol/records/job/job.ts'
+import { noResources } from '../../../../protocol/records/job/resources.ts'
 import type { Conversion, ConvertedJob, Note } from '../../conversion.ts'
 import { isObject, type JsonObject } from '../schema/json.ts'
+import { readAutoscaler, scaledBy } from './autoscaler.ts'
 import { readClaim } from './claims.ts'
 import { Fields, noRemarks, type Remarks } from './fields.ts'
 import { jobIdOf, workloadKinds } from './names.ts'
@@ -27,6 +30,8 @@ export function convertManifest(documents: readonly unknown[]): Conversion {
   return { jobs, notes }
 }
 
+const autoscalerKind = 'HorizontalPodAutoscaler'
+
 function isWorkload({ kind }: JsonObject): boolean {
   return workloadKinds.includes(String(kind))
 }
@@ -45,7 +50,10 @@ function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): Conv
       path: workload.kind === 'CronJob' ? 'spec.suspend' : 'spec.paused',
       message: `is no field of a job: run \`starling pause ${draft.id}\``,
     })
-  return { job: draft, notes: notesOf(remarks, workload) }
+  const scaler = objects.find((each) => each.kind === autoscalerKind && scaledBy(each) === draft.id)
+  const requested = remarks.job ? slotResources(remarks.job) : noResources
+  const scaled = scaler && { autoscale: readAutoscaler(scaler, requested).policy }
+  return { job: { ...draft, ...scaled }, notes: notesOf(remarks, workload) }
 }
 
 function notesOf({ warnings, refusals }: Remarks, object: JsonObject): Note[] {
@@ -72,6 +80,8 @@ function remarksOn(written: JsonObject, jobs: readonly ConvertedJob[]): Remarks 
   const object = new Fields(written, remarks)
   const kind = object.required('kind')
   if (kind === 'Service') return serviceRemarks(written, jobs)
+  if (kind === autoscalerKind && jobs.some(({ job }) => job.id === scaledBy(written)))
+    return readAutoscaler(written, noResources)
   if (kind === 'ConfigMap' || kind === 'Secret') return settingRemarks(written)
   if (kind === 'PersistentVolumeClaim') readClaim(object.child('spec'))
   else if (restricting.includes(kind))

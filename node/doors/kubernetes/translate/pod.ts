@@ -1,5 +1,6 @@
 /** What the parts of a pod have to know of the whole, and the fields that are about all of its containers. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { selects as matches } from '../objects/selectors.ts'
 import type { JsonObject } from '../schema/json.ts'
 import { type DockerDraft, unlessEmpty } from './draft.ts'
 import { Fields, type Labels } from './fields.ts'
@@ -63,6 +64,18 @@ export function objectsOf({ around }: Pick<Pod, 'around'>, kind: string): Fields
 
 export function nameOf(object: Fields): string {
   return object.child('metadata').text('name') ?? ''
+}
+
+/** Whether a selector picks pods with these labels. It is read field by field, because that of a file may have any form. */
+export function selects(selector: Fields, labels: Labels): boolean {
+  const matchExpressions = selector.list('matchExpressions').map((each) => ({
+    ...{ key: each.required('key'), values: each.texts('values') },
+    operator: each.oneOf('operator', 'In', 'NotIn', 'Exists', 'DoesNotExist'),
+  }))
+  return (
+    selector.isThere &&
+    matches({ matchLabels: selector.labels('matchLabels'), matchExpressions }, labels)
+  )
 }
 
 /** The init containers come first. */

@@ -2,7 +2,7 @@
 import { forEver, type JobDraft, seconds } from './draft.ts'
 import type { Fields } from './fields.ts'
 import { nameOf, objectsOf, type Pod } from './pod.ts'
-import { selects } from './selector.ts'
+import { selects } from './pod.ts'
 
 type Update = NonNullable<JobDraft['update']>
 /** A number of pods, or a share of them such as `25%`. */

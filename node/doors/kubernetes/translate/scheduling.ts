@@ -3,7 +3,7 @@ import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import { type JobDraft, unlessEmpty } from './draft.ts'
 import type { Fields } from './fields.ts'
 import type { Pod } from './pod.ts'
-import { selects } from './selector.ts'
+import { selects } from './pod.ts'
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution'
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution'

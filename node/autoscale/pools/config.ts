@@ -1,0 +1,45 @@
+/** Reads the file of `--pools`. It is a setting of an agent and no record, since its hook runs with the agent's rights. */
+import { readFileSync } from 'node:fs'
+import { parse } from 'yaml'
+import {
+  boolean,
+  check,
+  type Infer,
+  join,
+  list,
+  object,
+  optional,
+  refine,
+  text,
+  withDefault,
+} from '../../../protocol/base/schema.ts'
+import { poolsFields } from '../../../protocol/placement/pools/pool.ts'
+import { AgentError } from '../../base/errors.ts'
+
+export const poolsFileFields = {
+  /** A program with its first arguments. */
+  hook: optional(list(text({ min: 1, max: 4096 }), 32, 1)),
+  /** Nothing is done, and the log says what would be. */
+  dryRun: withDefault(boolean(), false),
+  ...poolsFields,
+}
+
+const poolsFileSchema = refine(object(poolsFileFields), ({ hook, dryRun }, path, complain) => {
+  if (hook === undefined && !dryRun) complain(join(path, 'hook'), 'is required, unless dryRun is true')
+})
+
+export type PoolsFile = Infer<typeof poolsFileSchema>
+
+/** Throws an AgentError that names what is wrong. */
+export function readPoolsFile(file: string): PoolsFile {
+  const refuse = (why: string) => new AgentError('setting-invalid', `--pools ${file}: ${why}`)
+  let content: unknown
+  try {
+    content = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) ?? {}
+  } catch (error) {
+    throw refuse((error as Error).message.split('\n')[0]!)
+  }
+  const checked = check(poolsFileSchema, content)
+  if (checked.ok) return checked.value
+  throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
+}

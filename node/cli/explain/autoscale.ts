@@ -1,0 +1,76 @@
+/** `autoscale` and `pools`: how the count of a job follows its load, and the number of nodes the jobs. */
+import { readFileSync } from 'node:fs'
+import { type Command, InvalidArgumentError } from 'commander'
+import { autoscalerLabel } from '../../../protocol/records/job/autoscale.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { ShownPools } from '../../autoscale/pools/routes.ts'
+import type { Autoscale } from '../../autoscale/routes.ts'
+import type { Client } from '../client.ts'
+import { type CommonOptions, clientOf, print, printJson, readNumber, reading } from '../command.ts'
+import { CommandFailure } from '../failure.ts'
+import { specOf } from '../jobs.ts'
+import { jobPath } from '../names.ts'
+import { showAutoscale, showPools } from '../text/autoscale.ts'
+
+const targets = ['cpu', 'memory', 'requests', 'concurrency'] as const
+const fields = ['min', 'max', ...targets, 'cooldown'] as const
+
+type Options = CommonOptions & { off?: boolean } & { [field in (typeof fields)[number]]?: number | string }
+
+export function addAutoscale(program: Command): void {
+  reading(program, 'autoscale <job>', 'Let the count of a service follow its load, or show how it does')
+    .option('--min <count>', 'the fewest instances; with 0 a request wakes it', readNumber)
+    .option('--max <count>', 'the most instances', readNumber)
+    .option('--cpu <percent>', 'how much of its CPU an instance is to use; 0 drops a target', readNumber)
+    .option('--memory <percent>', 'how much of its memory', readNumber)
+    .option('--requests <count>', 'requests a second for each instance', readNumber)
+    .option('--concurrency <count>', 'open requests or connections for each instance', readNumber)
+    .option('--cooldown <time>', 'how long there are too many instances before some stop')
+    .option('--off', 'keep the count that it has now')
+    .action(async (id: string, options: Options, command: Command) => {
+      const client = clientOf(options, command)
+      const isChange = fields.some((field) => options[field] !== undefined)
+      if (isChange && options.off) throw new InvalidArgumentError('--off takes no other option')
+      if (isChange || options.off) await change(client, id, options)
+      if (options.off) return options.json ? printJson({}) : print(`${id} keeps its count from now on\n`)
+      const autoscale = await client.get<Autoscale>(`${jobPath(id)}/autoscale`)
+      if (options.json) printJson(autoscale)
+      else print(showAutoscale(autoscale, Date.now()))
+    })
+  reading(program, 'pools', 'Show which machines the agent asks for, and which nodes are empty')
+    .option('--plan <file>', 'show what the pools of this file would do; nothing is changed')
+    .action(async (options: CommonOptions & { plan?: string }, command: Command) => {
+      const client = clientOf(options, command)
+      const pools = options.plan ? await plan(client, options.plan) : await client.get<ShownPools>('/v1/pools')
+      if (options.json) printJson(pools)
+      else print(showPools(pools))
+    })
+}
+
+/** A version that has failed is not tried again for this. */
+async function change(client: Client, id: string, options: Options): Promise<void> {
+  const { spec: newest, version, deployment } = await client.get<Job>(jobPath(id))
+  const owner = newest.labels[autoscalerLabel]
+  if (owner !== undefined)
+    throw new CommandFailure(`the HorizontalPodAutoscaler ${owner} scales ${id}: change that with kubectl`)
+  const runs = deployment?.runs && ((await specOf(client, id, deployment.runs)) as Job['spec'])
+  const { count: _, autoscale: __, ...spec } = runs || newest
+  const policy: { [field: string]: unknown } = { min: 1, ...newest.autoscale }
+  for (const field of fields) policy[field] = options[field] ?? policy[field]
+  for (const field of targets) policy[field] ||= undefined
+  if (!options.off && policy.max === undefined)
+    throw new InvalidArgumentError(`--max is needed, since ${id} has no autoscale yet`)
+  const body = options.off ? spec : { ...spec, autoscale: policy }
+  await client.ask({ method: 'PUT', path: jobPath(id), body, headers: { 'if-match': `"${version}"` } })
+}
+
+async function plan(client: Client, file: string): Promise<ShownPools> {
+  const { parse } = await import('yaml')
+  let body: unknown
+  try {
+    body = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) ?? {}
+  } catch (error) {
+    throw new CommandFailure(`${file}: ${(error as Error).message.split('\n')[0]}`)
+  }
+  return (await client.ask({ method: 'POST', path: '/v1/pools/plan', body })).body as ShownPools
+}

@@ -1,0 +1,36 @@
+/** The machines that this agent asks for, if it has pools. */
+import type { ShownPools } from '../../autoscale/pools/routes.ts'
+import { clockTime, counted } from '../data/amounts.ts'
+import { ask } from '../data/client.ts'
+import { live, useLive } from '../data/live.ts'
+import { Section } from '../parts/section.tsx'
+
+const shownPools = live(() => ask<ShownPools>('/v1/pools'), { on: ['member-changed'] })
+const stepsShown = 5
+
+export function Pools() {
+  const { pools = [], stuck = [], steps = [], dryRun } = useLive(shownPools) ?? {}
+  if (pools.length === 0) return null
+  return (
+    <Section title="Pools" note={dryRun ? 'a dry run: nothing is done' : 'machines that come and go'}>
+      {pools.map(({ name, nodes, min, max, missing, jobs, empty }) => (
+        <p key={name}>
+          <b>{name}</b> has {counted(nodes, 'node')}, of {min} to {max}.{' '}
+          {missing > 0 && `It needs ${missing} more for ${jobs.join(', ') || 'its minimum'}. `}
+          {empty.length > 0 && `Nothing runs on ${empty.join(', ')}.`}
+        </p>
+      ))}
+      {stuck.map(({ job, slots, reason }) => (
+        <p key={job} class="waiting">
+          No pool helps {counted(slots, 'instance')} of {job}: {reason}.
+        </p>
+      ))}
+      {steps.slice(-stepsShown).map(({ at, text, failure }) => (
+        <p key={`${at} ${text}`} class={failure ? 'failing' : 'quiet'}>
+          {clockTime(at)}: {text}
+          {failure && `, but ${failure}`}.
+        </p>
+      ))}
+    </Section>
+  )
+}

@@ -1,0 +1,112 @@
+/** What the steward of a job with `autoscale` has heard of its load, and the count that follows from it. */
+import type { MemberId, Millis } from '../../base/id.ts'
+import { clamp } from '../../base/integer.ts'
+import type { AutoscaleSpec, Bounds } from '../../records/job/autoscale.ts'
+import { durationMs } from '../../records/job/duration.ts'
+import type { JobLoad } from '../state/message.ts'
+import { boundsAt, type PresentBounds } from './bounds.ts'
+import { describeReading, isCalled, type Need, needsOf, type Scaled } from './needs.ts'
+import { RecentCounts } from './recent.ts'
+
+/** Members that see load report it this often. */
+export const reportMs = 2000
+/** So one report may be lost or late. */
+const reportLifeMs = 5000
+const lookMs = 1000
+/** A steward that has not looked for so long knows nothing of the time between. */
+const gapMs = 3000
+/** The clock may be set while a job waits for its schedule. */
+const restMaxMs = 60_000
+
+export interface Verdict {
+  readonly count: number
+  /** Why the job is to have another count, if it is. */
+  readonly reason: string
+  readonly needs: readonly Need[]
+  /** What the load asks for at this moment, whatever the bounds are. */
+  readonly wanted: number
+  /** Nothing changes before a report comes, or a schedule begins or ends. */
+  readonly isAtRest: boolean
+  readonly nextAt: Millis | undefined
+}
+
+export class ScaledJob {
+  /** It is undefined until the first look. */
+  last: Verdict | undefined
+  readonly #reports = new Map<MemberId, { readonly load: JobLoad; readonly at: Millis }>()
+  #least = new RecentCounts()
+  #most = new RecentCounts()
+  #lookedAt = Number.NEGATIVE_INFINITY
+  #bounds: (PresentBounds & { readonly policy: AutoscaleSpec; readonly since: Millis }) | undefined
+
+  take(from: MemberId, load: JobLoad, now: Millis): void {
+    this.#reports.set(from, { load, at: now })
+  }
+
+  /** `time` is that by which schedules go. */
+  look(job: Scaled, now: Millis, time: Millis): Verdict {
+    const { policy, count } = job
+    for (const [member, { at }] of this.#reports)
+      if (at < now - reportLifeMs) this.#reports.delete(member)
+    if (now - this.#lookedAt > gapMs || count !== this.last?.count) this.#beginAt(count, now)
+    this.#lookedAt = now
+    const loads = [...this.#reports.values()].map(({ load }) => load)
+    const needs = needsOf(job, loads)
+    const bounds = this.#boundsAt(policy, time)
+    const awake = isCalled(loads) ? 1 : 0
+    const least = Math.max(awake, ...needs.map((need) => need.least))
+    const most = Math.max(awake, ...needs.map((need) => need.most))
+    const steady = this.#steadied({ min: least, max: most }, policy, count, now)
+    // Whoever has woken a job waits for it.
+    const asked = count === 0 && least > 0 ? Math.max(1, steady) : steady
+    const next = clamp(asked, bounds.min, bounds.max)
+    const isAtRest = loads.length === 0 && next === bounds.min
+    const restMs = bounds.until && Math.min(restMaxMs, bounds.until - time)
+    this.last = {
+      ...{ count: next, needs, isAtRest, wanted: clamp(count, least, most) },
+      reason: reasonFor({ count, asked, next }, needs, bounds),
+      nextAt: isAtRest ? restMs && now + restMs : now + lookMs,
+    }
+    return this.last
+  }
+
+  /** What was wanted before this member looked, or under another steward, is not known. It may have been the count. */
+  #beginAt(count: number, now: Millis): void {
+    this.#least = new RecentCounts()
+    this.#most = new RecentCounts()
+    for (const recent of [this.#least, this.#most]) recent.note(count, now, 0)
+  }
+
+  /** A count changes only as far as the load has asked for it all the time. */
+  #steadied(wanted: Bounds, policy: AutoscaleSpec, count: number, now: Millis): number {
+    const { upAfter = '3s', cooldown = '1m' } = policy
+    const bounded = (each: number) => Math.min(each, this.#bounds!.max + 1)
+    const up = Math.min(...this.#least.note(bounded(wanted.min), now, durationMs(upAfter)))
+    const down = Math.max(...this.#most.note(bounded(wanted.max), now, durationMs(cooldown)))
+    return up > count ? up : Math.min(count, down)
+  }
+
+  /** To find a time of a schedule takes up to a millisecond, so the bounds are kept for as long as they hold. */
+  #boundsAt(policy: AutoscaleSpec, time: Millis): PresentBounds {
+    const held = this.#bounds
+    const holds = held?.policy === policy && time >= held.since && time < (held.until ?? time + 1)
+    this.#bounds = holds ? held : { ...boundsAt(policy, time), policy, since: time }
+    return this.#bounds
+  }
+}
+
+function reasonFor(
+  { count, asked, next }: { count: number; asked: number; next: number },
+  needs: readonly Need[],
+  { min, max, isScheduled }: PresentBounds,
+): string {
+  const whose = isScheduled ? 'a schedule' : 'the job'
+  if (next > Math.max(count, asked)) return `${whose} asks for at least ${min}`
+  if (next < Math.min(count, asked)) return `${whose} allows at most ${max}`
+  if (next === 0) return 'nobody uses it'
+  const known = needs.filter(({ value }) => value !== undefined)
+  const [leading] = known.sort((a, b) => b.least - a.least)
+  if (count === 0 && !(leading?.least && ['queue', 'query'].includes(leading.metric)))
+    return 'a request has woken it'
+  return leading === undefined ? `${whose} asks for ${next}` : describeReading(leading)
+}

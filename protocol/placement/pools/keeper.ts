@@ -1,0 +1,104 @@
+/**
+ * Decides when a plan for pools has held for long enough to act on it. Each step says what is to be true, such as that a
+ * pool has at least five machines. So it does no harm if several agents take it, or both sides of a partition.
+ */
+import type { JobId, MemberId, Millis } from '../../base/id.ts'
+import type { NodeView } from '../../contract/view.ts'
+import { RecentCounts } from '../autoscale/recent.ts'
+import type { PoolPlan, PoolsPlan } from './plan.ts'
+import { type Pools, timeOf } from './pool.ts'
+
+export type PoolStep =
+  | { readonly type: 'grow'; readonly pool: string; readonly size: number; readonly jobs: readonly JobId[] }
+  /** A node is cordoned one look before it is removed, so that no slot comes to it meanwhile. */
+  | { readonly type: 'cordon' | 'uncordon' | 'remove'; readonly pool: string; readonly node: NodeView }
+
+export class PoolKeeper {
+  readonly #config: Pools
+  readonly #self: MemberId
+  readonly #pools = new Map<string, KeptPool>()
+
+  constructor(config: Pools, self: MemberId) {
+    this.#config = config
+    this.#self = self
+  }
+
+  /** It has to be called every few seconds. */
+  look({ pools }: PoolsPlan, now: Millis): PoolStep[] {
+    return pools.flatMap((plan) => {
+      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config, plan.nodes, now)
+      this.#pools.set(plan.pool.name, kept)
+      const others = { ...plan, empty: plan.empty.filter(({ id }) => id !== this.#self) }
+      return [...kept.grow(plan, now), ...kept.shrink(others, now)]
+    })
+  }
+
+  /** The step is tried again once its reason has held for as long again. Returns what has to be taken back. */
+  onFailed(step: PoolStep, now: Millis): PoolStep[] {
+    return this.#pools.get(step.pool)!.onFailed(step, now)
+  }
+}
+
+class KeptPool {
+  readonly #config: Pools
+  readonly #sizes = new RecentCounts()
+  #asked: { readonly size: number; readonly at: Millis } | undefined
+  #emptySince = new Map<MemberId, Millis>()
+  /** Nodes go one at a time, so the files that they keep for others are copied again in between. */
+  #going: { readonly node: NodeView; removedAt?: Millis } | undefined
+
+  constructor(config: Pools, nodes: number, now: Millis) {
+    this.#config = config
+    this.#sizes.note(nodes, now, 0)
+  }
+
+  /** A machine that has just come has no slots yet, so for a moment the plan asks for one too many. */
+  grow({ pool, nodes, size: wanted, jobs }: PoolPlan, now: Millis): PoolStep[] {
+    const size = Math.min(...this.#sizes.note(wanted, now, timeOf(this.#config, 'addAfter')))
+    const asked = this.#asked
+    if (asked && (nodes >= asked.size || now >= asked.at + timeOf(this.#config, 'bootTime')))
+      this.#asked = undefined
+    if (size <= Math.max(nodes, this.#asked?.size ?? 0)) return []
+    this.#asked = { size, at: now }
+    return [{ type: 'grow', pool: pool.name, size, jobs }]
+  }
+
+  shrink({ pool, nodes, size, empty }: PoolPlan, now: Millis): PoolStep[] {
+    this.#emptySince = new Map(empty.map(({ id }) => [id, this.#emptySince.get(id) ?? now]))
+    const isSpare = size === nodes && nodes > pool.min
+    if (this.#going !== undefined) return this.#goOn(pool.name, isSpare, now)
+    const dueSince = now - timeOf(this.#config, 'removeAfter')
+    const node = empty.find(({ id }) => this.#emptySince.get(id)! <= dueSince)
+    if (node === undefined || !isSpare) return []
+    this.#going = { node }
+    return node.cordoned || node.draining ? [] : [{ type: 'cordon', pool: pool.name, node }]
+  }
+
+  #goOn(pool: string, isSpare: boolean, now: Millis): PoolStep[] {
+    const { node, removedAt } = this.#going!
+    const isEmpty = this.#emptySince.has(node.id)
+    if (removedAt === undefined && isEmpty && isSpare) {
+      this.#going = { node, removedAt: now }
+      return [{ type: 'remove', pool, node }]
+    }
+    if (removedAt === undefined) return this.#keep(pool)
+    if (!isEmpty) this.#going = undefined
+    else if (now >= removedAt + timeOf(this.#config, 'bootTime')) return this.#keep(pool)
+    return []
+  }
+
+  /** A node that a person has cordoned stays so. */
+  #keep(pool: string): PoolStep[] {
+    const { node } = this.#going!
+    this.#going = undefined
+    this.#emptySince.delete(node.id)
+    return node.cordoned || node.draining ? [] : [{ type: 'uncordon', pool, node }]
+  }
+
+  onFailed(step: PoolStep, now: Millis): PoolStep[] {
+    if (step.type !== 'grow') return this.#going === undefined ? [] : this.#keep(step.pool)
+    this.#asked = undefined
+    this.#sizes.note(0, now, timeOf(this.#config, 'addAfter'))
+    return []
+  }
+}
