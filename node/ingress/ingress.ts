@@ -9,9 +9,9 @@ import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
-import { Workers } from './workers.ts'
+import { Workers, type WorkersInit } from './workers.ts'
 
-export interface IngressInit {
+export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
   readonly backend: Backend
   readonly settings: IngressSettings
   readonly logger: Logger
@@ -44,9 +44,9 @@ export class Ingress {
   #closedPorts: readonly number[] = []
 
   constructor(init: IngressInit) {
-    const { backend, settings, logger } = init
+    const { backend, settings, logger, onTraffic } = init
     this.#init = init
-    this.#workers = new Workers({ settings, logger, data: backend.directory })
+    this.#workers = new Workers({ settings, logger, onTraffic, data: backend.directory })
     this.#documents = new Documents(backend.sealer)
     this.#certificates = new StoredCertificates(backend)
     const hosts = () => this.#table?.secureHosts

@@ -15,7 +15,7 @@ export class IngressMount {
   beside(
     api: Api,
     { ingress: settings, onStop }: Settings,
-    around: Pick<IngressInit, 'backend' | 'logger' | 'begun'>,
+    around: Pick<IngressInit, 'backend' | 'logger' | 'begun' | 'onTraffic'>,
   ): Api {
     if (settings === undefined) return api
     return {

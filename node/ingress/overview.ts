@@ -10,7 +10,7 @@ import type { Place } from './configs/parts.ts'
 import type { ShownRoute } from './routes.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
-import { isOffer, type Offer, type Refused } from './table/offer.ts'
+import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
 import { readOffers, readRoutingTable } from './table/read.ts'
 import type { SecureHost } from './table/table.ts'
 
@@ -125,7 +125,7 @@ function show(
   if (!shares.has(offer)) return { ...shown, problems: [takenText(place)] }
   const { problems = [], ...certified } = (route.tls && secure.get(place)) ?? {}
   const lack =
-    healthy === 0
+    healthy === 0 && !mayWake(offer)
       ? [
           `no healthy instance offers the service ${service} at this port, or one of the two is misspelt`,
         ]

@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
+import type { Traffic } from '../autoscale/traffic/meters.ts'
 import { AgentError } from '../base/errors.ts'
 import { LogFile } from '../base/log-file.ts'
 import type { Logger } from '../base/logger.ts'
@@ -25,10 +26,12 @@ import {
   type WorkerOptions,
 } from './worker/messages.ts'
 
-interface WorkersInit {
+export interface WorkersInit {
   readonly settings: IngressSettings
   readonly data: string
   readonly logger: Logger
+  /** It is told what each process counts. */
+  readonly onTraffic: (proxy: string, traffic: Traffic) => void
 }
 
 const program = fileURLToPath(new URL('./worker/process.ts', import.meta.url))
@@ -137,6 +140,7 @@ export class Workers {
     child.on('message', (message: FromWorker) => {
       if (message.type === 'beat') return
       if (message.type === 'log') return void this.#log.add(message.lines)
+      if (message.type === 'traffic') return this.#init.onTraffic(`ingress ${index}`, message.traffic)
       hasListened = true
       this.#setTroubles(index, message.troubles)
       if (this.#troubles.size === this.#count) this.#signalPredecessors(succession)

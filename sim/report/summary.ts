@@ -1,4 +1,5 @@
 /** Makes the report of a run. It also works for a run that was interrupted. */
+import { measureAutoscaling } from '../autoscale/measures.ts'
 import { conditions } from '../metrics/metrics.ts'
 import { type Expectation, judge, parseExpectation } from '../scenario/expectation.ts'
 import { type Measured, measureNames } from '../scenario/measure.ts'
@@ -104,6 +105,7 @@ export function measure(run: Run): Measured {
     refused: workload.ledger.refused,
     starts: metrics.starts.tasks,
     moves: metrics.starts.moved,
+    ...measureAutoscaling(workload.traffic, workload.providers),
     copies: delivered === 0 ? undefined : copies / delivered,
     messages: network.counts.sent / memberSeconds,
     bytes: (network.counts.bytes + metrics.bytesWeighed) / memberSeconds,

@@ -1,6 +1,7 @@
 /**
  * The schema of what users do in a scenario. They submit many jobs at once (`jobs`) or one after the other
- * (`arrivals`), and change existing ones (`scale`, `edit`, `delete`). Sizes and lifetimes are drawn from the seed. With
+ * (`arrivals`), and change existing ones (`scale`, `edit`, `delete`). Sizes and lifetimes are drawn from the seed. Clients
+ * call a service that scales by itself (`traffic`), and a cloud has machines for pools (`machines`). With
  * `--trace` the jobs of a recorded cluster replace all this.
  */
 import {
@@ -16,6 +17,9 @@ import {
   union,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { poolsFields } from '../../protocol/placement/pools/pool.ts'
+import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
+import { shortName } from '../../protocol/records/job/job-id.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
 import { usualSizes } from '../workload/job.ts'
@@ -88,6 +92,31 @@ const actSchema = object({
   times: optional(integer(1, 1000)),
 })
 
+const trafficSchema = object({
+  load: literal('traffic'),
+  at: withDefault(duration, '0s'),
+  /** The service that is submitted then, with the field `autoscale` of a job, and what one instance asks for. */
+  job: withDefault(shortName, 'web'),
+  autoscale: autoscaleSchema,
+  cpu: withDefault(integer(1, 1_000_000), 100),
+  memory: withDefault(integer(1, 16_777_216), 128),
+  /** How many requests an instance can answer in a second. */
+  serves: integer(1, 1_000_000),
+  /** The first so many machines take the requests. */
+  ingresses: withDefault(integer(1, 10_000), 2),
+  /** From each time on, which counts from `at`, so many requests come in a second. Each takes a draw. */
+  rates: list(object({ at: duration, rate: integer(0, 100_000) }), 1000, 1),
+})
+
+/** It has the fields of the file of `--pools`. */
+const machinesSchema = object({
+  load: literal('machines'),
+  at: withDefault(duration, '0s'),
+  ...poolsFields,
+  /** A machine joins so long after it was asked for. */
+  comeAfter: withDefault(duration, '1m'),
+})
+
 export const workloadSchema = refine(
   union('load', {
     jobs: jobsSchema,
@@ -95,6 +124,8 @@ export const workloadSchema = refine(
     scale: actSchema,
     edit: actSchema,
     delete: actSchema,
+    traffic: trafficSchema,
+    machines: machinesSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -107,4 +138,6 @@ export const workloadSchema = refine(
 export type WorkloadShape = Infer<typeof workloadSchema>
 export type JobsShape = Infer<typeof jobsSchema>
 export type ArrivalsShape = Infer<typeof arrivalsSchema>
+export type TrafficShape = Infer<typeof trafficSchema>
+export type MachinesShape = Infer<typeof machinesSchema>
 export type ActShape = Infer<typeof actSchema>

@@ -15,6 +15,7 @@ import { kinds } from '../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { recordWrite } from '../../protocol/replication/journaled-records.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
+import { keepLoadsSteady } from '../autoscale/steady-load.ts'
 import { FileProblem } from '../base/file-problem.ts'
 import { toySeal } from '../base/seal.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
@@ -56,6 +57,7 @@ export function restoreCluster(
   const first = present.find(({ id }) => bodies.has(id))
   if (first === undefined) throw new FileProblem(file, 'no node of it is alive and known')
   startAll(simulator, present, first, { snapshot, starts })
+  keepLoadsSteady(simulator)
   return simulator
 }
 

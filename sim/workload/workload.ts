@@ -5,6 +5,8 @@
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
+import { lookUs, Provider } from '../autoscale/provider.ts'
+import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -12,6 +14,8 @@ import type {
   ActShape,
   ArrivalsShape,
   JobsShape,
+  MachinesShape,
+  TrafficShape,
   WorkloadShape,
 } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -38,6 +42,8 @@ export class Workload {
   readonly ledger = new Ledger()
   /** How often users did each of these. */
   readonly acts = { submit: 0, scale: 0, edit: 0, delete: 0 }
+  readonly traffic: Traffic[] = []
+  readonly providers: Provider[] = []
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #jobs: JobId[] = []
@@ -54,6 +60,8 @@ export class Workload {
     for (const entry of entries) {
       if (entry.load === 'jobs') this.#playJobs(entry)
       else if (entry.load === 'arrivals') this.#playArrivals(entry, endUs)
+      else if (entry.load === 'traffic') this.#after(durationUs(entry.at), () => this.#playTraffic(entry))
+      else if (entry.load === 'machines') this.#after(durationUs(entry.at), () => this.#playMachines(entry))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
   }
@@ -82,6 +90,28 @@ export class Workload {
     const { spec, count } = drawJob(job, sizes, this.#random)
     if (!this.#jobs.includes(job)) this.#jobs.push(job)
     this.#ask(machine, job, { wanted: count, placed: count }, submission(spec))
+  }
+
+  /** Users leave this job alone, and no count of it is promised to them. */
+  #playTraffic(entry: TrafficShape): void {
+    const traffic = new Traffic(this.#simulator, entry, this.#random)
+    this.traffic.push(traffic)
+    this.acts.submit++
+    this.#askAnyone(entry.job, none, submission(specOfTraffic(entry)))
+    this.#repeat(stepUs, () => traffic.step())
+  }
+
+  #playMachines(entry: MachinesShape): void {
+    const provider = new Provider(this.#simulator, entry)
+    this.providers.push(provider)
+    this.#repeat(lookUs, () => provider.look())
+  }
+
+  #repeat(everyUs: number, run: () => void): void {
+    this.#after(everyUs, () => {
+      run()
+      this.#repeat(everyUs, run)
+    })
   }
 
   #playJobs(entry: JobsShape): void {

@@ -3,6 +3,7 @@
  * hangs up before it answers, only an idempotent request is sent again (RFC 9110, 9.2.2).
  */
 import type { Duplex } from 'node:stream'
+import type { Meter } from '../../autoscale/traffic/meters.ts'
 import { keyOf } from '../../names/balancer.ts'
 import type { Instance } from '../../names/table.ts'
 import { ingressLimits } from '../table/limits.ts'
@@ -41,6 +42,8 @@ export class Passage implements AnswerListener {
   problem: Refusal | undefined
   /** The router notes here where it is in the list of those that are open. */
   index = 0
+  /** The router counts it here, if the count of a job follows these requests. */
+  meter: Meter | undefined
   readonly #around: Surroundings
   readonly #body: RequestBody | undefined
   #tried: string[] = []
@@ -134,7 +137,8 @@ export class Passage implements AnswerListener {
   #attemptAgain(): void {
     if (this.#isOver || this.status !== 0) return
     const rule = this.#around.present(this.rule)
-    if (rule === undefined || rule.targets.length === 0) this.#giveUp('no-instance')
+    const mayWait = performance.now() - this.begunAt < (rule?.metered?.waitMs ?? 0)
+    if (rule === undefined || (rule.targets.length === 0 && !mayWait)) this.#giveUp('no-instance')
     else this.#attempt(rule)
   }
 
@@ -142,7 +146,7 @@ export class Passage implements AnswerListener {
     const { instances } = this.#around
     const { method, url, authority, client, upgraded } = this.exchange
     const instance = instances.choose(rule, client, this.#tried)
-    if (instance === undefined) return void this.#wait()
+    if (instance === undefined) return void this.#wait(rule)
     this.instance = instance
     this.attempts++
     this.#tried.push(keyOf(instance))
@@ -166,10 +170,12 @@ export class Passage implements AnswerListener {
     }
   }
 
-  /** An instance may be listed before it listens, or its successor is not known here yet. */
-  #wait(): void {
+  /** An instance may be listed before it listens, its successor is not known here yet, or its job is being woken. */
+  #wait({ metered }: Rule): void {
+    const [now, wakeMs] = [performance.now(), metered?.waitMs ?? 0]
     this.#tried = []
-    if (performance.now() - this.begunAt > ingressLimits.patienceMs) this.#giveUp('unreachable')
+    if (wakeMs > 0) this.activeAt = now
+    if (now - this.begunAt > ingressLimits.patienceMs + wakeMs) this.#giveUp('unreachable')
     else setTimeout(() => this.#attemptAgain(), againMs)
   }
 

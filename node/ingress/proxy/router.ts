@@ -1,5 +1,6 @@
 /** Decides what happens to each request, and watches those that are under way. */
 import { remembered } from '../../../protocol/base/remembered.ts'
+import type { Meters } from '../../autoscale/traffic/meters.ts'
 import { keyOf } from '../../names/balancer.ts'
 import { SilenceWatch } from '../../names/silence.ts'
 import { ingressLimits } from '../table/limits.ts'
@@ -15,6 +16,7 @@ export interface RouterInit {
   readonly tlsPort: number
   /** Gets a line of JSON for each request that has ended. */
   readonly log?: ((line: string) => void) | undefined
+  readonly meters?: Meters
 }
 
 type Outcome = Pick<Passage, 'status'> &
@@ -84,6 +86,7 @@ export class Router implements Surroundings {
     const last = this.#open.pop()!
     last.index = passage.index
     if (last !== passage) this.#open[last.index] = last
+    if (passage.meter !== undefined) passage.meter.open--
     const key = placeOfRule(passage.rule)
     const left = this.#loads.get(key)! - 1
     if (left === 0) this.#loads.delete(key)
@@ -100,11 +103,15 @@ export class Router implements Surroundings {
       Number(exchange.headers['content-length']) > (rule.maxBodyBytes ?? Number.POSITIVE_INFINITY)
     const refusal = isTooLarge
       ? 'too-large'
-      : rule.targets.length === 0
+      : rule.targets.length === 0 && !rule.metered?.waitMs
         ? 'no-instance'
         : isBusy && 'busy'
+    const meter = rule.metered && this.#init.meters?.of(rule.metered)
+    if (meter !== undefined) meter.requests++
     if (refusal) return void this.#refuse(exchange, refusal)
     const passage = new Passage(exchange, rule, this)
+    passage.meter = meter
+    if (meter !== undefined) meter.open++
     this.#loads.set(key, load + 1)
     passage.index = this.#open.push(passage) - 1
     passage.begin()

@@ -2,6 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer, isIPv6 } from 'node:net'
+import { Meters } from '../../autoscale/traffic/meters.ts'
 import { Balancer } from '../../names/balancer.ts'
 import { DatagramProxy } from '../../names/datagram-proxy.ts'
 import { ServiceProxy } from '../../names/proxy.ts'
@@ -12,8 +13,8 @@ import { listen, reusePort } from './front.ts'
 export class Streams {
   readonly #host: string
   readonly #balancer = new Balancer()
-  readonly #connections = new ServiceProxy(this.#balancer)
-  readonly #datagrams = new DatagramProxy(this.#balancer)
+  readonly #connections: ServiceProxy
+  readonly #datagrams: DatagramProxy
   readonly #silence = new SilenceWatch({
     connected: async () => this.#connections.nodes(),
     onSilent: (node) => this.#follow((each) => each === node),
@@ -23,8 +24,10 @@ export class Streams {
   readonly #sockets = new Map<string, { close(): unknown }>()
   #table: RoutingTable | undefined
 
-  constructor(host: string) {
+  constructor(host: string, meters = new Meters()) {
     this.#host = host
+    this.#connections = new ServiceProxy(this.#balancer, meters)
+    this.#datagrams = new DatagramProxy(this.#balancer, meters)
   }
 
   get open(): number {
@@ -63,9 +66,9 @@ export class Streams {
 
   #follow(isLost: (node: string) => boolean): void {
     const { streams, nodes } = this.#table!
-    const services = streams.map(({ protocol, port, targets }) => {
+    const services = streams.map(({ protocol, port, targets, metered }) => {
       const ports = { [port]: weighted(targets) }
-      const place = { name: '', address: protocol, isSticky: targets[0]?.isSticky ?? false }
+      const place = { name: '', address: protocol, isSticky: targets[0]?.isSticky ?? false, metered }
       return protocol === 'tcp' ? { ...place, ports } : { ...place, ports: {}, udpPorts: ports }
     })
     this.#balancer.update({ nodes: this.#silence.mark(nodes), services })

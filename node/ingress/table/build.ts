@@ -4,9 +4,10 @@ import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { type Claim, Owners } from '../../../protocol/routing/claims.ts'
 import { pathOf } from '../../../protocol/routing/wish.ts'
+import { meteredOf } from '../../autoscale/traffic/metered.ts'
 import { toInstance } from '../../names/read-table.ts'
 import { forHost } from './match.ts'
-import type { Offer } from './offer.ts'
+import { mayWake, type Offer } from './offer.ts'
 import type { RoutingTable, Rule, SecureHost, Stream, Target } from './table.ts'
 
 export interface Built extends Pick<RoutingTable, 'rules' | 'streams' | 'secureHosts'> {
@@ -30,19 +31,21 @@ export function buildTable(offers: readonly Offer[], reservations: readonly Clai
       ({ place, route }) => `${place} ${pathOf(route)} ${!route.exact}`,
     ).values(),
   ]
-  const shares = new Map(groups.flatMap(sharesIn))
+  const shares = new Map(groups.flatMap((group) => sharesIn(group, isServed)))
   const targetsOf = (group: readonly Offer[]) =>
     group.flatMap((offer) => toTarget(offer, shares.get(offer)!))
+  // A job that sleeps counts the share that it would get, so the requests wake it.
+  const meterOf = (group: readonly Offer[]) => meteredOf(sharesIn(group, (offer) => isServed(offer) || mayWake(offer)))
   const isStream = ([first]: readonly Offer[]) => first!.route.port !== undefined
   return {
     rules: groups
       .filter((group) => !isStream(group))
-      .map((group) => toRule(group[0]!, targetsOf(group)))
+      .map((group): Rule => ({ ...toRule(group[0]!, targetsOf(group)), ...meterOf(group) }))
       .concat(
         exposed(reservations, allowed, owners).map((place) => toRule({ place, route: {} }, [])),
       )
       .sort(inOrderOfTrial),
-    streams: groups.filter(isStream).map((group) => toStream(group[0]!, targetsOf(group))),
+    streams: groups.filter(isStream).map((group) => ({ ...toStream(group[0]!, targetsOf(group)), ...meterOf(group) })),
     secureHosts: secureHostsOf(allowed),
     shares,
   }
@@ -72,9 +75,13 @@ function leadingFirst(a: Offer, b: Offer): number {
   )
 }
 
-/** What has no healthy instance gets nothing, and the others get its part. */
-function sharesIn(group: readonly Offer[]): [Offer, number][] {
-  const able = group.filter(({ endpoints }) => endpoints.some(({ healthy }) => healthy))
+function isServed({ endpoints }: Offer): boolean {
+  return endpoints.some(({ healthy }) => healthy)
+}
+
+/** What is not able gets nothing, and the others get its part. */
+function sharesIn(group: readonly Offer[], isAble: (offer: Offer) => boolean): [Offer, number][] {
+  const able = group.filter(isAble)
   const given = able.flatMap(({ route }) => route.weight ?? [])
   const rest = Math.max(0, 100 - sumOf(given)) / (able.length - given.length)
   const parts = group.map((offer) => (able.includes(offer) ? (offer.route.weight ?? rest) : 0))

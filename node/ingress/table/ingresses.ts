@@ -61,13 +61,14 @@ function offersOf(
   }))
   const offers = routes.map(({ field, route: own, service: name, port }) => {
     const service = nativeNameOf({ namespace, name })
-    const { endpoints = [], isSticky = false } = services.get(service) ?? {}
+    const { endpoints = [], isSticky = false, scaled } = services.get(service) ?? {}
     const written = documents.get(documentOf('services', { namespace, name }))?.content().object
     const place = placeOf(own)
     const inherits = own.tls === undefined && !allowsHttp && secure.has(`${namespace} ${place}`)
     const route = inherits ? { ...own, tls: {} } : own
     return {
       ...{ ...origin, field, route, place, service, isSticky },
+      ...(scaled && { scaled }),
       since: stampIn(claims, place) ?? stored.stamp,
       endpoints: endpoints.filter((each) => !each.isUdp && isAt(each, port, written?.spec)),
     }

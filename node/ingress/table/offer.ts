@@ -1,6 +1,6 @@
 /** One route that a job or an Ingress of Kubernetes asks for, with the instances that it would lead to. */
 import type { Stamp } from '../../../protocol/base/id.ts'
-import type { EndpointView } from '../../../protocol/contract/service.ts'
+import type { EndpointView, ServiceView } from '../../../protocol/contract/service.ts'
 import type { RouteSpec } from '../../../protocol/records/job/service.ts'
 
 export interface Origin {
@@ -11,7 +11,7 @@ export interface Origin {
   readonly field: string
 }
 
-export interface Offer extends Origin {
+export interface Offer extends Origin, Pick<ServiceView, 'scaled'> {
   readonly route: RouteSpec
   /** The host or the port that it claims, and since when. */
   readonly place: string
@@ -25,6 +25,11 @@ export interface Offer extends Origin {
 /** What was asked for and gives no route. */
 export interface Refused extends Origin {
   readonly problem: string
+}
+
+/** Whether a request starts an instance if there is none. */
+export function mayWake({ scaled = {} }: Offer): boolean {
+  return Object.values(scaled).some((waitMs) => waitMs > 0)
 }
 
 export function isOffer(each: Offer | Refused): each is Offer {

@@ -56,10 +56,12 @@ function offersOfJob(view: View, id: JobId, services: Services): (Offer | Refuse
     const isMeant = (each: EndpointView) =>
       each.job === id && each.portName === asked.service.port && each.listen === listen
     const place = placeOfWish(spec, asked)
+    const { scaled = {} } = services.get(service) ?? {}
     return {
       ...{ ...origin, route: asked.route, place, service },
       since: claims.get(place) ?? Number.MAX_SAFE_INTEGER,
       endpoints: services.get(service)?.endpoints.filter(isMeant) ?? [],
+      ...(Object.hasOwn(scaled, id) && { scaled: { [id]: scaled[id]! } }),
       isSticky: asked.service.sessionAffinity === 'client-ip',
     }
   })

@@ -1,4 +1,5 @@
 /** The routing table: all that a proxy has to know of the cluster. It is plain data, and has no secret in it. */
+import type { Metered } from '../../autoscale/traffic/metered.ts'
 import { keyOf } from '../../names/balancer.ts'
 import type { Instance, NameTable } from '../../names/table.ts'
 
@@ -24,6 +25,8 @@ export interface Rule {
   readonly needsTls: boolean
   /** Only those are here that have healthy instances and a share. */
   readonly targets: readonly Target[]
+  /** It is set if the count of a job follows these requests. */
+  readonly metered?: Metered
 }
 
 /** The healthy instances that one route leads to. */
@@ -39,6 +42,7 @@ export interface Stream {
   readonly protocol: 'tcp' | 'udp'
   readonly port: number
   readonly targets: readonly Target[]
+  readonly metered?: Metered
 }
 
 export interface SecureHost {

@@ -1,4 +1,5 @@
 /** The built-in proxy for HTTP. */
+import type { Meters } from '../../autoscale/traffic/meters.ts'
 import { type Certificates, Front } from '../proxy/front.ts'
 import { loadParser } from '../proxy/http1-upstream.ts'
 import { Router } from '../proxy/router.ts'
@@ -10,10 +11,10 @@ export class BuiltIn implements Engine {
   readonly #front = new Front((exchange) => this.#router.serve(exchange))
   #certificates: Certificates | undefined
 
-  constructor(options: WorkerOptions, log: (lines: string) => void) {
+  constructor(options: WorkerOptions, log: (lines: string) => void, meters: Meters) {
     const { https, logs } = options
     this.#options = options
-    this.#router = new Router({ tlsPort: https?.port ?? 443, log: logs ? log : undefined })
+    this.#router = new Router({ tlsPort: https?.port ?? 443, log: logs ? log : undefined, meters })
   }
 
   async update({ table, certificates, thumbprint }: Required<ToWorker>): Promise<string[]> {

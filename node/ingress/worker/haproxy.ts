@@ -9,9 +9,11 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { Meters } from '../../autoscale/traffic/meters.ts'
 import { haproxyConfig, type Running, serversOf } from '../configs/haproxy.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'
+import { HaproxyTraffic } from './haproxy-traffic.ts'
 import { type Engine, ingressUser, type ToWorker, type WorkerOptions } from './messages.ts'
 import { Spool } from './spool.ts'
 
@@ -25,6 +27,7 @@ export class Haproxy implements Engine {
   readonly #options: WorkerOptions
   readonly #spool: Spool | undefined
   readonly #socket: string
+  readonly #traffic: HaproxyTraffic
   /** The one that listens, and earlier ones that still have connections. */
   readonly #children = new Set<ChildProcess>()
   #current: ChildProcess | undefined
@@ -33,7 +36,8 @@ export class Haproxy implements Engine {
   /** By `backend/server`: the weights of those that it has. One that is disabled has 0. */
   #weights = new Map<string, number>()
 
-  constructor(options: WorkerOptions, log: (lines: string) => void) {
+  constructor(options: WorkerOptions, log: (lines: string) => void, meters: Meters) {
+    this.#traffic = new HaproxyTraffic(meters, (command) => this.#ask(command))
     this.#options = options
     this.#spool = options.logs ? new Spool(this.#file('access.log'), log) : undefined
     this.#socket = this.#file('haproxy.sock')
@@ -44,8 +48,8 @@ export class Haproxy implements Engine {
   }
 
   async update({ table: whole, certificates, thumbprint }: Required<ToWorker>): Promise<string[]> {
-    const table = { ...whole, streams: [] }
-    const bare = table.rules.map((rule) => ({
+    const table = await this.#traffic.follow({ ...whole, streams: [] })
+    const bare = table.rules.map(({ metered: _, ...rule }) => ({
       ...rule,
       targets: rule.targets[0]?.isSticky === true,
     }))

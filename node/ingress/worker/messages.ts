@@ -1,4 +1,5 @@
 /** What an agent and the processes of its ingress say to each other. */
+import type { Traffic } from '../../autoscale/traffic/meters.ts'
 import type { HostPort } from '../../network/wire/address.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'
@@ -26,6 +27,7 @@ export type FromWorker =
   /** It listens, and has followed a table as far as it could. */
   | { readonly type: 'state'; readonly troubles: readonly string[] }
   | { readonly type: 'log'; readonly lines: string }
+  | { readonly type: 'traffic'; readonly traffic: Traffic }
   /** It is sent each `beatMs`, so that the agent notices a process that hangs. */
   | { readonly type: 'beat' }
 

@@ -3,6 +3,7 @@
  * it goes on with the last table until the processes of the next agent listen.
  */
 import { setTimeout as pause } from 'node:timers/promises'
+import { Meters } from '../../autoscale/traffic/meters.ts'
 import { Streams } from '../proxy/streams.ts'
 import { BuiltIn } from './built-in.ts'
 import { Haproxy } from './haproxy.ts'
@@ -26,8 +27,9 @@ const logMs = 200
 const logBytesMax = 4 * 2 ** 20
 
 const options: WorkerOptions = JSON.parse(process.argv[2]!)
-const engine = options.haproxy ? new Haproxy(options, log) : new BuiltIn(options, log)
-const streams = new Streams((options.http ?? options.https)!.host)
+const meters = new Meters((traffic) => tell({ type: 'traffic', traffic }))
+const engine = new (options.haproxy ? Haproxy : BuiltIn)(options, log, meters)
+const streams = new Streams((options.http ?? options.https)!.host, meters)
 let told: Required<ToWorker> | undefined
 let work = Promise.resolve()
 let isDue = false

@@ -1,7 +1,7 @@
 /**
  * The way of a report to its steward. An agent has 64 links besides those that it keeps, and a job may have load on more
  * nodes than that. So the members of a large cluster stand in a square, and a report goes along its sender's row and then
- * along its steward's column. Each member talks to at most 2 × √N others then, which are 62 of 1,000.
+ * along its steward's column. Each member talks to about 2 × √N others then, which are 64 of 1,000.
  *
  * Members that see different squares do no harm, since whoever gets a report passes it on to the steward itself.
  */
@@ -17,6 +17,8 @@ export function firstHop(present: readonly MemberId[], from: MemberId, to: Membe
   while (width * width < present.length) width++
   const placeOf = (member: MemberId) => lowerBound(present, (each) => compareText(each, member) < 0)
   const own = placeOf(from)
-  const corner = present[own - (own % width) + (placeOf(to) % width)]
+  const place = own - (own % width) + (placeOf(to) % width)
+  // The last row may be short.
+  const corner = present[place] ?? present[place - width]
   return corner === undefined || corner === from ? to : corner
 }

@@ -168,7 +168,7 @@ export const deploymentStories: Stories = {
     [`${file('policy.json', policy)}not k apply -f policy.json`, /Forbidden.*cannot restrict/s],
     [
       'k autoscale deploy crash --max=2; k create sa robot; k get hpa',
-      /Warning: .*does nothing yet.*robot created.*Deployment\/crash/s,
+      /autoscaled.*robot created.*Deployment\/crash +cpu: <unknown>\/80%/s,
     ],
   ],
 }

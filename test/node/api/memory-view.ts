@@ -45,6 +45,8 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         .sort(compareText)
         .map((id) => viewJob(cluster, id)),
     reservations: () => [],
+    scaledJobs: () => [],
+    autoscale: () => undefined,
     stoppedJobIds: () => viewStoppedJobs(cluster).map(({ id }) => id),
     stoppedJob: (id) => viewStoppedJobs(cluster).find((job) => job.id === id),
     stewardOf: () => self,

@@ -1,0 +1,110 @@
+/** Real requests against three agents: from 10 a second to 1,000 and back, and then to a job that sleeps. */
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as pause } from 'node:timers/promises'
+import * as assert from 'uvu/assert'
+import type { Job } from '../../../node/api/jobs.ts'
+import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { freePorts } from '../../cluster/ports.ts'
+import { patienceMs, say, web, write } from '../ingress/bed.ts'
+import type { Tally } from './client.ts'
+
+const followMs = 15_000
+/** Each rate lasts several cooldowns, so a count that flaps has the time for it. */
+const holdMs = 45_000
+const autoscale = { min: 1, max: 20, requests: 120, cooldown: '5s' }
+
+/** `way` is a proxy of the ingress, or `address` for that of the service. */
+export async function tryLoad(way: string): Promise<void> {
+  const [port] = (await freePorts(1)) as [number]
+  const cluster = await LocalCluster.start({ agents: 2 })
+  try {
+    const ingress = ['--ingress', `127.0.0.1:${port}`, '--ingress-processes', '1', '--ingress-proxy', way]
+    const agent = await cluster.add(way === 'address' ? [] : ingress)
+    await cluster.whole()
+    const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
+    await write(agent, 'POST', '/v1/jobs', web('one', [], { autoscale, services }))
+    await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
+    const { address } = await agent.get<{ address: string }>('/v1/services/web')
+    const place = way === 'address' ? [address, '80', 'new'] : ['127.0.0.1', `${port}`, 'kept']
+    await withClient(place, async (setRate) => {
+      await spike(agent, setRate)
+      const sleepy = { autoscale: { ...autoscale, min: 0 }, services }
+      await write(agent, 'PUT', '/v1/jobs/web', web('one', [], sleepy))
+      await wakings(agent, setRate)
+    })
+  } finally {
+    await cluster.stop()
+  }
+}
+
+type SetRate = (rate: number) => Promise<Tally>
+
+async function withClient(place: string[], work: (setRate: SetRate) => Promise<void>): Promise<void> {
+  const client = fork(new URL('./client.ts', import.meta.url), place)
+  const setRate: SetRate = async (rate) => {
+    client.send(rate)
+    return (await once(client, 'message'))[0]
+  }
+  try {
+    await work(setRate)
+  } finally {
+    client.kill()
+  }
+}
+
+function jobAt(agent: LocalAgent): Promise<Job> {
+  return agent.get<Job>('/v1/jobs/web')
+}
+
+async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
+  await setRate(10)
+  await pause(5000)
+  await setRate(1000)
+  // Eight instances are within the tolerance of a tenth.
+  const up = await watch(agent, (instances) => instances >= 8 && instances <= 10)
+  await setRate(10)
+  const down = await watch(agent, (instances) => instances === 1)
+  const tally = await settled(setRate)
+  for (const [name, { afterMs, counts }] of Object.entries({ up, down }))
+    say(`     ${name}: right after ${(afterMs / 1000).toFixed(1)} s, with the counts ${counts.join(', ')}`)
+  say(`     ${JSON.stringify(tally)}`)
+  assert.equal(tally.failures, {})
+  assert.equal(up.counts, up.counts.toSorted((a, b) => a - b), 'it has flapped')
+  assert.equal(down.counts, down.counts.toSorted((a, b) => b - a), 'it has flapped')
+  assert.ok(Math.max(up.afterMs, down.afterMs) <= followMs, 'it has followed too slowly')
+}
+
+/** Returns from when on the healthy instances and the count were right until the end, and all counts. */
+async function watch(agent: LocalAgent, isRight: (instances: number) => boolean) {
+  const begunAt = performance.now()
+  const seen = { afterMs: 0, counts: [] as number[] }
+  let wasRight = false
+  while (performance.now() - begunAt < holdMs) {
+    const { count, healthy } = await jobAt(agent)
+    if (count !== seen.counts.at(-1)) seen.counts.push(count)
+    if (!wasRight) seen.afterMs = performance.now() - begunAt
+    wasRight = isRight(count) && isRight(healthy)
+    await pause(200)
+  }
+  return seen
+}
+
+async function settled(setRate: SetRate): Promise<Tally> {
+  const isOver = ({ sent, answered, failures }: Tally) =>
+    sent === Object.values(failures).reduce((sum, each) => sum + each, answered)
+  await until(async () => isOver(await setRate(0)), 'all requests have ended', patienceMs)
+  return setRate(0)
+}
+
+/** Requests come when it has slept for a while, and in the moment in which its last instance is being stopped. */
+async function wakings(agent: LocalAgent, setRate: SetRate): Promise<void> {
+  for (const sleptMs of [4000, 0]) {
+    await until(async () => (await jobAt(agent)).count === 0, 'it sleeps', patienceMs)
+    await pause(sleptMs)
+    const { answered } = await setRate(20)
+    const tookMs = await until(async () => (await setRate(20)).answered > answered, 'it answers', patienceMs)
+    say(`     woken after ${sleptMs / 1000} s of sleep: the first answer came after ${Math.round(tookMs)} ms`)
+    assert.equal((await settled(setRate)).failures, {})
+  }
+}
