@@ -30,8 +30,8 @@ function adviseOnChecks({ id, spec }: Job): Advice[] {
   ]
 }
 
-function adviseOnCount({ id, count }: Job, nodes: readonly Node[]): Advice[] {
-  if (count !== 1 || nodes.length < 2) return []
+function adviseOnCount({ id, count, autoscale }: Job, nodes: readonly Node[]): Advice[] {
+  if (count !== 1 || nodes.length < 2 || autoscale !== undefined) return []
   return [
     {
       kind: 'one-instance',

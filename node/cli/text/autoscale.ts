@@ -17,7 +17,6 @@ export function showAutoscale(autoscale: Autoscale, now: number): string {
 
 function outlook({ count, min, max }: Autoscale, wanted: number): string[] {
   if (wanted > max) return [`the load asks for ${wanted}, which is more than max`]
-  if (count === 0) return ['it sleeps until it is needed']
   const next = Math.max(min, wanted)
   if (next === count) return []
   return [`it goes to ${next} if the load stays like this${next < count ? ' for the cooldown' : ''}`]

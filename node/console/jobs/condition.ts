@@ -29,7 +29,7 @@ function ofService(job: Job): Condition {
     const text = `${version} ${outcome}${deployment.reason === undefined ? '' : `: ${ofInstance(deployment.reason)}`}`
     return { state: 'failing', text }
   }
-  if (count === 0) return { state: 'gone', text: 'has no instance' }
+  if (count === 0) return { state: 'gone', text: job.autoscale ? 'sleeps' : 'has no instance' }
   const unwell = count - healthy
   if (job.trouble !== undefined) return ofTrouble(job, version, job.trouble)
   if (waiting > 0) return { state: 'waiting', text: waits(waiting, count) }

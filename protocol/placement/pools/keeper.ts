@@ -26,7 +26,7 @@ export class PoolKeeper {
   /** It has to be called every few seconds. */
   look({ pools }: PoolsPlan, now: Millis): PoolStep[] {
     return pools.flatMap((plan) => {
-      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config, plan.nodes, now)
+      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config)
       this.#pools.set(plan.pool.name, kept)
       const others = { ...plan, empty: plan.empty.filter(({ id }) => id !== this.#self) }
       return [...kept.grow(plan, now), ...kept.shrink(others, now)]
@@ -39,21 +39,26 @@ export class PoolKeeper {
   }
 }
 
+const gapMs = 15_000
+
 class KeptPool {
   readonly #config: Pools
   readonly #sizes = new RecentCounts()
+  #lookedAt = Number.NEGATIVE_INFINITY
   #asked: { readonly size: number; readonly at: Millis } | undefined
   #emptySince = new Map<MemberId, Millis>()
   /** Nodes go one at a time, so the files that they keep for others are copied again in between. */
   #going: { readonly node: NodeView; removedAt?: Millis } | undefined
 
-  constructor(config: Pools, nodes: number, now: Millis) {
+  constructor(config: Pools) {
     this.#config = config
-    this.#sizes.note(nodes, now, 0)
   }
 
   /** A machine that has just come has no slots yet, so for a moment the plan asks for one too many. */
   grow({ pool, nodes, size: wanted, jobs }: PoolPlan, now: Millis): PoolStep[] {
+    // Nothing is known of the time before the first look, or of that in which a slow hook ran.
+    if (now - this.#lookedAt > gapMs) this.#sizes.note(nodes, now, 0)
+    this.#lookedAt = now
     const size = Math.min(...this.#sizes.note(wanted, now, timeOf(this.#config, 'addAfter')))
     const asked = this.#asked
     if (asked && (nodes >= asked.size || now >= asked.at + timeOf(this.#config, 'bootTime')))

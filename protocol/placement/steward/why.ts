@@ -68,7 +68,8 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     policyNote(slots) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
-    unfinishedNote(facts)
+    unfinishedNote(facts) ??
+    (facts.job.scaling && facts.job.count === 0 ? 'it sleeps until it is needed' : undefined)
   return { job: facts.job.id, steward: facts.steward, note, slots }
 }
 
