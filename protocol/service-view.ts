@@ -38,7 +38,10 @@ export function viewServices(
             nodePorts: { ...before.nodePorts, [service.nodePort]: listen },
           }),
         ...(service.slotNames && { slotNames: { ...before.slotNames, [id]: service.slotNames } }),
-        ...(scaling && countsTraffic(scaling.policy) && { scaled: { ...before.scaled, [id]: wakeTimeoutMs(scaling.policy) } }),
+        ...(scaling &&
+          countsTraffic(scaling.policy) && {
+            scaled: { ...before.scaled, [id]: wakeTimeoutMs(scaling.policy) },
+          }),
         ports: isUdp(spec.tasks, service) ? ports : ports.concat(listen),
         udpPorts: isUdp(spec.tasks, service) ? udpPorts.concat(listen) : udpPorts,
         isSticky: isSticky || service.sessionAffinity === 'client-ip',

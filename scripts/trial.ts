@@ -91,9 +91,10 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
-autoscale: requests go from 10 to 1,000 a second and back, through both proxies and the address of a service. It fails if
-  the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and pools. It needs
-  root, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources and pools by a pattern.
+autoscale: requests go from 10 to 1,000 a second and back, through both proxies and the address of a service. It fails
+  if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
+  pools. It needs root, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources and
+  pools by a pattern.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

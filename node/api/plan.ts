@@ -265,7 +265,9 @@ function notesOnFirstStart({ firstStart, tasks }: JobSpec): string[] {
 function notesOnCount({ to, keepsCount }: PlanView): string[] {
   if (to.autoscale !== undefined) {
     const { min, max } = to.autoscale
-    return [`The count ${keepsCount ? 'stays' : 'begins'} at ${to.count}, and follows the load from ${min} to ${max}.`]
+    return [
+      `The count ${keepsCount ? 'stays' : 'begins'} at ${to.count}, and follows the load from ${min} to ${max}.`,
+    ]
   }
   if (!keepsCount || to.count === 1 || to.type === 'system') return []
   return [`No \`count\` is given, so the job keeps the one that it has: ${to.count}.`]

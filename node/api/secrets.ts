@@ -6,8 +6,8 @@
 import { list, literal, object, refine, text } from '../../protocol/base/schema.ts'
 import type { ClusterView, SecretView } from '../../protocol/contract/view.ts'
 import { secretsOf, wayOfSecret } from '../../protocol/placement/job/documents.ts'
-import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { passwordsOf } from '../../protocol/records/job/autoscale.ts'
+import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { certificatesOf } from '../../protocol/records/job/service.ts'
 import { valueIdOf } from '../../protocol/records/secret.ts'
 import { viewFor } from '../access/visible.ts'
@@ -82,7 +82,11 @@ function toSecret(
 function usersIn(view: ClusterView): (secret: string) => string[] {
   const users = new Map<string, string[]>()
   for (const { id, spec } of view.jobs())
-    for (const secret of new Set([...secretsOf(spec), ...certificatesOf(spec), ...passwordsOf(spec.autoscale)])) {
+    for (const secret of new Set([
+      ...secretsOf(spec),
+      ...certificatesOf(spec),
+      ...passwordsOf(spec.autoscale),
+    ])) {
       const known = users.get(secret)
       if (known === undefined) users.set(secret, [id])
       else known.push(id)

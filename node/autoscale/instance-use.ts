@@ -44,7 +44,9 @@ export class InstanceUse {
       found.set(job, use)
     }
     this.#before = new Map(
-      uses.flatMap((use) => (use.stats ? [[keyOf(use), { at, cpuSeconds: use.stats.cpuSeconds }]] : [])),
+      uses.flatMap((use) =>
+        use.stats ? [[keyOf(use), { at, cpuSeconds: use.stats.cpuSeconds }]] : [],
+      ),
     )
     return found
   }

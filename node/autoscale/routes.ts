@@ -51,7 +51,9 @@ export function autoscaleRoute(backend: Backend): Route {
     },
     async handle({ params, request }) {
       const { id } = findJob(backend.view(), params.id!)
-      const found = wasForwarded(request) ? knownHere(backend, id) : await readAutoscale(backend, id)
+      const found = wasForwarded(request)
+        ? knownHere(backend, id)
+        : await readAutoscale(backend, id)
       if (found !== undefined) return found
       const remedy = `\`starling autoscale ${id} --min 1 --max 10 --cpu 70\` gives it one`
       throw new RequestProblem('not-found', `${id} has no autoscale: ${remedy}`)

@@ -6,8 +6,8 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { QueueSource, Source } from '../../protocol/records/job/autoscale.ts'
-import { proxySource } from '../base/proxied.ts'
 import { httpFor } from '../base/http.ts'
+import { proxySource } from '../base/proxied.ts'
 
 export interface Surroundings {
   readonly view: Pick<ClusterView, 'service'>
@@ -70,7 +70,8 @@ async function queryResult(promql: string, asked: Asked): Promise<unknown> {
   const result = childAt(answer, 'data.result')
   if (childAt(answer, 'data.resultType') === 'scalar') return childAt(result, '1')
   if (!Array.isArray(result)) throw new Error('its answer is not that of Prometheus')
-  if (result.length > 1) throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
+  if (result.length > 1)
+    throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
   return result.length === 0 ? 0 : childAt(result, '0.value.1')
 }
 
@@ -114,7 +115,8 @@ async function get(path: string, { base, user, password, signal }: Asked): Promi
   request.on('error', () => undefined)
   try {
     const [answer] = await once(request, 'response')
-    if (answer.statusCode !== 200) throw new Error(`it answers with the status ${answer.statusCode}`)
+    if (answer.statusCode !== 200)
+      throw new Error(`it answers with the status ${answer.statusCode}`)
     return await readUntil(answer, () => false)
   } finally {
     request.destroy()

@@ -70,7 +70,17 @@ export function addStatus(program: Command): void {
       ? await client.list<Volume>('/v1/volumes', { job: job.id })
       : []
     const autoscale = job.autoscale && (await client.get<Autoscale>(`${path}/autoscale`))
-    const status = { job, runs, deployments, allocations, why, outputs, download, volumes, autoscale }
+    const status = {
+      job,
+      runs,
+      deployments,
+      allocations,
+      why,
+      outputs,
+      download,
+      volumes,
+      autoscale,
+    }
     if (options.json) printJson(status)
     else print(showStatus(status, Date.now()))
   })

@@ -24,7 +24,10 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['jobs', 'scale', 'history', 'export'],
     load: async () => (await import('./jobs.ts')).addJobs,
   },
-  { verbs: ['autoscale', 'pools'], load: async () => (await import('./explain/autoscale.ts')).addAutoscale },
+  {
+    verbs: ['autoscale', 'pools'],
+    load: async () => (await import('./explain/autoscale.ts')).addAutoscale,
+  },
   { verbs: ['ps'], load: async () => (await import('./ps.ts')).addPs },
   { verbs: ['top'], load: async () => (await import('./top/top.ts')).addTop },
   { verbs: ['stop', 'cancel', 'start'], load: async () => (await import('./stop.ts')).addStop },

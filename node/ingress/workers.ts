@@ -140,7 +140,8 @@ export class Workers {
     child.on('message', (message: FromWorker) => {
       if (message.type === 'beat') return
       if (message.type === 'log') return void this.#log.add(message.lines)
-      if (message.type === 'traffic') return this.#init.onTraffic(`ingress ${index}`, message.traffic)
+      if (message.type === 'traffic')
+        return this.#init.onTraffic(`ingress ${index}`, message.traffic)
       hasListened = true
       this.#setTroubles(index, message.troubles)
       if (this.#troubles.size === this.#count) this.#signalPredecessors(succession)

@@ -87,7 +87,11 @@ export class Balancer {
     }
   }
 
-  #addTargets(address: string, ports: InstancesByPort, how: Pick<Target, 'isSticky' | 'metered'>): void {
+  #addTargets(
+    address: string,
+    ports: InstancesByPort,
+    how: Pick<Target, 'isSticky' | 'metered'>,
+  ): void {
     for (const [port, instances] of Object.entries(ports)) {
       const isWeighted = instances.some(({ weight }) => weight !== instances[0]!.weight)
       this.#targets.set(`${address}:${port}`, { instances, isWeighted, ...how })

@@ -1,7 +1,8 @@
 /**
  * The rules of nftables by which the kernel itself sends connections to the instances of a service. It does so only in
  * the easy cases: TCP from programs of the machine's own network, to instances that are all on other nodes and equally
- * far away. All else is for the proxy, to which a connection goes that no rule is about. Only the proxy counts requests.
+ * far away. All else is for the proxy, to which a connection goes that no rule is about. Only the proxy counts
+ * requests.
  *
  * An instance may have ended a moment ago, or its node. So no client hears that it refuses a connection. The client's
  * machine asks again a second later, as if the answer had been lost. From then on it is the proxy's turn for a while,

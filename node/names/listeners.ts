@@ -107,7 +107,9 @@ export function nodePortServices({
     if (nodePorts === undefined) return []
     const free = Object.entries(nodePorts).filter(([nodePort]) => !isOwn(Number(nodePort)))
     const open = free.map(([nodePort, port]) => [nodePort, ports[port] ?? []])
-    return [{ name, address, isSticky, ports: Object.fromEntries(open), ...(metered && { metered }) }]
+    return [
+      { name, address, isSticky, ports: Object.fromEntries(open), ...(metered && { metered }) },
+    ]
   })
 }
 

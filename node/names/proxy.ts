@@ -39,7 +39,11 @@ export class ServiceProxy {
   readonly #meters: Meters
 
   /** `isImpostor` is asked for each new connection to an instance, before anything is sent in it. */
-  constructor(balancer: Balancer, meters = new Meters(), isImpostor: (server: Socket) => boolean = () => false) {
+  constructor(
+    balancer: Balancer,
+    meters = new Meters(),
+    isImpostor: (server: Socket) => boolean = () => false,
+  ) {
     this.#meters = meters
     this.#isImpostor = isImpostor
     this.#balancer = balancer

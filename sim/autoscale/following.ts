@@ -1,4 +1,6 @@
-/** Measures how the instances of a service follow the steps of its load. It knows the true rate, which no steward does. */
+/**
+ * Measures how the instances of a service follow the steps of its load. It knows the true rate, which no steward does.
+ */
 import { clamp } from '../../protocol/base/integer.ts'
 import type { TrafficShape } from '../scenario/workload-shape.ts'
 

@@ -3,7 +3,8 @@ import type { Provider } from './provider.ts'
 import type { Traffic } from './traffic.ts'
 
 export function measureAutoscaling(traffic: readonly Traffic[], providers: readonly Provider[]) {
-  const sum = (all: readonly number[]) => (all.length === 0 ? undefined : all.reduce((a, b) => a + b))
+  const sum = (all: readonly number[]) =>
+    all.length === 0 ? undefined : all.reduce((a, b) => a + b)
   const most = (all: readonly number[]) => (all.length === 0 ? undefined : Math.max(...all))
   return {
     requests: sum(traffic.map(({ counts }) => counts.sent)),

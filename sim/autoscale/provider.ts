@@ -33,10 +33,14 @@ export class Provider {
   }
 
   #take(step: PoolStep, agent: Machine): void {
-    if (step.type === 'grow') return this.#grow(this.#shape.pools.find(({ name }) => name === step.pool)!, step.size)
+    if (step.type === 'grow')
+      return this.#grow(this.#shape.pools.find(({ name }) => name === step.pool)!, step.size)
     const member = step.node.id
     if (step.type !== 'remove')
-      return agent.request({ type: 'cordon-node', member, cordoned: step.type === 'cordon', copies: null }, () => {})
+      return agent.request(
+        { type: 'cordon-node', member, cordoned: step.type === 'cordon', copies: null },
+        () => {},
+      )
     const machine = this.#simulator.byId.get(member)!
     machine.receive({ type: 'leave-requested', keepTasks: false })
     machine.isDestroyed = true
@@ -45,14 +49,22 @@ export class Provider {
 
   #grow(pool: Pool, size: number): void {
     const { machines } = this.#simulator
-    const own = machines.filter(({ labels, isDestroyed }) => labels[poolLabel] === pool.name && !isDestroyed)
-    const change = (by: number) => this.#booting.set(pool.name, (this.#booting.get(pool.name) ?? 0) + by)
+    const own = machines.filter(
+      ({ labels, isDestroyed }) => labels[poolLabel] === pool.name && !isDestroyed,
+    )
+    const change = (by: number) =>
+      this.#booting.set(pool.name, (this.#booting.get(pool.name) ?? 0) + by)
     for (let has = own.length + (this.#booting.get(pool.name) ?? 0); has < size; has++) {
       change(1)
-      this.#simulator.schedule(durationUs(this.#shape.comeAfter), 'fault', { destination: -1, source: -1 }, () => {
-        change(-1)
-        this.#start(pool)
-      })
+      this.#simulator.schedule(
+        durationUs(this.#shape.comeAfter),
+        'fault',
+        { destination: -1, source: -1 },
+        () => {
+          change(-1)
+          this.#start(pool)
+        },
+      )
     }
   }
 

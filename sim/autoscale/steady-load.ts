@@ -1,4 +1,7 @@
-/** A snapshot does not tell the load. So a prediction gives each job with `autoscale` just that for which it has its count. */
+/**
+ * A snapshot does not tell the load. So a prediction gives each job with `autoscale` just that for which it has its
+ * count.
+ */
 import { reportMs } from '../../protocol/placement/autoscale/scaled-job.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
@@ -13,6 +16,7 @@ export function keepLoadsSteady(simulator: Simulator): void {
     }
     again()
   }
-  const again = () => simulator.schedule(500 * reportMs, 'request', { destination: -1, source: -1 }, report)
+  const again = () =>
+    simulator.schedule(500 * reportMs, 'request', { destination: -1, source: -1 }, report)
   again()
 }

@@ -1,10 +1,10 @@
 /**
  * Plays the clients of a service with `autoscale`, and the agents that measure them. Requests arrive at random at a few
- * machines with an ingress. Each of those passes them on to the instances that its own core knows as healthy, as fast as
- * these can answer, and lets the rest wait. Times and limits are those of node/ingress/ and node/autoscale/.
+ * machines with an ingress. Each of those passes them on to the instances that its own core knows as healthy, as fast
+ * as these can answer, and lets the rest wait. Times and limits are those of node/ingress/ and node/autoscale/.
  *
- * It is a flow, and no request is an event. One that goes to an instance that has ended fails, as a POST may. A cut of the
- * network stops no request, and an instance answers as soon as it runs.
+ * It is a flow, and no request is an event. One that goes to an instance that has ended fails, as a POST may. A cut of
+ * the network stops no request, and an instance answers as soon as it runs.
  */
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
@@ -35,7 +35,11 @@ interface Ingress {
 }
 
 export function specOfTraffic({ job: id, autoscale, cpu, memory }: TrafficShape) {
-  const task = { name: 'main', process: { command: ['sleep', 'infinity'] }, resources: { cpu, memory } }
+  const task = {
+    name: 'main',
+    process: { command: ['sleep', 'infinity'] },
+    resources: { cpu, memory },
+  }
   const tasks = [{ ...task, ports: [{ name: 'http' }] }]
   return { id, autoscale, tasks, services: [{ name: id, port: 'http' }] }
 }
@@ -66,7 +70,9 @@ export class Traffic {
   /** It has to be called each `stepUs`. */
   step(): void {
     const { nowUs } = this.#simulator
-    const rate = this.#shape.rates.findLast(({ at }) => durationUs(at) <= nowUs - this.#beganUs)?.rate
+    const rate = this.#shape.rates.findLast(
+      ({ at }) => durationUs(at) <= nowUs - this.#beganUs,
+    )?.rate
     const open = this.#ingresses.filter(({ machine }) => machine.isUp)
     const served = open.map((ingress) => {
       this.#arrive(ingress, (rate ?? 0) / open.length)
@@ -95,20 +101,30 @@ export class Traffic {
   #pass(ingress: Ingress, ingresses: number): number {
     const { nowUs, byId } = this.#simulator
     const { job, serves, autoscale } = this.#shape
-    const known = ingress.machine.core.view().service(job)?.endpoints.filter(({ healthy }) => healthy) ?? []
+    const known =
+      ingress.machine.core
+        .view()
+        .service(job)
+        ?.endpoints.filter(({ healthy }) => healthy) ?? []
     const running = known.filter(({ member, allocation }) =>
-      byId.get(member)!.runtime.running().some((task) => task.allocation === allocation),
+      byId
+        .get(member)!
+        .runtime.running()
+        .some((task) => task.allocation === allocation),
     )
     let room = Math.ceil((known.length * serves * stepUs) / second / ingresses)
     let passed = 0
     for (const each of ingress.waiting) {
       const count = Math.min(room, each.count)
-      if (count > 0) this.counts.longestWaitUs = Math.max(this.counts.longestWaitUs, nowUs - each.atUs)
+      if (count > 0)
+        this.counts.longestWaitUs = Math.max(this.counts.longestWaitUs, nowUs - each.atUs)
       each.count -= count
       room -= count
       passed += count
     }
-    this.counts.failed += Math.ceil((passed * (known.length - running.length)) / (known.length || 1))
+    this.counts.failed += Math.ceil(
+      (passed * (known.length - running.length)) / (known.length || 1),
+    )
     for (const { allocation } of running)
       this.#answered.set(allocation, (this.#answered.get(allocation) ?? 0) + passed / known.length)
     const patienceUs = known.length === 0 ? 1000 * wakeTimeoutMs(autoscale) : timeoutUs
@@ -131,7 +147,8 @@ export class Traffic {
     for (const ingress of open) {
       const requests = Math.round((1000 * second * sum(ingress.arrivals)) / (stepsOfRate * stepUs))
       const wakes = waitingAt(ingress) > 0 && view.autoscale(job)?.count === 0
-      if (isDue(ingress.machine) || wakes) add(ingress.machine, { requests, open: waitingAt(ingress) })
+      if (isDue(ingress.machine) || wakes)
+        add(ingress.machine, { requests, open: waitingAt(ingress) })
     }
     const hosts = new Set(view.allocations({ job }).map(({ member }) => member))
     if ((autoscale.cpu ?? autoscale.memory) !== undefined)
@@ -146,7 +163,9 @@ export class Traffic {
 
   /** An instance that answers as many requests as it can uses all its CPU and its memory. */
   #useOn(machine: Machine, job: JobId): Omit<JobLoad, 'job'> {
-    const tasks = machine.runtime.running().filter((task) => task.job === job && this.#answered.has(task.allocation))
+    const tasks = machine.runtime
+      .running()
+      .filter((task) => task.job === job && this.#answered.has(task.allocation))
     const answered = sum(tasks.map(({ allocation }) => this.#answered.get(allocation)!))
     for (const { allocation } of tasks) this.#answered.delete(allocation)
     const used = Math.round((100_000 * answered) / ((this.#shape.serves * reportMs) / 1000))

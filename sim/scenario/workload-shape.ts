@@ -1,7 +1,7 @@
 /**
  * The schema of what users do in a scenario. They submit many jobs at once (`jobs`) or one after the other
- * (`arrivals`), and change existing ones (`scale`, `edit`, `delete`). Sizes and lifetimes are drawn from the seed. Clients
- * call a service that scales by itself (`traffic`), and a cloud has machines for pools (`machines`). With
+ * (`arrivals`), and change existing ones (`scale`, `edit`, `delete`). Sizes and lifetimes are drawn from the seed.
+ * Clients call a service that scales by itself (`traffic`), and a cloud has machines for pools (`machines`). With
  * `--trace` the jobs of a recorded cluster replace all this.
  */
 import {

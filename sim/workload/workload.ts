@@ -60,8 +60,10 @@ export class Workload {
     for (const entry of entries) {
       if (entry.load === 'jobs') this.#playJobs(entry)
       else if (entry.load === 'arrivals') this.#playArrivals(entry, endUs)
-      else if (entry.load === 'traffic') this.#after(durationUs(entry.at), () => this.#playTraffic(entry))
-      else if (entry.load === 'machines') this.#after(durationUs(entry.at), () => this.#playMachines(entry))
+      else if (entry.load === 'traffic')
+        this.#after(durationUs(entry.at), () => this.#playTraffic(entry))
+      else if (entry.load === 'machines')
+        this.#after(durationUs(entry.at), () => this.#playMachines(entry))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
   }

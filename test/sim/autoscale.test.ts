@@ -9,7 +9,12 @@ import type { Scenario } from '../../sim/scenario/shape.ts'
 const autoscale = suite('sim/autoscale')
 
 function unmet(scenario: Scenario, count: number): string[] {
-  const run = new Run({ ...scenario, members: { ...scenario.members, count }, seed: 1, encode: true })
+  const run = new Run({
+    ...scenario,
+    members: { ...scenario.members, count },
+    seed: 1,
+    encode: true,
+  })
   for (const _ of run.steps());
   const { expectations } = summarise(run, { command: '', wallMs: 0, credit: null })
   return [...run.violations, ...expectations.flatMap(({ passed, text }) => (passed ? [] : text))]
@@ -23,7 +28,10 @@ autoscale('the same scenario fails where they may not follow', () => {
   const scenario = readScenario('load-spike')
   const slow = { min: 1, max: 20, requests: 120, upAfter: '30s' }
   const workload = scenario.workload.map((each) => ({ ...each, autoscale: slow }))
-  assert.equal(unmet({ ...scenario, workload }, 2), ['scaling.follow <= 15s', 'requests.failed = 0'])
+  assert.equal(unmet({ ...scenario, workload }, 2), [
+    'scaling.follow <= 15s',
+    'requests.failed = 0',
+  ])
 })
 
 autoscale('machines come for what waits, and go when they are empty', () => {

@@ -1,4 +1,6 @@
-/** Reads the file of `--pools`. It is a setting of an agent and no record, since its hook runs with the agent's rights. */
+/**
+ * Reads the file of `--pools`. It is a setting of an agent and no record, since its hook runs with the agent's rights.
+ */
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import {
@@ -25,7 +27,8 @@ export const poolsFileFields = {
 }
 
 const poolsFileSchema = refine(object(poolsFileFields), ({ hook, dryRun }, path, complain) => {
-  if (hook === undefined && !dryRun) complain(join(path, 'hook'), 'is required, unless dryRun is true')
+  if (hook === undefined && !dryRun)
+    complain(join(path, 'hook'), 'is required, unless dryRun is true')
 })
 
 export type PoolsFile = Infer<typeof poolsFileSchema>

@@ -45,8 +45,13 @@ export class NodeScaler extends Chore {
   /** A plan looks at all jobs, so that of a quiet cluster is kept. */
   #plan(): PoolsPlan {
     const view = this.#backend.view()
-    const state = JSON.stringify([view.digest(), view.counts().members, Math.floor(view.time() / 60_000)])
-    if (this.#planned?.state !== state) this.#planned = { state, plan: planPools(view, this.config.pools) }
+    const state = JSON.stringify([
+      view.digest(),
+      view.counts().members,
+      Math.floor(view.time() / 60_000),
+    ])
+    if (this.#planned?.state !== state)
+      this.#planned = { state, plan: planPools(view, this.config.pools) }
     return this.#planned.plan
   }
 
@@ -71,7 +76,12 @@ export class NodeScaler extends Chore {
     const { id: member, body } = step.node
     if (step.type === 'remove') return run([...hook, 'remove', step.pool, body!.name, body!.host])
     const cordoned = step.type === 'cordon'
-    const reply = await this.#backend.request({ type: 'cordon-node', member, cordoned, copies: null })
+    const reply = await this.#backend.request({
+      type: 'cordon-node',
+      member,
+      cordoned,
+      copies: null,
+    })
     return reply.ok ? undefined : reply.problem.detail
   }
 }
@@ -88,11 +98,22 @@ function describe(step: PoolStep): string {
 function run(command: readonly string[]): Promise<string | undefined> {
   const [program, ...rest] = withoutOurFiles(command)
   return new Promise((resolve) => {
-    const child = execFile(program, rest, { timeout: hookMs, killSignal: 'SIGKILL' }, (error, _, said) => {
-      if (error === null) return resolve(undefined)
-      const end = error.killed ? `has not ended in ${hookMs / 1000} s` : `has ended with ${error.code ?? error.signal}`
-      resolve([`the hook ${end}`, said.trim().split('\n').at(-1)!.slice(0, 300)].filter(Boolean).join(': '))
-    })
+    const child = execFile(
+      program,
+      rest,
+      { timeout: hookMs, killSignal: 'SIGKILL' },
+      (error, _, said) => {
+        if (error === null) return resolve(undefined)
+        const end = error.killed
+          ? `has not ended in ${hookMs / 1000} s`
+          : `has ended with ${error.code ?? error.signal}`
+        resolve(
+          [`the hook ${end}`, said.trim().split('\n').at(-1)!.slice(0, 300)]
+            .filter(Boolean)
+            .join(': '),
+        )
+      },
+    )
     child.stdin?.end()
   })
 }

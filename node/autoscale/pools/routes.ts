@@ -5,7 +5,7 @@ import { planPools } from '../../../protocol/placement/pools/plan.ts'
 import { type Pool, poolsMax } from '../../../protocol/placement/pools/pool.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, whole } from '../../api/shapes.ts'
-import { checkBody, needBody } from '../../http/body.ts'
+import { checkBody } from '../../http/body.ts'
 import { problemShape } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import { poolsFileFields } from './config.ts'
@@ -47,7 +47,8 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
     route({
       method: 'GET',
       path: '/v1/pools',
-      summary: "The pools of this agent's --pools: the machines that they lack, and their empty nodes",
+      summary:
+        "The pools of this agent's --pools: the machines that they lack, and their empty nodes",
       answers: { 200: { shape } },
       handle: (): ShownPools => {
         if (scaler === undefined) return { dryRun: true, pools: [], stuck: [], steps: [] }
@@ -62,7 +63,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
       body: fileShape,
       answers: { 200: { shape }, 422: { shape: problemShape } },
       handle: ({ body }): ShownPools => {
-        const { pools } = checkBody('file of pools', fileShape.schema, needBody(body))
+        const { pools } = checkBody('file of pools', fileShape.schema, body ?? {})
         return { dryRun: true, ...shownPlan(backend.view(), pools), steps: [] }
       },
     }),

@@ -1,6 +1,6 @@
 /**
- * Counts in a proxy what goes to jobs whose counts follow their requests, and tells its agent twice a second. A meter is
- * there only while it has something to tell, so an idle proxy has no timer.
+ * Counts in a proxy what goes to jobs whose counts follow their requests, and tells its agent twice a second. A meter
+ * is there only while it has something to tell, so an idle proxy has no timer.
  */
 import type { JobId } from '../../../protocol/base/id.ts'
 import { remembered } from '../../../protocol/base/remembered.ts'
@@ -13,7 +13,11 @@ export interface Meter {
 }
 
 /** What one proxy sees now: the requests of a second, and those that are open. A job with none is left out. */
-export type Traffic = readonly { readonly job: JobId; readonly requests: number; readonly open: number }[]
+export type Traffic = readonly {
+  readonly job: JobId
+  readonly requests: number
+  readonly open: number
+}[]
 
 interface Kept extends Meter {
   readonly shares: Metered['shares']

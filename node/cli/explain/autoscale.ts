@@ -6,7 +6,7 @@ import type { Job } from '../../api/jobs.ts'
 import type { ShownPools } from '../../autoscale/pools/routes.ts'
 import type { Autoscale } from '../../autoscale/routes.ts'
 import type { Client } from '../client.ts'
-import { type CommonOptions, clientOf, print, printJson, readNumber, reading } from '../command.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 import { specOf } from '../jobs.ts'
 import { jobPath } from '../names.ts'
@@ -15,13 +15,24 @@ import { showAutoscale, showPools } from '../text/autoscale.ts'
 const targets = ['cpu', 'memory', 'requests', 'concurrency'] as const
 const fields = ['min', 'max', ...targets, 'cooldown'] as const
 
-type Options = CommonOptions & { off?: boolean } & { [field in (typeof fields)[number]]?: number | string }
+type Options = CommonOptions & { off?: boolean } & {
+  [field in (typeof fields)[number]]?: number | string
+}
 
 export function addAutoscale(program: Command): void {
-  reading(program, 'autoscale <job>', 'Let the count of a service follow its load, or show how it does')
+  addPolicy(program)
+  addPools(program)
+}
+
+function addPolicy(program: Command): void {
+  reading(program, 'autoscale <job>', 'Let the count of a service follow its load, or show how')
     .option('--min <count>', 'the fewest instances; with 0 a request wakes it', readNumber)
     .option('--max <count>', 'the most instances', readNumber)
-    .option('--cpu <percent>', 'how much of its CPU an instance is to use; 0 drops a target', readNumber)
+    .option(
+      '--cpu <percent>',
+      'how much of its CPU an instance is to use; 0 drops a target',
+      readNumber,
+    )
     .option('--memory <percent>', 'how much of its memory', readNumber)
     .option('--requests <count>', 'requests a second for each instance', readNumber)
     .option('--concurrency <count>', 'open requests or connections for each instance', readNumber)
@@ -32,16 +43,22 @@ export function addAutoscale(program: Command): void {
       const isChange = fields.some((field) => options[field] !== undefined)
       if (isChange && options.off) throw new InvalidArgumentError('--off takes no other option')
       if (isChange || options.off) await change(client, id, options)
-      if (options.off) return options.json ? printJson({}) : print(`${id} keeps its count from now on\n`)
+      if (options.off)
+        return options.json ? printJson({}) : print(`${id} keeps its count from now on\n`)
       const autoscale = await client.get<Autoscale>(`${jobPath(id)}/autoscale`)
       if (options.json) printJson(autoscale)
       else print(showAutoscale(autoscale, Date.now()))
     })
+}
+
+function addPools(program: Command): void {
   reading(program, 'pools', 'Show which machines the agent asks for, and which nodes are empty')
     .option('--plan <file>', 'show what the pools of this file would do; nothing is changed')
     .action(async (options: CommonOptions & { plan?: string }, command: Command) => {
       const client = clientOf(options, command)
-      const pools = options.plan ? await plan(client, options.plan) : await client.get<ShownPools>('/v1/pools')
+      const pools = options.plan
+        ? await plan(client, options.plan)
+        : await client.get<ShownPools>('/v1/pools')
       if (options.json) printJson(pools)
       else print(showPools(pools))
     })
@@ -52,7 +69,9 @@ async function change(client: Client, id: string, options: Options): Promise<voi
   const { spec: newest, version, deployment } = await client.get<Job>(jobPath(id))
   const owner = newest.labels[autoscalerLabel]
   if (owner !== undefined)
-    throw new CommandFailure(`the HorizontalPodAutoscaler ${owner} scales ${id}: change that with kubectl`)
+    throw new CommandFailure(
+      `the HorizontalPodAutoscaler ${owner} scales ${id}: change that with kubectl`,
+    )
   const runs = deployment?.runs && ((await specOf(client, id, deployment.runs)) as Job['spec'])
   const { count: _, autoscale: __, ...spec } = runs || newest
   const policy: { [field: string]: unknown } = { min: 1, ...newest.autoscale }
@@ -61,7 +80,12 @@ async function change(client: Client, id: string, options: Options): Promise<voi
   if (!options.off && policy.max === undefined)
     throw new InvalidArgumentError(`--max is needed, since ${id} has no autoscale yet`)
   const body = options.off ? spec : { ...spec, autoscale: policy }
-  await client.ask({ method: 'PUT', path: jobPath(id), body, headers: { 'if-match': `"${version}"` } })
+  await client.ask({
+    method: 'PUT',
+    path: jobPath(id),
+    body,
+    headers: { 'if-match': `"${version}"` },
+  })
 }
 
 async function plan(client: Client, file: string): Promise<ShownPools> {

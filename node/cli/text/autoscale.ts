@@ -19,7 +19,9 @@ function outlook({ count, min, max }: Autoscale, wanted: number): string[] {
   if (wanted > max) return [`the load asks for ${wanted}, which is more than max`]
   const next = Math.max(min, wanted)
   if (next === count) return []
-  return [`it goes to ${next} if the load stays like this${next < count ? ' for the cooldown' : ''}`]
+  return [
+    `it goes to ${next} if the load stays like this${next < count ? ' for the cooldown' : ''}`,
+  ]
 }
 
 export function showPools({ dryRun, pools, stuck, steps }: ShownPools): string {
@@ -31,8 +33,12 @@ export function showPools({ dryRun, pools, stuck, steps }: ShownPools): string {
     ...[jobs, empty].map((names) => (names.length === 0 ? '-' : named(names))),
   ])
   const lines = [
-    ...stuck.map(({ job, slots, reason }) => `no pool helps ${slots} of the slots of ${job}: ${reason}`),
-    ...steps.map(({ at, text, failure }) => `${clockTime(at)}  ${text}${failure ? `, but ${failure}` : ''}`),
+    ...stuck.map(
+      ({ job, slots, reason }) => `no pool helps ${slots} of the slots of ${job}: ${reason}`,
+    ),
+    ...steps.map(
+      ({ at, text, failure }) => `${clockTime(at)}  ${text}${failure ? `, but ${failure}` : ''}`,
+    ),
     ...(dryRun ? ['this is a dry run: no machine is asked for or given back'] : []),
   ]
   const heads = ['POOL', 'NODES', 'MIN', 'MAX', 'MISSING', 'FOR', 'EMPTY']

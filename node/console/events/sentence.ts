@@ -22,11 +22,10 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
     case 'member-changed':
       return ofNode(said('state'), fields.previous as string | null, aboutNode)
     case 'job-changed': {
-      if (fields.reason !== undefined)
-        return { state: 'working', ...aboutJob, text: `was scaled to ${said('count')}: ${said('reason')}` }
       // The button that does it says so, too.
       const change = fields.change === 'deleted' ? 'stopped' : said('change')
-      return { state: 'working', ...aboutJob, text: `was ${change} at ${said('node')}` }
+      const how = fields.reason ? `to ${said('count')}: ${said('reason')}` : `at ${said('node')}`
+      return { state: 'working', ...aboutJob, text: `was ${change} ${how}` }
     }
     case 'job-conflict':
       return {

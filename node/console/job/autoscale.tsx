@@ -20,7 +20,10 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
   const owner = job.labels[autoscalerLabel]
   const mayChange = may('submit') && owner === undefined
   return (
-    <Section title="Autoscaling" more={mayChange && <a href={linkTo('submit', id)}>Edit the targets</a>}>
+    <Section
+      title="Autoscaling"
+      more={mayChange && <a href={linkTo('submit', id)}>Edit the targets</a>}
+    >
       <ul class="related">
         {readings.map(({ metric, text, value }) => (
           <li key={metric} class={value === undefined ? 'waiting' : undefined}>
@@ -29,7 +32,9 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
         ))}
       </ul>
       {max !== undefined && wanted > max && (
-        <p class="waiting">The load asks for {whole(wanted)} instances, which is more than the most.</p>
+        <p class="waiting">
+          The load asks for {whole(wanted)} instances, which is more than the most.
+        </p>
       )}
       {scheduled && (
         <p>
@@ -41,7 +46,9 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
           It was scaled {fromNow(last.at)}: {last.reason}.
         </p>
       )}
-      {owner !== undefined && <p class="quiet">The HorizontalPodAutoscaler {owner} sets the bounds.</p>}
+      {owner !== undefined && (
+        <p class="quiet">The HorizontalPodAutoscaler {owner} sets the bounds.</p>
+      )}
       {mayChange && job.deployment?.runs === undefined && <Bounds job={job} refresh={refresh} />}
     </Section>
   )
@@ -53,9 +60,12 @@ function Bounds({ job: { id, version, spec }, refresh }: { job: Job; refresh: ()
   const [texts, setTexts] = useState(given)
   useEffect(() => setTexts(given), [given.min, given.max])
   const [min, max] = [readCount(texts.min), readCount(texts.max)]
-  const isChange = min !== undefined && max !== undefined && (min !== autoscale?.min || max !== autoscale.max)
+  const isChange =
+    min !== undefined && max !== undefined && (min !== autoscale?.min || max !== autoscale.max)
   const submit = (body: object) => () =>
-    ask(pathOf('jobs', id), { method: 'PUT', body, headers: { 'if-match': `"${version}"` } }).then(refresh)
+    ask(pathOf('jobs', id), { method: 'PUT', body, headers: { 'if-match': `"${version}"` } }).then(
+      refresh,
+    )
   const field = (bound: 'min' | 'max', label: string) => (
     <input
       type="text"

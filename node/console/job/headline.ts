@@ -31,7 +31,8 @@ export function headline(facts: Facts, instances: readonly Instance[]): Headline
 }
 
 function withoutInstance({ job, why }: Facts): Headline {
-  if (job.autoscale) return { state: 'gone', say: 'It sleeps.', more: ['It starts when it is needed.'] }
+  if (job.autoscale)
+    return { state: 'gone', say: 'It sleeps.', more: ['It starts when it is needed.'] }
   const isSystem = job.type === 'system'
   const say = isSystem ? 'It runs on no node.' : 'It is scaled to zero: nothing runs.'
   const next = isSystem ? '' : 'Set a number of instances to start it again.'

@@ -50,7 +50,13 @@ export function InstanceTable(props: InstanceTableProps) {
   return (
     <Section
       title="Instances"
-      note={isSystem ? 'one on each node' : job.autoscale ? 'as many as the load needs' : may('submit') && <Scale job={job} refresh={refresh} />}
+      note={
+        isSystem
+          ? 'one on each node'
+          : job.autoscale
+            ? 'as many as the load needs'
+            : may('submit') && <Scale job={job} refresh={refresh} />
+      }
       more={uses && <Total uses={uses} running={job.running} />}
     >
       <table class="instances dense">

@@ -68,7 +68,12 @@ export class Streams {
     const { streams, nodes } = this.#table!
     const services = streams.map(({ protocol, port, targets, metered }) => {
       const ports = { [port]: weighted(targets) }
-      const place = { name: '', address: protocol, isSticky: targets[0]?.isSticky ?? false, metered }
+      const place = {
+        name: '',
+        address: protocol,
+        isSticky: targets[0]?.isSticky ?? false,
+        metered,
+      }
       return protocol === 'tcp' ? { ...place, ports } : { ...place, ports: {}, udpPorts: ports }
     })
     this.#balancer.update({ nodes: this.#silence.mark(nodes), services })

@@ -35,7 +35,8 @@ export function buildTable(offers: readonly Offer[], reservations: readonly Clai
   const targetsOf = (group: readonly Offer[]) =>
     group.flatMap((offer) => toTarget(offer, shares.get(offer)!))
   // A job that sleeps counts the share that it would get, so the requests wake it.
-  const meterOf = (group: readonly Offer[]) => meteredOf(sharesIn(group, (offer) => isServed(offer) || mayWake(offer)))
+  const meterOf = (group: readonly Offer[]) =>
+    meteredOf(sharesIn(group, (offer) => isServed(offer) || mayWake(offer)))
   const isStream = ([first]: readonly Offer[]) => first!.route.port !== undefined
   return {
     rules: groups
@@ -45,7 +46,9 @@ export function buildTable(offers: readonly Offer[], reservations: readonly Clai
         exposed(reservations, allowed, owners).map((place) => toRule({ place, route: {} }, [])),
       )
       .sort(inOrderOfTrial),
-    streams: groups.filter(isStream).map((group) => ({ ...toStream(group[0]!, targetsOf(group)), ...meterOf(group) })),
+    streams: groups
+      .filter(isStream)
+      .map((group) => ({ ...toStream(group[0]!, targetsOf(group)), ...meterOf(group) })),
     secureHosts: secureHostsOf(allowed),
     shares,
   }

@@ -19,7 +19,10 @@ export class HaproxyTraffic {
   /** These are all by the name of the backend. */
   readonly #waitingRooms = new Map<string, Server>()
   #rules = new Map<string, Rule>()
-  #seen = new Map<string, { readonly total: number; readonly open: number; readonly meter: Meter | undefined }>()
+  #seen = new Map<
+    string,
+    { readonly total: number; readonly open: number; readonly meter: Meter | undefined }
+  >()
   #isReading = false
 
   constructor(meters: Meters, ask: (command: string) => Promise<string>) {
@@ -30,14 +33,16 @@ export class HaproxyTraffic {
 
   /** Returns the table for HAProxy. */
   async follow(table: RoutingTable): Promise<RoutingTable> {
-    this.#rules = new Map(table.rules.flatMap((rule) => (rule.metered ? [[nameOf(rule), rule]] : [])))
+    this.#rules = new Map(
+      table.rules.flatMap((rule) => (rule.metered ? [[nameOf(rule), rule]] : [])),
+    )
     const services = [...this.#rules].map(([address, { targets, metered }]) => ({
       ...{ name: '', address, ports: { 0: weighted(targets) } },
       metered: { shares: {}, waitMs: metered!.waitMs },
     }))
     this.#balancer.update({ nodes: table.nodes, services })
     for (const [name, server] of this.#waitingRooms)
-      if (!this.#rules.get(name)?.metered!.waitMs && this.#waitingRooms.delete(name)) server.close()
+      if (!this.#rules.get(name)?.metered?.waitMs && this.#waitingRooms.delete(name)) server.close()
     const withRoom = async (rule: Rule): Promise<Rule> => {
       if (!rule.metered?.waitMs || rule.targets.length > 0) return rule
       const instances = [{ node: '', host: '127.0.0.1', port: await this.#portFor(nameOf(rule)) }]
@@ -84,5 +89,7 @@ export class HaproxyTraffic {
 function backendsIn(csv: string): Map<string, { total: number; open: number }> {
   const [heads = [], ...rows] = csv.split('\n').map((line) => line.split(','))
   const [total, open] = [heads.indexOf('stot'), heads.indexOf('scur')]
-  return new Map(rows.map((row) => [row[0]!, { total: Number(row[total]), open: Number(row[open]) }]))
+  return new Map(
+    rows.map((row) => [row[0]!, { total: Number(row[total]), open: Number(row[open]) }]),
+  )
 }

@@ -112,7 +112,11 @@ export class Autoscaler {
     const job = inventory.job(id)
     if (job?.scaling === undefined) return this.forget(id)
     const time = context.medianTime(now) - context.scheduleLag()
-    const scaled = { policy: job.scaling.policy, count: job.count, resources: slotResources(job.spec) }
+    const scaled = {
+      policy: job.scaling.policy,
+      count: job.count,
+      resources: slotResources(job.spec),
+    }
     const { count, reason, nextAt } = this.#jobs.get(id)!.look(scaled, now, time)
     if (nextAt !== undefined) this.#looks!.set(id, nextAt)
     if (count === job.count) return

@@ -1,4 +1,6 @@
-/** Remembers which counts were wanted lately. It has one entry for each count, so there are at most as many as slots. */
+/**
+ * Remembers which counts were wanted lately. It has one entry for each count, so there are at most as many as slots.
+ */
 import type { Millis } from '../../base/id.ts'
 
 export class RecentCounts {

@@ -1,7 +1,7 @@
 /**
- * The way of a report to its steward. An agent has 64 links besides those that it keeps, and a job may have load on more
- * nodes than that. So the members of a large cluster stand in a square, and a report goes along its sender's row and then
- * along its steward's column. Each member talks to about 2 × √N others then, which are 64 of 1,000.
+ * The way of a report to its steward. An agent has 64 links besides those that it keeps, and a job may have load on
+ * more nodes than that. So the members of a large cluster stand in a square, and a report goes along its sender's row
+ * and then along its steward's column. Each member talks to about 2 × √N others then, which are 64 of 1,000.
  *
  * Members that see different squares do no harm, since whoever gets a report passes it on to the steward itself.
  */

@@ -5,7 +5,10 @@ import type { Placement } from '../placement.ts'
 import { boundsAt } from './bounds.ts'
 
 /** `time` is that by which schedules go. */
-export function viewAutoscale({ inventory, steward }: Placement, time: () => Millis): AutoscaleViews {
+export function viewAutoscale(
+  { inventory, steward }: Placement,
+  time: () => Millis,
+): AutoscaleViews {
   return {
     scaledJobs: () =>
       inventory.jobIds().flatMap((id) => {

@@ -1,6 +1,6 @@
 /**
- * Decides when a plan for pools has held for long enough to act on it. Each step says what is to be true, such as that a
- * pool has at least five machines. So it does no harm if several agents take it, or both sides of a partition.
+ * Decides when a plan for pools has held for long enough to act on it. Each step says what is to be true, such as that
+ * a pool has at least five machines. So it does no harm if several agents take it, or both sides of a partition.
  */
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import type { NodeView } from '../../contract/view.ts'
@@ -9,9 +9,18 @@ import type { PoolPlan, PoolsPlan } from './plan.ts'
 import { type Pools, timeOf } from './pool.ts'
 
 export type PoolStep =
-  | { readonly type: 'grow'; readonly pool: string; readonly size: number; readonly jobs: readonly JobId[] }
+  | {
+      readonly type: 'grow'
+      readonly pool: string
+      readonly size: number
+      readonly jobs: readonly JobId[]
+    }
   /** A node is cordoned one look before it is removed, so that no slot comes to it meanwhile. */
-  | { readonly type: 'cordon' | 'uncordon' | 'remove'; readonly pool: string; readonly node: NodeView }
+  | {
+      readonly type: 'cordon' | 'uncordon' | 'remove'
+      readonly pool: string
+      readonly node: NodeView
+    }
 
 export class PoolKeeper {
   readonly #config: Pools

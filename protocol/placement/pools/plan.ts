@@ -17,7 +17,11 @@ import { type Pool, poolLabel } from './pool.ts'
 export interface PoolsPlan {
   readonly pools: readonly PoolPlan[]
   /** No new machine would help these slots. */
-  readonly stuck: readonly { readonly job: JobId; readonly slots: number; readonly reason: string }[]
+  readonly stuck: readonly {
+    readonly job: JobId
+    readonly slots: number
+    readonly reason: string
+  }[]
 }
 
 export interface PoolPlan {
@@ -53,7 +57,9 @@ interface Growth {
 
 export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan {
   const jobs = view.jobs()
-  const systemJobs = jobs.flatMap(({ activeSpec }) => (activeSpec.type === 'system' ? activeSpec : []))
+  const systemJobs = jobs.flatMap(({ activeSpec }) =>
+    activeSpec.type === 'system' ? activeSpec : [],
+  )
   const present = view.nodes().filter(({ state }) => isPresent(state))
   const growths = pools.map((pool): Growth => {
     const nodes = present.filter(({ body }) => body?.labels[poolLabel] === pool.name)
@@ -79,16 +85,29 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
 /** A slot that has a reason to wait, such as a secret, or that has a volume, is not helped by another machine. */
 function waitingIn(view: ClusterView, jobs: readonly JobView[]): Waiting[] {
   const runsOf = ({ id, schedule }: JobView) =>
-    schedule?.active ? view.runs(id).flatMap((run) => (run.scheduledAt && view.job(run.id)) || []) : []
-  const bound = new Set(view.volumes().flatMap(({ job, slot, isOfNode }) => (isOfNode ? [] : `${job} ${slot}`)))
-  const waiting = [...jobs, ...jobs.flatMap(runsOf)].flatMap(({ id, activeSpec: spec, waiting }) => {
-    if (waiting === 0 || spec.type === 'system') return []
-    const slots = view
-      .why(id, 0)!
-      .slots.filter(({ slot, state, reason }) => state === 'waiting' && !reason && !bound.has(`${id} ${slot}`))
-    return slots.length === 0 ? [] : [{ id, spec, slots: slots.length, need: slotResources(spec) }]
-  })
-  return waiting.sort(({ need: a }, { need: b }) => b.gpu - a.gpu || b.cpu - a.cpu || b.memory - a.memory)
+    schedule?.active
+      ? view.runs(id).flatMap((run) => (run.scheduledAt && view.job(run.id)) || [])
+      : []
+  const bound = new Set(
+    view.volumes().flatMap(({ job, slot, isOfNode }) => (isOfNode ? [] : `${job} ${slot}`)),
+  )
+  const waiting = [...jobs, ...jobs.flatMap(runsOf)].flatMap(
+    ({ id, activeSpec: spec, waiting }) => {
+      if (waiting === 0 || spec.type === 'system') return []
+      const slots = view
+        .why(id, 0)!
+        .slots.filter(
+          ({ slot, state, reason }) =>
+            state === 'waiting' && !reason && !bound.has(`${id} ${slot}`),
+        )
+      return slots.length === 0
+        ? []
+        : [{ id, spec, slots: slots.length, need: slotResources(spec) }]
+    },
+  )
+  return waiting.sort(
+    ({ need: a }, { need: b }) => b.gpu - a.gpu || b.cpu - a.cpu || b.memory - a.memory,
+  )
 }
 
 /** Gives the slots of the job to new machines. Returns those that are left. */

@@ -28,7 +28,10 @@ const poolSchema = refine(
     disk: withDefault(integer(0, 1_073_741_824), 100_000),
     gpu: withDefault(integer(0, 1024), 0),
     labels: withDefault(dictionary(text({ max: 256 }), 64), {}),
-    runtimes: withDefault(list(literal('process', 'docker'), 2, 1), ['process', 'docker']),
+    runtimes: withDefault<('process' | 'docker')[]>(list(literal('process', 'docker'), 2, 1), [
+      'process',
+      'docker',
+    ]),
     min: withDefault(integer(0, machinesMax), 0),
     max: integer(0, machinesMax),
   }),

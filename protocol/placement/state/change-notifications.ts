@@ -44,8 +44,15 @@ function notificationsOfJob(
   if (!isNewSpec && before?.count === now?.count) return []
   const finding = now?.scaling?.finding
   if (!isNewSpec && finding !== undefined) {
-    const scaled = { job: id, change: 'scaled', count: now!.count, reason: finding.body.reason } as const
-    return isNews(finding, sources) ? [{ type: 'job-changed', member: finding.author, ...scaled }] : []
+    const scaled = {
+      job: id,
+      change: 'scaled',
+      count: now!.count,
+      reason: finding.body.reason,
+    } as const
+    return isNews(finding, sources)
+      ? [{ type: 'job-changed', member: finding.author, ...scaled }]
+      : []
   }
   const record = sources.context.read((isNewSpec ? kinds.spec : kinds.count).key(id))
   if (record === undefined || !isNews(record, sources)) return []

@@ -19,6 +19,9 @@ export function toldRecords(
 ): unknown[] {
   const schedule = scheduleOfRun(id)
   const told = schedule === undefined ? toldOfJobs : toldOfRuns
-  const keys = [...told.map((kind) => kind.key(schedule ?? id)), ...newestSettings(job?.spec, context)]
+  const keys = [
+    ...told.map((kind) => kind.key(schedule ?? id)),
+    ...newestSettings(job?.spec, context),
+  ]
   return keys.flatMap((key) => recordOf(key) ?? []).slice(0, toldMax)
 }

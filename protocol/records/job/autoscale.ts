@@ -60,44 +60,44 @@ const sourceFields = {
   ),
 }
 
-const queueSchema = refine(
-  object({
-    ...sourceFields,
-    list: described(
-      'The key of a list in Redis, whose length counts.',
-      optional(text({ min: 1, max: 256 })),
-      'orders',
-    ),
-    path: described(
-      'A path of HTTP that answers with the length, as a number or in JSON.',
-      optional(text({ max: 512, pattern: /^\/[!-~]*$/, hint: 'must be a path such as /length' })),
-      '/api/queues/%2F/orders',
-    ),
-    field: described(
-      'Where the length is in that JSON. Dots lead into objects and lists.',
-      optional(text({ min: 1, max: 256 })),
-      'messages',
-    ),
-  }),
-  (queue, path, complain) => {
-    if ((queue.list === undefined) === (queue.path === undefined))
-      complain(path, 'must have one of list and path')
-    if (queue.field !== undefined && queue.path === undefined)
-      complain(join(path, 'field'), 'is only for a queue with a path')
-    checkSource(queue, queue.list === undefined ? 'http' : 'redis', path, complain)
-  },
-)
+const queueFields = object({
+  ...sourceFields,
+  list: described(
+    'The key of a list in Redis, whose length counts.',
+    optional(text({ min: 1, max: 256 })),
+    'orders',
+  ),
+  path: described(
+    'A path of HTTP that answers with the length, as a number or in JSON.',
+    optional(text({ max: 512, pattern: /^\/[!-~]*$/, hint: 'must be a path such as /length' })),
+    '/api/queues/%2F/orders',
+  ),
+  field: described(
+    'Where the length is in that JSON. Dots lead into objects and lists.',
+    optional(text({ min: 1, max: 256 })),
+    'messages',
+  ),
+})
 
-const querySchema = refine(
-  object({
-    promql: described(
-      'The query. It has to give one number, or none for 0.',
-      text({ min: 1, max: 2048 }),
-      'sum(kafka_consumergroup_lag)',
-    ),
-    ...sourceFields,
-  }),
-  (query, path, complain) => checkSource(query, 'http', path, complain),
+const queueSchema = refine(queueFields, (queue, path, complain) => {
+  if ((queue.list === undefined) === (queue.path === undefined))
+    complain(path, 'must have one of list and path')
+  if (queue.field !== undefined && queue.path === undefined)
+    complain(join(path, 'field'), 'is only for a queue with a path')
+  checkSource(queue, queue.list === undefined ? 'http' : 'redis', path, complain)
+})
+
+const queryFields = object({
+  promql: described(
+    'The query. It has to give one number, or none for 0.',
+    text({ min: 1, max: 2048 }),
+    'sum(kafka_consumergroup_lag)',
+  ),
+  ...sourceFields,
+})
+
+const querySchema = refine(queryFields, (query, path, complain) =>
+  checkSource(query, 'http', path, complain),
 )
 
 function checkSource(

@@ -25,7 +25,7 @@ import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
 import { afterSchema, needsSchema } from './dependencies.ts'
-import { duration, durationMs } from './duration.ts'
+import { duration } from './duration.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
@@ -36,7 +36,7 @@ import { scheduleSchema } from './schedule.ts'
 import { serviceSchema, slotsWithAddress } from './service.ts'
 import { taskSchema } from './task.ts'
 import { updateSchema } from './update.ts'
-import { copiesOf, hasKeptVolumes, volumeSchema } from './volume.ts'
+import { checkVolumes, hasKeptVolumes, volumeSchema } from './volume.ts'
 
 /** How many slots a job has. */
 export const slotCount = integer(0, limits.slotsPerJob)
@@ -258,26 +258,6 @@ function checkRoles(
       join(path, `tasks[${prepares}].role`),
       'needs a volume that stays: add one to `volumes`, or write `init` for what every new instance needs',
     )
-}
-
-function checkVolumes(
-  { type, volumes = [] }: Pick<JobSpec, 'type' | 'volumes'>,
-  path: string,
-  complain: (path: string, message: string) => void,
-): void {
-  volumes.forEach((volume, i) => {
-    const { size, every, snapshot, keep = 'slot' } = volume
-    const isCopied = copiesOf(volume) > 0
-    const copied = volume.copies === undefined ? 'onLost' : 'copies'
-    if (!isCopied && (every ?? snapshot) !== undefined)
-      complain(join(path, `[${i}].copies`), 'is missing: without it nothing is copied')
-    if (isCopied && (keep !== 'slot' || type === 'system'))
-      complain(join(path, `[${i}].${copied}`), 'is only for volumes that belong to slots')
-    if (keep === 'memory' && size === 0)
-      complain(join(path, `[${i}].size`), 'must be at least 1 for a volume in memory')
-    if (every !== undefined && durationMs(every) < 60_000)
-      complain(join(path, `[${i}].every`), 'must be at least 1m')
-  })
 }
 
 function checkSchedulable(

@@ -12,8 +12,7 @@ import {
   withDefault,
 } from '../../base/schema.ts'
 import { leadsOutside } from './file.ts'
-import { jobIdSchema } from './job-id.ts'
-import { shortName } from './job-id.ts'
+import { jobIdSchema, shortName } from './job-id.ts'
 import { argument, type NamedDocument } from './placeholder.ts'
 
 export const absolutePath = text({

@@ -18,8 +18,7 @@ import {
 } from '../../base/schema.ts'
 import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
-import { folderOf, jobIdSchema } from './job-id.ts'
-import { shortName } from './job-id.ts'
+import { folderOf, jobIdSchema, shortName } from './job-id.ts'
 import type { TaskSpec } from './task.ts'
 
 const tlsSchema = refine(

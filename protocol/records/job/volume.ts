@@ -1,6 +1,16 @@
 /** The volumes of a job: directories that stay when the tasks that use them end. */
-import { choice, described, type Infer, integer, list, optional, text } from '../../base/schema.ts'
-import { duration } from './duration.ts'
+import {
+  choice,
+  described,
+  type Infer,
+  integer,
+  join,
+  list,
+  optional,
+  text,
+} from '../../base/schema.ts'
+import { duration, durationMs } from './duration.ts'
+import type { JobSpec } from './job.ts'
 import { shortName } from './job-id.ts'
 import { part } from './part.ts'
 import { noResources, type Resources } from './resources.ts'
@@ -110,4 +120,24 @@ export function hasKeptVolumes(spec: WithVolumes): boolean {
 export function spaceOf(volumes: readonly { readonly size: number }[]): Resources {
   if (volumes.length === 0) return noResources
   return { ...noResources, disk: volumes.reduce((sum, { size }) => sum + size, 0) }
+}
+
+export function checkVolumes(
+  { type, volumes = [] }: Pick<JobSpec, 'type' | 'volumes'>,
+  path: string,
+  complain: (path: string, message: string) => void,
+): void {
+  volumes.forEach((volume, i) => {
+    const { size, every, snapshot, keep = 'slot' } = volume
+    const isCopied = copiesOf(volume) > 0
+    const copied = volume.copies === undefined ? 'onLost' : 'copies'
+    if (!isCopied && (every ?? snapshot) !== undefined)
+      complain(join(path, `[${i}].copies`), 'is missing: without it nothing is copied')
+    if (isCopied && (keep !== 'slot' || type === 'system'))
+      complain(join(path, `[${i}].${copied}`), 'is only for volumes that belong to slots')
+    if (keep === 'memory' && size === 0)
+      complain(join(path, `[${i}].size`), 'must be at least 1 for a volume in memory')
+    if (every !== undefined && durationMs(every) < 60_000)
+      complain(join(path, `[${i}].every`), 'must be at least 1m')
+  })
 }

@@ -30,7 +30,9 @@ function send(): void {
   }
   const sent = request({ host, port, method, agent, headers: { host: 'shop.test' } }, (answer) => {
     answer.on('error', (error) => end(error.message))
-    answer.resume().on('end', () => end(answer.statusCode === 200 ? undefined : `${answer.statusCode}`))
+    answer
+      .resume()
+      .on('end', () => end(answer.statusCode === 200 ? undefined : `${answer.statusCode}`))
   })
   sent.on('error', (error) => end(error.message)).end(method === 'POST' ? 'order' : undefined)
 }

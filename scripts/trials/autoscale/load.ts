@@ -19,7 +19,14 @@ export async function tryLoad(way: string): Promise<void> {
   const [port] = (await freePorts(1)) as [number]
   const cluster = await LocalCluster.start({ agents: 2 })
   try {
-    const ingress = ['--ingress', `127.0.0.1:${port}`, '--ingress-processes', '1', '--ingress-proxy', way]
+    const ingress = [
+      '--ingress',
+      `127.0.0.1:${port}`,
+      '--ingress-processes',
+      '1',
+      '--ingress-proxy',
+      way,
+    ]
     const agent = await cluster.add(way === 'address' ? [] : ingress)
     await cluster.whole()
     const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
@@ -40,7 +47,10 @@ export async function tryLoad(way: string): Promise<void> {
 
 type SetRate = (rate: number) => Promise<Tally>
 
-async function withClient(place: string[], work: (setRate: SetRate) => Promise<void>): Promise<void> {
+async function withClient(
+  place: string[],
+  work: (setRate: SetRate) => Promise<void>,
+): Promise<void> {
   const client = fork(new URL('./client.ts', import.meta.url), place)
   const setRate: SetRate = async (rate) => {
     client.send(rate)
@@ -67,11 +77,21 @@ async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
   const down = await watch(agent, (instances) => instances === 1)
   const tally = await settled(setRate)
   for (const [name, { afterMs, counts }] of Object.entries({ up, down }))
-    say(`     ${name}: right after ${(afterMs / 1000).toFixed(1)} s, with the counts ${counts.join(', ')}`)
+    say(
+      `     ${name}: right after ${(afterMs / 1000).toFixed(1)} s, with the counts ${counts.join(', ')}`,
+    )
   say(`     ${JSON.stringify(tally)}`)
   assert.equal(tally.failures, {})
-  assert.equal(up.counts, up.counts.toSorted((a, b) => a - b), 'it has flapped')
-  assert.equal(down.counts, down.counts.toSorted((a, b) => b - a), 'it has flapped')
+  assert.equal(
+    up.counts,
+    up.counts.toSorted((a, b) => a - b),
+    'it has flapped',
+  )
+  assert.equal(
+    down.counts,
+    down.counts.toSorted((a, b) => b - a),
+    'it has flapped',
+  )
   assert.ok(Math.max(up.afterMs, down.afterMs) <= followMs, 'it has followed too slowly')
 }
 
@@ -103,8 +123,14 @@ async function wakings(agent: LocalAgent, setRate: SetRate): Promise<void> {
     await until(async () => (await jobAt(agent)).count === 0, 'it sleeps', patienceMs)
     await pause(sleptMs)
     const { answered } = await setRate(20)
-    const tookMs = await until(async () => (await setRate(20)).answered > answered, 'it answers', patienceMs)
-    say(`     woken after ${sleptMs / 1000} s of sleep: the first answer came after ${Math.round(tookMs)} ms`)
+    const tookMs = await until(
+      async () => (await setRate(20)).answered > answered,
+      'it answers',
+      patienceMs,
+    )
+    say(
+      `     woken after ${sleptMs / 1000} s of sleep: the first answer came after ${Math.round(tookMs)} ms`,
+    )
     assert.equal((await settled(setRate)).failures, {})
   }
 }

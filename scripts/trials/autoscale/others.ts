@@ -26,7 +26,11 @@ function job(id: string, command: string[], task: object = {}, more: object = {}
 async function reaches(agent: LocalAgent, id: string, count: number): Promise<void> {
   const path = `/v1/jobs/${encodeURIComponent(id)}`
   const isThere = ({ count: wanted, healthy }: Job) => wanted === count && healthy === count
-  const tookMs = await until(async () => isThere(await agent.get<Job>(path)), `${id} has ${count}`, patienceMs)
+  const tookMs = await until(
+    async () => isThere(await agent.get<Job>(path)),
+    `${id} has ${count}`,
+    patienceMs,
+  )
   say(`     ${id} has ${count} after ${(tookMs / 1000).toFixed(1)} s`)
 }
 
@@ -45,16 +49,30 @@ export function tryKubectl(): Promise<void> {
   return withCluster(3, async ({ agents, directory }) => {
     const [agent, busy] = [agents[0]!, join(directory, 'busy')]
     const kubectl = (line: string, at = agent) =>
-      run(process.env.KUBECTL ?? 'kubectl', `--server=${at.api}`, `--cache-dir=${directory}/cache`, ...line.split(' '))
+      run(
+        process.env.KUBECTL ?? 'kubectl',
+        `--server=${at.api}`,
+        `--cache-dir=${directory}/cache`,
+        ...line.split(' '),
+      )
     const task = { env: { BUSY: busy }, resources: { cpu: 100, memory: 96 } }
     await write(agent, 'POST', '/v1/jobs', job('burn', [process.execPath, '-e', burner], task))
     await kubectl('autoscale deploy burn --max=3 --cpu-percent=50')
-    await kubectl('patch hpa burn -p {"spec":{"behavior":{"scaleDown":{"stabilizationWindowSeconds":5}}}}')
+    await kubectl(
+      'patch hpa burn -p {"spec":{"behavior":{"scaleDown":{"stabilizationWindowSeconds":5}}}}',
+    )
     writeFileSync(busy, '')
     await reaches(agent, 'burn', 3)
-    for (const each of agents) assert.match(show(await kubectl('get hpa', each)), /cpu: \d+%\/50% +1 +3 +3/)
-    assert.match(show(await kubectl('describe hpa burn')), /\d+% \(\d+m\) \/ 50%.*ScalingActive +True/s)
-    assert.match(show(await kubectl('scale deploy burn --replicas=1')), /Warning: .*follows the load/)
+    for (const each of agents)
+      assert.match(show(await kubectl('get hpa', each)), /cpu: \d+%\/50% +1 +3 +3/)
+    assert.match(
+      show(await kubectl('describe hpa burn')),
+      /\d+% \(\d+m\) \/ 50%.*ScalingActive +True/s,
+    )
+    assert.match(
+      show(await kubectl('scale deploy burn --replicas=1')),
+      /Warning: .*follows the load/,
+    )
     rmSync(busy)
     await reaches(agent, 'burn', 1)
     await kubectl('delete hpa burn')
@@ -68,10 +86,27 @@ export function trySources(): Promise<void> {
     const agent = agents[0]!
     const serving = (name: string) => ({ services: [{ name, port: 'main' }] })
     const task = { ports: [{ name: 'main' }], resources: { memory: 256 } }
-    const redis = ['redis-server', '--port', '{starling.port.main}', '--bind', '127.0.0.1', '--requirepass', 'sesame']
-    const prometheus = ['prometheus', '--config.file=/dev/null', '--web.listen-address=127.0.0.1:{starling.port.main}']
+    const redis = [
+      'redis-server',
+      '--port',
+      '{starling.port.main}',
+      '--bind',
+      '127.0.0.1',
+      '--requirepass',
+      'sesame',
+    ]
+    const prometheus = [
+      'prometheus',
+      '--config.file=/dev/null',
+      '--web.listen-address=127.0.0.1:{starling.port.main}',
+    ]
     await write(agent, 'POST', '/v1/jobs', job('redis', redis, task, serving('redis')))
-    await write(agent, 'POST', '/v1/jobs', job('prometheus', prometheus, task, serving('prometheus')))
+    await write(
+      agent,
+      'POST',
+      '/v1/jobs',
+      job('prometheus', prometheus, task, serving('prometheus')),
+    )
     await write(agent, 'PUT', '/v1/secrets/redis', { value: 'sesame' })
     const sources = {
       queue: { service: 'redis', list: 'orders', target: 2, password: { secret: 'redis' } },
@@ -84,7 +119,8 @@ export function trySources(): Promise<void> {
     await reaches(agent, 'query', 3)
     await reaches(agent, 'queue', 0)
     const { endpoints } = await agent.get<{ endpoints: { port: number }[] }>('/v1/services/redis')
-    const ask = (line: string) => run('redis-cli', '-p', `${endpoints[0]!.port}`, '-a', 'sesame', ...line.split(' '))
+    const ask = (line: string) =>
+      run('redis-cli', '-p', `${endpoints[0]!.port}`, '-a', 'sesame', ...line.split(' '))
     await ask('rpush orders a b c d e f g')
     await reaches(agent, 'queue', 4)
     assert.match(show(await said(agent, 'status queue')), /7 wait in the queue/)
@@ -103,9 +139,21 @@ export function tryPools(): Promise<void> {
     writeFileSync(asked, '')
     const lines = () => readFileSync(asked, 'utf8').split('\n').slice(0, -1)
     const first = cluster.agents[0]!
-    await write(first, 'POST', '/v1/jobs', job('big', ['sleep', '600'], { resources: { cpu: 900 } }, { count: 4 }))
-    await until(async () => (await first.get<Job>('/v1/jobs/big')).healthy === 1, 'one runs', patienceMs)
-    assert.match(show(await said(first, `pools --plan ${file}`)), /spare +0 +0 +3 +3 +big.*dry run/s)
+    await write(
+      first,
+      'POST',
+      '/v1/jobs',
+      job('big', ['sleep', '600'], { resources: { cpu: 900 } }, { count: 4 }),
+    )
+    await until(
+      async () => (await first.get<Job>('/v1/jobs/big')).healthy === 1,
+      'one runs',
+      patienceMs,
+    )
+    assert.match(
+      show(await said(first, `pools --plan ${file}`)),
+      /spare +0 +0 +3 +3 +big.*dry run/s,
+    )
     const agent = await cluster.add(['--pools', file])
     await until(() => lines().length > 0, 'the hook is called', patienceMs)
     for (let i = 0; i < 2; i++) await cluster.add(['--labels', 'pool=spare'])
@@ -116,7 +164,11 @@ export function tryPools(): Promise<void> {
       await cluster.agents.find(({ name }) => name === lines()[step]!.split(' ')[2])!.terminate()
     }
     show(await said(agent, 'pools'))
-    assert.equal(lines().sort(), ['grow spare 2', 'remove spare n3 127.0.0.1', 'remove spare n4 127.0.0.1'])
+    assert.equal(lines().sort(), [
+      'grow spare 2',
+      'remove spare n3 127.0.0.1',
+      'remove spare n4 127.0.0.1',
+    ])
     await reaches(agent, 'big', 2)
   })
 }

@@ -14,7 +14,8 @@ export async function tryAutoscale(): Promise<boolean> {
     sources: trySources,
     pools: tryPools,
   }
-  for (const [name, part] of Object.entries(parts)) if (new RegExp(only).test(name)) await step(name, part)
+  for (const [name, part] of Object.entries(parts))
+    if (new RegExp(only).test(name)) await step(name, part)
   say(`${results.filter(Boolean).length} of ${results.length} passed`)
   return results.length > 0 && results.every(Boolean)
 }

@@ -129,10 +129,18 @@ ingress('the routes are there for another proxy, too', async () => {
 ingress('a job that sleeps is woken by a request, which waits for it', async () => {
   const autoscale = { min: 0, max: 1, cooldown: '1s' }
   const services = [{ name: 'sleepy', port: 'http', routes: [{ host: 'sleepy.test' }] }]
-  await write(agent(), 'POST', '/v1/jobs', web('one', [], { id: 'sleepy', count: 0, autoscale, services }))
-  const isRouted = async () => (await ask(http, 'sleepy.test')).status
+  await write(
+    agent(),
+    'POST',
+    '/v1/jobs',
+    web('one', [], { id: 'sleepy', count: 0, autoscale, services }),
+  )
   let status = 404
-  await until(async () => (status = await isRouted()) !== 404, 'it has a route', patienceMs)
+  const isRouted = async () => {
+    status = (await ask(http, 'sleepy.test')).status
+    return status !== 404
+  }
+  await until(isRouted, 'it has a route', patienceMs)
   assert.is(status, 200)
   await says(agent(), 'autoscale sleepy', /is at 0.*nobody uses it/s)
   await said(agent(), 'autoscale sleepy --min 1 --max 2')

@@ -290,10 +290,18 @@ api('a Service and its Deployment find each other when their agents do', async (
 
 api('an autoscaler is a field of its job, and has the load from any agent', async () => {
   const scalers = '/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers'
-  const spec = { scaleTargetRef: { kind: 'Deployment', name: 'idle' }, minReplicas: 2, maxReplicas: 4 }
+  const spec = {
+    scaleTargetRef: { kind: 'Deployment', name: 'idle' },
+    minReplicas: 2,
+    maxReplicas: 4,
+  }
   await done(a(), 'POST', scalers, named('idle', { spec }))
-  await submit(a(), { id: 'idle', tasks: [{ name: 'main', process: { command: ['sleep', '600'] } }] })
-  const isRead = ({ status }: Fields) => status?.currentReplicas === 2 && status.currentCPUUtilizationPercentage === 0
+  await submit(a(), {
+    id: 'idle',
+    tasks: [{ name: 'main', process: { command: ['sleep', '600'] } }],
+  })
+  const isRead = ({ status }: Fields) =>
+    status?.currentReplicas === 2 && status.currentCPUUtilizationPercentage === 0
   for (const agent of [a(), b()]) await soon(agent, `${scalers}/idle`, isRead)
   const scaled = await ask(b(), 'PATCH', `${deployments}/idle/scale`, { spec: { replicas: 9 } })
   assert.match(scaled.warnings, /stays 2/)

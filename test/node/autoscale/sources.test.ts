@@ -24,27 +24,37 @@ const answers: { [path: string]: unknown } = {
 }
 const http = await listening(
   createServer(({ url = '', headers }, response) => {
-    if (url === '/guarded') answers[url] = headers.authorization === 'Basic bWU6c2VzYW1l' ? 1 : undefined
+    if (url === '/guarded')
+      answers[url] = headers.authorization === 'Basic bWU6c2VzYW1l' ? 1 : undefined
     if (url === '/moved') response.writeHead(302, { location: '/length' }).end()
-    else response.writeHead(answers[url] === undefined ? 404 : 200).end(JSON.stringify(answers[url]))
+    else
+      response.writeHead(answers[url] === undefined ? 404 : 200).end(JSON.stringify(answers[url]))
   }),
 )
 const redis = await listening(
   createTcpServer((socket) =>
-    socket.on('error', () => undefined).once('data', (asked) => {
-      const expected = '*2\r\n$4\r\nAUTH\r\n$6\r\nsesame\r\n*2\r\n$4\r\nLLEN\r\n$7\r\nbüro\r\n\r\n'
-      socket.write(String(asked) === expected ? '+OK\r\n:42\r\n' : '-NOAUTH say hidden\r\n')
-    }),
+    socket
+      .on('error', () => undefined)
+      .once('data', (asked) => {
+        const expected =
+          '*2\r\n$4\r\nAUTH\r\n$6\r\nsesame\r\n*2\r\n$4\r\nLLEN\r\n$7\r\nbüro\r\n\r\n'
+        socket.write(String(asked) === expected ? '+OK\r\n:42\r\n' : '-NOAUTH say hidden\r\n')
+      }),
   ),
 )
 
 const services: { [name: string]: object[] } = {
   web: [{ ...http, healthy: true, portName: 'http' }],
-  both: [{ ...http, healthy: true, portName: 'http' }, { ...redis, healthy: true, portName: 'redis' }],
+  both: [
+    { ...http, healthy: true, portName: 'http' },
+    { ...redis, healthy: true, portName: 'redis' },
+  ],
   ill: [{ ...http, healthy: false, portName: 'http' }],
 }
 const around = {
-  view: { service: (name: string) => services[name] && ({ endpoints: services[name] } as ServiceView) },
+  view: {
+    service: (name: string) => services[name] && ({ endpoints: services[name] } as ServiceView),
+  },
   secret: () => 'sesame',
 }
 const password = { secret: 'key' }

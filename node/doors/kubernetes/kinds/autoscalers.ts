@@ -1,4 +1,6 @@
-/** HorizontalPodAutoscalers. They become `autoscale` of their jobs, and their status comes from the stewards of those. */
+/**
+ * HorizontalPodAutoscalers. They become `autoscale` of their jobs, and their status comes from the stewards of those.
+ */
 import type { Metric } from '../../../../protocol/placement/autoscale/needs.ts'
 import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
 import { slotResources } from '../../../../protocol/records/job/job.ts'
@@ -29,7 +31,10 @@ export const autoscalers: Resource = {
     age,
   ],
   prepare: (state, scope) =>
-    askStewards(state.backend, stored.list(state, scope).flatMap(({ object }) => scaledBy(object) ?? [])),
+    askStewards(
+      state.backend,
+      stored.list(state, scope).flatMap(({ object }) => scaledBy(object) ?? []),
+    ),
   list: (state, scope) => stored.list(state, scope).map((held) => withLoad(state, held)),
   write(state, object) {
     const { refusals, warnings } = readAutoscaler(object, noResources)
@@ -73,7 +78,11 @@ function withLoad(state: State, held: Held): Held {
   const own = isOurs ? knownHere(state.backend, id) : undefined
   const asked = told.get(state.backend)?.get(id)
   const isKept = asked !== undefined && performance.now() - asked.at <= keptMs
-  const autoscale = own && { ...(isKept && asked.autoscale ? asked.autoscale : own), count: own.count, last: own.last }
+  const autoscale = own && {
+    ...(isKept && asked.autoscale ? asked.autoscale : own),
+    count: own.count,
+    last: own.last,
+  }
   const since = timeAt(own?.last?.at ?? Date.parse(object.metadata.creationTimestamp))
   const conditions = autoscale ? conditionsOf(autoscale) : [inactive(state, job?.spec.labels)]
   const status = {
@@ -96,11 +105,23 @@ function condition(type: string, holds: boolean, reason: string, message: string
 
 function inactive(state: State, labels: Fields | undefined) {
   if (labels === undefined)
-    return condition('AbleToScale', false, 'FailedGetScale', 'the workload in scaleTargetRef is not there')
+    return condition(
+      'AbleToScale',
+      false,
+      'FailedGetScale',
+      'the workload in scaleTargetRef is not there',
+    )
   const other = labels[autoscalerLabel]
   if (other !== undefined)
-    return condition('ScalingActive', false, 'AmbiguousSelector', `${other} scales the same workload`)
-  const why = hasOtherReleases(state) ? otherReleases : 'its job has not taken it: write it again to see why'
+    return condition(
+      'ScalingActive',
+      false,
+      'AmbiguousSelector',
+      `${other} scales the same workload`,
+    )
+  const why = hasOtherReleases(state)
+    ? otherReleases
+    : 'its job has not taken it: write it again to see why'
   return condition('ScalingActive', false, 'ScalingDisabled', why)
 }
 
@@ -111,12 +132,25 @@ function conditionsOf({ min, max, wanted, readings }: Load) {
   const limit = asked > max ? 'TooManyReplicas' : asked < min && 'TooFewReplicas'
   return [
     condition('AbleToScale', true, 'ReadyForNewScale', 'the count of the job follows its load'),
-    condition('ScalingActive', !trouble, trouble ? 'FailedGetResourceMetric' : 'ValidMetricFound', trouble ?? range),
-    condition('ScalingLimited', !!limit, limit || 'DesiredWithinRange', limit ? range : 'the count is within its bounds'),
+    condition(
+      'ScalingActive',
+      !trouble,
+      trouble ? 'FailedGetResourceMetric' : 'ValidMetricFound',
+      trouble ?? range,
+    ),
+    condition(
+      'ScalingLimited',
+      !!limit,
+      limit || 'DesiredWithinRange',
+      limit ? range : 'the count is within its bounds',
+    ),
   ]
 }
 
-const usualMetric = { type: 'Resource', resource: { name: 'cpu', target: { averageUtilization: 80 } } }
+const usualMetric = {
+  type: 'Resource',
+  resource: { name: 'cpu', target: { averageUtilization: 80 } },
+}
 
 function metricsOf({ spec }: KubeObject): Fields[] {
   return spec.metrics?.length ? spec.metrics : [usualMetric]
@@ -127,10 +161,15 @@ function sourceField({ type = '' }: Fields): string {
 }
 
 /** They are in the order of the spec, by which kubectl pairs them. One that is not known has no type. */
-function currentMetrics(object: KubeObject, requested: { cpu: number; memory: number }, load: Load): Fields[] {
+function currentMetrics(
+  object: KubeObject,
+  requested: { cpu: number; memory: number },
+  load: Load,
+): Fields[] {
   const { metrics } = readAutoscaler(object, requested)
   return metricsOf(object).map((each) => {
-    const name = each === usualMetric ? 'cpu' : Object.keys(metrics).find((key) => metrics[key] === each)
+    const name =
+      each === usualMetric ? 'cpu' : Object.keys(metrics).find((key) => metrics[key] === each)
     const { metric, value } = load.readings.find(({ metric }) => metric === name) ?? {}
     if (value === undefined) return { type: '' }
     const { target: _, ...source } = each[sourceField(each)]
@@ -139,7 +178,12 @@ function currentMetrics(object: KubeObject, requested: { cpu: number; memory: nu
   })
 }
 
-function currentOf(metric: Metric, value: number, requested: { cpu: number; memory: number }, count: number) {
+function currentOf(
+  metric: Metric,
+  value: number,
+  requested: { cpu: number; memory: number },
+  count: number,
+) {
   const amount = (number: number, unit: string) => canonicalQuantity(`${Math.round(number)}${unit}`)
   if (metric !== 'cpu' && metric !== 'memory')
     return { averageValue: amount((1000 * value) / Math.max(1, count), 'm') }
@@ -157,7 +201,9 @@ function targetsText(object: KubeObject): string {
     const { name, target = {} } = each[sourceField(each)] ?? {}
     const { current } = status.currentMetrics[i]?.[sourceField(each)] ?? {}
     const said = (of: Fields) =>
-      target.averageUtilization === undefined ? (of.averageValue ?? of.value) : `${of.averageUtilization}%`
+      target.averageUtilization === undefined
+        ? (of.averageValue ?? of.value)
+        : `${of.averageUtilization}%`
     return `${name ? `${name}: ` : ''}${current ? said(current) : '<unknown>'}/${said(target)}`
   })
   return texts.join(', ')
@@ -177,7 +223,10 @@ export function toFirstAutoscaler({
   return {
     ...rest,
     spec: { ...spec, ...(targetCPUUtilizationPercentage && { targetCPUUtilizationPercentage }) },
-    status: { ...status, ...(ofCpu && { currentCPUUtilizationPercentage: ofCpu.resource.current.averageUtilization }) },
+    status: {
+      ...status,
+      ...(ofCpu && { currentCPUUtilizationPercentage: ofCpu.resource.current.averageUtilization }),
+    },
   }
 }
 

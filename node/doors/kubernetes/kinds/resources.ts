@@ -1,5 +1,6 @@
 /** All kinds that are served. Of two versions of a group the first is the preferred one. */
 import type { KubeObject } from '../objects/object.ts'
+import { autoscalers, fromFirstAutoscaler, toFirstAutoscaler } from './autoscalers.ts'
 import { cronJobs, jobs } from './batches.ts'
 import { budgets } from './budgets.ts'
 import { claims } from './claims.ts'
@@ -16,7 +17,6 @@ import { rolesAndBindings } from './roles.ts'
 import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
-import { autoscalers, fromFirstAutoscaler, toFirstAutoscaler } from './autoscalers.ts'
 import { storedOnly } from './stored-only.ts'
 
 /** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */

@@ -47,7 +47,15 @@ function withoutCount<T extends Fields>(step: T): T {
 }
 
 /** Only these are compared. A new release may translate the rest in another way, and that must not restart anything. */
-function partsOf({ services, volumes, update, slotAddresses, singleton, autoscale, labels }: JobSpec) {
+function partsOf({
+  services,
+  volumes,
+  update,
+  slotAddresses,
+  singleton,
+  autoscale,
+  labels,
+}: JobSpec) {
   const scaling = { autoscale, by: labels[autoscalerLabel] }
   return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton, scaling }
 }

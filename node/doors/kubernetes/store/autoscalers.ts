@@ -1,6 +1,6 @@
 /**
- * Gives a job the `autoscale` of the HorizontalPodAutoscaler that names it. A label of the job says which one that is, so
- * that the field goes with it, and one that somebody has written natively stays.
+ * Gives a job the `autoscale` of the HorizontalPodAutoscaler that names it. A label of the job says which one that is,
+ * so that the field goes with it, and one that somebody has written natively stays.
  */
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
@@ -16,12 +16,17 @@ export const autoscalerPlural = 'horizontalpodautoscalers'
 /** If several name the job, the first by name counts. */
 function autoscalerOf(state: State, id: string): KubeObject | undefined {
   const all = state.stored(autoscalerPlural, namespaceOf(id)).map((each) => each.content().object)
-  return all.filter((each) => scaledBy(each) === id).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))[0]
+  return all
+    .filter((each) => scaledBy(each) === id)
+    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))[0]
 }
 
 /** `previous` is the version that the job has now. */
 export function withAutoscaler(state: State, job: JobSpec, previous: JobSpec | undefined): JobSpec {
-  const bare = { ...without(job, 'autoscale'), labels: without(job.labels, autoscalerLabel) } as JobSpec
+  const bare = {
+    ...without(job, 'autoscale'),
+    labels: without(job.labels, autoscalerLabel),
+  } as JobSpec
   const scaled = (autoscale: JobSpec['autoscale'], name: string | undefined): JobSpec => {
     const labels = { ...bare.labels, ...(name !== undefined && { [autoscalerLabel]: name }) }
     return autoscale === undefined ? bare : { ...bare, autoscale, labels }
@@ -32,16 +37,23 @@ export function withAutoscaler(state: State, job: JobSpec, previous: JobSpec | u
     if (refusals.length === 0) return scaled(policy, object.metadata.name)
   }
   const name = previous?.labels[autoscalerLabel]
-  const key = name && kinds.document.key(documentOf(autoscalerPlural, { namespace: namespaceOf(job.id), name }))
+  const key =
+    name &&
+    kinds.document.key(documentOf(autoscalerPlural, { namespace: namespaceOf(job.id), name }))
   // This agent may not have heard of the object yet.
   const hasEnded = key !== undefined && state.stampOf(key) !== 0
   return hasEnded ? bare : scaled(previous?.autoscale, name)
 }
 
-/** Earlier releases have only stored these objects, and cannot read a job with `autoscale`. An upgrade must not bring it. */
+/**
+ * Earlier releases have only stored these objects, and cannot read a job with `autoscale`. An upgrade must not bring
+ * it.
+ */
 export function hasOtherReleases(state: State): boolean {
   return state.once('other releases', () => {
-    const versions = state.view.nodes().flatMap(({ state, body }) => (isPresent(state) && body?.version) || [])
+    const versions = state.view
+      .nodes()
+      .flatMap(({ state, body }) => (isPresent(state) && body?.version) || [])
     return new Set(versions).size > 1
   })
 }

@@ -22,13 +22,7 @@ import { claimsNamedBy, noteUsers, storedClaim, volumesOf } from './claims.ts'
 import { type Content, fitsOneRecord } from './documents.ts'
 import { hashOf, isTranslation, printOfValue, withMarks } from './marks.ts'
 import type { State } from './state.ts'
-import {
-  revisionsOf,
-  translate,
-  type Workload,
-  withRevision,
-  workloadsIn,
-} from './workloads.ts'
+import { revisionsOf, translate, type Workload, withRevision, workloadsIn } from './workloads.ts'
 
 /** What a request changes. `documents` and `steps` are written in one batch. */
 export interface Plan {
@@ -84,7 +78,8 @@ export function planWorkload(state: State, object: KubeObject, held: Workload | 
 /** While the count follows the load, `replicas` is only its first value. */
 function asScaled(state: State, translated: Translated, held: JobView | undefined): Translated {
   const job = withAutoscaler(state, translated.job, held?.spec)
-  if (!job.autoscale || !held?.spec.autoscale || job.count === held.count) return { ...translated, job }
+  if (!job.autoscale || !held?.spec.autoscale || job.count === held.count)
+    return { ...translated, job }
   const message = `stays ${held.count}, since it follows the load: change minReplicas and maxReplicas of the autoscaler`
   const warnings = [...translated.warnings, { path: 'spec.replicas', message }]
   return { job: { ...job, count: held.count }, warnings }

@@ -52,7 +52,12 @@ export function workloadsIn(state: State, scope: Scope): Workload[] {
   )
 }
 
-export const surroundingPlurals = ['services', 'persistentvolumeclaims', 'poddisruptionbudgets', autoscalerPlural]
+export const surroundingPlurals = [
+  'services',
+  'persistentvolumeclaims',
+  'poddisruptionbudgets',
+  autoscalerPlural,
+]
 
 /** What the translation of a workload depends on, besides the workload. */
 export function surroundingsOf(state: State, namespace: string): KubeObject[] {

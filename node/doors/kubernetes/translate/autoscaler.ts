@@ -46,17 +46,28 @@ export function readAutoscaler(
     spec.refuse('maxReplicas', `must be from ${Math.max(1, min)} to ${limits.slotsPerJob}`)
   if (scaledBy(autoscaler) === undefined)
     spec.warn('scaleTargetRef', `scales nothing: name one of the kinds ${scalableKinds.join(', ')}`)
-  const given = spec.list('metrics').map((each) => ({ each, read: targetsOf(each, object, requested) }))
+  const given = spec
+    .list('metrics')
+    .map((each) => ({ each, read: targetsOf(each, object, requested) }))
   const first = { cpu: spec.integer('targetCPUUtilizationPercentage') || 80 }
-  const targets: Targets = given.length === 0 ? first : Object.assign({}, ...given.map(({ read }) => read))
+  const targets: Targets =
+    given.length === 0 ? first : Object.assign({}, ...given.map(({ read }) => read))
   const metrics = Object.fromEntries(
-    given.flatMap(({ each, read }) => Object.keys(read ?? {}).map((metric) => [metric, each.value])),
+    given.flatMap(({ each, read }) =>
+      Object.keys(read ?? {}).map((metric) => [metric, each.value]),
+    ),
   )
-  const [up, down] = ['scaleUp', 'scaleDown'].map((way) => windowOf(spec.child('behavior').child(way)))
+  const [up, down] = ['scaleUp', 'scaleDown'].map((way) =>
+    windowOf(spec.child('behavior').child(way)),
+  )
   // Kubernetes stops no pod while one of the metrics cannot be read.
   const isBlind = Object.keys(metrics).length < given.length
   const cooldown = isBlind ? forEver : (down ?? '5m')
-  return { ...remarks, metrics, policy: { min, max, ...targets, ...(up && { upAfter: up }), cooldown } }
+  return {
+    ...remarks,
+    metrics,
+    policy: { min, max, ...targets, ...(up && { upAfter: up }), cooldown },
+  }
 }
 
 function windowOf(rules: Fields): string | undefined {
@@ -67,7 +78,9 @@ function windowOf(rules: Fields): string | undefined {
 }
 
 function atOnce(rules: Fields): string | undefined {
-  return rules.path.endsWith('scaleDown') && rules.has('stabilizationWindowSeconds') ? '0s' : undefined
+  return rules.path.endsWith('scaleDown') && rules.has('stabilizationWindowSeconds')
+    ? '0s'
+    : undefined
 }
 
 const unreadable =
@@ -97,7 +110,13 @@ function targetsOf(
   const promql = promqlOf(name, source.child('metric').child('selector'))
   if (type !== 'External' || target === 0 || !promql || !/^[a-z0-9-]+$/.test(service ?? ''))
     return metric.warn('', unreadable)
-  return { query: { service: nativeNameOf({ namespace: namespaceIn(object), name: service! }), promql, target } }
+  return {
+    query: {
+      service: nativeNameOf({ namespace: namespaceIn(object), name: service! }),
+      promql,
+      target,
+    },
+  }
 }
 
 function promqlOf(name: string, selector: Fields): string | undefined {

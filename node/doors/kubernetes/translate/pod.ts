@@ -66,7 +66,9 @@ export function nameOf(object: Fields): string {
   return object.child('metadata').text('name') ?? ''
 }
 
-/** Whether a selector picks pods with these labels. It is read field by field, because that of a file may have any form. */
+/**
+ * Whether a selector picks pods with these labels. It is read field by field, because that of a file may have any form.
+ */
 export function selects(selector: Fields, labels: Labels): boolean {
   const matchExpressions = selector.list('matchExpressions').map((each) => ({
     ...{ key: each.required('key'), values: each.texts('values') },

@@ -1,8 +1,7 @@
 /** How the pods of a workload are replaced: its strategy, and the disruption budgets that select it. */
 import { forEver, type JobDraft, seconds } from './draft.ts'
 import type { Fields } from './fields.ts'
-import { nameOf, objectsOf, type Pod } from './pod.ts'
-import { selects } from './pod.ts'
+import { nameOf, objectsOf, type Pod, selects } from './pod.ts'
 
 type Update = NonNullable<JobDraft['update']>
 /** A number of pods, or a share of them such as `25%`. */

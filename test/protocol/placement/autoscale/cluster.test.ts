@@ -12,7 +12,14 @@ const usual = { min: 1, max: 10, requests: 100, cooldown: '10s' }
 function web(autoscale: object | undefined, more: object = {}, seconds = '1000') {
   const task = { name: 'main', process: { command: ['sleep', seconds] }, ports: [{ name: 'http' }] }
   const services = [{ name: 'web', port: 'http' }]
-  return { id: 'web', autoscale, tasks: [task], services, update: { minHealthyTime: '1s' }, ...more }
+  return {
+    id: 'web',
+    autoscale,
+    tasks: [task],
+    services,
+    update: { minHealthyTime: '1s' },
+    ...more,
+  }
 }
 
 function cluster(job: { [field: string]: unknown }, startMs?: number) {
@@ -28,7 +35,8 @@ function cluster(job: { [field: string]: unknown }, startMs?: number) {
   const load = (seconds: number, given: Omit<JobLoad, 'job'> | undefined, at = other) => {
     const counts = [view(at).job('web')!.count]
     for (let i = 0; i < seconds; i++) {
-      if (given && i % 2 === 0) agents.tell(at, { type: 'load-measured', loads: [{ job: 'web', ...given }] })
+      if (given && i % 2 === 0)
+        agents.tell(at, { type: 'load-measured', loads: [{ job: 'web', ...given }] })
       agents.advance(second)
       const { count } = view(at).job('web')!
       if (count !== counts.at(-1)) counts.push(count)

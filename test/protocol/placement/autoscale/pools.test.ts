@@ -17,7 +17,9 @@ function configOf(...pools: object[]): Pools {
 }
 
 function job(id: string, count: number, cpu: number, more: object = {}, task: object = {}) {
-  const tasks = [{ name: 'main', process: { command: ['sleep', '9'] }, resources: { cpu }, ...task }]
+  const tasks = [
+    { name: 'main', process: { command: ['sleep', '9'] }, resources: { cpu }, ...task },
+  ]
   return { id, count, tasks, ...more }
 }
 
@@ -34,7 +36,11 @@ const cases: [string, { [field: string]: unknown }[], number[], RegExp?][] = [
   ['a fixed port', [job('a', 3, 1500, {}, { ports: [{ name: 'p', host: 80 }] })], [3, 0]],
   ['the next pool when one is full', [job('a', 7, 4000)], [5, 1]],
   ['a secret is missing', [job('a', 2, 2000, {}, { env: { A: { secret: 'a' } } })], [0, 0]],
-  ['a batch takes turns', [job('a', 50, 4000, { type: 'batch', batch: { parallelism: 2 } })], [2, 0]],
+  [
+    'a batch takes turns',
+    [job('a', 50, 4000, { type: 'batch', batch: { parallelism: 2 } })],
+    [2, 0],
+  ],
   ['too large', [job('a', 1, 20_000)], [0, 0], /small: cpu: needs 20000.*large: cpu/],
   ['too many', [job('a', 3, 16_000)], [0, 2], /large: it may have only 2/],
 ]
@@ -46,7 +52,10 @@ for (const [name, jobs, sizes, stuck] of cases)
     for (const each of jobs) agents.submit('a', each)
     agents.advance(4000)
     const plan = planPools(agents.core('a').view(), configOf(small, large).pools)
-    assert.equal(plan.pools.map(({ size }) => size), sizes)
+    assert.equal(
+      plan.pools.map(({ size }) => size),
+      sizes,
+    )
     assert.match(plan.stuck.map(({ reason }) => reason).join(), stuck ?? /^$/)
   })
 
@@ -55,13 +64,25 @@ function keeperOf(pool: object) {
   const keeper = new PoolKeeper(config, 'self')
   let now = 0
   /** Returns the steps of so many seconds, each with the second in which it came. */
-  const look = (seconds: number, nodes: number, size: number, empty: string[] = [], fails = false) => {
+  const look = (
+    seconds: number,
+    nodes: number,
+    size: number,
+    empty: string[] = [],
+    fails = false,
+  ) => {
     const views = empty.map((id) => ({ id, cordoned: id === 'cordoned' }) as NodeView)
-    const plan = { stuck: [], pools: [{ pool: config.pools[0]!, nodes, size, jobs: [], empty: views }] }
+    const plan = {
+      stuck: [],
+      pools: [{ pool: config.pools[0]!, nodes, size, jobs: [], empty: views }],
+    }
     const steps: string[] = []
     for (let i = 0; i < seconds; i += 5, now += 5000)
       for (const step of keeper.look(plan, now))
-        for (const each of [step, ...(fails && step.type !== 'cordon' ? keeper.onFailed(step, now) : [])])
+        for (const each of [
+          step,
+          ...(fails && step.type !== 'cordon' ? keeper.onFailed(step, now) : []),
+        ])
           steps.push(`${i} ${each.type} ${each.type === 'grow' ? each.size : each.node.id}`)
     return steps
   }
@@ -72,7 +93,11 @@ pooling('machines are asked for once, and again if they do not come or the hook 
   const look = keeperOf(small)
   assert.equal([...look(10, 0, 2), ...look(20, 0, 0)], [], 'a moment is not a state')
   assert.equal(look(320, 0, 2), ['15 grow 2', '315 grow 2'])
-  assert.equal([...look(5, 1, 3), ...look(30, 1, 2)], [], 'the first has come, and has no slots yet')
+  assert.equal(
+    [...look(5, 1, 3), ...look(30, 1, 2)],
+    [],
+    'the first has come, and has no slots yet',
+  )
   assert.equal(look(40, 2, 3, [], true), ['15 grow 3', '35 grow 3'])
 })
 

@@ -25,11 +25,18 @@ for (const [name, count, instances, percent, least, most] of ofCpu)
     assert.equal([need!.least, need!.most], [least, most])
   })
 
-rules('memory: the extra instances of a roll-out ask for no more, nor does a job without a request', () => {
-  const job = { policy: { min: 1, max: 9, cpu: 50, memory: 50 }, count: 2, resources: { cpu: 0, memory: 64 } }
-  const [cpu, memory] = needsOf(job, [{ job: 'web', instances: 4, memory: 200_000 }])
-  assert.equal([cpu!.value, cpu!.least, cpu!.most, memory!.least], [undefined, 0, 2, 2])
-})
+rules(
+  'memory: the extra instances of a roll-out ask for no more, nor does a job without a request',
+  () => {
+    const job = {
+      policy: { min: 1, max: 9, cpu: 50, memory: 50 },
+      count: 2,
+      resources: { cpu: 0, memory: 64 },
+    }
+    const [cpu, memory] = needsOf(job, [{ job: 'web', instances: 4, memory: 200_000 }])
+    assert.equal([cpu!.value, cpu!.least, cpu!.most, memory!.least], [undefined, 0, 2, 2])
+  },
+)
 
 rules('where schedules overlap, the greatest numbers count', () => {
   const schedules = [
@@ -41,14 +48,23 @@ rules('where schedules overlap, the greatest numbers count', () => {
     const { min, max, until } = boundsAt({ min: 1, max: 10, schedules }, hours * hour)
     return [min, max, until! / hour]
   }
-  const expected = [[1, 10, 8], [5, 10, 10], [5, 5, 12], [3, 4, 14], [1, 10, 32]]
+  const expected = [
+    [1, 10, 8],
+    [5, 10, 10],
+    [5, 5, 12],
+    [3, 4, 14],
+    [1, 10, 32],
+  ]
   assert.equal([7, 8, 11, 12, 14].map(at), expected)
 })
 
 rules('among 1,000 members nobody talks to many more than 2 × √N for reports', () => {
   const present = Array.from({ length: 1000 }, (_, i) => `m${String(i).padStart(4, '0')}`)
   for (const member of [present[0]!, present[517]!, present[980]!, present[999]!]) {
-    const hops = present.flatMap((other) => [firstHop(present, member, other), firstHop(present, other, member)])
+    const hops = present.flatMap((other) => [
+      firstHop(present, member, other),
+      firstHop(present, other, member),
+    ])
     const talkers = present.filter((other) => firstHop(present, other, member) === member)
     assert.ok(new Set([...hops, ...talkers].filter((each) => each !== member)).size <= 72)
   }

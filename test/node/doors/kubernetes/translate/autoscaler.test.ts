@@ -15,7 +15,10 @@ function objectOf(spec: object, namespace = 'shop') {
   return { kind: 'HorizontalPodAutoscaler', metadata, spec: whole } as JsonObject
 }
 
-const resource = (name: string, target: object) => ({ type: 'Resource', resource: { name, target } })
+const resource = (name: string, target: object) => ({
+  type: 'Resource',
+  resource: { name, target },
+})
 const named = (type: string, metric: object, target: object = { averageValue: '30' }) => ({
   type,
   [type.toLowerCase()]: { metric, target },
@@ -25,13 +28,38 @@ const window = (seconds: number) => ({ stabilizationWindowSeconds: seconds })
 
 const cases: [object, object, RegExp?][] = [
   [{}, { cpu: 80 }],
-  [{ minReplicas: 0, targetCPUUtilizationPercentage: 50 }, { min: 0, cpu: 50 }],
-  [{ metrics: [resource('cpu', { averageValue: '100m' }), resource('memory', { averageUtilization: 60 })] }, { cpu: 50, memory: 60 }],
+  [
+    { minReplicas: 0, targetCPUUtilizationPercentage: 50 },
+    { min: 0, cpu: 50 },
+  ],
+  [
+    {
+      metrics: [
+        resource('cpu', { averageValue: '100m' }),
+        resource('memory', { averageUtilization: 60 }),
+      ],
+    },
+    { cpu: 50, memory: 60 },
+  ],
   [{ metrics: [named('Pods', { name: 'http_requests_per_second' })] }, { requests: 30 }],
-  [{ metrics: [named('External', lag)] }, { query: { service: 'shop/prom', promql: 'sum(lag{topic="a\\"}"})', target: 30 } }],
-  [{ metrics: [named('External', lag, { value: '3' })] }, { cooldown: forEver }, /metrics\[0\].*no pod is ever stopped/],
-  [{ behavior: { scaleUp: window(30), scaleDown: window(0) } }, { cpu: 80, upAfter: '30s', cooldown: '0s' }],
-  [{ behavior: { scaleDown: { selectPolicy: 'Disabled', policies: [{}] } } }, { cpu: 80, cooldown: forEver }, /policies.*ignored/],
+  [
+    { metrics: [named('External', lag)] },
+    { query: { service: 'shop/prom', promql: 'sum(lag{topic="a\\"}"})', target: 30 } },
+  ],
+  [
+    { metrics: [named('External', lag, { value: '3' })] },
+    { cooldown: forEver },
+    /metrics\[0\].*no pod is ever stopped/,
+  ],
+  [
+    { behavior: { scaleUp: window(30), scaleDown: window(0) } },
+    { cpu: 80, upAfter: '30s', cooldown: '0s' },
+  ],
+  [
+    { behavior: { scaleDown: { selectPolicy: 'Disabled', policies: [{}] } } },
+    { cpu: 80, cooldown: forEver },
+    /policies.*ignored/,
+  ],
   [{ minReplicas: 10 }, { min: 10, cpu: 80 }, /maxReplicas.*must be from 10/],
 ]
 
