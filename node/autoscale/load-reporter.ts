@@ -32,8 +32,8 @@ interface Polled {
   dueAt: number
 }
 
-/** A proxy that has told nothing for so long has ended. */
-const trafficLifeMs = 4000
+/** A proxy says when its load ends. One that falls silent is too busy, until it is replaced after 12 s. */
+const trafficLifeMs = 15_000
 /** Each source is asked at every second look. */
 const pollMs = 1.5 * reportMs
 

@@ -54,6 +54,7 @@ export class Traffic {
   readonly #beganUs: number
   /** By allocation: how many it has answered since its last report. */
   readonly #answered = new Map<string, number>()
+  readonly #reporters = new Set<Machine>()
   #steps = 0
 
   constructor(simulator: Simulator, shape: TrafficShape, random: Random) {
@@ -147,7 +148,8 @@ export class Traffic {
     for (const ingress of open) {
       const requests = Math.round((1000 * second * sum(ingress.arrivals)) / (stepsOfRate * stepUs))
       const wakes = waitingAt(ingress) > 0 && view.autoscale(job)?.count === 0
-      if (isDue(ingress.machine) || wakes)
+      const isCalled = requests + waitingAt(ingress) > 0
+      if ((isCalled && isDue(ingress.machine)) || wakes)
         add(ingress.machine, { requests, open: waitingAt(ingress) })
     }
     const hosts = new Set(view.allocations({ job }).map(({ member }) => member))
@@ -158,6 +160,12 @@ export class Traffic {
       if (autoscale.queue) add(steward, { queue: { value: 1000 * sum(open.map(waitingAt)) } })
       if (autoscale.query) add(steward, { query: { value: 1000 * rate } })
     }
+    // An agent says once that its load has ended.
+    for (const machine of [...this.#reporters].filter(isDue))
+      if (!loads.has(machine)) add(machine, {})
+    for (const [machine, load] of loads)
+      if (Object.keys(load).length > 1) this.#reporters.add(machine)
+      else this.#reporters.delete(machine)
     for (const [machine, load] of loads) machine.receive({ type: 'load-measured', loads: [load] })
   }
 
@@ -169,7 +177,7 @@ export class Traffic {
     const answered = sum(tasks.map(({ allocation }) => this.#answered.get(allocation)!))
     for (const { allocation } of tasks) this.#answered.delete(allocation)
     const used = Math.round((100_000 * answered) / ((this.#shape.serves * reportMs) / 1000))
-    return { instances: tasks.length, cpu: used, memory: used }
+    return tasks.length === 0 ? {} : { instances: tasks.length, cpu: used, memory: used }
   }
 }
 

@@ -12,6 +12,8 @@ import { RecentCounts } from './recent.ts'
 export const reportMs = 2000
 /** So one report may be lost or late. */
 const reportLifeMs = 5000
+/** A member says when its load ends. One that falls silent may be too busy, so nothing is stopped for this long. */
+const silenceMs = 15_000
 const lookMs = 1000
 /** A steward that has not looked for so long knows nothing of the time between. */
 const gapMs = 3000
@@ -40,27 +42,31 @@ export class ScaledJob {
   #bounds: (PresentBounds & { readonly policy: AutoscaleSpec; readonly since: Millis }) | undefined
 
   take(from: MemberId, load: JobLoad, now: Millis): void {
-    this.#reports.set(from, { load, at: now })
+    if (Object.keys(load).length === 1) this.#reports.delete(from)
+    else this.#reports.set(from, { load, at: now })
   }
 
   /** `time` is that by which schedules go. */
   look(job: Scaled, now: Millis, time: Millis): Verdict {
     const { policy, count } = job
     for (const [member, { at }] of this.#reports)
-      if (at < now - reportLifeMs) this.#reports.delete(member)
+      if (at < now - silenceMs) this.#reports.delete(member)
     if (now - this.#lookedAt > gapMs || count !== this.last?.count) this.#beginAt(count, now)
     this.#lookedAt = now
-    const loads = [...this.#reports.values()].map(({ load }) => load)
+    const loads = [...this.#reports.values()].flatMap(({ load, at }) =>
+      at < now - reportLifeMs ? [] : load,
+    )
+    const unsure = loads.length < this.#reports.size ? count : 0
     const needs = needsOf(job, loads)
     const bounds = this.#boundsAt(policy, time)
     const awake = isCalled(loads) ? 1 : 0
     const least = Math.max(awake, ...needs.map((need) => need.least))
-    const most = Math.max(awake, ...needs.map((need) => need.most))
+    const most = Math.max(awake, unsure, ...needs.map((need) => need.most))
     const steady = this.#steadied({ min: least, max: most }, policy, count, now)
     // Whoever has woken a job waits for it.
     const asked = count === 0 && least > 0 ? Math.max(1, steady) : steady
     const next = clamp(asked, bounds.min, bounds.max)
-    const isAtRest = loads.length === 0 && next === bounds.min
+    const isAtRest = this.#reports.size === 0 && next === bounds.min
     const restMs = bounds.until && Math.min(restMaxMs, bounds.until - time)
     this.last = {
       ...{ count: next, needs, isAtRest, wanted: clamp(count, least, most) },

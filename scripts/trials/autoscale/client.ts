@@ -14,7 +14,7 @@ export interface Tally {
 
 const [host, port, connections] = process.argv.slice(2)
 // A client has to give up an idle connection before the server does.
-const agent = new Agent({ keepAlive: connections === 'kept', timeout: 60_000 })
+const agent = new Agent({ keepAlive: connections === 'kept', timeout: 60_000, maxSockets: 512 })
 const tally: Tally = { sent: 0, answered: 0, slowestMs: 0, failures: {} }
 let pace = { rate: 0, since: 0, before: 0 }
 
@@ -40,7 +40,7 @@ function send(): void {
 // On a busy machine the timer is late, and the requests that are due come together.
 setInterval(() => {
   while (tally.sent - pace.before < ((performance.now() - pace.since) * pace.rate) / 1000) send()
-}, 5)
+}, 10)
 process.on('message', (rate: number) => {
   pace = { rate, since: performance.now(), before: tally.sent }
   process.send!(tally)

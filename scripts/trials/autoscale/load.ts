@@ -1,57 +1,67 @@
 /** Real requests against three agents: from 10 a second to 1,000 and back, and then to a job that sleeps. */
-import { fork } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
+import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
-import { freePorts } from '../../cluster/ports.ts'
 import { patienceMs, say, web, write } from '../ingress/bed.ts'
 import type { Tally } from './client.ts'
 
+const program = fileURLToPath(new URL('./client.ts', import.meta.url))
 const followMs = 15_000
 /** Each rate lasts several cooldowns, so a count that flaps has the time for it. */
-const holdMs = 45_000
+const holdMs = 35_000
 const autoscale = { min: 1, max: 20, requests: 120, cooldown: '5s' }
 
-/** `way` is a proxy of the ingress, or `address` for that of the service. */
+/**
+ * `way` is a proxy of the ingress, or `address` for that of the service. Each agent has a host of its own, and the
+ * client is on the last one, so no request can leave them.
+ */
 export async function tryLoad(way: string): Promise<void> {
-  const [port] = (await freePorts(1)) as [number]
-  const cluster = await LocalCluster.start({ agents: 2 })
+  const bed = new NetBed(3)
+  const cluster = new LocalCluster({ agents: 3, ...bed.options })
   try {
     const ingress = [
       '--ingress',
-      `127.0.0.1:${port}`,
+      '127.0.0.1:8080',
       '--ingress-processes',
       '1',
       '--ingress-proxy',
       way,
     ]
-    const agent = await cluster.add(way === 'address' ? [] : ingress)
+    for (let i = 0; i < 2; i++) await cluster.add()
+    const agent = await cluster.add(way === 'address' ? ['--names', 'auto'] : ingress)
     await cluster.whole()
     const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
-    await write(agent, 'POST', '/v1/jobs', web('one', [], { autoscale, services }))
+    const job = (min: number) => web('one', [], { autoscale: { ...autoscale, min }, services })
+    await write(agent, 'POST', '/v1/jobs', job(1))
     await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
     const { address } = await agent.get<{ address: string }>('/v1/services/web')
-    const place = way === 'address' ? [address, '80', 'new'] : ['127.0.0.1', `${port}`, 'kept']
-    await withClient(place, async (setRate) => {
-      await spike(agent, setRate)
-      const sleepy = { autoscale: { ...autoscale, min: 0 }, services }
-      await write(agent, 'PUT', '/v1/jobs/web', web('one', [], sleepy))
-      await wakings(agent, setRate)
-    })
+    const place = way === 'address' ? [address, '80', 'new'] : ['127.0.0.1', '8080', 'kept']
+    await withClient(
+      [...bed.options.wrap(2), process.execPath, program, ...place],
+      async (setRate) => {
+        await spike(agent, setRate)
+        await write(agent, 'PUT', '/v1/jobs/web', job(0))
+        await wakings(agent, setRate)
+      },
+    )
   } finally {
     await cluster.stop()
+    bed.down()
   }
 }
 
 type SetRate = (rate: number) => Promise<Tally>
 
 async function withClient(
-  place: string[],
+  [first, ...rest]: string[],
   work: (setRate: SetRate) => Promise<void>,
 ): Promise<void> {
-  const client = fork(new URL('./client.ts', import.meta.url), place)
+  const client = spawn(first!, rest, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
   const setRate: SetRate = async (rate) => {
     client.send(rate)
     return (await once(client, 'message'))[0]
@@ -105,7 +115,7 @@ async function watch(agent: LocalAgent, isRight: (instances: number) => boolean)
     if (count !== seen.counts.at(-1)) seen.counts.push(count)
     if (!wasRight) seen.afterMs = performance.now() - begunAt
     wasRight = isRight(count) && isRight(healthy)
-    await pause(200)
+    await pause(250)
   }
   return seen
 }

@@ -97,11 +97,20 @@ scaling('a new steward keeps the count, even while it hears nothing for a moment
   assert.is(agents.running('web').length, 6)
 })
 
+scaling(
+  'a member that falls silent may be too busy, so its load is not taken for ended at once',
+  () => {
+    const { load } = cluster(web({ ...usual, cooldown: '2s' }))
+    load(10, rate(600))
+    assert.equal([...load(12, undefined), ...load(10, undefined)], [6, 6, 1])
+  },
+)
+
 scaling('the idle side of a partition does not stop the instances of the busy one', () => {
   const { agents, steward, other, third, view, load } = cluster(web(usual))
   load(10, rate(400))
   agents.network.partition([steward], [other, third])
-  assert.is(load(30, rate(800)).at(-1), 8)
+  assert.is(load(40, rate(800)).at(-1), 8)
   assert.is(view(steward).job('web')!.count, 1)
   const [idle, busy] = [steward, other].map((each) => view(each).record(kinds.scale.key('web'))!)
   assert.ok(idle!.stamp > busy!.stamp, 'the idle side has written last')
@@ -114,7 +123,7 @@ scaling('the idle side of a partition does not stop the instances of the busy on
 scaling('a job sleeps without any timer, and the first request wakes it at once', () => {
   const { agents, other, view, load } = cluster(web({ min: 0, max: 3, cooldown: '10s' }))
   assert.equal(load(30, { open: 1 }), [1], 'an open connection keeps it awake')
-  assert.equal(load(20, undefined), [1, 0])
+  assert.equal(load(20, {}), [1, 0])
   assert.equal(view().service('web')!.scaled, { web: 60_000 })
   agents.tell(other, { type: 'load-measured', loads: [{ job: 'web', requests: 400, open: 1 }] })
   agents.advance(300)
