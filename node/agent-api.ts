@@ -45,6 +45,8 @@ import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
+import { quotaRoutes } from './quotas/routes.ts'
+import { rebalanceRoutes } from './rebalance/routes.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -97,6 +99,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
+    ...rebalanceRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),
@@ -106,6 +109,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...metricsRoutes(backend),
     ...ingressRoutes(backend, settings.ingress),
     ...variableRoutes(backend),
+    ...quotaRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
@@ -130,13 +134,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = {
-    audit,
-    tls: settings.tls,
-    certificate,
-    admitJob,
-    credentialsVersion: () => keyring.keys,
-  }
+  const credentialsVersion = () => keyring.keys
+  const access = { audit, tls: settings.tls, certificate, admitJob, credentialsVersion }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
   const around = { backend, logger, begun, onTraffic: autoscale.onTraffic }

@@ -219,6 +219,7 @@ export class MemberCore implements Core {
     if (!isMembershipMessage(message)) membership.onHeard(from, now, out)
     switch (message.type) {
       case 'place-request':
+      case 'preempt-request':
       case 'place-response':
       case 'begin-request':
       case 'begin-response':
@@ -230,12 +231,15 @@ export class MemberCore implements Core {
         // These records may be the first news of a strict slot, and until then nobody was noted as heard.
         placement.strictSlots.onHeard(from, now)
         return placement.onMessage(from, message, now, out)
+      case 'load-report':
       case 'stop-request':
+      case 'consent-request':
+      case 'consent-response':
+      case 'permit-request':
+      case 'permit-response':
       case 'volume-handover':
       case 'volume-receipt':
         return placement.onMessage(from, message, now, out)
-      case 'load-report':
-        return placement.steward.evaluator.autoscaler.onReport(from, message, now, out)
       case 'replicate':
       case 'replicated':
       case 'introduce':

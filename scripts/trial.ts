@@ -18,6 +18,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { tryRebalance } from './trials/rebalance/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -44,6 +45,7 @@ const trials = {
   rbac: tryRbac,
   outlets: tryOutlets,
   autoscale: tryAutoscale,
+  rebalance: tryRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -95,6 +97,8 @@ autoscale: requests go from 10 to 1,000 a second and back, through both proxies 
   if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
   pools. It needs root, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources and
   pools by a pattern.
+rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
+  rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

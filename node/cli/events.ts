@@ -2,12 +2,15 @@
  * `events`: what has happened of late, and what happens now. After a lost connection it goes on where it was.
  * `failures` counts how often tasks have failed.
  */
+
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import type { PublicEvent } from '../api/cluster/event-feed.ts'
 import type { Failures } from '../api/cluster/failure-counts.ts'
 import { clockTrouble } from '../base/clock-trouble.ts'
+import { eventWords } from '../rebalance/words.ts'
 import type { Client, Query } from './client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { Unauthorized } from './failure.ts'
@@ -123,6 +126,8 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
     case 'deployment-changed':
       return `${said('job')} version ${said('version')} ${isNow(said('state'))}${because}`
     case 'allocation-changed': {
+      if (isPreemption(fields))
+        return `${said('allocation')} on ${said('node')} was ${said('reason')}`
       const health =
         fields.state === 'running' ? (fields.healthy ? ', healthy' : ', not healthy') : ''
       return `${said('allocation')} ${isNow(said('state'))}${health} on ${said('node')}${because}`
@@ -135,6 +140,8 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
       const where = `goes on at ${said('node')} with ${began}`
       return `${said('job')} slot ${said('slot')} has lost ${said('previous')}, and ${where}`
     }
+    case 'rebalance-changed':
+      return `${fields.isAutomatic ? 'the automatic' : 'the'} rebalance ${eventWords(fields)}`
     case 'address-changed':
       return said('reason')
     case 'clock-changed':

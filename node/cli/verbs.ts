@@ -45,6 +45,10 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./nodes.ts')).addNodes,
   },
   {
+    verbs: ['rebalance'],
+    load: async () => (await import('./rebalance/rebalance.ts')).addRebalance,
+  },
+  {
     verbs: ['join-command', 'join-tokens'],
     load: async () => (await import('./access/join.ts')).addJoin,
   },
@@ -68,6 +72,10 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./stored/secrets.ts')).addSecrets,
   },
   { verbs: ['vars'], load: async () => (await import('./stored/variables.ts')).addVariables },
+  {
+    verbs: ['quotas', 'preemption'],
+    load: async () => (await import('./stored/quotas.ts')).addQuotas,
+  },
   {
     verbs: ['volumes', 'volume'],
     load: async () => (await import('./stored/volumes.ts')).addVolumes,

@@ -41,6 +41,7 @@ export function simulatedNode({
   labels,
   capacity,
 }: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
-  const said = { addresses: [], host: name, version: 'sim', awayUntil: null }
+  const knows = { canRebalance: true, hasQuotas: true }
+  const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   return { ...said, name, labels, capacity, runtimes: ['process'] }
 }

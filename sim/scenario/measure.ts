@@ -68,6 +68,12 @@ export const measures = {
     better: less,
     about: 'from the acknowledgement of a job until all of it runs',
   },
+  'urgent.p99': {
+    unit: 'duration',
+    better: less,
+    about: 'the same for jobs with a priority above 50',
+  },
+  preemptions: { unit: 'count', better: less, about: 'instances stopped to make room for others' },
   running: { unit: 'share', better: more, about: 'wanted slots that run at the end' },
   'running.least': {
     unit: 'share',
@@ -93,6 +99,22 @@ export const measures = {
   'scaling.flaps': { unit: 'count', better: less, about: 'changes of a count against the load' },
   'machines.added': { unit: 'count', about: 'machines that pools have got' },
   'machines.removed': { unit: 'count', about: 'machines that pools have given back' },
+  'rebalance.planned': { unit: 'share', about: 'slots that rebalances have planned to move' },
+  'rebalance.made': {
+    unit: 'share',
+    better: more,
+    about: 'those of them that run on the planned member at the end',
+  },
+  'rebalance.others': {
+    unit: 'count',
+    better: less,
+    about: 'other slots that have changed their member since the first rebalance',
+  },
+  'rebalance.below': {
+    unit: 'count',
+    better: less,
+    about: 'services that ran fewer slots than their minHealthy since then, for whatever reason',
+  },
   copies: { unit: 'rate', better: less, about: 'copies of a broadcast that a member receives' },
   messages: { unit: 'rate', better: less, about: 'messages that a member sends in a second' },
   bytes: { unit: 'rate', better: less, about: 'bytes that a member sends in a second' },

@@ -20,6 +20,7 @@ import {
 import { poolsFields } from '../../protocol/placement/pools/pool.ts'
 import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
 import { shortName } from '../../protocol/records/job/job-id.ts'
+import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { counts, duration, durationRange, share } from '../base/quantity.ts'
 import { usualSizes } from '../workload/job.ts'
@@ -43,6 +44,12 @@ const sizeFields = {
   /** After this time a service is deleted, and a batch task ends. Left out, they run on. */
   runs: optional(durationRange),
   lifetimes: spreadKind,
+  folder: optional(text({ min: 1, max: 63 })),
+  priority: optional(integer(0, 100)),
+  /** As `update.minHealthy` of a job, such as `50%`. */
+  minHealthy: optional(text({ max: 4, pattern: /^(100|[1-9]?[0-9])%$/, hint: 'must be a share' })),
+  /** The tasks have this `stopGrace`, and take all of it to stop. */
+  stopGrace: optional(duration),
   /** The slots of the jobs are strict: see `singleton` in a job. */
   singleton: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */
@@ -117,6 +124,15 @@ const machinesSchema = object({
   comeAfter: withDefault(duration, '1m'),
 })
 
+/** It has the options of `POST /v1/rebalance`. */
+const rebalanceSchema = object({
+  load: literal('rebalance'),
+  at: duration,
+  /** The cluster then rebalances by itself, and looks so often. */
+  every: optional(intervalSchema),
+  ...optionFields,
+})
+
 export const workloadSchema = refine(
   union('load', {
     jobs: jobsSchema,
@@ -126,6 +142,7 @@ export const workloadSchema = refine(
     delete: actSchema,
     traffic: trafficSchema,
     machines: machinesSchema,
+    rebalance: rebalanceSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -140,4 +157,5 @@ export type JobsShape = Infer<typeof jobsSchema>
 export type ArrivalsShape = Infer<typeof arrivalsSchema>
 export type TrafficShape = Infer<typeof trafficSchema>
 export type MachinesShape = Infer<typeof machinesSchema>
+export type RebalanceShape = Infer<typeof rebalanceSchema>
 export type ActShape = Infer<typeof actSchema>

@@ -14,6 +14,8 @@ import { AdviceList } from './advice.tsx'
 import './capacity.css'
 import { FitForm } from './fit.tsx'
 import { Pools } from './pools.tsx'
+import { QuotaList } from './quotas.tsx'
+import { RebalanceSection } from './rebalance.tsx'
 import { averageAsk, fitOf, largestRoom, openNodes, strandedOf } from './room.ts'
 import { Waiting } from './waiting.tsx'
 
@@ -33,6 +35,8 @@ export function CapacityPage() {
       </div>
       <Waiting jobs={allJobs} />
       {may('read everywhere') && <Pools />}
+      <QuotaList />
+      {may('read everywhere') && <RebalanceSection />}
       <AdviceList />
     </>
   )

@@ -1,5 +1,7 @@
 /** An event as people read it: whom it is about, what happened, and how good or bad that is. */
+import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
+import { eventWords } from '../../rebalance/words.ts'
 import { linkTo } from '../data/address.ts'
 import { duration } from '../data/amounts.ts'
 import type { State } from '../parts/state.tsx'
@@ -49,6 +51,8 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
       const text = `instance ${said('slot')} has lost its volume; the new one began ${began}`
       return { state: 'waiting', ...aboutJob, text }
     }
+    case 'rebalance-changed':
+      return ofRebalance(fields)
     case 'address-changed':
       return { state: 'waiting', ...aboutJob, text: `has another address${because}` }
     case 'secret-changed':
@@ -105,6 +109,7 @@ function ofAllocation(event: PublicEvent, job: Subject, because: string): Senten
     .slice(job.subject.length + 1)
     .split('.')[0]
   const where = `instance ${instance} on ${event.node}`
+  if (isPreemption(event)) return { state: 'waiting', ...job, text: `${where} was ${event.reason}` }
   if (state === 'failed') return { state: 'failing', ...job, text: `${where} failed${because}` }
   // That of a batch has done its work, and that of a service was stopped.
   if (state === 'complete') return { state: 'gone', ...job, text: `${where} has ended` }
@@ -117,15 +122,22 @@ function ofAllocation(event: PublicEvent, job: Subject, because: string): Senten
 
 /** A run of a schedule is named by its time in UTC. Nobody wants to know whether it is healthy in between. */
 function ofRun(
-  { state, healthy, node }: PublicEvent,
+  event: PublicEvent,
   job: Subject,
   begun: string,
   because: string,
 ): Sentence | undefined {
+  const { state, healthy, node } = event
   const run = `run of ${begun.replace(/(..)(..)(..)/, '$1:$2:$3')} UTC on ${node}`
+  if (isPreemption(event)) return { state: 'waiting', ...job, text: `${run} was ${event.reason}` }
   if (state === 'failed') return { state: 'failing', ...job, text: `${run} failed${because}` }
   if (state === 'complete') return { state: 'healthy', ...job, text: `${run} is complete` }
   return healthy ? { state: 'working', ...job, text: `${run} has begun` } : undefined
+}
+
+function ofRebalance(fields: { readonly [name: string]: unknown }): Sentence {
+  const state = fields.state === 'incomplete' ? 'waiting' : 'working'
+  return { state, subject: 'The rebalance', link: linkTo('capacity'), text: eventWords(fields) }
 }
 
 function ofClock(aheadMs: number, node: Subject): Sentence {

@@ -38,7 +38,7 @@ import type { Evaluation, SlotPlacer } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
-import { WaitingNotifications } from './waiting-notifications.ts'
+import { WaitingNotifications } from './unplaced.ts'
 import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
 
 /**
@@ -46,6 +46,9 @@ import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
  * come in.
  */
 const slotsPerMs = 64
+
+/** A node that cannot take a slot of a rebalance is looked at again after this time. */
+const moveRetryMs = 2000
 
 /** What the steward shares with its evaluator. */
 export interface EvaluatorInit {
@@ -80,6 +83,12 @@ export class Evaluator {
     return earliest(this.stops.deadline(), this.autoscaler.deadline())
   }
 
+  /** Returns the jobs that have to be evaluated again. */
+  onDeadlines(now: Millis, out: EffectSink): Iterable<JobId> {
+    this.autoscaler.onDeadlines(now, out)
+    return this.stops.takeDue(now)
+  }
+
   /** The job was evaluated just now. Returns when that may be done again, or undefined for at once. */
   pacedUntil(id: JobId): Millis | undefined {
     return this.#pacedUntil.get(id)
@@ -95,7 +104,10 @@ export class Evaluator {
     this.autoscaler.follow(job, now)
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const plan = this.#reconcile(job, statusOf, now)
+    const wantedSlot = (other: Job) =>
+      this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
+    const evaluation = { job, statusOf, wantedSlot, budget, now, out }
+    const plan = this.#move(this.#reconcile(job, statusOf, now), evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -108,8 +120,7 @@ export class Evaluator {
       const { context } = this.#init.steward
       context.write(kinds.end.key(id), null)
     }
-    if (plan.place.length > 0 || plan.replace.length > 0)
-      return this.#place(plan, { job, statusOf, budget, now, out })
+    if (plan.place.length > 0 || plan.replace.length > 0) return this.#place(plan, evaluation)
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)
@@ -188,6 +199,17 @@ export class Evaluator {
     return undefined
   }
 
+  /** Begins the moves of a rebalance. Returns what is left of the plan. */
+  #move(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): JobPlan {
+    if (plan.move.length === 0) return plan
+    const { slotPlacer, stewardship, pending } = this.#init
+    const stop = slotPlacer.move(plan.move, { ...evaluation, ring: stewardship.ring })
+    const asked = pending.slotsOf(evaluation.job.id)
+    const place = plan.place.filter(({ slot }) => !asked.has(slot))
+    const wakeAt = earliest(plan.wakeAt, evaluation.now + moveRetryMs)
+    return { ...plan, place, stop: [...plan.stop, ...stop], wakeAt }
+  }
+
   #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): number {
     const { job, now, out } = evaluation
     const result = this.#init.slotPlacer.place(plan, {
@@ -252,6 +274,7 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
     const followed = this.#followedBy(job, now)
+    const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
       steward: isSystem ? undefined : this.#init.stewardship.stewardOf(id),
@@ -259,9 +282,11 @@ export class Evaluator {
         .allocationsOf(id)
         .filter((each) => statusOf(each.member).type !== 'lost'),
       plan: this.#reconcile(job, statusOf, now, isDryRun),
+      moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
-      slotSearch: this.#init.slotPlacer.searchFor({ job, ring, statusOf, now }),
+      slotSearch,
+      contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
       config,
       settingsSince: (since) => settingsSetSince(job.spec, since, context),
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,
@@ -285,6 +310,7 @@ export class Evaluator {
       allocations,
       statusOf,
       records: inventory,
+      moves: inventory.rebalance.movesOf(job.id),
       asked: this.#init.pending.slotsOf(job.id),
       stopping: this.stops,
       missing: missingOf(job) ?? awaited,

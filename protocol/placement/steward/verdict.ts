@@ -14,7 +14,7 @@ import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
 import { stopsFirst } from '../job/update-policy.ts'
-import { givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
+import { givesWay, hasToLeave, isSucceededBy, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import {
   type AllocationToStop,
@@ -234,7 +234,9 @@ function losersOf(
     )
     .map((placed) => ({
       placed,
-      reason: `replaced by ${winner.body.id}`,
+      reason: isSucceededBy(placed.body, winner.body)
+        ? reasonOf('rebalance')
+        : `replaced by ${winner.body.id}`,
       winner: winner.body.id,
     }))
 }
@@ -259,6 +261,7 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
     ...tries,
     ...isFallback,
     ...isChanging,
+    ...(latest?.body.preemptedFor && { wasPreempted: true }),
   }
 }
 
@@ -321,7 +324,7 @@ export function failureOf(job: Job, placed: readonly Placed[]): Failure | undefi
   const latest = placed.findLast(
     ({ body }) => isCurrent(job, body) && (!isLive(body.state) || isProven(body)),
   )
-  if (latest?.body.state !== 'failed') return undefined
+  if (latest?.body.state !== 'failed' || latest.body.preemptedFor) return undefined
   if (job.spec.type === 'service' && latest.body.createdStamp < job.stamp) return undefined
   const endedMs = millisOf(latest.stamp)
   const failures = failuresAfter(latest.body, endedMs, job.spec.restart)

@@ -27,6 +27,43 @@ test('a node is drained and taken back, and its labels are changed and changed b
   assert.equal(complaints, [])
 })
 
+test('a quota is set, shows what is used of it, and is deleted', async () => {
+  await open('capacity')
+  await page.getByLabel('Folder').fill('lab')
+  await page.getByLabel('Limit').fill('cpu=2000, instances=3')
+  await press('Set the quota')
+  await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()
+  await press('Delete the quota of lab')
+  await page.getByText('No folder has a quota.').waitFor()
+  assert.equal(complaints, [])
+})
+
+test('a node that was drained gets its instance back by a rebalance', async () => {
+  const [agent, drained] = [cluster.agents[0]!, cluster.agents[1]!]
+  const drain = (draining: boolean) =>
+    agent.request('POST', `/v1/nodes/${drained.name}/drain`, { draining })
+  const has = () => drained.taskAllocations().some((id) => id.startsWith('even.'))
+  await drain(true)
+  await agent.request(
+    'POST',
+    '/v1/jobs',
+    sleeper('even', 3, {}, { update: { minHealthyTime: '0s' } }),
+  )
+  await until(() => isRunning(agent, 'even', 3), 'the job runs', 30_000)
+  await drain(false)
+  await open('capacity')
+  await press('Show the plan')
+  await page.getByText('for spread').first().waitFor()
+  await press('Make these moves')
+  await until(has, 'an instance has moved', 30_000)
+  await page.getByText(/The rebalance is \w+: \d/).waitFor()
+  await press('Let it rebalance by itself')
+  await press('Turn that off')
+  await page.getByText('does not rebalance by itself').waitFor()
+  await agent.request('DELETE', '/v1/jobs/even')
+  assert.equal(complaints, [])
+})
+
 test('the map shows where a job runs, and opens a node by keyboard', async () => {
   await open('nodes?job=web')
   await page.getByText(/^3 instances on \d nodes?$/).waitFor()

@@ -27,6 +27,19 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     self,
     time: () => Date.now(),
     digest: () => '0123456789abcdef',
+    planRebalance: () => {
+      return {
+        moves: [],
+        parallel: 4,
+        instances: 0,
+        load: 0,
+        nodes: [],
+        staying: [],
+        isPartial: false,
+      }
+    },
+    rebalance: () => undefined,
+    rebalancePolicy: () => undefined,
     apartMs: () => 0,
     travelTimes: () => [10, 20, 30],
     records: () => recordsOf(cluster),
@@ -68,6 +81,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         ),
     allocation: (id) => cluster.allocations.get(id),
     secrets: () => [...cluster.secrets.values()],
+    quotas: () => ({ isPreempting: false, quotas: [] }),
     volumes: () => (volumesIn.get(cluster) ?? [{}]).map((each) => ({ ...volumeOf(self), ...each })),
     secret: (name) => cluster.secrets.get(name),
     jobIds: () => [...cluster.jobs.keys()].sort(),

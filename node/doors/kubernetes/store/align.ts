@@ -47,17 +47,10 @@ function withoutCount<T extends Fields>(step: T): T {
 }
 
 /** Only these are compared. A new release may translate the rest in another way, and that must not restart anything. */
-function partsOf({
-  services,
-  volumes,
-  update,
-  slotAddresses,
-  singleton,
-  autoscale,
-  labels,
-}: JobSpec) {
-  const scaling = { autoscale, by: labels[autoscalerLabel] }
-  return { services, volumes, minHealthy: update.minHealthy, slotAddresses, singleton, scaling }
+function partsOf(job: JobSpec) {
+  const { services, volumes, update, slotAddresses, singleton, priority, autoscale, labels } = job
+  const around = { services, volumes, minHealthy: update.minHealthy, priority }
+  return { ...around, slotAddresses, singleton, autoscale, autoscaler: labels[autoscalerLabel] }
 }
 
 function wantedOf(state: State, workload: Workload): { job: JobSpec; warnings: string[] } {
