@@ -19,6 +19,7 @@ import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
+import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -45,6 +46,7 @@ const trials = {
   rbac: tryRbac,
   outlets: tryOutlets,
   autoscale: tryAutoscale,
+  resources: tryResources,
   rebalance: tryRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
@@ -97,6 +99,9 @@ autoscale: requests go from 10 to 1,000 a second and back, through both proxies 
   if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
   pools. It needs root, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources and
   pools by a pattern.
+resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
+  job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
+  chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in

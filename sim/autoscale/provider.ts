@@ -68,13 +68,13 @@ export class Provider {
     }
   }
 
-  #start({ name, labels, cpu, memory, disk, gpu }: Pool): void {
+  #start({ name, labels, cpu, memory, disk, gpu, devices }: Pool): void {
     const simulator = this.#simulator
     const [index, known] = [simulator.machines.length, simulator.up().slice(0, 3)]
     const node = simulatedNode({
       name: `n${index}`,
       labels: { ...labels, [poolLabel]: name },
-      capacity: { cpu, memory, disk, gpu },
+      capacity: { cpu, memory, disk, gpu, ...(devices && { devices }) },
     })
     simulator.addMachine({ id: idOf({ index }), node, starts: 0 }).start(known)
     this.counts.added++

@@ -19,6 +19,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
+import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
 import { submittedQuotaSchema } from '../../protocol/records/quota.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { bandwidth, duration, durationRange, share } from '../base/quantity.ts'
@@ -42,6 +43,8 @@ const classSchema = object({
   memory: withDefault(integer(1, 16_777_216), 8192),
   disk: withDefault(integer(0, 1_073_741_824), 100_000),
   gpu: withDefault(integer(0, 1024), 0),
+  /** By kind. `cores` are those that tasks can have to themselves. */
+  devices: optional(deviceCounts(1)),
   labels: withDefault(dictionary(text({ max: 64 }), 16), {}),
 })
 
@@ -62,7 +65,7 @@ const regionSchema = refine(
 )
 
 /** The machines of a scenario without classes. */
-export const usualClass = {
+export const usualClass: Infer<typeof classSchema> = {
   name: 'usual',
   weight: 1,
   cpu: 4000,

@@ -18,6 +18,7 @@ import {
   withDefault,
 } from '../../protocol/base/schema.ts'
 import { poolsFields } from '../../protocol/placement/pools/pool.ts'
+import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
 import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
 import { shortName } from '../../protocol/records/job/job-id.ts'
 import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'
@@ -34,6 +35,11 @@ const sizeFields = {
   count: withDefault(counts(0, 10_000), usualSizes.count),
   cpu: withDefault(counts(1, 1_000_000), usualSizes.cpu),
   memory: withDefault(counts(1, 16_777_216), usualSizes.memory),
+  /** Each slot takes whole GPUs or thousandths of one, and devices by kind, as in a job. */
+  gpu: optional(counts(0, 1024)),
+  gpuShare: optional(counts(1, 999)),
+  cores: optional(counts(1, 1000)),
+  devices: optional(deviceCounts(1)),
   sizes: spreadKind,
   /** The share of jobs that ask for a port. */
   ports: withDefault(share, usualSizes.ports),

@@ -7,7 +7,8 @@
  */
 import { compareText, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
-import { add, type Resources, subtract } from '../../records/job/resources.ts'
+import { amountOf, sharesIn } from '../../records/devices/amounts.ts'
+import { add, gpuMilliOf, type Resources, subtract } from '../../records/job/resources.ts'
 import type { Placed } from '../state/placed.ts'
 import { growthOf, useOf } from './use.ts'
 
@@ -60,12 +61,18 @@ function mostUseful(open: readonly Victim[], need: Resources, free: Resources): 
   const missing = growthOf(useOf(need), useOf(free))
   const worths = open.map(({ placed }) => {
     const has = useOf(placed.body.resources)
-    let worth = 0
+    let worth = hasDevicesFor(need, placed.body.resources) ? 0.5 : 0
     for (const each of ['cpu', 'memory', 'disk', 'gpu'] as const)
       if (missing[each] > 0) worth += Math.min(1, has[each] / missing[each])
     return worth
   })
   return open[worths.indexOf(Math.max(...worths))]!
+}
+
+/** The sums say nothing of devices, nor of GPUs whose free parts are too small. */
+function hasDevicesFor(need: Resources, { devices }: Resources): boolean {
+  if (gpuMilliOf(need) > 0 && sharesIn(devices) > 0) return true
+  return Object.keys(need.devices ?? {}).some((kind) => amountOf(devices, kind) > 0)
 }
 
 function spareNeedless(chosen: readonly Victim[], short: Shortfall): Victim[] {

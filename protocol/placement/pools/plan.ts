@@ -160,10 +160,10 @@ function pack(
 
 /** The system jobs come first on it. */
 function newMachine(pool: Pool, number: number, systemJobs: readonly JobSpec[]): NewMachine {
-  const { name, cpu, memory, disk, gpu, runtimes } = pool
+  const { name, cpu, memory, disk, gpu, devices, runtimes } = pool
   const member = `a new node ${number + 1} of ${name}`
   const node: NodeBody = {
-    ...{ name: member, addresses: [], host: '', version: '', awayUntil: null, runtimes },
+    ...{ name: member, addresses: [], host: '', version: '', awayUntil: null, runtimes, devices },
     labels: { ...pool.labels, [poolLabel]: name },
     capacity: { cpu, memory, disk, gpu },
   }

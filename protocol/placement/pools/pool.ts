@@ -8,10 +8,12 @@ import {
   list,
   literal,
   object,
+  optional,
   refine,
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { deviceCounts } from '../../records/devices/amounts.ts'
 import { duration, durationMs } from '../../records/job/duration.ts'
 import { shortName } from '../../records/job/job-id.ts'
 
@@ -27,6 +29,8 @@ const poolSchema = refine(
     memory: integer(1, 16_777_216),
     disk: withDefault(integer(0, 1_073_741_824), 100_000),
     gpu: withDefault(integer(0, 1024), 0),
+    /** How many it has of each other kind, as in `--devices`. */
+    devices: optional(deviceCounts(0)),
     labels: withDefault(dictionary(text({ max: 256 }), 64), {}),
     runtimes: withDefault<('process' | 'docker')[]>(list(literal('process', 'docker'), 2, 1), [
       'process',

@@ -10,7 +10,14 @@ import { Agents } from '../../worlds/agents.ts'
 
 const pooling = suite('protocol/placement/pools')
 const small = { name: 'small', cpu: 4000, memory: 4096, max: 5 }
-const large = { name: 'large', cpu: 16_000, memory: 65_536, max: 2, labels: { disk: 'ssd' } }
+const large = {
+  name: 'large',
+  cpu: 16_000,
+  memory: 65_536,
+  max: 2,
+  labels: { disk: 'ssd' },
+  devices: { fpga: 1 },
+}
 
 function configOf(...pools: object[]): Pools {
   return (check(poolsSchema, { pools }) as { value: Pools }).value
@@ -31,6 +38,7 @@ const cases: [string, { [field: string]: unknown }[], number[], RegExp?][] = [
   ['nothing waits', [job('a', 1, 500)], [0, 0]],
   ['slots share machines', [job('a', 3, 2000), job('b', 1, 1500)], [2, 0]],
   ['a system job comes first', [job('s', 1, 500, { type: 'system' }), job('a', 3, 2000)], [3, 0]],
+  ['a device', [job('a', 2, 1, {}, { resources: { devices: { fpga: 1 } } })], [0, 2]],
   ['a label', [job('a', 2, 100, onSsd)], [0, 1]],
   ['one on each node', [job('a', 3, 100, alone)], [2, 0]],
   ['a fixed port', [job('a', 3, 1500, {}, { ports: [{ name: 'p', host: 80 }] })], [3, 0]],
