@@ -19,7 +19,7 @@ import { type AwaitedJob, awaitedJob, type OtherJobs, skippedBecause } from '../
 import { outcomesOf, withOutcome } from '../job/deployment.ts'
 import { missingDocument } from '../job/documents.ts'
 import { isExclusive, isUnderWay } from '../job/earlier-run.ts'
-import { awaitedRuns, type Followed, followedBy } from '../job/followed-runs.ts'
+import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { settingsSetSince } from '../job/settings.ts'
@@ -134,14 +134,9 @@ export class Evaluator {
     const dispatched = isExclusive(job)
       ? this.runsUnderWay(job.id, now).filter(({ scheduled }) => scheduled === undefined)
       : []
-    const facts = { planOf, dispatched, followed: this.#followedBy(job, now) }
-    this.#wakeAt(job.id, this.#schedules.review(job, facts, now))
+    const followed = followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
+    this.#wakeAt(job.id, this.#schedules.review(job, { planOf, dispatched, followed }, now))
     return 0
-  }
-
-  /** The runs of the jobs that the job's schedule follows, if it does. */
-  #followedBy(job: Job, now: Millis): Followed | undefined {
-    return followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
   }
 
   /** The runs of the job that go on, whoever let them begin. */
@@ -273,7 +268,7 @@ export class Evaluator {
     const ring = this.#init.stewardship.ring
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
-    const followed = this.#followedBy(job, now)
+    const followed = followedBy(job, this.#otherJobs(now), inventory)
     const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
