@@ -156,13 +156,8 @@ function containerOf(program: Program, image: Image, mounted: Mounted, notes: No
     ...(cmd && { entrypoint: shell, args: [cmd] }),
     pull: image.forcePullImage ? 'always' : 'missing',
     logins: login && [secretNamed(login, secrets, `${paths.image}.pullConfig`, notes)],
-<<<<<<< HEAD
     limits: limitsOf(program),
-    ...mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || undefined ,
-=======
-    limits: limits && cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) ,
-    ...mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || options.tty ,
->>>>>>> main
+    ...{ mounts: mounted.mounts, volumes: mounted.volumes, tty: program.tty || options.tty },
   }
   const hasSandbox = program.fetch.length > 0 || namesSandbox(program)
   return { docker, stopSignal, env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...env } }
