@@ -17,6 +17,7 @@ import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
+import { viewAutoscale } from './placement/autoscale/view.ts'
 import { viewQuotas } from './placement/contention/quota-view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
@@ -114,6 +115,7 @@ export function createView(sources: Sources): ClusterView {
     },
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
+    ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
     quotas: () => viewQuotas(placement.steward.scarcity),

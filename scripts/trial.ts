@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryAutoscale } from './trials/autoscale/trial.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
@@ -44,6 +45,7 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  autoscale: tryAutoscale,
   resources: tryResources,
   rebalance: tryRebalance,
   ingress: () => tryIngress(Number(minutes)),
@@ -93,6 +95,10 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+autoscale: requests go from 10 to 1,000 a second and back, through both proxies and the address of a service. It fails
+  if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
+  pools. It needs root, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources and
+  pools by a pattern.
 resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
   job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
   chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.

@@ -15,6 +15,7 @@ import type { NodeBody } from '../records/node.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
+import type { AutoscaleViews } from './autoscale.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
 import type { QuotaViews } from './quota.ts'
@@ -24,7 +25,7 @@ import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
 import type { WatchView } from './watch.ts'
 
-export interface ClusterView extends QuotaViews, RebalanceViews {
+export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis

@@ -12,13 +12,14 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { WhyView } from '../../contract/view.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
+import { Autoscaler } from '../autoscale/autoscaler.ts'
 import { triesOf } from '../job/batch.ts'
 import { endIsNotedAt, endOfBatch, keptUntil } from '../job/batch-end.ts'
 import { type AwaitedJob, awaitedJob, type OtherJobs, skippedBecause } from '../job/dependencies.ts'
 import { outcomesOf, withOutcome } from '../job/deployment.ts'
 import { missingDocument } from '../job/documents.ts'
 import { isExclusive, isUnderWay } from '../job/earlier-run.ts'
-import { awaitedRuns, type Followed, followedBy } from '../job/followed-runs.ts'
+import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { settingsSetSince } from '../job/settings.ts'
@@ -65,6 +66,7 @@ export interface EvaluatorInit {
 
 export class Evaluator {
   readonly stops: StopRequests
+  readonly autoscaler: Autoscaler
   readonly #init: EvaluatorInit
   readonly #schedules: Schedules
   readonly #reasons = new WaitingNotifications()
@@ -73,7 +75,18 @@ export class Evaluator {
   constructor(init: EvaluatorInit) {
     this.#init = init
     this.stops = new StopRequests(init.steward)
+    this.autoscaler = new Autoscaler(init.steward, init.stewardship)
     this.#schedules = new Schedules(init.steward)
+  }
+
+  deadline(): Millis | undefined {
+    return earliest(this.stops.deadline(), this.autoscaler.deadline())
+  }
+
+  /** Returns the jobs that have to be evaluated again. */
+  onDeadlines(now: Millis, out: EffectSink): Iterable<JobId> {
+    this.autoscaler.onDeadlines(now, out)
+    return this.stops.takeDue(now)
   }
 
   /** The job was evaluated just now. Returns when that may be done again, or undefined for at once. */
@@ -88,6 +101,7 @@ export class Evaluator {
       job.spec.type !== 'system',
       'a steward evaluated a system job, which each node places itself',
     )
+    this.autoscaler.follow(job, now)
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
     const wantedSlot = (other: Job) =>
@@ -120,14 +134,9 @@ export class Evaluator {
     const dispatched = isExclusive(job)
       ? this.runsUnderWay(job.id, now).filter(({ scheduled }) => scheduled === undefined)
       : []
-    const facts = { planOf, dispatched, followed: this.#followedBy(job, now) }
-    this.#wakeAt(job.id, this.#schedules.review(job, facts, now))
+    const followed = followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
+    this.#wakeAt(job.id, this.#schedules.review(job, { planOf, dispatched, followed }, now))
     return 0
-  }
-
-  /** The runs of the jobs that the job's schedule follows, if it does. */
-  #followedBy(job: Job, now: Millis): Followed | undefined {
-    return followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
   }
 
   /** The runs of the job that go on, whoever let them begin. */
@@ -239,6 +248,7 @@ export class Evaluator {
   forget(id: JobId): void {
     this.#unblock(id)
     this.#reasons.forget(id)
+    this.autoscaler.forget(id)
     this.#pacedUntil.delete(id)
     this.#init.deadlines.clear(`job ${id}`)
   }
@@ -258,7 +268,7 @@ export class Evaluator {
     const ring = this.#init.stewardship.ring
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
-    const followed = this.#followedBy(job, now)
+    const followed = followedBy(job, this.#otherJobs(now), inventory)
     const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,

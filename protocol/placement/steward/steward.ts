@@ -185,14 +185,14 @@ export class Steward {
 
   deadline(): Millis | undefined {
     const next = earliest(this.#deadlines.next(), this.#ringWeights.deadline())
-    return earliest(next, this.pending.deadline(), this.evaluator.stops.deadline())
+    return earliest(next, this.pending.deadline(), this.evaluator.deadline())
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
     this.#followMembers(now)
     for (const key of this.#deadlines.due(now)) this.#onDue(key)
     this.#setMembers(this.#ringWeights.takeSilent(now))
-    for (const job of this.evaluator.stops.takeDue(now)) this.#enqueue(job)
+    for (const job of this.evaluator.onDeadlines(now, out)) this.#enqueue(job)
     const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
       if (this.pending.isAccepted(placement)) this.pending.close(placement)

@@ -76,7 +76,8 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     moveNote(facts) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
-    unfinishedNote(facts)
+    unfinishedNote(facts) ??
+    (facts.job.scaling && facts.job.count === 0 ? 'it sleeps until it is needed' : undefined)
   return { job: facts.job.id, steward: facts.steward, note, slots }
 }
 
