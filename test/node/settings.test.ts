@@ -5,6 +5,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { AgentError } from '../../node/base/errors.ts'
 import { announced, hostOf, reachable, reachableUrl } from '../../node/node-description.ts'
+import { withGpus } from '../../node/runtime/resources/offer.ts'
 import { readSettings } from '../../node/settings.ts'
 import { showSettings } from '../../node/settings-route.ts'
 import { defaultConfig } from '../../protocol/base/config.ts'
@@ -55,6 +56,9 @@ settings('with nothing given, the defaults', () => {
     runtime: 'auto',
     cpu: undefined,
     memory: undefined,
+    cpuOvercommit: 1,
+    offer: withGpus(new Map()),
+    missingDevices: [],
     labels: {},
     cloud: 'none',
     policy: {},

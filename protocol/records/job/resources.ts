@@ -4,6 +4,7 @@ import {
   described,
   dictionary,
   type Infer,
+  type Issue,
   integer,
   join,
   object,
@@ -46,15 +47,14 @@ export type Dimension = (typeof dimensions)[number]
 
 export const millicoresPerCore = 1000
 
-const count = integer(0, 1024)
-const wholeGpus: Schema<number> = {
-  ...count,
-  read(value, path, issues) {
-    if (typeof value !== 'number' || !(value > 0 && value < 1))
-      return count.read(value, path, issues)
-    issues.push({ path, message: `must be whole: write gpuShare: ${Math.ceil(value * wholeGpu)}` })
-    return 0
-  },
+const gpuCount = integer(0, 1024)
+const wholeGpus: Schema<number> = { ...gpuCount, read: readGpus }
+
+function readGpus(value: unknown, path: string, issues: Issue[]): number {
+  const isPart = typeof value === 'number' && value > 0 && value < 1
+  if (!isPart) return gpuCount.read(value, path, issues)
+  issues.push({ path, message: `must be whole: write gpuShare: ${Math.ceil(value * wholeGpu)}` })
+  return 0
 }
 
 const amounts = {
