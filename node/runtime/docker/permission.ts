@@ -59,7 +59,7 @@ async function requireNotLent(source: string, lent: Lent | undefined): Promise<v
   )
   if (!/^\/(dev(\/nvidia\d+)?)?$/.test(real) && !files.some((file) => isInside(real, file))) return
   const message =
-    `the device ${source} could give it the GPU or the device of another task: write resources: { gpu: 1 }, or ` +
+    `the device ${source} could give it a device or a GPU of another task: write resources: { gpu: 1 }, or ` +
     'resources: { devices: { KIND: 1 } }'
   throw new RuntimeFailure('policy-refused', message, true)
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
 import { machineCores, parseCores } from '../../../node/runtime/resources/offer.ts'
-import { said } from '../../../test/e2e/command-line.ts'
+import { said, says } from '../../../test/e2e/command-line.ts'
 import { image, startEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { makeDevices, opening } from '../../../test/node/runtime/resources/device-files.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
@@ -23,6 +23,7 @@ export async function tryDevices(): Promise<boolean> {
   const made = makeDevices([...guarded, '1 3'])
   const [a, b, gpu] = made.files
   const flags = ['--devices', `fpga=${a},${b},gpu=${gpu}`, '--cores', String(machineCores().at(-1))]
+  flags.push('--host-paths', 'all')
   const wrap = () => ['env', `DOCKER_HOST=unix://${engine.socketPath}`]
   const cluster = await LocalCluster.start({ agents: 1, runtime: 'auto', flags, wrap })
   try {
@@ -53,6 +54,10 @@ async function openDevices(cluster: LocalCluster, files: readonly string[]): Pro
     assert.equal(await opens(`none-${kind}`, kind, {}), ':refused refused refused')
     assert.equal(await opens(`half-${kind}`, kind, { gpuShare: 500 }), ':refused refused open')
   }
+  const { docker } = runs.container(script)
+  await submit(agent, 'thief', { docker: { ...docker, devices: [{ source: files[0] }] } })
+  await says(agent, 'status thief', /could give it a device or a GPU of another task/)
+  await remove(agent, 'thief')
   report(true, 'a process and a container open their own device, and no other')
   await submit(agent, 'third', { ...runs.container(script), resources: fpga })
   await submit(agent, 'more', { ...runs.process(script), resources: { gpuShare: 1 } })
