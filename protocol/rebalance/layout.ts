@@ -12,7 +12,7 @@ import type { FailureCounts } from '../placement/search/failed-nodes.ts'
 import { numberedPorts } from '../placement/state/numbered-ports.ts'
 import { type Placed, takenBy } from '../placement/state/placed.ts'
 import { isEnded } from '../records/allocation.ts'
-import { add, noResources, type Resources, subtract } from '../records/job/resources.ts'
+import { add, noResources, type Resources, shortage, subtract } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
 import { type Aim, lineOf, type Move } from '../records/rebalance.ts'
 import type { JobFacts, Sources } from './sources.ts'
@@ -30,8 +30,10 @@ export interface Scope {
 export interface Site {
   readonly member: MemberId
   readonly node: NodeBody
-  /** These instances may still move away. */
+  /** These of its instances may move. */
   readonly slots: Set<Slot>
+  /** So much was free after each move to it. */
+  readonly arrivals: Resources[]
   taken: Resources
   load: number
   /** The planned moves have freed this much. It is negative where they fill the node. */
@@ -46,7 +48,12 @@ export interface Service extends JobFacts {
 export interface Slot {
   readonly service: Service
   readonly placed: Placed
-  readonly site: Site
+  /** It runs there now. */
+  readonly origin: Site
+  /** It runs there after the planned moves. */
+  site: Site
+  /** So many moves to its origin were planned before it left. */
+  arrivalsBefore?: number
 }
 
 /** The load of a node is the greater one of the shares of its CPU and its memory that instances have asked for. */
@@ -87,13 +94,15 @@ export function isCooler(a: Site, b: Site): boolean {
 export class Layout {
   /** The least loaded one is the first. */
   readonly sites: Site[]
-  readonly moves: Move[] = []
+  /** It counts the moves that were planned or changed. */
+  changes = 0
   /** This is the load of all sites together. No move changes it. */
   readonly load: number
   /** A move was left out because the plan is full. */
   isFull = false
   readonly #sources: Sources
   readonly #maxMoves: number
+  readonly #moves = new Map<Slot, Move>()
   readonly #targets = new Set<MemberId>()
   #bytes = 0
   /** Each is a machine and a port that is taken there. Agents of one machine share its ports. */
@@ -107,7 +116,7 @@ export class Layout {
       .map((member): Site => {
         const [node, taken] = [inventory.node(member)!, takenOn(member, batchesBefore, sources)]
         const load = loadOf(taken, node.capacity)
-        return { member, node, slots: new Set(), taken, load, freed: noResources }
+        return { member, node, slots: new Set(), arrivals: [], taken, load, freed: noResources }
       })
       .sort((a, b) => (isCooler(a, b) ? -1 : 1))
     const sum = (of: (site: Site) => Resources) => this.sites.map(of).reduce(add, noResources)
@@ -122,6 +131,7 @@ export class Layout {
     const { service, placed, site } = slot
     const { slotSearch, failures } = service
     if (target === site || failures(placed.body.slot, target.member) > 0) return false
+    if (!this.mayMove(slot)) return false
     const candidate = candidateOf(target, service)
     if (slotSearch.refusal(candidate) !== undefined) return false
     // Placement keeps the CPU beside free GPUs for the slots that need them.
@@ -130,30 +140,60 @@ export class Layout {
     return !portsAt(target, slot).some((port) => this.#takenPorts().has(port))
   }
 
-  /** Plans the move, unless the plan is full. An instance moves only once. */
+  /** They can be made in this order. */
+  get moves(): Move[] {
+    return [...this.#moves.values()]
+  }
+
+  /** Whether the plan moves the instance already, so that another target for it costs nothing. */
+  hasMoved(slot: Slot): boolean {
+    return this.#moves.has(slot)
+  }
+
+  /** A move that gets another target comes last then. That cannot be if a move since has needed the room that it left. */
+  mayMove(slot: Slot): boolean {
+    const { origin, placed, arrivalsBefore } = slot
+    const isNeeded = (free: Resources) => shortage(placed.body.resources, free) !== undefined
+    return !this.hasMoved(slot) || !origin.arrivals.slice(arrivalsBefore).some(isNeeded)
+  }
+
+  /** Plans the move, unless the plan is full. An instance that moves already gets another target. */
   move(slot: Slot, target: Site, aim: Aim): void {
-    const { service, placed, site } = slot
+    const { service, placed, site, origin } = slot
     const { job, slot: number, id: allocation } = placed.body
-    const move = { job, slot: number, allocation, from: site.node.name, to: target.member, aim }
-    if (!this.#hasRoomFor(move)) return
-    this.moves.push(move)
+    const earlier = this.#moves.get(slot)
+    const first = { job, slot: number, allocation, from: origin.node.name, aim }
+    const move = { ...(earlier ?? first), to: target.member }
+    if (!this.#hasRoomFor(move, earlier === undefined)) return
+    this.changes += 1
+    this.#moves.delete(slot)
+    if (target !== origin) this.#moves.set(slot, move)
+    const { arrivals } = origin
+    for (let i = earlier ? slot.arrivalsBefore! : arrivals.length; i < arrivals.length; i++)
+      arrivals[i] = subtract(arrivals[i]!, placed.body.resources)
+    slot.arrivalsBefore = arrivals.length
     site.slots.delete(slot)
+    target.slots.add(slot)
+    slot.site = target
     const { occupancy, requirements } = service.slotSearch
     occupancy.remove(site.member)
     occupancy.add(target.member)
     for (const port of portsAt(target, slot)) this.#takenPorts().add(port)
     // The old copy of a volume stays on its disk.
-    this.#change(site, placed.body.resources)
-    this.#change(target, subtract(noResources, requirements.need))
+    const takenAt = (each: Site) => (each === origin ? placed.body.resources : requirements.need)
+    this.#change(site, takenAt(site))
+    this.#change(target, subtract(noResources, takenAt(target)))
+    target.arrivals.push(candidateOf(target, service).free)
   }
 
-  #hasRoomFor(move: Move): boolean {
-    const ofTarget = this.#targets.has(move.to) ? 0 : move.to.length + 2
+  #hasRoomFor(move: Move, isNew: boolean): boolean {
     // A character takes up to 3 bytes, and only the name of a node has others than ASCII.
     const beyondAscii = 2 * move.from.replace(/[ -~]/g, '').length
-    this.#bytes += lineOf(move, limits.rebalanceMoves).length + beyondAscii + 3 + ofTarget
+    if (isNew) this.#bytes += lineOf(move, limits.rebalanceMoves).length + beyondAscii + 3
+    if (!this.#targets.has(move.to)) this.#bytes += move.to.length + 2
     this.#targets.add(move.to)
-    this.isFull ||= this.moves.length >= this.#maxMoves || this.#bytes > limits.rebalanceBytes
+    const isOneTooMany = isNew && this.#moves.size >= this.#maxMoves
+    this.isFull ||= isOneTooMany || this.#bytes > limits.rebalanceBytes
     return !this.isFull
   }
 

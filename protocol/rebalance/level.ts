@@ -4,7 +4,7 @@
  * nearest to that. So large instances go first, and few are needed. No move makes the spread or the affinities of its
  * job worse.
  *
- * Each move lowers the sum of what the nodes are off, so the moves come to an end, and none is undone later.
+ * Each move lowers the sum of what the nodes are off, so the moves come to an end.
  */
 import { lowerBound } from '../base/list.ts'
 import { add, subtract } from '../records/job/resources.ts'
@@ -60,11 +60,17 @@ export class Levelling {
     let best: Step | undefined
     for (const slot of giver.slots) {
       // GPUs are packed, so that whole machines stay free for the slots that need many.
-      if (slot.placed.body.resources.gpu > 0) continue
+      if (slot.placed.body.resources.gpu > 0 || !this.#layout.mayMove(slot)) continue
       for (const step of without(slot, () => this.#stepsOf(slot)))
-        if (best === undefined || (step.gain - best.gain || best.size - step.size) > 0) best = step
+        if (best === undefined || this.#compare(step, best) > 0) best = step
     }
     return best
+  }
+
+  /** Another target for a planned move costs nothing, so that comes first. */
+  #compare(a: Step, b: Step): number {
+    const isFree = ({ slot }: Step) => Number(this.#layout.hasMoved(slot))
+    return isFree(a) - isFree(b) || a.gain - b.gain || b.size - a.size
   }
 
   #stepsOf(slot: Slot): Step[] {

@@ -33,8 +33,8 @@ export function planRebalance(
   const repair = new Repair(layout, only)
   const levelling = new Levelling(layout, options.tolerance)
   // A move for the load may make the room that a job has lacked.
-  for (let planned = -1; planned < layout.moves.length; ) {
-    planned = layout.moves.length
+  for (let planned = -1; planned < layout.changes; ) {
+    planned = layout.changes
     if (only.some((aim) => aim !== 'load'))
       for (const [service, slots] of services) repair.plan(service, slots)
     if (only.includes('load')) levelling.plan()
@@ -99,7 +99,7 @@ function movableOf(
   const service = { ...facts, failures }
   const slots = settledOf(facts, sources).flatMap((placed) => {
     const site = siteOf.get(placed.member)
-    return site === undefined ? [] : { service, placed, site }
+    return site === undefined ? [] : { service, placed, site, origin: site }
   })
   return { slots, reason: 'the instance has not proved itself, or its volume has failed to move' }
 }

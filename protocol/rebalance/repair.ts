@@ -41,18 +41,23 @@ export class Repair {
 
   /** The slots are those of one job. */
   plan(service: Service, slots: readonly Slot[]): void {
-    const unmoved = slots.filter((slot) => slot.site.slots.has(slot))
-    const bySite = Map.groupBy(unmoved, ({ site }) => site)
+    const layout = this.#layout
+    // The last one of a site goes first, and to change a move is cheaper than to make another one.
+    const inOrder = slots
+      .filter((slot) => layout.mayMove(slot))
+      .sort((a, b) => Number(layout.hasMoved(a)) - Number(layout.hasMoved(b)))
+    const bySite = Map.groupBy(inOrder, ({ site }) => site)
     const bestAffinity = this.#bestAffinity(service)
     while (!this.#layout.isFull && !this.effort.isSpent) {
       const worst = this.#worstOf(bySite, bestAffinity)
       if (worst === undefined) return
       const { slot } = worst
+      const { site } = slot
       const found = without(slot, () => this.#betterThan(worst))
       if (found !== undefined) this.#layout.move(slot, found.target, found.aim)
-      const left = bySite.get(slot.site)!
+      const left = bySite.get(site)!
       left.pop()
-      if (found === undefined || left.length === 0) bySite.delete(slot.site)
+      if (found === undefined || left.length === 0) bySite.delete(site)
     }
   }
 

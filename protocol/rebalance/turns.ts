@@ -8,7 +8,7 @@ import type { Placed } from '../placement/state/placed.ts'
 import type { Rebalance } from '../placement/state/rebalance.ts'
 import { type Mark, type Move, marks, movesOf } from '../records/rebalance.ts'
 import { Judge } from './judge.ts'
-import type { Sources } from './sources.ts'
+import { nameOf, type Sources } from './sources.ts'
 
 /** A move is skipped if it cannot begin for this long. An agent that restarts is back by then. */
 const patienceMs = 60_000
@@ -65,13 +65,18 @@ export class Turns {
     const ofJob = countsOf<JobId>(moving.map(({ job }) => job))
     const failed = moves.filter((_, i) => failures.includes(all[i]!))
     const failedAt = countsOf<MemberId>(failed.map(({ to }) => to))
+    // A node that also gives instances away may have room for one at a time. It gets them in the order of the plan.
+    const givers = new Set(moves.map(({ from }) => from))
+    const queued = new Set<MemberId>()
     const isStuck = now - this.#idleSince >= patienceMs
     let free = plan.parallel - moving.length
     let looks: number = limits.rebalanceMovesPerStep
     for (let i = 0; i < moves.length && free > 0 && looks > 0; i++) {
       const move = moves[i]!
       const parallel = sources.inventory.job(move.job)?.spec.update.parallel ?? 1
-      if (all[i] !== marks.waiting || (ofJob.get(move.job) ?? 0) >= parallel) continue
+      if (all[i] !== marks.waiting || queued.has(move.to)) continue
+      if (givers.has(nameOf(move.to, sources))) queued.add(move.to)
+      if ((ofJob.get(move.job) ?? 0) >= parallel) continue
       looks -= 1
       const isHopeless = (failedAt.get(move.to) ?? 0) >= failuresMax
       const finding = isHopeless ? ({ end: 'targetFails' } as const) : judge.waiting(move)
@@ -81,6 +86,7 @@ export class Turns {
         free -= 1
       } else if ('end' in finding) all[i] = marks[finding.end]
       else if (isStuck) all[i] = marks[finding.otherwise ?? 'notBegun']
+      if (all[i] !== marks.waiting && all[i] !== marks.moving) queued.delete(move.to)
     }
   }
 }

@@ -58,8 +58,11 @@ export async function tryRebalance(): Promise<boolean> {
   const cluster = await LocalCluster.start({ agents: 5, cpu: 1200, memory: 4096 })
   try {
     const [first, second] = cluster.agents as [LocalAgent, LocalAgent]
-    for (const [id, count] of Object.entries(counts))
+    for (const [id, count] of Object.entries(counts)) {
       await first.request('POST', '/v1/jobs', jobOf(id, count))
+      const isPlaced = async () => (await first.get<Job>(`/v1/jobs/${id}`)).running === count
+      await until(isPlaced, `${id} runs`, 120_000)
+    }
     await settle(cluster)
     await cluster.add()
     await cluster.whole()

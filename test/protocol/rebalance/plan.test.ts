@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert'
 import { canonicalLength } from '../../../protocol/base/bytes.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import { movesOf, packMoves } from '../../../protocol/records/rebalance.ts'
+import { seedsOf } from '../worlds/seeds.ts'
 import { Cluster, moved, withSixth } from './cluster.ts'
 
 const plan = suite('protocol/rebalance/plan')
@@ -121,13 +122,13 @@ plan('constraints and fixed ports hold for moves, too', () => {
   assert.equal(told(cluster.plan()), [])
 })
 
-plan('whatever runs, the plan is carried out as it is, and leaves no node further off', () => {
+plan('whatever runs, the plan is carried out as it is, and a second one has nothing to do', () => {
   const job = fc.record({
     count: fc.integer({ min: 1, max: 4 }),
     cpu: fc.constantFrom(200, 500, 900, 1500),
     unique: fc.boolean(),
   })
-  const property = fc.property(fc.array(job, { minLength: 3, maxLength: 6 }), (jobs) => {
+  const property = fc.property(fc.array(job, { minLength: 4, maxLength: 10 }), (jobs) => {
     const cluster = new Cluster('abc')
     for (const [i, { count, cpu, unique }] of jobs.entries()) {
       const constraints = unique ? [{ attribute: 'node.name', operator: 'unique' }] : []
@@ -135,6 +136,8 @@ plan('whatever runs, the plan is carried out as it is, and leaves no node furthe
     }
     cluster.join('d')
     cluster.settle()
+    // Slots that wait would take the room that moves make.
+    fc.pre(cluster.view.jobs().every(({ waiting }) => waiting === 0))
     const [before, { moves, nodes }] = [cluster.places(), cluster.plan({ only: ['load'] })]
     const highest = (when: 'before' | 'after') => Math.max(...nodes.map((node) => node[when]))
     assert.ok(highest('after') <= highest('before'))
@@ -142,8 +145,14 @@ plan('whatever runs, the plan is carried out as it is, and leaves no node furthe
     const planned = cluster.begin()
     assert.is(cluster.finish(), 'complete')
     assert.equal(cluster.places(), moved(before, planned))
+    assert.equal(cluster.plan().moves, [])
   })
-  fc.assert(property, { seed: 23, numRuns: Number(process.env.RUNS ?? 8) })
+  fc.assert(property, {
+    seed: 23,
+    endOnFailure: true,
+    includeErrorInReport: true,
+    numRuns: seedsOf(1, 8).length,
+  })
 })
 
 plan(
