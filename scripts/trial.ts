@@ -17,6 +17,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
@@ -44,6 +45,7 @@ const trials = {
   rbac: tryRbac,
   outlets: tryOutlets,
   rebalance: tryRebalance,
+  'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -93,6 +95,7 @@ outlets: three machines send events, logs and traces to real receivers while age
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
+rebalance-sim: 1,000 simulated members are rebalanced, or as many as $MEMBERS says. A sixth of them is empty.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import type { Job } from '../../../node/api/jobs.ts'
+import type { Node } from '../../../node/api/nodes.ts'
 import type { Plan, RebalanceStatus } from '../../../node/rebalance/shapes.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
@@ -41,7 +42,7 @@ function jobOf(id: string, count: number) {
     process: { command: ['python3', '-S', '-c', server] },
     resources: { cpu: 100, memory: 32 },
     ports: [{ name: 'http' }],
-    checks: [{ type: 'http', path: '/', port: 'http', interval: '2s', timeout: '5s' }],
+    checks: [{ type: 'http', path: '/', port: 'http', interval: '3s', timeout: '5s' }],
   }
   const update = { minHealthyTime: '3s', ...(id === 'queue' && { order: 'stop-first' }) }
   return { id, count, update, tasks: [task], services: [{ name: id, port: 'http' }] }
@@ -58,6 +59,7 @@ export async function tryRebalance(): Promise<boolean> {
   const cluster = await LocalCluster.start({ agents: 5, cpu: 1200, memory: 4096 })
   try {
     const [first, second] = cluster.agents as [LocalAgent, LocalAgent]
+    await until(() => knowEachOther(cluster), 'all agents know all nodes', 120_000, 500)
     for (const [id, count] of Object.entries(counts)) {
       await first.request('POST', '/v1/jobs', jobOf(id, count))
       const isPlaced = async () => (await first.get<Job>(`/v1/jobs/${id}`)).running === count
@@ -130,6 +132,16 @@ async function measure(cluster: LocalCluster, act: () => Promise<unknown>): Prom
   assert.equal(watcher.failures, 0)
   assert.deepEqual((await planOf()).moves, [], 'a second plan has nothing to do')
   return plan.moves.length
+}
+
+/** A steward would crowd the first job on the nodes that it knows. */
+async function knowEachOther({ running }: LocalCluster): Promise<boolean> {
+  const knowsAll = async (agent: LocalAgent) => {
+    const { items } = await agent.get<{ items: Node[] }>('/v1/nodes')
+    const isReady = (await agent.request('GET', '/readyz')).ok
+    return isReady && items.every(({ runtimes }) => runtimes.includes('process'))
+  }
+  return (await Promise.all(running.map(knowsAll))).every(Boolean)
 }
 
 function processesOf({ running }: LocalCluster): string[] {
