@@ -19,6 +19,7 @@ import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
+import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -44,6 +45,7 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  resources: tryResources,
   rebalance: tryRebalance,
   'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes)),
@@ -93,6 +95,9 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
+  job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
+  chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 rebalance-sim: 1,000 simulated members are rebalanced, or as many as $MEMBERS says. A sixth of them is empty.

@@ -15,7 +15,8 @@ import {
   withDefault,
 } from '../../protocol/base/schema.ts'
 import { shownNode } from '../../protocol/contract/shown.ts'
-import type { NodeView, WatchFinding } from '../../protocol/contract/view.ts'
+import type { NodeView } from '../../protocol/contract/view.ts'
+import type { WatchFinding } from '../../protocol/contract/watch.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { labelChangesSchema } from '../../protocol/records/node.ts'
 import { policySchema } from '../../protocol/records/policy.ts'
@@ -73,6 +74,8 @@ export const nodeShape: Shape = {
     /** The names of the cluster keys that its agent accepts, first the one in use. */
     keys: list(anyText, 16),
     capacity: resources,
+    /** The millicores that it really has. Left out unless it over-commits its CPU. */
+    realCpu: optional(whole),
     committed: resources,
     used: resources,
     version: anyText,

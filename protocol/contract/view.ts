@@ -17,12 +17,14 @@ import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
 import type { HistoryEntry, StoppedJobView } from './past-jobs.ts'
 import type { PlanView } from './plan.ts'
+import type { QuotaViews } from './quota.ts'
 import type { RebalanceViews } from './rebalance.ts'
 import type { Command, Problem } from './request.ts'
 import type { ServiceView, SlotView } from './service.ts'
 import type { VolumeView } from './volume-view.ts'
+import type { WatchView } from './watch.ts'
 
-export interface ClusterView extends RebalanceViews {
+export interface ClusterView extends QuotaViews, RebalanceViews {
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis
@@ -132,25 +134,6 @@ export interface NodeView {
   votes?: boolean
   /** Whether it is a neighbour on the probe rings, to which `keep-links` holds a link. */
   linked: boolean
-}
-
-/** Who probes a member, and what this member finds. */
-export interface WatchView {
-  /** In the order of the probe rings. Empty for a member that is down or has left. */
-  observers: MemberId[]
-  /** Undefined if this member is not one of them. */
-  finding: WatchFinding | undefined
-}
-
-export interface WatchFinding {
-  /**
-   * `silent`: it did not answer, and the other observers are asked. `suspect`: it counts as dead after `deadInMs`,
-   * unless somebody hears of it before.
-   */
-  state: 'answers' | 'silent' | 'suspect'
-  /** For how long nothing has come from it. */
-  silentMs: Millis
-  deadInMs?: Millis
 }
 
 export interface JobCounts {

@@ -7,7 +7,7 @@
  * Each move lowers the sum of what the nodes are off, so the moves come to an end.
  */
 import { lowerBound } from '../base/list.ts'
-import { add, subtract } from '../records/job/resources.ts'
+import { add, gpuMilliOf, subtract } from '../records/job/resources.ts'
 import {
   Effort,
   full,
@@ -60,7 +60,7 @@ export class Levelling {
     let best: Step | undefined
     for (const slot of giver.slots) {
       // GPUs are packed, so that whole machines stay free for the slots that need many.
-      if (slot.placed.body.resources.gpu > 0 || !this.#layout.mayMove(slot)) continue
+      if (gpuMilliOf(slot.placed.body.resources) > 0 || !this.#layout.mayMove(slot)) continue
       for (const step of without(slot, () => this.#stepsOf(slot)))
         if (best === undefined || this.#compare(step, best) > 0) best = step
     }

@@ -11,14 +11,22 @@ import { sortedValues } from '../../protocol/base/order.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { StartTask, StopTask, WatchChecks } from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
-import { add, noResources, type Resources, subtract } from '../../protocol/records/job/resources.ts'
+import { sharedGpuKey } from '../../protocol/records/devices/amounts.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  subtract,
+  takenByTask,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { containerStart, containerStop, processStart, processStop } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
 import { Images } from './images.ts'
 import { HostPorts } from './ports.ts'
-import { lifetimeUs } from './task-life.ts'
+import { ignoresStop, lifetimeUs } from './task-life.ts'
 import { VolumeCopies } from './volume-copies.ts'
 
 export interface RunningTask {
@@ -33,6 +41,7 @@ export interface RunningTask {
   readonly isContainer: boolean
   /** It is of a strict slot, and has a guard. */
   readonly isGuarded: boolean
+  readonly isSlowToStop: boolean
 }
 
 /** The process or container of a task that already runs, and for how long it has run. */
@@ -122,13 +131,14 @@ export class TaskRuntime {
     })
   }
 
-  stop({ id, allocation, task, delayMs }: StopTask): void {
+  stop({ id, allocation, task, delayMs, graceMs }: StopTask): void {
     const { life, nowUs } = this.#machine
     const key = keyOf(allocation, task)
     const held = this.#running.get(key)
     const delay = held?.isContainer ? delays.container.stop : delays.process.stop
     const beginsInUs = Math.max(0, (this.#starting.get(key)?.beginsAtUs ?? 0) - nowUs)
-    const stopsInUs = Math.max(beginsInUs, delayMs * 1000) + delay.drawUs(this.#random)
+    const waitMs = delayMs + (held?.isSlowToStop ? graceMs : 0)
+    const stopsInUs = Math.max(beginsInUs, waitMs * 1000) + delay.drawUs(this.#random)
     this.#later(stopsInUs, () => {
       this.#end(key)
       const stopped = { type: 'task-stopped', id, allocation, task, exitCode: terminated } as const
@@ -220,12 +230,14 @@ export class TaskRuntime {
     if (this.#running.has(key)) return
     const { allocation, job, slot, ports, guardedUntil } = effect
     if (guardedUntil !== undefined && !this.guards.begin(allocation, guardedUntil)) return
-    const { name: task, resources, docker } = effect.task
+    const { name: task, docker } = effect.task
+    const resources = takenByRun(effect)
     const isContainer = docker !== undefined
     const { pid, containerId, ranUs } = earlier ?? this.#newProcess()
     const running = {
       ...{ allocation, job, slot, task, resources, ports },
       ...{ pid, containerId, isContainer, isGuarded: guardedUntil !== undefined },
+      isSlowToStop: ignoresStop in effect.task.env,
     }
     this.#running.set(key, running)
     this.#ended.delete(key)
@@ -312,4 +324,13 @@ function failure(id: number, definite: boolean): Event {
     ? ['start-failed', 'the engine refused']
     : ['engine-unreachable', 'the engine hung up before it answered']
   return { type: 'effect-failed', id, code: code!, detail: detail!, definite }
+}
+
+function takenByRun({ task, sharedGpu }: Pick<StartTask, 'task' | 'sharedGpu'>): Resources {
+  const taken = takenByTask(task.resources)
+  if (sharedGpu === undefined) return taken
+  return withDevices(taken, {
+    ...taken.devices,
+    [sharedGpuKey(sharedGpu)]: task.resources.gpuShare!,
+  })
 }

@@ -96,6 +96,7 @@ export class Run {
     this.bootUs = this.simulator.nowUs
     this.phase = 'safety'
     const safetyUs = durationUs(durations.safety)
+    this.workload.setRules(this.scenario)
     if (this.#arrivals === undefined) this.workload.play(workload, safetyUs)
     else this.workload.follow(this.#arrivals)
     this.nemesis.start(faults)
@@ -199,8 +200,8 @@ function simulatorOptions(
 }
 
 function capacityOf(topology: Topology, machine: number): Resources {
-  const { cpu, memory, disk, gpu } = topology.classes[topology.classOf(machine)]!
-  return { cpu, memory, disk, gpu }
+  const { cpu, memory, disk, gpu, devices } = topology.classes[topology.classOf(machine)]!
+  return { cpu, memory, disk, gpu, ...(devices && { devices }) }
 }
 
 function labelsOf(topology: Topology, machine: number): { readonly [key: string]: string } {

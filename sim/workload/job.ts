@@ -1,7 +1,8 @@
 /** Draws jobs as users would submit them, with the sizes that a scenario gives. */
 import type { Random } from '../../protocol/base/random.ts'
 import { drawn } from '../base/distribution.ts'
-import { countRange, durationRangeUs, sharePpm } from '../base/quantity.ts'
+import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
+import { ignoresStop } from '../machine/task-life.ts'
 import type { ArrivalsShape, JobsShape } from '../scenario/workload-shape.ts'
 
 export type Sizes = Pick<
@@ -10,6 +11,10 @@ export type Sizes = Pick<
   | 'count'
   | 'cpu'
   | 'memory'
+  | 'gpu'
+  | 'gpuShare'
+  | 'cores'
+  | 'devices'
   | 'sizes'
   | 'ports'
   | 'constraints'
@@ -17,6 +22,10 @@ export type Sizes = Pick<
   | 'lifetimes'
   | 'singleton'
   | 'onLost'
+  | 'priority'
+  | 'minHealthy'
+  | 'stopGrace'
+  | 'folder'
 >
 
 /** The sizes of a job if nobody gives them. */
@@ -53,7 +62,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     name: 'main',
     process: { command: sleepCommand(runsUs) },
     env: { EDITION: String(random.below(1_000_000)) },
-    resources: { cpu, memory },
+    resources: { cpu, memory, ...drawDevices(sizes, random) },
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
@@ -61,15 +70,29 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     id,
     type: sizes.type,
     count,
-    tasks: [task],
+    tasks: [sizes.stopGrace ? slowToStop(task, durationUs(sizes.stopGrace) / 1000) : task],
     ...(constraints.length > 0 && { constraints }),
+    ...(sizes.priority !== undefined && { priority: sizes.priority }),
+    ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
 }
 
+function drawDevices(sizes: Sizes, random: Random) {
+  const amounts = (['gpu', 'gpuShare', 'cores'] as const).flatMap((name) =>
+    sizes[name] === undefined ? [] : [[name, drawn(random, countRange(sizes[name]), sizes.sizes)]],
+  )
+  return { ...Object.fromEntries(amounts), ...(sizes.devices && { devices: sizes.devices }) }
+}
+
 /** The command of a task that ends after this time. The simulated runtime knows `sleep` (machine/task-life.ts). */
 export function sleepCommand(runsUs: number | undefined): string[] {
   return ['sleep', runsUs === undefined ? 'infinity' : String(Math.ceil(runsUs / 1000) / 1000)]
+}
+
+/** Returns the task as one that runs on until it is killed. */
+export function slowToStop(task: { readonly env?: object }, graceMs: number): object {
+  return { ...task, stopGrace: `${Math.ceil(graceMs)}ms`, env: { ...task.env, [ignoresStop]: '1' } }
 }

@@ -28,12 +28,12 @@ import { duration, durationMs } from './duration.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
-import { add, greatest, noResources, type Resources } from './resources.ts'
+import { add, greatest, noResources, type Resources, takenByTask, withShare } from './resources.ts'
 import { restartSchema } from './restart.ts'
 import { isBeside, roleOf } from './role.ts'
 import { scheduleSchema } from './schedule.ts'
 import { serviceSchema, slotsWithAddress } from './service.ts'
-import { taskSchema } from './task.ts'
+import { checkDevices, gpuShareOf, taskSchema } from './task.ts'
 import { updateSchema } from './update.ts'
 import { copiesOf, hasKeptVolumes, volumeSchema } from './volume.ts'
 
@@ -71,10 +71,11 @@ export const jobSchema = refine(
       'add a replica with the option replicas',
     ),
     priority: described(
-      'While there is not enough room, jobs with a higher priority are placed first. They stop nothing that ' +
-        'runs.',
+      'While there is not enough room, jobs with a higher priority are placed first. After `starling preemption on` ' +
+        'they also stop instances that have a lower one, as far as their `update.minHealthy` allows.',
       withDefault(integer(0, 100), 50),
     ),
+    preempt: described('With false, nothing is ever stopped for this job.', optional(boolean())),
     labels: described(
       'Notes for you and your tools. Starling uses only those that begin with `package`, and its ingress those ' +
         'of Traefik and marathon-lb.',
@@ -197,6 +198,7 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    checkDevices(job.tasks, join(path, 'tasks'), complain)
     if (job.batch !== undefined && job.type !== 'batch')
       complain(join(path, 'batch'), 'is only for a job with type: batch')
     if (job.parameters !== undefined && job.type !== 'batch')
@@ -323,14 +325,11 @@ export interface JobBody {
  */
 export function slotResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
   const sum = (of: JobSpec['tasks']) =>
-    of.reduce<Resources>((total, task) => add(total, task.resources), noResources)
+    of.reduce((total, task) => add(total, takenByTask(task.resources)), noResources)
   const alone = tasks.filter((task) => !isBeside(task))
-  if (alone.length === 0) return sum(tasks)
-  const most = alone.reduce(
-    (max, task) => greatest(max, task.resources),
-    sum(tasks.filter(isBeside)),
-  )
-  return { ...most, disk: sum(tasks).disk }
+  if (alone.length === 0) return withShare(sum(tasks), gpuShareOf(tasks))
+  const most = alone.map((task) => sum([task])).reduce(greatest, sum(tasks.filter(isBeside)))
+  return withShare({ ...most, disk: sum(tasks).disk }, gpuShareOf(tasks))
 }
 
 /** The host ports that the tasks of one slot ask for by number. */

@@ -1,7 +1,7 @@
 /** What members tell of those that they watch, while one dies and while nobody does. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { WatchView } from '../../../protocol/contract/view.ts'
+import type { WatchView } from '../../../protocol/contract/watch.ts'
 import { viewWatch } from '../../../protocol/watch-view.ts'
 import { Members } from '../worlds/members.ts'
 
