@@ -126,10 +126,10 @@ async function measure(cluster: LocalCluster, act: () => Promise<unknown>): Prom
   const jobs = await jobsOf(agent)
   const told = jobs.map(({ id, count }) => `${id} ${watcher.fewest.get(id)} of ${count}`)
   say(`The fewest slots that answered: ${told.join(', ')}.`)
-  say(`${watcher.failures} of ${watcher.requests} requests have failed.\n`)
+  say(`${watcher.failures.length} of ${watcher.requests} requests have failed.\n`)
   for (const { id, count } of jobs)
     assert.ok(watcher.fewest.get(id)! >= (id === 'queue' ? count - 1 : count), id)
-  assert.equal(watcher.failures, 0)
+  assert.deepEqual(watcher.failures, [])
   assert.deepEqual((await planOf()).moves, [], 'a second plan has nothing to do')
   return plan.moves.length
 }

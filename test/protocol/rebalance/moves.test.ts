@@ -149,6 +149,17 @@ moves(
   },
 )
 
+moves('a folder that is at the limit of its quota is rebalanced, too', () => {
+  const cluster = new Cluster('a')
+  const quota = { limit: { cpu: 2000, instances: 2 } }
+  assert.is(cluster.ask({ type: 'set-quota', folder: 'shop', quota }), undefined)
+  cluster.submit('shop/web', 2)
+  cluster.settle()
+  cluster.join('b')
+  cluster.begin({ jobs: ['shop/'] })
+  assert.equal([cluster.finish(), cluster.counts()], ['complete', 'a:1 b:1'])
+})
+
 const volumes = [{ name: 'data', size: 100 }]
 
 moves('a slot takes its data along, but only if that is asked for', () => {
