@@ -200,6 +200,8 @@ export class MemberCore implements Core {
         return this.#node.change(event.node, now, out)
       case 'resources-measured':
         return placement.host.setUsed(event.used)
+      case 'load-measured':
+        return placement.steward.evaluator.autoscaler.onMeasured(event.loads, now, out)
       case 'request-received':
         return this.#onRequest(event, now, out)
       case 'leave-requested':
@@ -229,6 +231,7 @@ export class MemberCore implements Core {
         // These records may be the first news of a strict slot, and until then nobody was noted as heard.
         placement.strictSlots.onHeard(from, now)
         return placement.onMessage(from, message, now, out)
+      case 'load-report':
       case 'stop-request':
       case 'consent-request':
       case 'consent-response':

@@ -194,6 +194,8 @@ export class Placement {
         return this.#contention.onPlaceResponse(message, out)
       case 'volume-handover':
         return this.#moves.onHandover(from, message, out)
+      case 'load-report':
+        return this.steward.evaluator.autoscaler.onReport(from, message, now, out)
       case 'volume-receipt':
         return this.#moves.onReceipt(from, message)
       case 'stop-request':

@@ -26,7 +26,8 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
     case 'job-changed': {
       // The button that does it says so, too.
       const change = fields.change === 'deleted' ? 'stopped' : said('change')
-      return { state: 'working', ...aboutJob, text: `was ${change} at ${said('node')}` }
+      const how = fields.reason ? `to ${said('count')}: ${said('reason')}` : `at ${said('node')}`
+      return { state: 'working', ...aboutJob, text: `was ${change} ${how}` }
     }
     case 'job-conflict':
       return {
