@@ -27,10 +27,10 @@ export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): strin
 export function whyNotNow({ job, plan, allocations }: JobFacts): string | undefined {
   const { spec, count } = job
   if (fallbackOf(job) !== undefined) return 'the job has a roll-out that is not complete'
-  if (plan.replace.length > 0) return 'other instances of the job have to leave their nodes first'
+  if (plan.replace.length > 0) return 'instances of the job have to leave their nodes first'
   const live = allocations.filter(({ body }) => isLive(body.state))
   if (live.filter(({ body }) => !isProven(body)).length >= spec.update.parallel)
-    return 'other instances of the job have to prove themselves first'
+    return 'instances of the job have yet to prove themselves'
   const healthy = plan.keep.filter(({ body }) => body.healthy).length
   if (stopsFirst(job) && healthy <= minHealthyOf(spec, count))
     return 'the job has no more healthy instances than `update.minHealthy`'
