@@ -4,11 +4,13 @@ import {
   described,
   dictionary,
   type Infer,
+  type Issue,
   integer,
   join,
   object,
   optional,
   refine,
+  type Schema,
   withDefault,
 } from '../../base/schema.ts'
 import { shared } from '../../base/sharing.ts'
@@ -45,6 +47,16 @@ export type Dimension = (typeof dimensions)[number]
 
 export const millicoresPerCore = 1000
 
+const gpuCount = integer(0, 1024)
+const wholeGpus: Schema<number> = { ...gpuCount, read: readGpus }
+
+function readGpus(value: unknown, path: string, issues: Issue[]): number {
+  const isPart = typeof value === 'number' && value > 0 && value < 1
+  if (!isPart) return gpuCount.read(value, path, issues)
+  issues.push({ path, message: `must be whole: write gpuShare: ${Math.ceil(value * wholeGpu)}` })
+  return 0
+}
+
 const amounts = {
   cpu: described(
     'CPU in millicores: 1000 is one core. On a busy node each task gets its share by this number. What others leave ' +
@@ -63,7 +75,7 @@ const amounts = {
   gpu: described(
     'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers. A constraint ' +
       'on the label `gpu-model` chooses their type.',
-    withDefault(integer(0, 1024), 0),
+    withDefault(wholeGpus, 0),
   ),
 }
 
