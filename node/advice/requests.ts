@@ -24,6 +24,8 @@ interface Watched {
   readonly task: string | undefined
   readonly asked: TaskSpec['resources']
   readonly highest: { readonly [resource in Resource]: number }
+  /** What may be changed. */
+  readonly open: readonly Resource[]
   readonly instances: number
   readonly evidence: string
 }
@@ -57,19 +59,32 @@ function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: 
     `${Math.round(highest.memory)} of ${asked.memory} MiB and ` +
     `${Math.round(highest.cpu)} of ${asked.cpu} millicores.`
   const name = isAlone ? undefined : task.name
-  return { job: id, task: name, asked, highest, instances: peaks.length, evidence }
+  return {
+    job: id,
+    task: name,
+    asked,
+    highest,
+    open: adjustable(spec, task),
+    instances: peaks.length,
+    evidence,
+  }
 }
 
-/** The CPU of a task with cores of its own is not its `cpu`. */
-function resourcesOf({ asked }: Watched): Resource[] {
-  return asked.cores === undefined ? ['memory', 'cpu'] : ['memory']
+/**
+ * An autoscaler keeps the use at a part of the request, so each change of that would call for the next. A task with cores
+ * of its own has no use for `cpu`, and a tolerant one is meant to take what is idle.
+ */
+function adjustable({ autoscale }: Job['spec'], { resources }: TaskSpec): Resource[] {
+  const hasCpu = resources.cores === undefined && resources.latency !== 'tolerant'
+  const all: Resource[] = hasCpu ? ['memory', 'cpu'] : ['memory']
+  return all.filter((each) => autoscale?.[each] === undefined)
 }
 
 function tooMuch(watched: Watched): Advice[] {
   const { asked, highest, instances } = watched
   const enough = (of: Resource) => roundUp(highest[of] * headroom, steps[of])
   const freed = (of: Resource) => (asked[of] - enough(of)) * instances
-  const which = resourcesOf(watched).filter((each) => freed(each) >= worth[each])
+  const which = watched.open.filter((each) => freed(each) >= worth[each])
   if (which.length === 0) return []
   const frees = (of: Resource) => (which.includes(of) ? freed(of) : 0)
   return [
@@ -85,7 +100,7 @@ function tooMuch(watched: Watched): Advice[] {
 
 function tooLittle(watched: Watched): Advice[] {
   const { asked, highest } = watched
-  const which = resourcesOf(watched).filter(
+  const which = watched.open.filter(
     (each) => highest[each] > asked[each] * 1.5 && highest[each] - asked[each] >= worth[each],
   )
   if (which.length === 0) return []

@@ -24,6 +24,8 @@ const cases = {
   unprotected: { web: { cpu: 400 }, batch: {} },
   'sensitive web': { web: { cpu: 400, latency: 'sensitive' }, batch: {} },
   'tolerant batch': { web: { cpu: 400 }, batch: { latency: 'tolerant' } },
+  // It tells what the batch does from what other programs of the machine do, which a task with one core cannot evade.
+  'own core, no batch': { web: { cores: 1 } },
   'own core': { web: { cores: 1 }, batch: {} },
 } satisfies { [name: string]: Case }
 

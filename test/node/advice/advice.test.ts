@@ -114,6 +114,12 @@ advice('a job that was watched for some minutes only gets no advice on what it a
   assert.equal(kindsOf(observed({ uses: usesOf({ cpu: 1, memory: 1 }, 600_000) })), [])
 })
 
+advice('what an autoscaler follows is left alone', () => {
+  const jobs = [jobWith({ autoscale: { max: 9, cpu: 50 } })]
+  const [found] = adviseOnRequests({ jobs, uses: usesOf({ cpu: 100, memory: 200 }) }, now)
+  assert.equal(found!.change, { memory: 272 })
+})
+
 advice('zones count for the spread where all nodes have one', () => {
   const zoned = ['a', 'a', 'b', 'b'].map((zone, i) => nodeNamed(`n${i}`, { labels: { zone } }))
   const inOneZone = observed({ nodes: zoned, allocations: runningOn('n0', 'n1') })
