@@ -75,8 +75,12 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   queue: () => benchQueue(quick ? [10_000] : [10_000, 100_000, 1_000_000, 10_000_000]),
   placement: () => benchPlacement(quick ? 1000 : 10_000),
   trace: () => (values.trace === undefined ? [] : benchTrace(values.trace, quick ? 1 : 5)),
-  'high-load': () =>
-    values.traces === undefined ? [] : benchHighLoad(values.traces, quick ? 1 : 3),
+  'high-load': () => {
+    const { traces } = values
+    if (traces === undefined) return []
+    if (quick) return benchHighLoad(traces, 1, true)
+    return [true, false].flatMap((isOn) => benchHighLoad(traces, 3, isOn))
+  },
   detection: () => benchDetection(detectionPlans(quick)),
   dissemination: () => [
     ...benchDissemination(quick ? 1000 : 10_000, 250, 5),

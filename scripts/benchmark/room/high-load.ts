@@ -1,5 +1,5 @@
 /**
- * Replays traces on whole simulated agents at 95 % load, with preemption on and off. Every task takes all of its
+ * Replays traces on whole simulated agents at 95 % load. Every task takes all of its
  * `stopGrace` to stop, and one that was preempted begins again from its start. The figures come from the simulated
  * runtimes, and leave out the minutes in which the cluster fills up.
  */
@@ -31,7 +31,7 @@ interface Replayed {
   readonly sums: { all: number; taken: number; batch: number; left: number; lost: number }
 }
 
-export function benchHighLoad(directory: string, seeds: number): Figure[] {
+export function benchHighLoad(directory: string, seeds: number, preemption: boolean): Figure[] {
   const there = Object.entries(machinesOf).filter(([name]) => existsSync(join(directory, name)))
   if (there.length === 0)
     throw new BrokenTrace(directory, undefined, `has none of ${Object.keys(machinesOf).join(', ')}`)
@@ -39,15 +39,11 @@ export function benchHighLoad(directory: string, seeds: number): Figure[] {
     const trace = readTrace(name, join(directory, name))
     const load = { machines, share: 0.95, seconds: (fillingMs + measuredMs) / 1000 }
     const loads = Array.from({ length: seeds }, (_, i) => atLoad(trace, load, new Random(i + 1)))
-    const [on, off] = [true, false].map((isOn) =>
-      loads.map((each, i) => replay(each, i + 1, isOn)).reduce(together),
-    )
-    return figuresOf(
-      name,
-      on!,
-      off!,
-      `${machines} machines, ${seeds} seeds, by ${loads[0]!.scarcest}`,
-    )
+    const replayed = loads.map((each, i) => replay(each, i + 1, preemption)).reduce(together)
+    const note = `${machines} machines, ${seeds} seeds, by ${loads[0]!.scarcest}`
+    if (preemption) return figuresOf(name, replayed, note)
+    const plain = figuresOf(`${name} without preemption`, replayed, note)
+    return plain.map(({ target: _, isMet: __, ...figure }) => figure)
   })
 }
 
@@ -60,24 +56,21 @@ function together(a: Replayed, b: Replayed): Replayed {
   }
 }
 
-function figuresOf(trace: string, on: Replayed, off: Replayed, note: string): Figure[] {
+function figuresOf(trace: string, on: Replayed, note: string): Figure[] {
   const { all, taken, batch, left, lost } = on.sums
   const late = on.waitsMs.filter((ms) => ms >= graceMs + 1000).length
   const waited = on.waitsMs.filter((ms) => ms >= graceMs).length
   const percent = (part: number, of: number) => (100 * part) / of
-  const plain = percent(off.sums.batch, off.sums.left).toFixed(1)
   return [
     atMost(1000, {
       name: `${trace}: urgent tasks wait beyond stopGrace, p99`,
       ...{ value: percentile(on.waitsMs, 99) - graceMs, unit: 'ms' },
-      note:
-        `${waited} of ${on.waitsMs.length} wait for 5 s or more, ${late} for 6 s or more; without preemption p99 of ` +
-        `the wait is ${percentile(off.waitsMs, 99).toFixed(0)} ms`,
+      note: `${waited} of ${on.waitsMs.length} wait for 5 s or more, ${late} for 6 s or more`,
     }),
     atLeast(90, {
       name: `${trace}: batch gets of what is left`,
       ...{ value: percent(batch, left), unit: '%' },
-      note: `${percent(lost, batch).toFixed(1)} % of that is lost by preemptions; without them it gets ${plain} %`,
+      note: `${percent(lost, batch).toFixed(1)} % of that is lost by preemptions`,
     }),
     {
       name: `${trace}: preemptions`,
@@ -102,7 +95,7 @@ function withClasses(source: ArrivalSource, tasks: ReadonlyMap<string, TraceTask
   return { ...source, next }
 }
 
-function replay(loaded: Loaded, seed: number, preemption: boolean): Replayed {
+export function replay(loaded: Loaded, seed: number, preemption: boolean): Replayed {
   const tasks = new Map(loaded.tasks.map((task) => [task.name, task]))
   const { scenario, machines, arrivals } = clusterOf('high-load', loaded, '')
   // The time after the last arrival lets the waits of the last tasks end.

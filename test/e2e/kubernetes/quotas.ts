@@ -14,6 +14,7 @@ function sleeper(id: string, count: number, cpu: number, more: object = {}) {
 export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<void> {
   const path = '/api/v1/namespaces/team/resourcequotas'
   const hard = { pods: '2', 'requests.memory': '1Gi', 'limits.cpu': '1' }
+  await done(a, 'POST', '/api/v1/namespaces', { metadata: { name: 'team' } })
   await done(a, 'PUT', '/v1/quotas/team', { maxPriority: 60 })
   const { warnings } = await ask(a, 'POST', path, { metadata: { name: 'q' }, spec: { hard } })
   assert.match(warnings, /and not limits\.cpu/)
@@ -27,7 +28,9 @@ export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<voi
   await soon(b, '/v1/jobs/team%2Fweb', ({ running }) => running === 3)
   const { items } = await done(a, 'GET', '/v1/quotas')
   assert.equal([items[0].limit, items[0].maxPriority], [undefined, 60])
-  await done(a, 'DELETE', '/v1/jobs/team%2Fweb')
+  await done(a, 'POST', path, { metadata: { name: 'q' }, spec: { hard } })
+  await done(a, 'DELETE', '/api/v1/namespaces/team', {})
+  assert.is((await done(a, 'GET', '/v1/quotas')).items[0].limit.instances, 2)
 }
 
 export async function givesPriority(a: LocalAgent, b: LocalAgent): Promise<void> {
