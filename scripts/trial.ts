@@ -18,6 +18,7 @@ import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
+import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -43,6 +44,7 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  resources: tryResources,
   rebalance: tryRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
@@ -91,6 +93,9 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
+  job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
+  chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in

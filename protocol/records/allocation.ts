@@ -26,7 +26,7 @@ import {
 } from '../base/schema.ts'
 import { hostPorts } from './host-ports.ts'
 import type { Resources } from './job/resources.ts'
-import { resourcesSchema } from './job/resources.ts'
+import { takenSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
@@ -249,7 +249,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStrict: optional(boolean()),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),
-    resources: resourcesSchema,
+    resources: takenSchema,
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),
     tasks: list(taskStatusSchema, limits.tasksPerJob),

@@ -10,12 +10,12 @@ import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import { wishesOfTask } from '../../../protocol/placement/fit/policy/wishes.ts'
 import type { FilesReport } from '../../files/task.ts'
 import { groupName } from '../cgroup.ts'
-import { Cgroups, detectCgroups, type Limits } from '../cgroups.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
+import { Cgroups, detectCgroups, type Limits } from '../limits/cgroups.ts'
 import { NodePolicy } from '../policy/node-policy.ts'
 import { isRunning, readBootId } from '../process-identity.ts'
 import {
@@ -64,6 +64,8 @@ export interface ProcessRuntimeOptions {
   readonly logBytesMax?: number
   /** @default 'auto' */
   readonly limits?: 'auto' | 'none'
+  /** Whether the node lends cores, so that each task has to be told where it runs. @default false */
+  readonly pins?: boolean
 }
 
 export interface ProcessRuntime extends Runtime {
@@ -107,7 +109,9 @@ class LocalProcesses implements ProcessRuntime {
     this.#policy = options.policy ?? new NodePolicy()
     const parent = `starling-${options.nodeId.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`
     this.#cgroups =
-      options.limits === 'none' ? new Cgroups('none', [], parent) : detectCgroups(parent)
+      options.limits === 'none'
+        ? new Cgroups('none', [], parent)
+        : detectCgroups(parent, options.pins)
     this.#spareShell = new SpareShell(this.#cgroups)
     this.#logs = new TaskLogs(this.#dataDir, options.logBytesMax ?? 32 * 1024 * 1024)
     this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref()
@@ -225,6 +229,10 @@ class LocalProcesses implements ProcessRuntime {
     if (isRunning(command)) kill(command.pid, signal)
   }
 
+  async pin(coresOf: (ref: TaskRef) => string): Promise<void> {
+    for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
+  }
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)
     const own = { record: { ...record, directory: paths.work }, exit }
@@ -276,17 +284,13 @@ class LocalProcesses implements ProcessRuntime {
   async leave(): Promise<void> {}
 
   async *logs(ref: TaskRef, options: LogOptions): AsyncGenerator<readonly LogLine[], void, void> {
-    const hasEnded = (): boolean => this.#isClosed || (!this.#isRunning(ref) && options.isOver())
+    const hasEnded = () => this.#isClosed || (!this.#tasks.has(taskKey(ref)) && options.isOver())
     const log = this.#logs.hold(ref)
     try {
       yield* readLines({ ...options, log, hasEnded })
     } finally {
       this.#logs.release(ref)
     }
-  }
-
-  #isRunning(ref: TaskRef): boolean {
-    return this.#tasks.has(taskKey(ref))
   }
 
   #poll(): void {

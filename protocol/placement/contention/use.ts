@@ -1,5 +1,6 @@
 /** What slots take of a quota. GPUs are counted in thousandths, so that shares of one add up. */
-import type { Resources } from '../../records/job/resources.ts'
+import { wholeGpu } from '../../records/devices/amounts.ts'
+import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
 import type { Quota } from '../../records/quota.ts'
 
 export const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
@@ -9,10 +10,9 @@ type Amounts = NonNullable<Quota['limit']>
 
 export const noUse: Use = { cpu: 0, memory: 0, disk: 0, gpu: 0, instances: 0 }
 
-const perGpu = 1000
-
-export function useOf({ cpu, memory, disk, gpu }: Resources): Use {
-  return { cpu, memory, disk, gpu: gpu * perGpu, instances: 1 }
+export function useOf(resources: Resources): Use {
+  const { cpu, memory, disk } = resources
+  return { cpu, memory, disk, gpu: gpuMilliOf(resources), instances: 1 }
 }
 
 function combined(a: Use, b: Use, combine: (a: number, b: number) => number): Use {
@@ -40,7 +40,7 @@ export function growthOf(need: Use, held: Use): Use {
 
 /** In the units in which people write a quota. */
 export function shownUse(use: Use): Use {
-  return { ...use, gpu: use.gpu / perGpu }
+  return { ...use, gpu: use.gpu / wholeGpu }
 }
 
 /** Returns the first measure that grows, and is then beyond the limit. */

@@ -13,10 +13,10 @@ import { invariant } from '../../base/invariant.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
+  hasLess,
   isNothing,
   noResources,
   type Resources,
-  shortage,
 } from '../../records/job/resources.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { DrainBody, NodeBody } from '../../records/node.ts'
@@ -282,7 +282,7 @@ export class Inventory {
     if (before === after) return
     this.#committed.set(member, exchanged(this.committed(member), before, after))
     t.recounted.add(member)
-    if (shortage(before, after) !== undefined) t.freed.add(member)
+    if (hasLess(after, before)) t.freed.add(member)
   }
 
   #index(
