@@ -3,6 +3,7 @@
  * steward acts on the answers, and `why` and the plan print them.
  */
 import type { MemberId, Millis } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
 import { isEnded } from '../../records/allocation.ts'
 import { slotResources } from '../../records/job/job.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
@@ -24,6 +25,8 @@ export interface ContestInit {
 }
 
 export class Contest {
+  /** How many members and instances the searches have looked at that found no victims. */
+  seenInVain = 0
   readonly #init: ContestInit
   readonly #sources: Sources
   /** These are made when they are first needed, which is never while there is room and no quota. */
@@ -99,13 +102,24 @@ export class Contest {
       },
       this.#sources,
     )
-    this.#isHopeless = found.best === undefined && !hasSkipped && !hasKeptVolumes(job.spec)
+    if (found.best !== undefined) return found
+    this.seenInVain += found.seen
+    const isLikeOthers = !hasSkipped && !hasKeptVolumes(job.spec)
+    this.#isHopeless = isLikeOthers || this.seenInVain >= limits.candidatesPerStep
     return found
   }
 
   /** Says what the slot waits for, if that is a quota, or instances that are stopping for it. */
   explain(slot: number): string | undefined {
     return this.awaited(slot) ?? this.beyondLimit(slot)
+  }
+
+  /** Says why nothing is stopped for a slot that fits nowhere, if people would expect that. */
+  hindrance(slot: number): string | undefined {
+    const { slotSearch } = this.#init
+    if (!this.mayStopOthers || !slotSearch.search(slot).isEmpty) return undefined
+    if (this.preemption(slot).best || !this.standing.hasMetNeeded) return undefined
+    return 'what could make room is kept by its own `update.minHealthy`, or may not be repeated'
   }
 
   awaited(slot: number): string | undefined {

@@ -55,12 +55,14 @@ export function victimsOn(
   sources: Sources,
 ): Victim[] | undefined {
   const { standing } = wanted
+  const candidate = wanted.candidate(member)
+  if (!candidate?.node?.hasQuotas) return undefined
+  if (!wanted.fits({ ...candidate, free: candidate.node.capacity })) return undefined
   const all = sources.inventory.allocationsOn(member).filter(({ body }) => !isEnded(body.state))
   const pool = all.flatMap((placed) => standing.victimOf(placed) ?? [])
   const leaving = all.filter(({ body }) => !isLive(body.state) || standing.going.has(body.id))
   const mayWait = leaving.some((placed) => isWorthWaiting(placed, standing, sources))
-  const candidate = pool.length > 0 || mayWait ? wanted.candidate(member) : undefined
-  if (!candidate?.node?.hasQuotas) return undefined
+  if (pool.length === 0 && !mayWait) return undefined
   const taken = add(sources.inventory.committed(member), standing.neededOn(member))
   const now = subtract(candidate.node.capacity, taken)
   // Only the node's own report tells what its volumes take.

@@ -45,6 +45,8 @@ export class Standing {
   readonly spec: JobSpec
   /** The instances that are to stop, whether their records say so or not. */
   readonly going = new Set<AllocationId>()
+  /** True once it has met an instance that it would stop, and whose job cannot spare it. */
+  hasMetNeeded = false
   readonly #sources: Sources
   readonly #now: Millis
   readonly #need: Use
@@ -88,7 +90,11 @@ export class Standing {
     const job = this.#sources.inventory.job(body.job)
     if (job === undefined || !isLive(body.state) || this.going.has(body.id)) return undefined
     const rank = this.#rankOf(job, placed, [])
-    if (rank === undefined || !this.#spareOf(job).allows([placed])) return undefined
+    if (rank === undefined) return undefined
+    if (!this.#spareOf(job).allows([placed])) {
+      this.hasMetNeeded ||= job.spec.type !== 'system'
+      return undefined
+    }
     const since = body.runningSince
     const ranMs = since === null ? 0 : Math.max(0, this.#now - this.#sources.context.toNow(since))
     return { placed, rank, ranMs }

@@ -61,6 +61,7 @@ export class Room {
   readonly #gained = new SparseMap<MemberId, Resources>()
   readonly #taken = new SparseSet<MemberId>()
   readonly #gone = new SparseSet<string>()
+  #hindrance: string | undefined
   #budget: number = limits.candidatesPerStep
 
   constructor(facts: WhyFacts) {
@@ -96,7 +97,10 @@ export class Room {
     if (place.missing === undefined) return place
     const { best, seen } = this.#facts.contest.preemption(slot)
     this.#budget -= seen
-    if (best === undefined) return place
+    if (best === undefined) {
+      this.#hindrance ??= this.#facts.contest.hindrance(slot) ?? ''
+      return { ...place, missing: [place.missing, this.#hindrance].filter(Boolean).join('; ') }
+    }
     const { member, victims } = best
     const preempts = victims.map(({ placed: { body }, rank }): PlannedVictim => {
       this.#gained.set(member, add(this.#gainedOn(member), body.resources))

@@ -228,7 +228,7 @@ export class SlotPlacer {
           this.#pending.forgiveMember(evaluation.job.id, wanted.slot, member)
         continue
       }
-      const { unplaced, seen: more } = this.#requests.makeRoom(wanted, result, placing)
+      const { unplaced, seen: more } = this.#requests.makeRoom(wanted, result.unplaced, placing)
       seen += more
       if (unplaced !== undefined) first ??= { slot: wanted.slot, ...unplaced }
       if (unplaced?.isYielding) break
@@ -236,13 +236,14 @@ export class SlotPlacer {
     const { isRefused = false, retryAt } = first ?? {}
     const { job } = evaluation
     const { requirements } = slotSearch
+    seen += contest.seenInVain
     return { waiting: first, isRefused, retryAt, stop, isUnfinished, job, requirements, seen }
   }
 
   #placeOne(wanted: Wanted, placing: Placing): SlotResult {
     const { job, now, slotSearch } = placing
     const because = this.#blocked.refusalOf(shapeOf(job, slotSearch.requirements))
-    if (because !== undefined) return { seen: 1, unplaced: refused(because), isKnown: true }
+    if (because !== undefined) return { seen: 1, unplaced: refused(because) }
     const declines = this.#pending.declines(job.id, wanted.slot)
     const passedOver = new PassedOver(this.#pending, { job: job.id, slot: wanted.slot, now })
     const skips = declines === 0 ? undefined : (member: MemberId) => passedOver.has(member)
@@ -255,19 +256,23 @@ export class SlotPlacer {
     if (old) slotSearch.occupancy.add(old.member)
     const chosen = this.#choose(search, declines)
     if (chosen === undefined || wanted.stopsOld === 'first') return { seen: search.seen, unplaced }
-    const yielding = this.#yieldOf(chosen, placing)
+    const { seen, unplaced: yielding } = this.#yieldOf(chosen, placing)
     if (yielding === undefined) this.#requests.send(wanted, { member: chosen }, placing)
-    return { seen: search.seen, unplaced: yielding }
+    return { seen: search.seen + seen, unplaced: yielding }
   }
 
   /** A job that has waited leaves the room to a more urgent one that has, too. */
-  #yieldOf(member: MemberId, placing: Placing): Unplaced | undefined {
-    const { job, contest, wantedSlot, now } = placing
-    if (!this.#blocked.has(job.id)) return undefined
-    const fits = (requirements: SlotRequirements) => this.#fits(requirements, member, now)
+  #yieldOf(member: MemberId, { job, contest, wantedSlot, now }: Placing): SlotResult {
+    let seen = 0
+    if (!this.#blocked.has(job.id)) return { seen }
+    const fits = (requirements: SlotRequirements) => {
+      seen += 1
+      return this.#fits(requirements, member, now)
+    }
     const rivalry = { standing: contest.standing, member, fits, wantedSlot }
     const first = this.#scarcity.precedence.yieldOf(rivalry, now)
-    return first && { ...heldBack(`${first.to} comes first`, first.until), isYielding: true }
+    const unplaced = first && heldBack(`${first.to} comes first`, first.until)
+    return { seen, unplaced: unplaced && { ...unplaced, isYielding: true } }
   }
 
   /**

@@ -28,8 +28,6 @@ export interface Placing extends Evaluation {
 export interface SlotResult {
   readonly seen: number
   readonly unplaced?: Unplaced | undefined
-  /** True if it is known already that no node fits, and that none could make room. */
-  readonly isKnown?: true
 }
 
 interface Place {
@@ -42,6 +40,13 @@ interface Parts {
   readonly pending: PendingPlacements
   readonly scarcity: Scarcity
   readonly baseline: FailureBaseline
+}
+
+/** The reason is kept for all jobs of the shape (blocked-jobs.ts), so this saves them the search. */
+const noVictims = ', and nothing can be stopped for it'
+
+function withoutVictims(unplaced: Unplaced): Unplaced {
+  return unplaced.isRefused ? { ...unplaced, because: unplaced.because + noVictims } : unplaced
 }
 
 export class SlotRequests {
@@ -62,19 +67,22 @@ export class SlotRequests {
   }
 
   /** Asks a member to stop others for a slot that fits nowhere. */
-  makeRoom(wanted: Wanted, { unplaced, isKnown }: SlotResult, placing: Placing): SlotResult {
+  makeRoom(wanted: Wanted, unplaced: Unplaced | undefined, placing: Placing): SlotResult {
     const { job, slotSearch, contest, now } = placing
-    if (isKnown || !unplaced?.hasNoRoom || !contest.mayStopOthers) return { seen: 0, unplaced }
-    // Such a slot is not asked for before its old instance has stopped. Others of its shape may find victims.
-    if (wanted.stopsOld === 'first') return { seen: 0, unplaced: { ...unplaced, isRefused: false } }
+    // With `first` the slot is not asked for before its old instance has stopped.
+    const mayStop = contest.mayStopOthers && wanted.stopsOld !== 'first'
+    if (!mayStop || !unplaced?.hasNoRoom || unplaced.because.endsWith(noVictims))
+      return { seen: 0, unplaced }
     const { slot, old } = wanted
     const skips = (member: MemberId) =>
       this.#parts.pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false
     if (old) slotSearch.occupancy.remove(old.member)
     const { best, seen } = contest.preemption(slot, skips)
     if (old) slotSearch.occupancy.add(old.member)
-    if (best !== undefined) this.send(wanted, best, placing)
-    return { seen, unplaced: best === undefined ? unplaced : undefined }
+    // A search in vain does not count, or each step would end with it and begin with it again.
+    if (best === undefined) return { seen: 0, unplaced: withoutVictims(unplaced) }
+    this.send(wanted, best, placing)
+    return { seen }
   }
 
   send(wanted: Wanted, place: Place, placing: Placing): void {

@@ -73,6 +73,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     contested ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
+    (facts.plan.place[0] && facts.contest.hindrance(facts.plan.place[0].slot)) ??
     moveNote(facts) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??

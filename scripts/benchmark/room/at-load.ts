@@ -1,8 +1,8 @@
 /**
- * Makes a steady load out of a trace. The tasks keep their order, their sizes and their classes. Their run times are
- * scaled so that the median is a minute, and cut to between 20 s and 5 minutes, so that a run of some minutes sees many
- * of them come and go. They arrive as a Poisson process, at the rate at which they ask for the given share of the
- * scarcest resource.
+ * Makes a steady load out of a trace. Its tasks are drawn at random, with their sizes and their classes, because the
+ * recorded order has long runs of tasks that are alike. Their run times are scaled so that the median is a minute, and
+ * cut to between 20 s and 5 minutes, so that a run of some minutes sees many of them come and go. They arrive as a
+ * Poisson process, at the rate at which they ask for the given share of the scarcest resource.
  */
 import type { Random } from '../../../protocol/base/random.ts'
 import { exponential } from '../../../sim/base/distribution.ts'
@@ -44,7 +44,6 @@ export function atLoad(trace: Trace, { machines, share, seconds }: Load, random:
   const all = trace.tasks
     .filter((task) => members.some((member) => fits(task, member)))
     .map((task) => ({ ...task, durationMs: Math.round(scaled(task.durationMs)) }))
-  const first = random.below(all.length)
   const tasks: TraceTask[] = []
   const asked = names.map(() => 0)
   const has = names.map((name) =>
@@ -52,7 +51,7 @@ export function atLoad(trace: Trace, { machines, share, seconds }: Load, random:
   )
   const fullest = () => asked.findIndex((sum, i) => sum > share * has[i]! * seconds * 1000)
   while (fullest() < 0) {
-    const task = all[(first + tasks.length) % all.length]!
+    const task = random.pick(all)!
     tasks.push({ ...task, name: `task-${tasks.length}` })
     names.forEach((name, i) => {
       asked[i]! += resources[name].ofTask(task) * task.durationMs

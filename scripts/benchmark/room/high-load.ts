@@ -16,8 +16,8 @@ import { slowToStop } from '../../../sim/workload/job.ts'
 import { atLeast, atMost, type Figure, percentile } from '../figure.ts'
 import { atLoad, type Loaded, resources, runTimesMs } from './at-load.ts'
 
-/** By trace, as many machines as run some 250 tasks at a time. */
-const machinesOf = { 'alibaba-gpu-2023': 50, 'alibaba-dlrm-2025': 60, swf: 30 }
+/** By trace, as many machines as run 100 to 150 tasks at a time. A run then takes about a minute. */
+const machinesOf = { 'alibaba-gpu-2023': 30, 'alibaba-dlrm-2025': 40, swf: 16 }
 const graceMs = 5000
 const fillingMs = runTimesMs.most
 const measuredMs = 600_000

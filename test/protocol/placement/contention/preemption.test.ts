@@ -109,13 +109,14 @@ preemption('these are never stopped, or stop nothing', () => {
       { ...urgent, constraints: [{ attribute: 'label.no', operator: '=', value: 'x' }] },
     ],
   ] as const
-  for (const [low, more] of cases) {
+  for (const [i, [low, more]] of cases.entries()) {
     const agents = start('a')
     turnOn(agents)
     submit(agents, low)
     submit(agents, job('web', 1, more), 6 * second)
     assert.equal(preempted(agents), [], JSON.stringify([low, more]))
-    assert.is(agents.core('a').view().job('web')!.waiting, 1)
+    const { note = '', slots } = agents.core('a').view().why('web')!
+    assert.equal([slots[0]!.state, note.includes('minHealthy')], ['waiting', i < 3])
   }
 })
 
