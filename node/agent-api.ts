@@ -21,6 +21,7 @@ import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
 import { artifactRoutes } from './artifacts/routes.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
+import { AutoscaleMount } from './autoscale/mount.ts'
 import { backupRoutes } from './backup/routes.ts'
 import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
@@ -32,6 +33,7 @@ import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
+import { authorityCertificate } from './identity/authority.ts'
 import { apiToken } from './identity/cluster-key.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
 import { IngressMount } from './ingress/mount.ts'
@@ -65,7 +67,7 @@ export interface BackendParts {
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
-  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles'>
+  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles' | 'valueOf'>
   readonly driver: Driver
   readonly network: Network
   readonly runtimes: Runtimes
@@ -75,7 +77,7 @@ export interface BackendParts {
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
-  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges'>
+  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges' | 'onTraffic'>
   view(): ClusterView
   readonly begun: Promise<void>
   ready(): boolean
@@ -92,7 +94,9 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
   )
+  const autoscale = new AutoscaleMount(backend, parts, logger)
   const routes = [
+    ...autoscale.routes,
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
@@ -123,7 +127,11 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     logger.error({ err: error, request }, 'a request failed')
   const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
-  const doors = [serve, dcosDoor({ backend, cluster: keyring.cluster, admitJob, onError })]
+  const authority = () => authorityCertificate(keyring.keys[0])
+  const doors = [
+    serve,
+    dcosDoor({ backend, cluster: keyring.cluster, authority, admitJob, onError }),
+  ]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)
     keyring.follow(note)
@@ -131,16 +139,12 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = {
-    audit,
-    tls: settings.tls,
-    certificate,
-    admitJob,
-    credentialsVersion: () => keyring.keys,
-  }
+  const credentialsVersion = () => keyring.keys
+  const access = { audit, tls: settings.tls, certificate, admitJob, credentialsVersion }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
-  const api = ingress.beside(createApi(backend, options), settings, { backend, logger, begun })
+  const around = { backend, logger, begun, onTraffic: autoscale.onTraffic }
+  const api = autoscale.beside(ingress.beside(createApi(backend, options), settings, around))
   return {
     ...api,
     async listen(host, port) {

@@ -73,6 +73,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
     name: [
       'GET /v1/jobs/:id',
       'GET /v1/jobs/:id/allocations',
+      'GET /v1/jobs/:id/autoscale',
       'GET /v1/jobs/:id/deployments',
       'GET /v1/jobs/:id/file',
       'GET /v1/jobs/:id/history',
@@ -94,6 +95,8 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/routes/config',
       'GET /v1/rebalance',
       'POST /v1/rebalance/plan',
+      'GET /v1/pools',
+      'POST /v1/pools/plan',
     ],
   },
   submit: {

@@ -88,6 +88,17 @@ export const measures = {
     better: less,
     about: 'slots that were started again as another allocation',
   },
+  requests: { unit: 'count', about: 'requests of clients' },
+  'requests.failed': { unit: 'count', better: less, about: 'requests that got no answer' },
+  'requests.wait': { unit: 'duration', better: less, about: 'the longest that a request waited' },
+  'scaling.follow': {
+    unit: 'duration',
+    better: less,
+    about: 'from a step of the load until the instances fit it, at the worst',
+  },
+  'scaling.flaps': { unit: 'count', better: less, about: 'changes of a count against the load' },
+  'machines.added': { unit: 'count', about: 'machines that pools have got' },
+  'machines.removed': { unit: 'count', about: 'machines that pools have given back' },
   'rebalance.planned': { unit: 'share', about: 'slots that rebalances have planned to move' },
   'rebalance.made': {
     unit: 'share',

@@ -6,8 +6,9 @@ import { newestSettings } from '../job/settings.ts'
 import type { PlacementContext } from './context.ts'
 import type { Inventory } from './inventory.ts'
 
-const toldOfJobs = [kinds.spec, kinds.count, kinds.proven, kinds.outcomes]
+const toldOfJobs = [kinds.spec, kinds.count, kinds.scale, kinds.proven, kinds.outcomes]
 const toldOfRuns = [kinds.spec, kinds.runs]
+const toldMax = 7
 
 interface Sources {
   readonly context: PlacementContext
@@ -21,5 +22,5 @@ export function recordsOfJob(job: JobId, { context, inventory, recordOf }: Sourc
   return [
     ...told.flatMap((kind) => recordOf(kind.key(schedule ?? job)) ?? []),
     ...newestSettings(inventory.job(job)?.spec, context).map(recordOf),
-  ]
+  ].slice(0, toldMax)
 }

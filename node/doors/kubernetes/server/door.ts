@@ -6,6 +6,7 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
+import { throughSteward } from '../../steward.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
 import { takenNodePorts } from '../kinds/services.ts'
@@ -23,7 +24,6 @@ import { extensions } from './extensions.ts'
 import { impersonate, requireSameAccount } from './impersonation.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
-import { throughSteward } from './steward.ts'
 import { get, type Handler, subresourcesOf } from './subresources.ts'
 import { Watches } from './watch.ts'
 import { create, patch, replace } from './write.ts'
@@ -117,7 +117,8 @@ export class Door {
     // A token is only signed, and not written. It ends with its maker, of whom the steward is not told.
     const isWrite =
       request.method !== 'GET' && !wantsUpgrade(request) && place.subresource !== 'token'
-    return isWrite ? throughSteward(call, handle) : handle()
+    if (isWrite) return throughSteward(call, handle)
+    return resource.prepare?.(state, place.namespace).then(handle) ?? handle()
   }
 
   #handlersOf(call: Call): { readonly [method: string]: Handler } {
