@@ -88,7 +88,6 @@ function withClasses(source: ArrivalSource, tasks: ReadonlyMap<string, TraceTask
       ...arrival.spec,
       priority: tasks.get(arrival.job)!.isUrgent ? 90 : 20,
       tasks: (arrival.spec.tasks as JobSpec['tasks']).map((task) => slowToStop(task, graceMs)),
-      batch: { keep: '1m' },
     }
     return { ...arrival, spec }
   }
@@ -107,7 +106,7 @@ export function replay(loaded: Loaded, seed: number, preemption: boolean): Repla
     if (run.phase === 'safety') watch.sample()
     if (run.phase === 'liveness') break
   }
-  if (run.violations.length > 0) throw new Error(run.violations.join('\n'))
+  if (run.violations.length > 0) throw new Error(run.violations.slice(0, 10).join('\n'))
   return watch.result()
 }
 
