@@ -9,7 +9,7 @@ export const filePrefix = 'files/'
 
 /** Returns a text such as `2 secrets, 1 job`. */
 export function counted(items: readonly { readonly kind: string }[]): string {
-  const byKind = [...Map.groupBy(items, ({ kind }) => kind)]
+  const byKind = [...Map.groupBy(items, ({ kind }) => (kind === 'preemption' ? 'setting' : kind))]
   const counts = byKind.map(([kind, { length }]) => `${length} ${kind}${length === 1 ? '' : 's'}`)
   return counts.join(', ') || 'nothing'
 }

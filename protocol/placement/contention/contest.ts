@@ -119,7 +119,7 @@ export class Contest {
     const { slotSearch } = this.#init
     if (!this.mayStopOthers || !slotSearch.search(slot).isEmpty) return undefined
     if (this.preemption(slot).best || !this.standing.hasMetNeeded) return undefined
-    return 'what could make room is kept by its own `update.minHealthy`, or may not be repeated'
+    return 'the instances that could make room are needed for their `update.minHealthy`, or may not be repeated'
   }
 
   awaited(slot: number): string | undefined {
