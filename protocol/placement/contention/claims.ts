@@ -13,9 +13,11 @@ import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isLive } from '../../records/allocation.ts'
+import { shareKey, sharesIn, wholeGpu } from '../../records/devices/amounts.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import {
   add,
+  gpuMilliOf,
   greatest,
   noResources,
   type Resources,
@@ -168,6 +170,9 @@ export class Claims {
     const named = pool.filter(({ placed }) => asked.victims.includes(placed.body.id))
     const others = pool.filter(({ rank }) => rank <= asked.rankMax)
     const chosen = chooseVictims(named, short) ?? chooseVictims(others, short)
+    // The share of an earlier claim could be put on the GPU that these victims would clear.
+    const hasShares = [...this.#claims.values()].some(({ need }) => sharesIn(need.devices) > 0)
+    if (hasShares && gpuMilliOf(short.need) > 0 && chosen?.length !== 0) return undefined
     const bodies = [...leaving, ...(chosen ?? []).map(({ placed }) => placed)]
     return chosen && { chosen, victims: bodies.map(({ body }) => body.id) }
   }
@@ -250,7 +255,22 @@ export class Claims {
     const leaving = new Set(claims.flatMap((claim) => this.#leavingFor(claim)))
     const needed = claims.reduce((sum, { need }) => add(sum, need), noResources)
     const lacking = [...leaving].reduce((rest, { resources }) => subtract(rest, resources), needed)
-    return greatest(noResources, lacking)
+    const held = greatest(noResources, lacking)
+    if (!this.#dependOnShares(claims)) return held
+    // A new share would go to the fullest GPU, which may be the one that is being cleared. So no GPU counts as free.
+    const gpus = this.#init.inventory.node(this.#init.context.self)?.capacity.gpu ?? 0
+    return add(held, { ...noResources, devices: { [shareKey(wholeGpu)]: gpus + 1 } })
+  }
+
+  /** Whether it matters to one of the claims on which GPU the node's shares are. */
+  #dependOnShares(claims: readonly Claim[]): boolean {
+    const hasShare = ({ devices }: Resources) => sharesIn(devices) > 0
+    return claims.some(
+      (claim) =>
+        hasShare(claim.need) ||
+        (claim.need.gpu > 0 &&
+          this.#leavingFor(claim).some(({ resources }) => hasShare(resources))),
+    )
   }
 }
 

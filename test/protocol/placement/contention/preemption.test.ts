@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { PlanView } from '../../../../protocol/contract/plan.ts'
+import { Agents } from '../../worlds/agents.ts'
 import {
   ask,
   batch,
@@ -156,6 +157,21 @@ preemption('a later claim on a node does not take what an earlier one waits for'
   assert.equal(counts(agents, 'large', 'small'), [1, 0])
   agents.advance(second)
   assert.equal([...counts(agents, 'small'), preempted(agents).length], [1, 3])
+})
+
+preemption('no new share goes to a GPU that is being cleared', () => {
+  const agents = new Agents()
+  agents.start('a', { gpu: 1 })
+  agents.advance(8 * second)
+  turnOn(agents)
+  const asking = (id: string, priority: number, gpus: object) => {
+    const spec = batch(id, 1, priority)
+    return { ...spec, tasks: [{ ...spec.tasks[0], resources: gpus }] }
+  }
+  submit(agents, asking('low', 10, { gpuShare: 300 }))
+  submit(agents, asking('whole', 90, { gpu: 1 }), second)
+  submit(agents, asking('late', 10, { gpuShare: 300 }), stopMs)
+  assert.equal([...counts(agents, 'whole', 'late'), preempted(agents).length], [1, 0, 1])
 })
 
 preemption('the slot gets its room although its steward or its host dies meanwhile', () => {
