@@ -18,6 +18,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
@@ -48,6 +49,7 @@ const trials = {
   autoscale: tryAutoscale,
   resources: tryResources,
   rebalance: tryRebalance,
+  'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -104,6 +106,7 @@ resources: processes and containers open device files that are made on the spot,
   chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
+rebalance-sim: 1,000 simulated members are rebalanced, or as many as $MEMBERS says. A sixth of them is empty.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on
