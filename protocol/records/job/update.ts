@@ -95,6 +95,11 @@ export const updateSchema = object({
     optional(boolean()),
     false,
   ),
+  keepsTrying: described(
+    'Whether a new version is tried until it works, as a first one is. It then never counts as failed, and no ' +
+      'earlier version is started again. With `canary` this has no effect.',
+    optional(boolean()),
+  ),
 })
 
 export const minHealthyDefault = '10s'
