@@ -103,7 +103,7 @@ autoscale: requests go from 10 to 1,000 a second and back, through both proxies 
   pools by a pattern.
 resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
   job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
-  chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
+  chrt, taskset, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
 rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
   rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
 rebalance-sim: 1,000 simulated members are rebalanced, or as many as $MEMBERS says. A sixth of them is empty.

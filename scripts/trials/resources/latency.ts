@@ -79,10 +79,10 @@ async function measure(agent: LocalAgent, { web, batch }: Case): Promise<number>
   return quantile(times, 0.99)
 }
 
-/** A real client is on another machine, so this one must never wait for a core. */
+/** A real client is on another machine, so this one must never wait for a core, nor take the one that is lent. */
 async function ask(port: number): Promise<number[]> {
   const client = [process.execPath, join(import.meta.dirname, 'client.mjs'), port, requests]
-  const words = ['--fifo', '1', ...client.map(String)]
+  const words = ['--fifo', '1', 'taskset', '-c', String(cores[0]), ...client.map(String)]
   return JSON.parse((await promisify(execFile)('chrt', words, { timeout: 30_000 })).stdout)
 }
 
