@@ -16,6 +16,22 @@ const followMs = 15_000
 const holdMs = 35_000
 const autoscale = { min: 1, max: 20, requests: 120, cooldown: '5s' }
 
+const settings = `daemon off; master_process off; pid nginx.pid; error_log stderr;
+events { worker_connections 8000; }
+http { access_log off; server { listen {starling.host}:{starling.port.http}; return 200 one; } }`
+
+/** Nine instances of Node.js need most of a core for these requests, which a busy machine does not have. */
+function job(min: number) {
+  const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
+  const { tasks, ...rest } = web('one', [], { autoscale: { ...autoscale, min }, services })
+  const nginx = {
+    process: { command: ['nginx', '-p', '.', '-c', 'nginx.conf'] },
+    files: [{ path: 'nginx.conf', text: settings }],
+    stopSignal: 'SIGQUIT',
+  }
+  return { ...rest, tasks: [{ ...tasks[0], ...(process.env.SERVER !== 'node' && nginx) }] }
+}
+
 /**
  * `way` is a proxy of the ingress, or `address` for that of the service. Each agent has a host of its own, and the
  * client is on the last one, so no request can leave them.
@@ -35,8 +51,6 @@ export async function tryLoad(way: string): Promise<void> {
     for (let i = 0; i < 2; i++) await cluster.add()
     const agent = await cluster.add(way === 'address' ? ['--names', 'auto'] : ingress)
     await cluster.whole()
-    const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
-    const job = (min: number) => web('one', [], { autoscale: { ...autoscale, min }, services })
     await write(agent, 'POST', '/v1/jobs', job(1))
     await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
     const { address } = await agent.get<{ address: string }>('/v1/services/web')
