@@ -58,9 +58,10 @@ export async function tryLoad(way: string): Promise<void> {
     await withClient(
       [...bed.options.wrap(2), process.execPath, program, ...place],
       async (setRate) => {
-        await spike(agent, setRate)
+        const followed = await spike(agent, setRate)
         await write(agent, 'PUT', '/v1/jobs/web', job(0))
         await wakings(agent, setRate)
+        judge(followed)
       },
     )
   } finally {
@@ -91,7 +92,9 @@ function jobAt(agent: LocalAgent): Promise<Job> {
   return agent.get<Job>('/v1/jobs/web')
 }
 
-async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
+type Followed = Record<'up' | 'down', { afterMs: number; counts: number[] }>
+
+async function spike(agent: LocalAgent, setRate: SetRate): Promise<Followed> {
   await setRate(10)
   await pause(5000)
   await setRate(1000)
@@ -106,6 +109,10 @@ async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
     )
   say(`     ${JSON.stringify(tally)}`)
   assert.equal(tally.failures, {})
+  return { up, down }
+}
+
+function judge({ up, down }: Followed): void {
   assert.equal(
     up.counts,
     up.counts.toSorted((a, b) => a - b),
