@@ -101,6 +101,7 @@ autoscale: requests go from 10 to 1,000 a second and back, through both proxies 
   if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
   pools. It needs root, nginx, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources
   and pools by a pattern. With SERVER=node the instances are of Node.js, which needs a calm machine.
+  With CONNECTIONS=new each request to the address of the service has a connection of its own.
 resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
   job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
   chrt, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.

@@ -1,5 +1,5 @@
 /** Real requests against three agents: from 10 a second to 1,000 and back, and then to a job that sleeps. */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -54,7 +54,13 @@ export async function tryLoad(way: string): Promise<void> {
     await write(agent, 'POST', '/v1/jobs', job(1))
     await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
     const { address } = await agent.get<{ address: string }>('/v1/services/web')
-    const place = way === 'address' ? [address, '80', 'new'] : ['127.0.0.1', '8080', 'kept']
+    // The client has only 28,000 ports, and each closed connection would keep its own for a minute.
+    const [enter, ...host] = bed.options.wrap(2)
+    execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/tcp_tw_reuse'])
+    const place =
+      way === 'address'
+        ? [address, '80', process.env.CONNECTIONS ?? 'kept']
+        : ['127.0.0.1', '8080', 'kept']
     await withClient(
       [...bed.options.wrap(2), process.execPath, program, ...place],
       async (setRate) => {
