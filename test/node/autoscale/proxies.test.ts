@@ -37,7 +37,8 @@ proxies(
     const { meters, hasOpen } = metering()
     const [port] = (await freePorts(1)) as [number]
     const router = new Router({ tlsPort: 443, meters })
-    await new Front((exchange) => router.serve(exchange)).listen(at(port), undefined)
+    const front = new Front((exchange) => router.serve(exchange))
+    await front.listen(at(port), undefined)
     const route = (more: object) =>
       router.update(
         {
@@ -56,6 +57,7 @@ proxies(
     route(rule('*', [await mirror('woken')]))
     assert.is(seenIn(await answer).bytes, 5)
     await hasOpen(0)
+    await front.drain()
   },
 )
 
