@@ -69,9 +69,12 @@ export async function tryRebalance(): Promise<boolean> {
     await cluster.add()
     await cluster.whole()
     say('A sixth node has joined five full ones.')
+    const even = await starling(second, ...rebalance, '--plan', '--json', '--only', 'load')
+    say(`An even load alone would take ${(JSON.parse(even) as Plan).moves.length} moves.`)
     const planned = await measure(cluster, () => starling(second, ...rebalance, '--yes'))
-    assert.ok(planned >= 9 && planned <= 11, 'the plan names about a sixth of the slots')
     await afterDrain(cluster)
+    // A node that gives more than two instances for the spread of their jobs has to get others.
+    assert.ok(planned >= 10 && planned <= 12, 'the first plan names 1 to 1.2 sixths of the slots')
     return true
   } finally {
     await cluster.stop()
