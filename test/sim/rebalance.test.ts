@@ -69,7 +69,7 @@ const troubled = {
 }
 
 rebalance('all promises hold while strict slots and volumes are rebalanced under faults', () => {
-  for (const seed of seedsOf(1, 2)) assert.ok(run(seed, troubled)['rebalance.planned']! > 0)
+  for (const seed of seedsOf(1, 1)) assert.ok(run(seed, troubled)['rebalance.planned']! > 0)
 })
 
 rebalance(
