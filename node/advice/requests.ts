@@ -71,8 +71,8 @@ function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: 
 }
 
 /**
- * An autoscaler keeps the use at a part of the request, so each change of that would call for the next. A task with cores
- * of its own has no use for `cpu`, and a tolerant one is meant to take what is idle.
+ * An autoscaler keeps the use at a part of the request, so each change of that would call for the next. A task with
+ * cores of its own has no use for `cpu`, and a tolerant one is meant to take what is idle.
  */
 function adjustable({ autoscale }: Job['spec'], { resources }: TaskSpec): Resource[] {
   const hasCpu = resources.cores === undefined && resources.latency !== 'tolerant'

@@ -12,8 +12,28 @@ quotas:
   data: { share: { cpu: 30000 } }
   lab: { limit: { cpu: 30000 } }
 workload:
-  - { load: jobs, folder: data, jobs: 8, type: batch, count: 10, cpu: 1000, runs: 30s, priority: 20, stopGrace: 2s }
-  - { load: jobs, at: 3s, folder: lab, jobs: 4, type: batch, count: 10, cpu: 1000, runs: 30s, stopGrace: 2s }
+  - {
+      load: jobs,
+      folder: data,
+      jobs: 8,
+      type: batch,
+      count: 10,
+      cpu: 1000,
+      runs: 30s,
+      priority: 20,
+      stopGrace: 2s,
+    }
+  - {
+      load: jobs,
+      at: 3s,
+      folder: lab,
+      jobs: 4,
+      type: batch,
+      count: 10,
+      cpu: 1000,
+      runs: 30s,
+      stopGrace: 2s,
+    }
   - { load: jobs, at: 10s, within: 5s, jobs: 10, count: 1..2, cpu: 500..2000, priority: 90 }
 durations: { safety: 25s }
 expect:
