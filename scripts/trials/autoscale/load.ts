@@ -1,5 +1,5 @@
 /** Real requests against three agents: from 10 a second to 1,000 and back, and then to a job that sleeps. */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -15,6 +15,22 @@ const followMs = 15_000
 /** Each rate lasts several cooldowns, so a count that flaps has the time for it. */
 const holdMs = 35_000
 const autoscale = { min: 1, max: 20, requests: 120, cooldown: '5s' }
+
+const settings = `daemon off; master_process off; pid nginx.pid; error_log stderr;
+events { worker_connections 8000; }
+http { access_log off; server { listen {starling.host}:{starling.port.http}; return 200 one; } }`
+
+/** Nine instances of Node.js need most of a core for these requests, which a busy machine does not have. */
+function job(min: number) {
+  const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
+  const { tasks, ...rest } = web('one', [], { autoscale: { ...autoscale, min }, services })
+  const nginx = {
+    process: { command: ['nginx', '-p', '.', '-c', 'nginx.conf'] },
+    files: [{ path: 'nginx.conf', text: settings }],
+    stopSignal: 'SIGQUIT',
+  }
+  return { ...rest, tasks: [{ ...tasks[0], ...(process.env.SERVER !== 'node' && nginx) }] }
+}
 
 /**
  * `way` is a proxy of the ingress, or `address` for that of the service. Each agent has a host of its own, and the
@@ -35,18 +51,23 @@ export async function tryLoad(way: string): Promise<void> {
     for (let i = 0; i < 2; i++) await cluster.add()
     const agent = await cluster.add(way === 'address' ? ['--names', 'auto'] : ingress)
     await cluster.whole()
-    const services = [{ name: 'web', port: 'http', listen: 80, routes: [{ host: 'shop.test' }] }]
-    const job = (min: number) => web('one', [], { autoscale: { ...autoscale, min }, services })
     await write(agent, 'POST', '/v1/jobs', job(1))
     await until(async () => (await jobAt(agent)).proven === 1, 'it runs', patienceMs)
     const { address } = await agent.get<{ address: string }>('/v1/services/web')
-    const place = way === 'address' ? [address, '80', 'new'] : ['127.0.0.1', '8080', 'kept']
+    // The client has only 28,000 ports, and each closed connection would keep its own for a minute.
+    const [enter, ...host] = bed.options.wrap(2)
+    execFileSync(enter!, [...host, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/tcp_tw_reuse'])
+    const place =
+      way === 'address'
+        ? [address, '80', process.env.CONNECTIONS ?? 'kept']
+        : ['127.0.0.1', '8080', 'kept']
     await withClient(
       [...bed.options.wrap(2), process.execPath, program, ...place],
       async (setRate) => {
-        await spike(agent, setRate)
+        const followed = await spike(agent, setRate)
         await write(agent, 'PUT', '/v1/jobs/web', job(0))
         await wakings(agent, setRate)
+        judge(followed)
       },
     )
   } finally {
@@ -77,7 +98,9 @@ function jobAt(agent: LocalAgent): Promise<Job> {
   return agent.get<Job>('/v1/jobs/web')
 }
 
-async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
+type Followed = Record<'up' | 'down', { afterMs: number; counts: number[] }>
+
+async function spike(agent: LocalAgent, setRate: SetRate): Promise<Followed> {
   await setRate(10)
   await pause(5000)
   await setRate(1000)
@@ -92,6 +115,10 @@ async function spike(agent: LocalAgent, setRate: SetRate): Promise<void> {
     )
   say(`     ${JSON.stringify(tally)}`)
   assert.equal(tally.failures, {})
+  return { up, down }
+}
+
+function judge({ up, down }: Followed): void {
   assert.equal(
     up.counts,
     up.counts.toSorted((a, b) => a - b),
