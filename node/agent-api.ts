@@ -21,6 +21,7 @@ import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
 import { artifactRoutes } from './artifacts/routes.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
+import { AutoscaleMount } from './autoscale/mount.ts'
 import { backupRoutes } from './backup/routes.ts'
 import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
@@ -45,6 +46,8 @@ import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
+import { quotaRoutes } from './quotas/routes.ts'
+import { rebalanceRoutes } from './rebalance/routes.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -64,7 +67,7 @@ export interface BackendParts {
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
-  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles'>
+  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles' | 'valueOf'>
   readonly driver: Driver
   readonly network: Network
   readonly runtimes: Runtimes
@@ -74,7 +77,7 @@ export interface BackendParts {
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
-  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges'>
+  readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges' | 'onTraffic'>
   view(): ClusterView
   readonly begun: Promise<void>
   ready(): boolean
@@ -91,10 +94,13 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
   )
+  const autoscale = new AutoscaleMount(backend, parts, logger)
   const routes = [
+    ...autoscale.routes,
     ...adviceRoutes(backend),
     ...doctorRoutes({ backend, settings, roster: held.roster }),
     ...whatIfRoutes(backend),
+    ...rebalanceRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),
@@ -104,6 +110,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...metricsRoutes(backend),
     ...ingressRoutes(backend, settings.ingress),
     ...variableRoutes(backend),
+    ...quotaRoutes(backend),
     ...backupRoutes(backend),
     ...transferRoutes(parts.transfers, backend),
     settingsRoute(parts.settings),
@@ -132,16 +139,12 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const access = {
-    audit,
-    tls: settings.tls,
-    certificate,
-    admitJob,
-    credentialsVersion: () => keyring.keys,
-  }
+  const credentialsVersion = () => keyring.keys
+  const access = { audit, tls: settings.tls, certificate, admitJob, credentialsVersion }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
-  const api = ingress.beside(createApi(backend, options), settings, { backend, logger, begun })
+  const around = { backend, logger, begun, onTraffic: autoscale.onTraffic }
+  const api = autoscale.beside(ingress.beside(createApi(backend, options), settings, around))
   return {
     ...api,
     async listen(host, port) {

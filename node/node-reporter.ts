@@ -9,6 +9,7 @@ import type { Driver } from './driver.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { describeNode } from './node-description.ts'
+import { cpuOf, deviceTroubles } from './runtime/resources/settings.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
@@ -45,7 +46,8 @@ export class NodeReporter {
 
   async readCapacity(): Promise<void> {
     const { runtimes, settings } = this.#init
-    this.#capacity = await runtimes.capacity(settings)
+    const [cpu, gpu] = [cpuOf(settings).offered, settings.offer.get('gpu')?.length]
+    this.#capacity = await runtimes.capacity({ cpu, memory: settings.memory, gpu })
   }
 
   /** The description with which the core begins. */
@@ -75,7 +77,7 @@ export class NodeReporter {
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader } = this.#init
     const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs]
-    const troubles = sources.flatMap((each) => each.troubles())
+    const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
       addresses: network.addresses(),
       capacity: this.#capacity,

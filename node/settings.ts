@@ -21,6 +21,11 @@ import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import { usualPorts } from './runtime/ports.ts'
 import {
+  type ResourceSettings,
+  readResources,
+  resourceSettings,
+} from './runtime/resources/settings.ts'
+import {
   address,
   amount,
   defaultPort,
@@ -37,7 +42,7 @@ import {
   time,
 } from './setting-values.ts'
 
-export interface Settings {
+export interface Settings extends ResourceSettings {
   /** The data directory. */
   readonly data: string
   readonly api: HostPort
@@ -53,6 +58,8 @@ export interface Settings {
   readonly oidc: string | undefined
   /** The file that says where events, logs and traces are sent (outlets/config.ts). */
   readonly outlets: string | undefined
+  /** The file that says which machines may be asked for, and how (autoscale/pools/config.ts). */
+  readonly pools: string | undefined
   readonly listen: HostPort
   /** The host at which others reach this node. If undefined, it is found from `listen`. */
   readonly advertise: string | undefined
@@ -170,6 +177,7 @@ export const settingTable = {
   runtime: { value: 'auto|docker|process', help: 'what runs tasks', fallback: 'auto' },
   cpu: { value: 'MILLICORES', help: 'CPU to offer', fallback: 'all of the machine' },
   memory: { value: 'MIB', help: 'memory to offer', fallback: 'all but 512 MiB' },
+  ...resourceSettings,
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
   cloud: {
     value: cloudChoices.join('|'),
@@ -191,6 +199,7 @@ export const settingTable = {
     help: 'webhooks, and where logs of tasks and traces go',
     fallback: 'none',
   },
+  pools: { value: 'FILE', help: 'machines to ask for while jobs wait for room', fallback: 'none' },
   names: {
     value: 'auto|off',
     help: 'names and addresses of services on this machine',
@@ -307,6 +316,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     certificate: certificateOf(text('tls-cert'), text('tls-key')),
     oidc: text('oidc'),
     outlets: text('outlets'),
+    pools: text('pools'),
     advertise: text('advertise'),
     join: joinAddresses(given('join')),
     joinToken: joinToken(given('join-token')),
@@ -315,6 +325,7 @@ function settle(given: (name: SettingName) => Given | undefined, protocol: unkno
     runtime: oneOf(given('runtime'), ['auto', 'docker', 'process'], 'auto'),
     cpu: amount(given('cpu'), 1_000_000),
     memory: amount(given('memory'), 16_777_216),
+    ...readResources(given),
     labels: labels(given('labels')),
     cloud: oneOf(given('cloud'), cloudChoices, 'none'),
     policy,

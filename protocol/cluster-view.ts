@@ -10,12 +10,15 @@ import type { Outcome } from './commands/command.ts'
 import type { Requests } from './commands/requests.ts'
 import type { Problem } from './contract/request.ts'
 import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from './contract/view.ts'
+import { viewCounts } from './counts-view.ts'
 import { troubleWith, viewDeployments } from './deployment-view.ts'
 import type { AddressRange } from './discovery/address-range.ts'
 import { slotAddress } from './discovery/service-addresses.ts'
 import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
+import { viewAutoscale } from './placement/autoscale/view.ts'
+import { viewQuotas } from './placement/contention/quota-view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
@@ -28,6 +31,7 @@ import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { ofSlot } from './placement/state/placed-list.ts'
 import { viewPlan, viewRollback } from './plan-view.ts'
+import type { Rebalancer } from './rebalance/rebalancer.ts'
 import type { AllocationBody } from './records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from './records/allocation.ts'
 import { durationMs } from './records/job/duration.ts'
@@ -51,6 +55,7 @@ interface Sources {
   readonly replica: Replica
   readonly placement: Placement
   readonly requests: Requests
+  readonly rebalancer: Rebalancer
   readonly rejections: ReadonlyMap<string, number>
   readonly now: () => Millis
   readonly timekeeper: Pick<Timekeeper, 'scheduleLagMs' | 'aheadOfMost'>
@@ -110,7 +115,10 @@ export function createView(sources: Sources): ClusterView {
     },
     ...viewDocuments(replica),
     ...viewAdmissions(replica),
+    ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
+    ...sources.rebalancer.views(),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    quotas: () => viewQuotas(placement.steward.scarcity),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),
     slots: () => viewSlots(inventory, isLost, range),
@@ -120,13 +128,7 @@ export function createView(sources: Sources): ClusterView {
         : undefined,
     addresses: () => viewAddresses(inventory, range),
     movedAddresses: () => viewMovedAddresses(inventory, range),
-    counts: () => ({
-      members: membership.census.counts(),
-      ...replica.size(),
-      jobs: inventory.jobIds().length,
-      rejections: Object.fromEntries([...sources.rejections].sort(([a], [b]) => compareText(a, b))),
-      storageFailed: replica.storageFailed,
-    }),
+    counts: () => viewCounts(sources),
   }
 }
 

@@ -1,6 +1,6 @@
 /** Who probes a member, and what this member finds if it is one of those. */
 import type { MemberId, Millis } from './base/id.ts'
-import type { WatchView } from './contract/view.ts'
+import type { WatchView } from './contract/watch.ts'
 import type { MembershipParts } from './membership/parts.ts'
 
 type WatchSources = Pick<MembershipParts, 'around' | 'contacts' | 'suspicions'>

@@ -1,5 +1,6 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 import { commandLine, wrongUsage } from './command-line.ts'
+import { tryAutoscale } from './trials/autoscale/trial.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
@@ -17,6 +18,9 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
+import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
+import { tryRebalance } from './trials/rebalance/trial.ts'
+import { tryResources } from './trials/resources/trial.ts'
 import { trySignatures } from './trials/signatures/trial.ts'
 import { tryUpgrade } from './trials/upgrade/trial.ts'
 
@@ -42,6 +46,10 @@ const trials = {
   kubectl: tryKubectl,
   rbac: tryRbac,
   outlets: tryOutlets,
+  autoscale: tryAutoscale,
+  resources: tryResources,
+  rebalance: tryRebalance,
+  'rebalance-sim': trySimulatedRebalance,
   ingress: () => tryIngress(Number(minutes)),
 }
 
@@ -89,6 +97,17 @@ rbac: kubectl and helm try roles, bindings and service accounts, also from withi
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.
+autoscale: requests go from 10 to 1,000 a second and back, through both proxies and the address of a service. It fails
+  if the instances take more than 15 s, flap, or fail a request. Then come CPU with kubectl, a queue, a query, and
+  pools. It needs root, nginx, haproxy, kubectl, redis-server and prometheus. $ONLY selects among load, kubectl, sources
+  and pools by a pattern. With SERVER=node the instances are of Node.js, which needs a calm machine.
+  With CONNECTIONS=new each request to the address of the service has a connection of its own.
+resources: processes and containers open device files that are made on the spot, and get cores of their own. Then a web
+  job answers beside a batch that takes every core, $ROUNDS times (5) with each protection. It needs root, docker,
+  chrt, taskset, two cores and a calm machine. $ONLY selects among devices and latency by a pattern.
+rebalance: a sixth agent joins five full ones, and a client asks all instances while they are rebalanced. Then a
+  rebalance is cancelled, and the agent is killed that was asked for another one. It needs python3.
+rebalance-sim: 1,000 simulated members are rebalanced, or as many as $MEMBERS says. A sixth of them is empty.
 ingress [MINUTES]: haproxy, caddy, nginx and traefik serve what \`starling routes --config\` makes. Then the built-in
   proxy and HAProxy outlive their agent, get certificates from pebble, and carry $RATE requests a second (100) through
   MINUTES (30) of roll-outs, drains and deaths. It needs root, openssl, and these programs with pebble-challtestsrv on

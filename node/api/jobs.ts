@@ -59,6 +59,8 @@ const jobFields = {
   troubled: whole,
   /** What a job with a schedule does, and has done. */
   schedule: optional(scheduleSchema),
+  /** It is there if the count follows the load. */
+  autoscale: optional(object({ min: whole, max: whole })),
   /** The newest deployment of a service. */
   deployment: optional(deploymentSchema),
   /** The job that was dispatched, if this one is a run of it. */
@@ -239,8 +241,13 @@ function fileRoute(backend: Backend): Route {
     query: {
       version: name('This version, in place of the one that runs.'),
       count: wholeNumber(0, limits.slotsPerJob, 'With so many instances.'),
-      cpu: wholeNumber(1, 1_000_000, 'With so many millicores for its first task.'),
-      memory: wholeNumber(1, 16_777_216, 'With so many MiB for its first task.'),
+      task: name('The task that `cpu` and `memory` are for, in place of the first.'),
+      cpu: wholeNumber(1, 1_000_000, 'With so many millicores for that task.'),
+      memory: wholeNumber(
+        1,
+        16_777_216,
+        'With so many MiB for that task. Its hard limit does not fall.',
+      ),
     },
     answers: { 200: { mediaType: 'application/yaml' }, ...notFound },
     handle({ params, query, reply }) {

@@ -24,6 +24,10 @@ export const verbFiles: readonly VerbFile[] = [
     verbs: ['jobs', 'scale', 'history', 'export'],
     load: async () => (await import('./jobs.ts')).addJobs,
   },
+  {
+    verbs: ['autoscale', 'pools'],
+    load: async () => (await import('./explain/autoscale.ts')).addAutoscale,
+  },
   { verbs: ['ps'], load: async () => (await import('./ps.ts')).addPs },
   { verbs: ['top'], load: async () => (await import('./top/top.ts')).addTop },
   { verbs: ['stop', 'cancel', 'start'], load: async () => (await import('./stop.ts')).addStop },
@@ -39,6 +43,10 @@ export const verbFiles: readonly VerbFile[] = [
   {
     verbs: ['nodes', 'watchers', 'drain', 'cordon', 'uncordon', 'label'],
     load: async () => (await import('./nodes.ts')).addNodes,
+  },
+  {
+    verbs: ['rebalance'],
+    load: async () => (await import('./rebalance/rebalance.ts')).addRebalance,
   },
   {
     verbs: ['join-command', 'join-tokens'],
@@ -64,6 +72,10 @@ export const verbFiles: readonly VerbFile[] = [
     load: async () => (await import('./stored/secrets.ts')).addSecrets,
   },
   { verbs: ['vars'], load: async () => (await import('./stored/variables.ts')).addVariables },
+  {
+    verbs: ['quotas', 'preemption'],
+    load: async () => (await import('./stored/quotas.ts')).addQuotas,
+  },
   {
     verbs: ['volumes', 'volume'],
     load: async () => (await import('./stored/volumes.ts')).addVolumes,

@@ -17,6 +17,7 @@ import type { TaskSpec } from '../records/job/task.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { EffectFailed } from './event.ts'
 import type { Broadcast, Message, Rejection } from './message.ts'
+import type { RebalanceChanged } from './rebalance.ts'
 import type { Reply } from './request.ts'
 
 export type Effect =
@@ -128,6 +129,8 @@ export interface StartTask {
   readonly ports: { readonly [name: string]: number }
   /** The ports of all tasks with which this one shares a network, and its own. Left out if it shares none. */
   readonly groupPorts?: TaskSpec['ports']
+  /** Tasks with the same number share a GPU. The driver chooses which one. Left out if the task has no share. */
+  readonly sharedGpu?: number
   /** The task must not run after this time, unless `extend-lease` tells of a later one. Left out, it has no guard. */
   readonly guardedUntil?: Millis
 }
@@ -214,6 +217,9 @@ export type Notification =
       /** The member that took the command. */
       readonly member: MemberId
       readonly change: 'submitted' | 'updated' | 'scaled' | 'deleted'
+      /** These are set if the count follows the load. The member is then the steward. */
+      readonly count?: number
+      readonly reason?: string
     }
   | {
       readonly type: 'secret-changed'
@@ -283,6 +289,7 @@ export type Notification =
       /** How far the clock of its machine is ahead of the cluster's time; 0 once it is right. */
       readonly aheadMs: Millis
     }
+  | RebalanceChanged
   | { readonly type: 'storage-failed'; readonly code: string }
   | { readonly type: 'storage-recovered' }
 

@@ -4,6 +4,7 @@
  * (sample.ts).
  */
 import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
+import { gpuMilliOf, type Resources } from '../../protocol/records/job/resources.ts'
 import { metricLimits } from '../base/limits.ts'
 import { Deaths } from './deaths.ts'
 import { Histogram } from './histogram.ts'
@@ -33,7 +34,7 @@ export interface TaskSize {
   readonly job: string
   readonly slot: number
   readonly allocation: string
-  readonly resources: { readonly cpu: number; readonly memory: number; readonly gpu: number }
+  readonly resources: Resources
 }
 
 /** The size of each 64th message is measured. To encode each only for its size would cost more than all the rest. */
@@ -47,6 +48,10 @@ export class Metrics {
   readonly delivery = new Histogram()
   /** The time from the acknowledgement of a new job until all its slots run. */
   readonly placement = new Histogram()
+  /** The same for the jobs with a priority above the usual one. */
+  readonly urgent = new Histogram()
+  /** Instances that were stopped to make room for others. */
+  preemptions = 0
   /** An estimate of the bytes of all direct messages. */
   bytesWeighed = 0
   #unweighed = 0
@@ -54,6 +59,7 @@ export class Metrics {
   /** Marks beyond the limit, which are only counted. */
   marksDropped = 0
   /** The tasks that run now on all machines, and what they take. */
+  /** GPUs are counted in thousandths. */
   readonly running = { tasks: 0, cpu: 0, memory: 0, gpu: 0 }
   readonly runningOfJob = new Map<string, number>()
   /** Tasks that began to run, tasks that ended, and starts of a slot as another allocation than before. */
@@ -62,7 +68,7 @@ export class Metrics {
   readonly #slots = new Map<string, string>()
   readonly #conditions: number[] = []
   /** New jobs that do not run completely yet: when they were acknowledged, and how many slots they have. */
-  readonly #placing = new Map<string, { readonly sinceUs: number; readonly count: number }>()
+  readonly #placing = new Map<string, { sinceUs: number; count: number; isUrgent: boolean }>()
 
   started(machine: number, nowUs: number): void {
     this.deaths.started(machine, nowUs)
@@ -108,10 +114,15 @@ export class Metrics {
   }
 
   /** A new job with so many slots was acknowledged. */
-  wanted(job: string, count: number, nowUs: number): void {
+  wanted(job: string, count: number, nowUs: number, isUrgent = false): void {
     if (count === 0) return
-    if ((this.runningOfJob.get(job) ?? 0) >= count) this.placement.add(0)
-    else this.#placing.set(job, { sinceUs: nowUs, count })
+    if ((this.runningOfJob.get(job) ?? 0) >= count) this.#placed(0, isUrgent)
+    else this.#placing.set(job, { sinceUs: nowUs, count, isUrgent })
+  }
+
+  #placed(afterUs: number, isUrgent: boolean): void {
+    this.placement.add(afterUs)
+    if (isUrgent) this.urgent.add(afterUs)
   }
 
   taskStarted({ job, slot, allocation, resources }: TaskSize, nowUs: number): void {
@@ -125,7 +136,7 @@ export class Metrics {
     const placing = this.#placing.get(job)
     if (placing === undefined || running < placing.count) return
     this.#placing.delete(job)
-    this.placement.add(nowUs - placing.sinceUs)
+    this.#placed(nowUs - placing.sinceUs, placing.isUrgent)
   }
 
   taskEnded({ job, slot, resources }: Pick<TaskSize, 'job' | 'slot' | 'resources'>): void {
@@ -138,10 +149,10 @@ export class Metrics {
     else this.runningOfJob.delete(job)
   }
 
-  #add({ cpu, memory, gpu }: TaskSize['resources'], sign: 1 | -1): void {
+  #add(resources: Resources, sign: 1 | -1): void {
     this.running.tasks += sign
-    this.running.cpu += sign * cpu
-    this.running.memory += sign * memory
-    this.running.gpu += sign * gpu
+    this.running.cpu += sign * resources.cpu
+    this.running.memory += sign * resources.memory
+    this.running.gpu += sign * gpuMilliOf(resources)
   }
 }

@@ -1,4 +1,5 @@
 /** Makes the report of a run. It also works for a run that was interrupted. */
+import { measureAutoscaling } from '../autoscale/measures.ts'
 import { conditions } from '../metrics/metrics.ts'
 import { type Expectation, judge, parseExpectation } from '../scenario/expectation.ts'
 import { type Measured, measureNames } from '../scenario/measure.ts'
@@ -98,12 +99,16 @@ export function measure(run: Run): Measured {
     'delivery.max': metrics.delivery.quantile(1_000_000),
     'placement.p50': metrics.placement.quantile(500_000),
     'placement.p99': metrics.placement.quantile(990_000),
+    'urgent.p99': metrics.urgent.quantile(990_000),
+    preemptions: scenario.preemption || scenario.quotas ? metrics.preemptions : undefined,
     running: wantsWork ? runningPpm(run) : undefined,
     'running.least': sampler.runningLeastPpm,
     acknowledged: workload.ledger.acknowledged.length,
     refused: workload.ledger.refused,
     starts: metrics.starts.tasks,
     moves: metrics.starts.moved,
+    ...measureAutoscaling(workload.traffic, workload.providers),
+    ...workload.rebalances.measures(),
     copies: delivered === 0 ? undefined : copies / delivered,
     messages: network.counts.sent / memberSeconds,
     bytes: (network.counts.bytes + metrics.bytesWeighed) / memberSeconds,

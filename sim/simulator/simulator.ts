@@ -10,9 +10,10 @@ import { Random } from '../../protocol/base/random.ts'
 import { shareAmongMembers } from '../../protocol/base/sharing.ts'
 import type { Effect, Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
-import type { Resources } from '../../protocol/records/job/resources.ts'
+import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { markOf, TraceHash } from '../base/trace-hash.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { Machine } from '../machine/machine.ts'
@@ -150,7 +151,9 @@ export class Simulator {
       skewMs: this.random.below(2 * skew + 1) - skew,
       driftPpm: drift === 0 ? 0 : this.random.below(2 * drift + 1) - drift,
       capacity:
-        identity?.node.capacity ?? this.options.capacity?.(this.machines.length) ?? usualCapacity,
+        (identity && withDevices(identity.node.capacity, identity.node.devices)) ??
+        this.options.capacity?.(this.machines.length) ??
+        usualCapacity,
       identity,
     })
     this.machines.push(machine)
@@ -234,6 +237,8 @@ export class Simulator {
   notify(machine: number, notification: Notification): void {
     this.record(machine, `notify ${notification.type}`)
     this.onNotified?.(machine, notification)
+    if (isPreemption(notification) && 'member' in notification)
+      if (notification.member === this.machines[machine]?.id) this.metrics.preemptions++
     if (notification.type !== 'member-changed' || notification.update.state !== 'down') return
     const subject = this.byId.get(notification.update.member)?.index
     if (subject === undefined) return

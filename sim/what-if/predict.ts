@@ -4,11 +4,18 @@
  * which promises are at risk.
  */
 
+import { shownResources } from '../../protocol/contract/shown.ts'
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
-import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
+import { type Shortfall, Uptime } from '../metrics/uptime.ts'
 import { type Break, breakOf } from '../scenario/broken-run.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { type Loss, unabsorbed } from './absorb.ts'
@@ -17,7 +24,6 @@ import { type Move, movesBetween, type PlacedSlots, placedSlots } from './placem
 import { runToRest, waitingSlots } from './rest.ts'
 import { restoreCluster } from './restore.ts'
 import { type Risk, risksOf } from './risks.ts'
-import { type Shortfall, Uptime } from './uptime.ts'
 
 export interface Prediction {
   readonly snapshot: { readonly at: number; readonly nodes: number; readonly jobs: number }
@@ -199,8 +205,12 @@ function summaryOf(refusals: readonly (string | undefined)[]): string {
 function roomOf(simulator: Simulator): Room {
   const up = simulator.up()
   const nodes = (up[0]?.core.view().nodes() ?? []).filter(({ state }) => state === 'alive')
-  const capacity = sum(nodes.map(({ body }) => body?.capacity))
-  return { nodes: nodes.length, capacity, committed: sum(nodes.map((node) => node.committed)) }
+  const capacity = sum(nodes.map(({ body }) => body && withDevices(body.capacity, body.devices)))
+  return {
+    nodes: nodes.length,
+    capacity,
+    committed: shownResources(sum(nodes.map((node) => node.committed))),
+  }
 }
 
 function sum(amounts: readonly (Resources | undefined)[]): Resources {

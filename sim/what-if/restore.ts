@@ -10,11 +10,17 @@ import { type Snapshot, type SnapshotRecord, startsOf } from '../../protocol/con
 import { epochWrite } from '../../protocol/epoch.ts'
 import { memberWrite } from '../../protocol/member-journal.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
-import { add, noResources, type Resources } from '../../protocol/records/job/resources.ts'
+import {
+  add,
+  noResources,
+  type Resources,
+  withDevices,
+} from '../../protocol/records/job/resources.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { recordWrite } from '../../protocol/replication/journaled-records.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
+import { keepLoadsSteady } from '../autoscale/steady-load.ts'
 import { FileProblem } from '../base/file-problem.ts'
 import { toySeal } from '../base/seal.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
@@ -56,6 +62,7 @@ export function restoreCluster(
   const first = present.find(({ id }) => bodies.has(id))
   if (first === undefined) throw new FileProblem(file, 'no node of it is alive and known')
   startAll(simulator, present, first, { snapshot, starts })
+  keepLoadsSteady(simulator)
   return simulator
 }
 
@@ -124,8 +131,8 @@ function availabilityOf(present: readonly Machine[], { at, records }: Snapshot) 
   return present.map(({ id, capacity }) => ({
     member: id,
     counter: at,
-    capacity,
-    committed: committed.get(id) ?? noResources,
+    capacity: withDevices(capacity, undefined),
+    committed: withDevices(committed.get(id) ?? noResources, undefined),
     used: noResources,
   }))
 }

@@ -5,13 +5,19 @@
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
+import { lookUs, Provider } from '../autoscale/provider.ts'
+import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
+import type { Scenario } from '../scenario/shape.ts'
 import type {
   ActShape,
   ArrivalsShape,
   JobsShape,
+  MachinesShape,
+  RebalanceShape,
+  TrafficShape,
   WorkloadShape,
 } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -19,10 +25,12 @@ import type { ArrivalSource } from './arrival.ts'
 import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
+import { Rebalances } from './rebalances.ts'
 
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
 const triesMax = 20
 const slotsMax = 10_000
+const usualPriority = 50
 
 /** What follows for the slots of a job once a request is acknowledged. */
 interface Slots {
@@ -38,6 +46,9 @@ export class Workload {
   readonly ledger = new Ledger()
   /** How often users did each of these. */
   readonly acts = { submit: 0, scale: 0, edit: 0, delete: 0 }
+  readonly traffic: Traffic[] = []
+  readonly providers: Provider[] = []
+  readonly rebalances: Rebalances
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #jobs: JobId[] = []
@@ -47,6 +58,7 @@ export class Workload {
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
     this.#random = random
+    this.rebalances = new Rebalances(simulator)
   }
 
   /** Plays the workload of a scenario. Its times count from now, and no job arrives after `endUs`. */
@@ -54,8 +66,25 @@ export class Workload {
     for (const entry of entries) {
       if (entry.load === 'jobs') this.#playJobs(entry)
       else if (entry.load === 'arrivals') this.#playArrivals(entry, endUs)
+      else if (entry.load === 'traffic')
+        this.#after(durationUs(entry.at), () => this.#playTraffic(entry))
+      else if (entry.load === 'machines')
+        this.#after(durationUs(entry.at), () => this.#playMachines(entry))
+      else if (entry.load === 'rebalance') this.#playRebalance(entry)
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
+  }
+
+  /** An admin says who gets the room when it is scarce. */
+  setRules({ preemption, quotas = {} }: Pick<Scenario, 'preemption' | 'quotas'>): void {
+    const commands = Object.entries(quotas).map(
+      ([folder, quota]): Command => ({ type: 'set-quota', folder, quota, copies: null }),
+    )
+    if (preemption) commands.push({ type: 'set-preemption', isOn: true, copies: null })
+    for (const command of commands)
+      this.#anyone()?.request(command, ({ ok }) => {
+        if (!ok) this.ledger.refused++
+      })
   }
 
   /** Submits the jobs of a source, each when its time comes. */
@@ -82,6 +111,28 @@ export class Workload {
     const { spec, count } = drawJob(job, sizes, this.#random)
     if (!this.#jobs.includes(job)) this.#jobs.push(job)
     this.#ask(machine, job, { wanted: count, placed: count }, submission(spec))
+  }
+
+  /** Users leave this job alone, and no count of it is promised to them. */
+  #playTraffic(entry: TrafficShape): void {
+    const traffic = new Traffic(this.#simulator, entry, this.#random)
+    this.traffic.push(traffic)
+    this.acts.submit++
+    this.#askAnyone(entry.job, none, submission(specOfTraffic(entry)))
+    this.#repeat(stepUs, () => traffic.step())
+  }
+
+  #playMachines(entry: MachinesShape): void {
+    const provider = new Provider(this.#simulator, entry)
+    this.providers.push(provider)
+    this.#repeat(lookUs, () => provider.look())
+  }
+
+  #repeat(everyUs: number, run: () => void): void {
+    this.#after(everyUs, () => {
+      run()
+      this.#repeat(everyUs, run)
+    })
   }
 
   #playJobs(entry: JobsShape): void {
@@ -111,7 +162,7 @@ export class Workload {
         : asked.cpu * 1_000_000 >= room.cpu * fillPpm ||
           asked.memory * 1_000_000 >= room.memory * fillPpm
     while (!isEnough()) {
-      const job = drawJob(this.#name(), entry, this.#random)
+      const job = drawJob(this.#name(entry), entry, this.#random)
       jobs.push(job)
       asked.cpu += job.cpu
       asked.memory += job.memory
@@ -133,6 +184,13 @@ export class Workload {
     proceed()
   }
 
+  #playRebalance(entry: RebalanceShape): void {
+    this.#after(durationUs(entry.at), () => {
+      const machine = this.#anyone()
+      if (machine !== undefined) this.rebalances.play(entry, machine)
+    })
+  }
+
   /** Scales, edits or deletes a share of the jobs that exist now. */
   #playActs(entry: ActShape): void {
     const chosen = this.#jobs.filter(() => this.#random.chance(sharePpm(entry.share), 1_000_000))
@@ -149,7 +207,7 @@ export class Workload {
   #act(act: Act, sizes: Sizes & { readonly type: string }): void {
     const job = this.#random.pick(this.#jobs)
     if (act === 'submit' || job === undefined) {
-      const drawn = drawJob(this.#name(), sizes, this.#random)
+      const drawn = drawJob(this.#name(sizes), sizes, this.#random)
       const runsUs = sizes.type === 'batch' ? undefined : drawn.runsUs
       this.#submit(drawn.spec.id as JobId, drawn.spec, drawn.count, runsUs)
     } else if (act === 'scale') this.#scale(job, even(this.#random, countRange(sizes.count)))
@@ -188,9 +246,9 @@ export class Workload {
     return this.ledger.wanted.get(job) ?? 0
   }
 
-  #name(): JobId {
+  #name({ folder }: Sizes): JobId {
     this.#named++
-    return `job-${this.#named - 1}`
+    return `${folder === undefined ? '' : `${folder}/`}job-${this.#named - 1}`
   }
 
   #askAnyone(job: JobId, slots: Slots, command: Command): void {
@@ -210,7 +268,8 @@ export class Workload {
     machine.request(command, (reply) => this.#note(job, slots, command, reply))
   }
 
-  #note(job: JobId, { wanted, placed }: Slots, { type }: Command, reply: Reply): void {
+  #note(job: JobId, { wanted, placed }: Slots, command: Command, reply: Reply): void {
+    const { type } = command
     if (!reply.ok) {
       this.ledger.refused++
       return
@@ -219,7 +278,9 @@ export class Workload {
     this.ledger.acknowledged.push({ job, type, atUs: nowUs, copies: reply.copies })
     if (wanted === 0 || this.ledger.deletes.has(job)) this.ledger.wanted.delete(job)
     else this.ledger.wanted.set(job, wanted)
-    if (type === 'submit-job' && reply.created) metrics.wanted(job, placed, nowUs)
+    if (command.type !== 'submit-job' || !reply.created) return
+    const { priority = usualPriority } = command.spec as { priority?: number }
+    metrics.wanted(job, placed, nowUs, priority > usualPriority)
   }
 
   #after(delayUs: number, run: () => void): void {

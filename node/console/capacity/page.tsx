@@ -13,6 +13,9 @@ import { Opening, Section } from '../parts/section.tsx'
 import { AdviceList } from './advice.tsx'
 import './capacity.css'
 import { FitForm } from './fit.tsx'
+import { Pools } from './pools.tsx'
+import { QuotaList } from './quotas.tsx'
+import { RebalanceSection } from './rebalance.tsx'
 import { averageAsk, fitOf, largestRoom, openNodes, strandedOf } from './room.ts'
 import { Waiting } from './waiting.tsx'
 
@@ -31,6 +34,9 @@ export function CapacityPage() {
         <FitForm nodes={open} average={average} />
       </div>
       <Waiting jobs={allJobs} />
+      {may('read everywhere') && <Pools />}
+      <QuotaList />
+      {may('read everywhere') && <RebalanceSection />}
       <AdviceList />
     </>
   )

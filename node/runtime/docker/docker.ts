@@ -243,6 +243,8 @@ class DockerRuntime implements Runtime {
     await ask('signal-failed', container.kill({ signal }))
   }
 
+  readonly pin: Runtime['pin'] = (coresOf) => this.#known.pin(coresOf)
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))
     await ask('copy-failed', container.putArchive(archiveOfTexts(texts), { path: '/' }))

@@ -22,7 +22,8 @@
 import type { MemberId } from '../../base/id.ts'
 import { clamp, mulDiv } from '../../base/integer.ts'
 import { limits } from '../../base/limits.ts'
-import type { Resources } from '../../records/job/resources.ts'
+import { wholeGpu } from '../../records/devices/amounts.ts'
+import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
 import { attributeOf } from './attribute.ts'
 import type { Candidate, SlotRequirements } from './feasibility.ts'
 import { fragmentationGrowth } from './fragmentation.ts'
@@ -52,7 +53,8 @@ export function scoreOf(
   failures = 0,
 ): number {
   const { member } = candidate
-  const preferred = preference(requirements, candidate, occupancy)
+  const preferred =
+    spreadOf(requirements, candidate, occupancy) + affinityOf(requirements, candidate)
   return (
     fitOf(requirements, candidate) +
     penaltyOf(requirements, member, occupancy, failures) +
@@ -78,22 +80,23 @@ function fitOf(requirements: SlotRequirements, candidate: Candidate): number {
   const { capacity } = node
   const cpu = free.cpu - need.cpu
   const memory = free.memory - need.memory
-  const idle = need.gpu === 0 && free.gpu > 0 ? idleDevices : 0
+  const hasGpus = gpuMilliOf(free) > 0
+  const idle = hasGpus && gpuMilliOf(need) === 0 ? idleDevices : 0
   const balanced = fitOfLeft(cpu, capacity.cpu, memory, capacity.memory)
   if (gpuKinds.length === 0) return balanced + idle
-  const fit = free.gpu === 0 ? balanced : meanLeft(free, need, capacity)
+  const fit = hasGpus ? meanLeft(free, need, capacity) : balanced
   return growthOf(requirements, candidate) + Math.floor((fit + idle) / fitInGrowth)
 }
 
 function meanLeft(free: Resources, need: Resources, capacity: Resources): number {
-  const left = (name: 'cpu' | 'memory' | 'gpu'): number =>
-    leftover(free[name] - need[name], capacity[name])
-  return Math.floor((left('cpu') + left('memory') + left('gpu')) / 3)
+  const left = (name: 'cpu' | 'memory'): number => leftover(free[name] - need[name], capacity[name])
+  const gpu = leftover(gpuMilliOf(free) - gpuMilliOf(need), capacity.gpu * wholeGpu)
+  return Math.floor((left('cpu') + left('memory') + gpu) / 3)
 }
 
 /** Never negative, although fragmentation can shrink. */
 function growthOf({ need, gpuKinds }: SlotRequirements, candidate: Candidate): number {
-  const growth = growthUnit * fragmentationGrowth(need, candidate, gpuKinds)
+  const growth = growthUnit * fragmentationGrowth(need, candidate.free, gpuKinds)
   return clamp(growth, -growthMax, growthMax) + growthMax
 }
 
@@ -116,20 +119,28 @@ function leftover(amount: number, capacity: number): number {
   return capacity === 0 ? 0 : mulDiv(Math.max(0, amount), one, capacity)
 }
 
-function preference(
-  requirements: SlotRequirements,
-  { member, node }: Candidate,
+export function spreadOf(
+  { spec }: SlotRequirements,
+  { member, node }: Pick<Candidate, 'member' | 'node'>,
   occupancy: Occupancy,
 ): number {
-  const { spread, affinities } = requirements.spec
-  if (node === undefined || (spread.length === 0 && affinities.length === 0)) return 0
+  if (node === undefined) return 0
   let sum = 0
-  for (const { attribute } of spread) {
+  for (const { attribute } of spec.spread) {
     const value = attributeOf(attribute, member, node)
     // A node without the attribute belongs to no group. It is taken only if no group has room.
     sum += sameValue * (value === undefined ? limits.slotsPerJob : occupancy.at(attribute, value))
   }
-  for (const { attribute, value, weight } of affinities)
+  return sum
+}
+
+export function affinityOf(
+  { spec }: SlotRequirements,
+  { member, node }: Pick<Candidate, 'member' | 'node'>,
+): number {
+  if (node === undefined) return 0
+  let sum = 0
+  for (const { attribute, value, weight } of spec.affinities)
     if (attributeOf(attribute, member, node) === value) sum -= affinityUnit * weight
   return sum
 }

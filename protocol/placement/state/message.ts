@@ -19,6 +19,7 @@ import {
   text,
 } from '../../base/schema.ts'
 
+import { successionSchema } from '../../records/rebalance.ts'
 import { volumeIdLength, volumeSchema } from '../../records/volume.ts'
 
 const memberId = text({ min: 1, max: limits.memberIdLength })
@@ -35,9 +36,7 @@ export const availabilitySchema = object({
   used: vector,
 })
 
-/** Asks a member to take a slot. If the member has the slot already, it answers with the allocation that it has. */
-export const placeRequestSchema = object({
-  type: literal('place-request'),
+const slotFields = {
   job: jobId,
   slot: integer(0, limits.slotsPerJob - 1),
   version: text({ max: 32 }),
@@ -49,12 +48,59 @@ export const placeRequestSchema = object({
   tries: optional(integer(0, 1_000_000)),
   /** The live allocation of the slot that the new one replaces, in an update or a drain. null if there is none. */
   replaces: nullable(allocationId),
+  /** This is set if a rebalance wants the slot on this member. */
+  succeeds: optional(successionSchema),
   /** The volume that the slot has lost, and whose place a new one is to take. The member has to know what was in it. */
   follows: optional(text({ min: 1, max: volumeIdLength })),
   /** Earlier allocations of the slot that have ended or are lost. The member may not have heard of that yet. */
   ended: list(allocationId, limits.endedPerJob),
   /** The records that describe the job, and the newest of the secrets and variables for which it starts anew. */
   records: list(anything(), 7),
+}
+
+/** Asks a member to take a slot. If the member has the slot already, it answers with the allocation that it has. */
+export const placeRequestSchema = object({ type: literal('place-request'), ...slotFields })
+
+const victims = list(allocationId, limits.victimsPerSlot)
+
+/** Asks a member to stop others and then take a slot (contention/claims.ts). It is answered like a `place-request`. */
+export const preemptRequestSchema = object({
+  type: literal('preempt-request'),
+  ...slotFields,
+  victims,
+  /** If those will not do, the member may stop others that have at most this rank (contention/victims.ts). */
+  rankMax: integer(-1000, 1000),
+})
+
+/** Asks the steward of a job whether these instances of it may stop. `claim` is the allocation that gets their room. */
+export const consentRequestSchema = object({
+  type: literal('consent-request'),
+  claim: allocationId,
+  job: jobId,
+  victims,
+})
+
+export const consentResponseSchema = object({
+  type: literal('consent-response'),
+  claim: allocationId,
+  job: jobId,
+  isGiven: boolean(),
+})
+
+/** Asks the keeper of a folder whether a slot is within the limits (contention/permits.ts). */
+export const permitRequestSchema = object({
+  type: literal('permit-request'),
+  job: jobId,
+  slot: slotFields.slot,
+  allocation: allocationId,
+  use: object({ cpu: natural, memory: natural, disk: natural, gpu: natural, instances: natural }),
+})
+
+export const permitResponseSchema = object({
+  type: literal('permit-response'),
+  allocation: allocationId,
+  /** Why it is not, for a person. null if it is. */
+  refusal: nullable(text({ max: 512 })),
 })
 
 export const placeResponseSchema = object({
@@ -131,11 +177,48 @@ export const volumeReceiptSchema = object({
   volumes: list(object({ id: text({ min: 1, max: volumeIdLength }) }), limits.volumesPerJob),
 })
 
+/** A thousand members that each report the most still add up to less than 2^53. */
+export const loadMax = 1e12
+const load = optional(integer(0, loadMax))
+const reading = optional(object({ value: load, trouble: optional(text({ max: 200 })) }))
+
+/** What one member has measured of a job with `autoscale`. All but `open` and `instances` are in thousandths. */
+const jobLoadSchema = object(
+  {
+    job: jobId,
+    /** How many its proxies see in a second, and how many requests and connections are open there. */
+    requests: load,
+    open: load,
+    /** So many of its instances were measured. They use so many percent of what each has asked for, in sum. */
+    instances: load,
+    cpu: load,
+    memory: load,
+    /** Only the agent of the steward asks for these. */
+    queue: reading,
+    query: reading,
+  },
+  { keepUnknown: true },
+)
+
+/** It goes to the steward of the jobs every two seconds, for as long as there is something to tell. */
+export const loadReportSchema = object({
+  type: literal('load-report'),
+  loads: list(jobLoadSchema, limits.loadsPerReport),
+  /** The member that has measured them, if the sender only passes them on (autoscale/relay.ts). */
+  origin: optional(memberId),
+})
+
 export const placementMessages = {
+  'load-report': loadReportSchema,
   'volume-handover': volumeHandoverSchema,
   'volume-receipt': volumeReceiptSchema,
   'place-request': placeRequestSchema,
   'place-response': placeResponseSchema,
+  'preempt-request': preemptRequestSchema,
+  'consent-request': consentRequestSchema,
+  'consent-response': consentResponseSchema,
+  'permit-request': permitRequestSchema,
+  'permit-response': permitResponseSchema,
   'stop-request': stopRequestSchema,
   'begin-request': beginRequestSchema,
   'begin-response': beginResponseSchema,
@@ -150,7 +233,22 @@ export type BeginResponse = Infer<typeof beginResponseSchema>
 export type AwaitedNews = Infer<typeof awaitedNewsSchema>
 export type VolumeHandover = Infer<typeof volumeHandoverSchema>
 export type VolumeReceipt = Infer<typeof volumeReceiptSchema>
+export type LoadReport = Infer<typeof loadReportSchema>
+export type JobLoad = Infer<typeof jobLoadSchema>
+export type PreemptRequest = Infer<typeof preemptRequestSchema>
+export type ConsentRequest = Infer<typeof consentRequestSchema>
+export type ConsentResponse = Infer<typeof consentResponseSchema>
+export type PermitRequest = Infer<typeof permitRequestSchema>
+export type PermitResponse = Infer<typeof permitResponseSchema>
+export type ContentionMessage =
+  | PreemptRequest
+  | ConsentRequest
+  | ConsentResponse
+  | PermitRequest
+  | PermitResponse
 export type PlacementMessage =
+  | ContentionMessage
+  | LoadReport
   | VolumeHandover
   | VolumeReceipt
   | PlaceRequest

@@ -12,13 +12,14 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { WhyView } from '../../contract/view.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
+import { Autoscaler } from '../autoscale/autoscaler.ts'
 import { triesOf } from '../job/batch.ts'
 import { endIsNotedAt, endOfBatch, keptUntil } from '../job/batch-end.ts'
 import { type AwaitedJob, awaitedJob, type OtherJobs, skippedBecause } from '../job/dependencies.ts'
 import { outcomesOf, withOutcome } from '../job/deployment.ts'
 import { missingDocument } from '../job/documents.ts'
 import { isExclusive, isUnderWay } from '../job/earlier-run.ts'
-import { awaitedRuns, type Followed, followedBy } from '../job/followed-runs.ts'
+import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { settingsSetSince } from '../job/settings.ts'
@@ -37,7 +38,7 @@ import type { Evaluation, SlotPlacer } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
-import { WaitingNotifications } from './waiting-notifications.ts'
+import { WaitingNotifications } from './unplaced.ts'
 import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
 
 /**
@@ -45,6 +46,9 @@ import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
  * come in.
  */
 const slotsPerMs = 64
+
+/** A node that cannot take a slot of a rebalance is looked at again after this time. */
+const moveRetryMs = 2000
 
 /** What the steward shares with its evaluator. */
 export interface EvaluatorInit {
@@ -62,6 +66,7 @@ export interface EvaluatorInit {
 
 export class Evaluator {
   readonly stops: StopRequests
+  readonly autoscaler: Autoscaler
   readonly #init: EvaluatorInit
   readonly #schedules: Schedules
   readonly #reasons = new WaitingNotifications()
@@ -70,7 +75,18 @@ export class Evaluator {
   constructor(init: EvaluatorInit) {
     this.#init = init
     this.stops = new StopRequests(init.steward)
+    this.autoscaler = new Autoscaler(init.steward, init.stewardship)
     this.#schedules = new Schedules(init.steward)
+  }
+
+  deadline(): Millis | undefined {
+    return earliest(this.stops.deadline(), this.autoscaler.deadline())
+  }
+
+  /** Returns the jobs that have to be evaluated again. */
+  onDeadlines(now: Millis, out: EffectSink): Iterable<JobId> {
+    this.autoscaler.onDeadlines(now, out)
+    return this.stops.takeDue(now)
   }
 
   /** The job was evaluated just now. Returns when that may be done again, or undefined for at once. */
@@ -85,9 +101,13 @@ export class Evaluator {
       job.spec.type !== 'system',
       'a steward evaluated a system job, which each node places itself',
     )
+    this.autoscaler.follow(job, now)
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const plan = this.#reconcile(job, statusOf, now)
+    const wantedSlot = (other: Job) =>
+      this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
+    const evaluation = { job, statusOf, wantedSlot, budget, now, out }
+    const plan = this.#move(this.#reconcile(job, statusOf, now), evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -100,8 +120,7 @@ export class Evaluator {
       const { context } = this.#init.steward
       context.write(kinds.end.key(id), null)
     }
-    if (plan.place.length > 0 || plan.replace.length > 0)
-      return this.#place(plan, { job, statusOf, budget, now, out })
+    if (plan.place.length > 0 || plan.replace.length > 0) return this.#place(plan, evaluation)
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)
@@ -115,14 +134,9 @@ export class Evaluator {
     const dispatched = isExclusive(job)
       ? this.runsUnderWay(job.id, now).filter(({ scheduled }) => scheduled === undefined)
       : []
-    const facts = { planOf, dispatched, followed: this.#followedBy(job, now) }
-    this.#wakeAt(job.id, this.#schedules.review(job, facts, now))
+    const followed = followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
+    this.#wakeAt(job.id, this.#schedules.review(job, { planOf, dispatched, followed }, now))
     return 0
-  }
-
-  /** The runs of the jobs that the job's schedule follows, if it does. */
-  #followedBy(job: Job, now: Millis): Followed | undefined {
-    return followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
   }
 
   /** The runs of the job that go on, whoever let them begin. */
@@ -180,6 +194,17 @@ export class Evaluator {
     return undefined
   }
 
+  /** Begins the moves of a rebalance. Returns what is left of the plan. */
+  #move(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): JobPlan {
+    if (plan.move.length === 0) return plan
+    const { slotPlacer, stewardship, pending } = this.#init
+    const stop = slotPlacer.move(plan.move, { ...evaluation, ring: stewardship.ring })
+    const asked = pending.slotsOf(evaluation.job.id)
+    const place = plan.place.filter(({ slot }) => !asked.has(slot))
+    const wakeAt = earliest(plan.wakeAt, evaluation.now + moveRetryMs)
+    return { ...plan, place, stop: [...plan.stop, ...stop], wakeAt }
+  }
+
   #place(plan: JobPlan, evaluation: Omit<Evaluation, 'ring'>): number {
     const { job, now, out } = evaluation
     const result = this.#init.slotPlacer.place(plan, {
@@ -223,6 +248,7 @@ export class Evaluator {
   forget(id: JobId): void {
     this.#unblock(id)
     this.#reasons.forget(id)
+    this.autoscaler.forget(id)
     this.#pacedUntil.delete(id)
     this.#init.deadlines.clear(`job ${id}`)
   }
@@ -242,7 +268,8 @@ export class Evaluator {
     const ring = this.#init.stewardship.ring
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
-    const followed = this.#followedBy(job, now)
+    const followed = followedBy(job, this.#otherJobs(now), inventory)
+    const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
       steward: isSystem ? undefined : this.#init.stewardship.stewardOf(id),
@@ -250,9 +277,11 @@ export class Evaluator {
         .allocationsOf(id)
         .filter((each) => statusOf(each.member).type !== 'lost'),
       plan: this.#reconcile(job, statusOf, now, isDryRun),
+      moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       ring,
-      slotSearch: this.#init.slotPlacer.searchFor({ job, ring, statusOf, now }),
+      slotSearch,
+      contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
       config,
       settingsSince: (since) => settingsSetSince(job.spec, since, context),
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,
@@ -276,6 +305,7 @@ export class Evaluator {
       allocations,
       statusOf,
       records: inventory,
+      moves: inventory.rebalance.movesOf(job.id),
       asked: this.#init.pending.slotsOf(job.id),
       stopping: this.stops,
       missing: missingOf(job) ?? awaited,

@@ -21,21 +21,22 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
 import { afterSchema, needsSchema } from './dependencies.ts'
-import { duration, durationMs } from './duration.ts'
+import { duration } from './duration.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
-import { add, greatest, noResources, type Resources } from './resources.ts'
+import { add, greatest, noResources, type Resources, takenByTask, withShare } from './resources.ts'
 import { restartSchema } from './restart.ts'
 import { isBeside, roleOf } from './role.ts'
 import { scheduleSchema } from './schedule.ts'
 import { serviceSchema, slotsWithAddress } from './service.ts'
-import { taskSchema } from './task.ts'
+import { checkDevices, gpuShareOf, taskSchema } from './task.ts'
 import { updateSchema } from './update.ts'
-import { copiesOf, hasKeptVolumes, volumeSchema } from './volume.ts'
+import { checkVolumes, hasKeptVolumes, volumeSchema } from './volume.ts'
 
 /** How many slots a job has. */
 export const slotCount = integer(0, limits.slotsPerJob)
@@ -64,6 +65,11 @@ export const jobSchema = refine(
         'has, such as that of the last `starling scale`. It means nothing for a system job.',
       withDefault(slotCount, 1),
     ),
+    autoscale: described(
+      'Lets the count follow the load. `count` is then only its first value, and `starling scale` is refused.',
+      optional(autoscaleSchema),
+      { min: 1, max: 10, cpu: 70 },
+    ),
     fixedCount: described(
       'Says what to do instead of `starling scale`, which is then refused. It is for programs that another number of ' +
         'instances would break. The job can still be submitted with another `count`.',
@@ -71,10 +77,11 @@ export const jobSchema = refine(
       'add a replica with the option replicas',
     ),
     priority: described(
-      'While there is not enough room, jobs with a higher priority are placed first. They stop nothing that ' +
-        'runs.',
+      'While there is not enough room, jobs with a higher priority are placed first. After `starling preemption on` ' +
+        'they also stop instances that have a lower one, as far as their `update.minHealthy` allows.',
       withDefault(integer(0, 100), 50),
     ),
+    preempt: described('With false, nothing is ever stopped for this job.', optional(boolean())),
     labels: described(
       'Notes for you and your tools. Starling uses only those that begin with `package`, and its ingress those ' +
         'of Traefik and marathon-lb.',
@@ -197,6 +204,7 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    checkDevices(job.tasks, join(path, 'tasks'), complain)
     if (job.batch !== undefined && job.type !== 'batch')
       complain(join(path, 'batch'), 'is only for a job with type: batch')
     if (job.parameters !== undefined && job.type !== 'batch')
@@ -254,26 +262,6 @@ function checkRoles(
     )
 }
 
-function checkVolumes(
-  { type, volumes = [] }: Pick<JobSpec, 'type' | 'volumes'>,
-  path: string,
-  complain: (path: string, message: string) => void,
-): void {
-  volumes.forEach((volume, i) => {
-    const { size, every, snapshot, keep = 'slot' } = volume
-    const isCopied = copiesOf(volume) > 0
-    const copied = volume.copies === undefined ? 'onLost' : 'copies'
-    if (!isCopied && (every ?? snapshot) !== undefined)
-      complain(join(path, `[${i}].copies`), 'is missing: without it nothing is copied')
-    if (isCopied && (keep !== 'slot' || type === 'system'))
-      complain(join(path, `[${i}].${copied}`), 'is only for volumes that belong to slots')
-    if (keep === 'memory' && size === 0)
-      complain(join(path, `[${i}].size`), 'must be at least 1 for a volume in memory')
-    if (every !== undefined && durationMs(every) < 60_000)
-      complain(join(path, `[${i}].every`), 'must be at least 1m')
-  })
-}
-
 function checkSchedulable(
   { type, parameters }: { readonly type: string; readonly parameters?: Parameters | undefined },
   path: string,
@@ -323,14 +311,11 @@ export interface JobBody {
  */
 export function slotResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
   const sum = (of: JobSpec['tasks']) =>
-    of.reduce<Resources>((total, task) => add(total, task.resources), noResources)
+    of.reduce((total, task) => add(total, takenByTask(task.resources)), noResources)
   const alone = tasks.filter((task) => !isBeside(task))
-  if (alone.length === 0) return sum(tasks)
-  const most = alone.reduce(
-    (max, task) => greatest(max, task.resources),
-    sum(tasks.filter(isBeside)),
-  )
-  return { ...most, disk: sum(tasks).disk }
+  if (alone.length === 0) return withShare(sum(tasks), gpuShareOf(tasks))
+  const most = alone.map((task) => sum([task])).reduce(greatest, sum(tasks.filter(isBeside)))
+  return withShare({ ...most, disk: sum(tasks).disk }, gpuShareOf(tasks))
 }
 
 /** The host ports that the tasks of one slot ask for by number. */

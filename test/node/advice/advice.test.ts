@@ -81,6 +81,7 @@ advice('a cluster that is well gets none', () => {
 const cases: [string, Partial<Observed>][] = [
   ['asks-too-much', { uses: usesOf({ cpu: 900, memory: 100 }) }],
   ['asks-too-little', { uses: usesOf({ cpu: 2000, memory: 900 }) }],
+  ['asks-too-little', { uses: usesOf({ cpu: 900, memory: 2000 }) }],
   ['no-check', { jobs: [jobWith({ tasks: withoutChecks() })] }],
   ['one-instance', { jobs: [jobWith({ count: 1 })], allocations: runningOn('n1') }],
   ['uneven-spread', { allocations: runningOn('n1', 'n1') }],
@@ -111,6 +112,12 @@ advice('what would come free is counted over all instances', () => {
 
 advice('a job that was watched for some minutes only gets no advice on what it asks for', () => {
   assert.equal(kindsOf(observed({ uses: usesOf({ cpu: 1, memory: 1 }, 600_000) })), [])
+})
+
+advice('what an autoscaler follows is left alone', () => {
+  const jobs = [jobWith({ autoscale: { min: 1, max: 9, cpu: 50 } })]
+  const [found] = adviseOnRequests({ jobs, uses: usesOf({ cpu: 100, memory: 200 }) }, now)
+  assert.equal(found!.change, { memory: 272 })
 })
 
 advice('zones count for the spread where all nodes have one', () => {

@@ -1,6 +1,7 @@
 /** What allocations use, as any agent tells it. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { adviceRoutes } from '../../../node/advice/routes.ts'
 import type { Use } from '../../../node/api/usage.ts'
 import { RuntimeFailure } from '../../../node/runtime/runtime.ts'
 import { type Running, serve, webJob } from './fixture.ts'
@@ -47,6 +48,26 @@ usage('what an ended allocation has used is still there', async () => {
   const { tasks, samples } = (await near.ask('GET', `${path}?since=1h`)).json
   assert.equal([tasks.length, samples.length], [0, 2])
   assert.is((await near.ask('GET', path)).status, 404)
+})
+
+usage('advice is applied to each task when all nodes tell, and no hard limit falls', async () => {
+  const process = { command: ['x'] }
+  const tasks = [
+    { name: 'big', process, resources: { cpu: 2000, memory: 1024 } },
+    { name: 'right', process },
+  ]
+  await near.close()
+  near = await serve(cluster, 'n1', { routes: adviceRoutes(near.backend) })
+  const apply = (job: string) => near.ask('POST', `/v1/jobs/${job}/apply-advice`)
+  await near.ask('POST', '/v1/jobs', { id: 'two', count: 2, tasks })
+  const { json } = await apply('two')
+  assert.is(json.applied?.length, 1, json.detail)
+  const { spec } = (await near.ask('GET', '/v1/jobs/two')).json
+  const [big, right] = spec.tasks
+  assert.equal([big.resources.cpu, big.resources.memory], [100, 64])
+  assert.equal([big.limits, right.limits], [{ memory: 1024 }, undefined])
+  assert.match((await apply('two')).json.detail, /asks for about what it uses/)
+  assert.match((await apply('web')).json.detail, /n3 does not tell/)
 })
 
 usage('of the whole cluster, and who does not answer', async () => {

@@ -2,7 +2,6 @@
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { cpuShares, cpuWeight, parseMounts } from '../../../node/runtime/cgroups.ts'
 import { findUser } from '../../../node/runtime/command.ts'
 import { CpuMeter } from '../../../node/runtime/cpu-meter.ts'
 import { containerOptions } from '../../../node/runtime/docker/container.ts'
@@ -13,9 +12,12 @@ import { FrameReader } from '../../../node/runtime/docker/output.ts'
 import { groupsIn, readUsage } from '../../../node/runtime/docker/usage.ts'
 import { taskEnvironment, taskStart } from '../../../node/runtime/environment.ts'
 import { describeExit } from '../../../node/runtime/exit.ts'
+import { boundsOf } from '../../../node/runtime/limits/bounds.ts'
+import { cpuWeight, parseMounts } from '../../../node/runtime/limits/cgroups.ts'
 import { offeredMemoryMib } from '../../../node/runtime/machine.ts'
 import { parseStat } from '../../../node/runtime/process-identity.ts'
 import { RuntimeFailure } from '../../../node/runtime/runtime.ts'
+import { noResources } from '../../../protocol/records/job/resources.ts'
 import { taskSpec } from './fixture.ts'
 
 const test = suite('runtime rules')
@@ -72,8 +74,10 @@ test('millicores as shares and as weight', () => {
     [1000, 1024, 39],
     [1_000_000, 262_144, 10_000],
   ]
-  for (const [cpu, shares, weight] of rows)
-    assert.equal([cpuShares(cpu), cpuWeight(cpu)], [shares, weight], `${cpu}`)
+  for (const [cpu, shares, weight] of rows) {
+    const { cpuShares } = boundsOf({ resources: { ...noResources, cpu } })
+    assert.equal([cpuShares, cpuWeight(cpuShares)], [shares, weight], `${cpu}`)
+  }
 })
 
 test('stat of a process whose name is made to confuse', () => {

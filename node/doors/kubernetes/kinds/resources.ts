@@ -1,5 +1,6 @@
 /** All kinds that are served. Of two versions of a group the first is the preferred one. */
 import type { KubeObject } from '../objects/object.ts'
+import { autoscalers, fromFirstAutoscaler, toFirstAutoscaler } from './autoscalers.ts'
 import { cronJobs, jobs } from './batches.ts'
 import { budgets } from './budgets.ts'
 import { claims } from './claims.ts'
@@ -10,13 +11,14 @@ import { ingresses, toFirstIngress } from './ingresses.ts'
 import { namespaces } from './namespaces.ts'
 import { nodes } from './nodes.ts'
 import { pods } from './pods.ts'
+import { priorityClasses, resourceQuotas } from './quotas.ts'
 import type { Held, Resource } from './resource.ts'
 import { controllerRevisions, replicaSets } from './revisions.ts'
 import { rolesAndBindings } from './roles.ts'
 import { serviceAccounts } from './service-accounts.ts'
 import { services } from './services.ts'
 import { configMaps, secrets } from './settings.ts'
-import { autoscalers, fromFirstAutoscaler, storedOnly, toFirstAutoscaler } from './stored-only.ts'
+import { storedOnly } from './stored-only.ts'
 
 /** The order is that in which `kubectl get all` prints them. Each object is in exactly one of these. */
 export const currentResources: readonly Resource[] = [
@@ -42,6 +44,8 @@ export const currentResources: readonly Resource[] = [
     endpointSlices,
     ingresses,
     ...rolesAndBindings,
+    priorityClasses,
+    resourceQuotas,
     ...storedOnly,
   ],
 ]

@@ -1,12 +1,13 @@
 /** What the parts of a pod have to know of the whole, and the fields that are about all of its containers. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { selects as matches } from '../objects/selectors.ts'
 import type { JsonObject } from '../schema/json.ts'
 import { type DockerDraft, unlessEmpty } from './draft.ts'
 import { Fields, type Labels } from './fields.ts'
 
 /** What a workload is translated with. */
 export interface Surroundings {
-  /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace. All else is passed over. */
+  /** The Services, claims, budgets, ServiceAccounts and workloads of its namespace, and the PriorityClasses. */
   readonly objects: readonly JsonObject[]
   /** This map tells for the name of each claim which job has its volume now. */
   readonly holders?: ReadonlyMap<string, Holder>
@@ -65,6 +66,20 @@ export function nameOf(object: Fields): string {
   return object.child('metadata').text('name') ?? ''
 }
 
+/**
+ * Whether a selector picks pods with these labels. It is read field by field, because that of a file may have any form.
+ */
+export function selects(selector: Fields, labels: Labels): boolean {
+  const matchExpressions = selector.list('matchExpressions').map((each) => ({
+    ...{ key: each.required('key'), values: each.texts('values') },
+    operator: each.oneOf('operator', 'In', 'NotIn', 'Exists', 'DoesNotExist'),
+  }))
+  return (
+    selector.isThere &&
+    matches({ matchLabels: selector.labels('matchLabels'), matchExpressions }, labels)
+  )
+}
+
 /** The init containers come first. */
 export function containersOf(spec: Fields): Fields[] {
   return [...spec.list('initContainers'), ...spec.list('containers')]
@@ -102,12 +117,8 @@ export function checkPod({ spec }: Pod): void {
   for (const name of ['hostPID', 'hostIPC', 'shareProcessNamespace'])
     spec.ignore(name, namespaces, false)
   spec.ignore('schedulerName', 'Starling places all pods itself', 'default-scheduler')
-  spec.ignore('priorityClassName', 'all pods have the same priority')
-  spec.ignore('priority', 'all pods have the same priority', 0)
   spec.ignore('readinessGates', 'a pod is ready when its containers are')
   spec.ignore('tolerations', 'no taint keeps a pod from a node')
-  // No pod is ever stopped to make room for another.
-  spec.accept('preemptionPolicy')
   spec.forbid('hostUsers', 'containers have the users of their node; remove it', true)
   spec.forbid(
     'runtimeClassName',
@@ -116,6 +127,9 @@ export function checkPod({ spec }: Pod): void {
     'runc',
   )
   spec.forbid('schedulingGates', 'a pod is placed at once; remove the gates')
-  spec.forbid('resourceClaims', 'no devices are handed out but GPUs; ask for nvidia.com/gpu')
+  spec.forbid(
+    'resourceClaims',
+    'devices are handed out by their kind; ask for one such as nvidia.com/gpu',
+  )
   spec.child('os').forbid('name', 'all nodes run Linux', 'linux')
 }

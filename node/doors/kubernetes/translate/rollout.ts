@@ -1,8 +1,7 @@
 /** How the pods of a workload are replaced: its strategy, and the disruption budgets that select it. */
 import { forEver, type JobDraft, seconds } from './draft.ts'
 import type { Fields } from './fields.ts'
-import { nameOf, objectsOf, type Pod } from './pod.ts'
-import { selects } from './selector.ts'
+import { nameOf, objectsOf, type Pod, selects } from './pod.ts'
 
 type Update = NonNullable<JobDraft['update']>
 /** A number of pods, or a share of them such as `25%`. */
@@ -19,6 +18,7 @@ export function readRollout(pod: Pod, isExclusive: boolean): Update {
   // Kubernetes never goes back by itself, and never gives up a pod that is not ready.
   return {
     ...strategy,
+    ...(staysPut(pod) && { rebalance: false }),
     minHealthyTime: seconds(owner.integer('minReadySeconds') ?? 0),
     ...{
       healthyDeadline: forEver,
@@ -26,6 +26,11 @@ export function readRollout(pod: Pod, isExclusive: boolean): Update {
       autoRevert: false,
     },
   }
+}
+
+/** The descheduler looks only at whether this annotation is there. */
+function staysPut({ annotations }: Pod): boolean {
+  return Object.hasOwn(annotations, 'descheduler.alpha.kubernetes.io/prefer-no-eviction')
 }
 
 function strategyOf({ kind, owner, count }: Pod, isExclusive: boolean): Update {
