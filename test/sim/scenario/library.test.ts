@@ -22,6 +22,7 @@ const themes = [
   'region-loss',
   'rolling-upgrade',
   'scale-tenfold',
+  'scarce-room',
   'shared-gpus',
   'slow-nodes',
   'split-brain',
