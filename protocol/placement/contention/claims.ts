@@ -13,7 +13,7 @@ import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isLive } from '../../records/allocation.ts'
-import { shareKey, sharesIn, wholeGpu } from '../../records/devices/amounts.ts'
+import { sharesIn } from '../../records/devices/amounts.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import {
   add,
@@ -255,22 +255,7 @@ export class Claims {
     const leaving = new Set(claims.flatMap((claim) => this.#leavingFor(claim)))
     const needed = claims.reduce((sum, { need }) => add(sum, need), noResources)
     const lacking = [...leaving].reduce((rest, { resources }) => subtract(rest, resources), needed)
-    const held = greatest(noResources, lacking)
-    if (!this.#dependOnShares(claims)) return held
-    // A new share would go to the fullest GPU, which may be the one that is being cleared. So no GPU counts as free.
-    const gpus = this.#init.inventory.node(this.#init.context.self)?.capacity.gpu ?? 0
-    return add(held, { ...noResources, devices: { [shareKey(wholeGpu)]: gpus + 1 } })
-  }
-
-  /** Whether it matters to one of the claims on which GPU the node's shares are. */
-  #dependOnShares(claims: readonly Claim[]): boolean {
-    const hasShare = ({ devices }: Resources) => sharesIn(devices) > 0
-    return claims.some(
-      (claim) =>
-        hasShare(claim.need) ||
-        (claim.need.gpu > 0 &&
-          this.#leavingFor(claim).some(({ resources }) => hasShare(resources))),
-    )
+    return greatest(noResources, lacking)
   }
 }
 

@@ -159,19 +159,23 @@ preemption('a later claim on a node does not take what an earlier one waits for'
   assert.equal([...counts(agents, 'small'), preempted(agents).length], [1, 3])
 })
 
-preemption('no new share goes to a GPU that is being cleared', () => {
+preemption('no victim stops for a GPU that the share of an earlier claim could still take', () => {
   const agents = new Agents()
-  agents.start('a', { gpu: 1 })
+  agents.start('a', { gpu: 2 })
   agents.advance(8 * second)
   turnOn(agents)
-  const asking = (id: string, priority: number, gpus: object) => {
+  const ask = (id: string, priority: number, resources: object) => {
     const spec = batch(id, 1, priority)
-    return { ...spec, tasks: [{ ...spec.tasks[0], resources: gpus }] }
+    submit(agents, { ...spec, tasks: [{ ...spec.tasks[0], resources }] }, second)
   }
-  submit(agents, asking('low', 10, { gpuShare: 300 }))
-  submit(agents, asking('whole', 90, { gpu: 1 }), second)
-  submit(agents, asking('late', 10, { gpuShare: 300 }), stopMs)
-  assert.equal([...counts(agents, 'whole', 'late'), preempted(agents).length], [1, 0, 1])
+  ask('stays', 90, { gpuShare: 500 })
+  ask('shared', 20, { gpuShare: 600 })
+  ask('wide', 10, { cpu: 3500 })
+  ask('part', 90, { gpuShare: 300, cpu: 1000 })
+  ask('whole', 90, { gpu: 1 })
+  agents.advance(2 * stopMs)
+  assert.equal(counts(agents, 'part', 'whole', 'shared'), [1, 0, 1])
+  assert.is(preempted(agents).length, 1)
 })
 
 preemption('the slot gets its room although its steward or its host dies meanwhile', () => {
