@@ -34,6 +34,7 @@ const simulatorVerbs: readonly Verb[] = [
       { flag: '--kill', description: 'these nodes die' },
       { flag: '--power-off', description: 'these nodes fall silent' },
       { flag: '--drain', description: 'these nodes are emptied' },
+      { flag: '--rebalance', description: 'instances move until the nodes are even' },
       { flag: '--add', description: 'so many nodes more' },
       { flag: '--scale', description: 'the job has so many slots' },
       { flag: '--deploy', description: 'the job of a file' },
