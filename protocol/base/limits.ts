@@ -206,6 +206,8 @@ export const limits = {
   rebalanceBytes: 63 * kib,
   /** Moves at the same time. Each costs three broadcasts or four in some 14 s, so these are 25 a second. */
   rebalanceParallel: 100,
+  /** A node may be so many points of percent off the cluster's load, unless somebody asks for another figure. */
+  rebalanceTolerance: 5,
   /** Nodes that each of the two parts of a plan looks at: 2,000,000 × 0.1 µs = 0.2 s. */
   rebalanceLooks: 2_000_000,
   /** Waiting moves that are judged in one step. Each may reconcile its job: 256 × 50 µs = 13 ms. */

@@ -22,3 +22,6 @@ export interface AutoscaleView {
   /** Only the steward knows the load, and how many instances that asks for at this moment. */
   load: { readonly readings: readonly Reading[]; readonly wanted: number } | undefined
 }
+
+/** This label of a job names the HorizontalPodAutoscaler of Kubernetes that has written its `autoscale`. */
+export const autoscalerLabel = 'kubernetes.autoscaler'

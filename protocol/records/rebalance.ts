@@ -46,7 +46,7 @@ export const optionFields = {
   only: described('Moves are made only for these aims.', optional(list(aimSchema, 3, 1))),
   tolerance: described(
     "A node may be so many points of percent above or below the cluster's load.",
-    withDefault(integer(1, 100), 5),
+    withDefault(integer(1, 100), limits.rebalanceTolerance),
   ),
   maxMoves: described(
     'So many instances move at most. The default is all that a plan holds.',

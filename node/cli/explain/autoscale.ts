@@ -1,7 +1,7 @@
 /** `autoscale` and `pools`: how the count of a job follows its load, and the number of nodes the jobs. */
 import { readFileSync } from 'node:fs'
 import { type Command, InvalidArgumentError } from 'commander'
-import { autoscalerLabel } from '../../../protocol/records/job/autoscale.ts'
+import { autoscalerLabel } from '../../../protocol/contract/autoscale.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { ShownPools } from '../../autoscale/pools/routes.ts'
 import type { Autoscale } from '../../autoscale/routes.ts'

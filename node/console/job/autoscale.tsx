@@ -1,6 +1,6 @@
 /** How the count of a job follows its load, and the way to change its bounds. */
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { autoscalerLabel } from '../../../protocol/records/job/autoscale.ts'
+import { autoscalerLabel } from '../../../protocol/contract/autoscale.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Autoscale } from '../../autoscale/routes.ts'
 import { linkTo } from '../data/address.ts'

@@ -1,6 +1,6 @@
 /** Puts changes together: what would be lost, added, scaled or stopped. */
 import { useState } from 'preact/hooks'
-import { parseChange } from '../../../protocol/contract/change-words.ts'
+import { limits } from '../../../protocol/base/limits.ts'
 import type { Change } from '../../../protocol/contract/what-if.ts'
 import type { Node } from '../../api/nodes.ts'
 import { counted } from '../data/amounts.ts'
@@ -116,7 +116,7 @@ interface Choice {
 
 const rebalances: Choice[] = [
   { value: 'all', word: 'what can move without a pause' },
-  { value: 'all,stop-first,move-volumes', word: 'also what has to stop first' },
+  { value: 'stopping', word: 'also what has to stop first' },
 ]
 
 function jobChoices(): Choice[] {
@@ -148,7 +148,10 @@ function changeOf(
   all: readonly Node[],
 ): Change | undefined {
   if (chosen === '') return undefined
-  if (kind === 'rebalance') return parseChange(kind, chosen)
+  if (kind === 'rebalance') {
+    const stopFirst = chosen === 'stopping'
+    return { type: kind, stopFirst, moveVolumes: stopFirst, tolerance: limits.rebalanceTolerance }
+  }
   if (kind === 'stop') return { type: kind, job: chosen }
   if (kind === 'scale') return { type: kind, job: chosen, count }
   if (kind === 'add') return count < 1 ? undefined : { type: kind, count, like: chosen, labels: {} }

@@ -18,9 +18,6 @@ import { jobIdSchema } from './job-id.ts'
 import { slotsWithAddress } from './service.ts'
 import { secretReference } from './variable.ts'
 
-/** This label of a job names the HorizontalPodAutoscaler of Kubernetes that has written its `autoscale`. */
-export const autoscalerLabel = 'kubernetes.autoscaler'
-
 type Complain = (path: string, message: string) => void
 
 const least = integer(0, limits.slotsPerJob)

@@ -1,8 +1,9 @@
 /**
  * HorizontalPodAutoscalers. They become `autoscale` of their jobs, and their status comes from the stewards of those.
  */
+
+import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { Metric } from '../../../../protocol/placement/autoscale/needs.ts'
-import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
 import { slotResources } from '../../../../protocol/records/job/job.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'

@@ -4,7 +4,7 @@
  * moment.
  */
 import { stampAt } from '../../../../protocol/base/id.ts'
-import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
+import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { ServiceSpec } from '../../../../protocol/records/job/service.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'

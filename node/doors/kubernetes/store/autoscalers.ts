@@ -3,7 +3,7 @@
  * so that the field goes with it, and one that somebody has written natively stays.
  */
 import { isPresent } from '../../../../protocol/base/member-state.ts'
-import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
+import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import { type JobSpec, slotResources } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { type KubeObject, without } from '../objects/object.ts'

@@ -4,7 +4,7 @@
  */
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
-import { autoscalerLabel } from '../../../../protocol/records/job/autoscale.ts'
+import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import {
   type Fields,
