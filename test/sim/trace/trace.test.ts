@@ -102,7 +102,10 @@ trace('what cannot be read at all', () => {
     () => readTrace('alibaba-gpu-2023', join(sample, 'nowhere')),
     /openb_node_list_all_node.csv: there is no such file/,
   )
-  assert.throws(() => readTrace('borg', sample), /no trace format borg; known: alibaba-dlrm-2025, alibaba-gpu-2023, swf/)
+  assert.throws(
+    () => readTrace('borg', sample),
+    /no trace format borg; known: alibaba-dlrm-2025, alibaba-gpu-2023, swf/,
+  )
 })
 
 trace(
