@@ -38,7 +38,7 @@ export const resources = object({
   disk: measured,
   /** Shares count as fractions. */
   gpu: measured,
-  /** By kind, with `cores` for those that tasks have to themselves. Left out if there are none. */
+  /** Each kind has its number, and `cores` counts those that tasks have to themselves. It is missing for none. */
   devices: optional(wholeByName),
 })
 

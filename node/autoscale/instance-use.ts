@@ -18,7 +18,7 @@ interface Reading {
 
 export class InstanceUse {
   readonly #read: ReadStats
-  /** By task. */
+  /** It has the last reading of each task. */
   #before = new Map<string, Reading>()
 
   constructor(read: ReadStats) {

@@ -40,7 +40,7 @@ const pollMs = 1.5 * reportMs
 export class LoadReporter extends Chore {
   readonly #init: LoadReporterInit
   readonly #instances: InstanceUse
-  /** By proxy. */
+  /** It has what each proxy has last told, and when. */
   readonly #traffic = new Map<string, { readonly traffic: Traffic; readonly at: number }>()
   #uses: ReadonlyMap<JobId, JobUse> = new Map()
   #polled = new Map<string, Polled>()

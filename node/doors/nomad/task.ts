@@ -149,7 +149,7 @@ function pathBy({ source, target }: Bind, path: string): string | undefined {
   return within.startsWith('..') ? undefined : posix.join(target, within)
 }
 
-/** With -1 the task has no hard limit. */
+/** A `memory_max` of -1 means that the task has no hard limit. */
 function limitsOf(task: Field) {
   const most = block(task, 'resources')?.get('memory_max')?.number()
   return { memory: most ? Math.max(0, most) : undefined }

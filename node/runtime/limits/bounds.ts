@@ -8,7 +8,7 @@ export interface Bounds {
   readonly cpuShares: number
   /** It runs only while nothing else wants the core. */
   readonly isIdle: boolean
-  /** Of each `cpuPeriodUs`. 0 is no limit, here and for the memory. */
+  /** The task may use so much of each `cpuPeriodUs`. 0 is no limit, here and for the memory. */
   readonly cpuQuotaUs: number
   readonly softMemoryBytes: number
   readonly hardMemoryBytes: number
