@@ -104,6 +104,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasRoster: true,
     hasQuotas: true,
     canRebalance: true,
+    hasFrameworks: true,
     host,
     ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),

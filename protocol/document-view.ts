@@ -13,8 +13,8 @@ export function viewDocuments(replica: Replica): Views {
     secret: (name) => viewSecret(kinds.secret.key(name), replica),
     variables: () => viewVariables(replica),
     variable: (name) => viewVariable(kinds.variable.key(name), replica),
-    documents: () =>
-      [...replica.keys(kinds.document.prefix)].flatMap((key) => viewDocument(key, replica)),
+    documents: (prefix = '') =>
+      [...replica.keys(kinds.document.key(prefix))].flatMap((key) => viewDocument(key, replica)),
   }
 }
 

@@ -91,8 +91,8 @@ export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews 
   secret(name: string): SecretView | undefined
   variables(): VariableView[]
   variable(name: string): VariableView | undefined
-  /** The documents of doors, by name. */
-  documents(): DocumentView[]
+  /** The documents of doors, by name: all, or those whose names begin like this. It looks at all keys. */
+  documents(prefix?: string): DocumentView[]
   /** They are sorted by id. `admitted` has the names of the machines that have used the token. */
   joinTokens(): (JoinTokenBody & { id: string; admitted: string[] })[]
   /** It looks at all keys. */

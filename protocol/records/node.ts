@@ -46,6 +46,8 @@ export interface NodeBody {
   readonly hasQuotas?: boolean | undefined
   /** Its agent knows that a new instance may take over from a healthy one in a rebalance. Older agents do not. */
   readonly canRebalance?: boolean | undefined
+  /** Its agent reports on the tasks of Mesos frameworks, so its room is offered to them. Older agents do not. */
+  readonly hasFrameworks?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
   /** The port at which other machines reach the API of its agent there. Left out if they cannot. */
@@ -81,6 +83,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasRoster: optional(boolean()),
     hasQuotas: optional(boolean()),
     canRebalance: optional(boolean()),
+    hasFrameworks: optional(boolean()),
     host: text({ max: 256 }),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),

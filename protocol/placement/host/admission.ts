@@ -24,6 +24,7 @@ import {
   type SlotRequirements,
 } from '../fit/feasibility.ts'
 import { countsSlots, Occupancy } from '../fit/occupancy.ts'
+import { cancelledReason } from '../job/batch-end.ts'
 import type { Job } from '../job/job.ts'
 import { type JobVersion, versionOf } from '../job/proven-version.ts'
 import { isStrict } from '../job/strict.ts'
@@ -101,6 +102,7 @@ function refusalOfRequest(wanted: WantedSlot, job: Job | undefined): string | un
   if (job === undefined) return 'job is not known here yet'
   if (job.spec.type === 'system') return 'a system job is placed by each node for itself'
   if (job.scheduled?.end !== undefined) return 'that run has ended'
+  if (job.isCancelled) return cancelledReason
   if (wanted.slot >= job.count) return `slot ${wanted.slot} is over the count of ${job.count}`
   if (!isAllocationId(wanted)) return 'the allocation has the name of another slot'
   return undefined
