@@ -31,6 +31,7 @@ import { doctorRoutes } from './doctor/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
+import { mesosDoor } from './doors/mesos/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { authorityCertificate } from './identity/authority.ts'
@@ -128,10 +129,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
   const authority = () => authorityCertificate(keyring.keys[0])
-  const doors = [
-    serve,
-    dcosDoor({ backend, cluster: keyring.cluster, authority, admitJob, onError }),
-  ]
+  const agent = { backend, cluster: keyring.cluster, authority, admitJob, onError }
+  const doors = [serve, dcosDoor(agent), mesosDoor(agent)]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)
     keyring.follow(note)

@@ -23,6 +23,7 @@ const assets = [
   '{node,sim}/**/*.{js,css,yaml}',
   'node/catalog/packages/*/*.{json,html,sh,py,java}',
   'node/doors/kubernetes/schema/*.json',
+  'node/doors/mesos/wire/schema.json',
 ]
 /** Native code stays in its packages. The client of Docker's engine works without its two. */
 const native = [/^classic-level$/, /^cpu-features$/, /\.node$/]
