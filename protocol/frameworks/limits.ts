@@ -14,6 +14,16 @@ export const frameworkLimits = {
   bytesPerWrite: 360 * 1024,
   /** One event has so many offers at most, and the other members follow in the next: 200 × 1 KiB. */
   offersPerEvent: 200,
+  /** A framework that hoards offers gets no more of one member than these. As many rescinded ones are remembered. */
+  offersPerMember: 8,
+  /** The least that is offered, in millicores and MiB. */
+  offeredCpuMin: 10,
+  offeredMemoryMin: 32,
+  /** Frameworks choose their ports among these. Other jobs get theirs from 20000 to 29999. */
+  firstPort: 31_000,
+  lastPort: 32_000,
+  /** Updates that one look sends. The others follow with the next: 1,000 × 1 KiB are an eighth of a stream's buffer. */
+  updatesPerLook: 1000,
 } as const
 
 export const frameworkTimes = {
@@ -34,6 +44,16 @@ export const frameworkTimes = {
   completedMs: 65 * 60_000,
   /** For so long a framework that was removed cannot come back. */
   removedMs: 86_400_000,
+  /** A framework whose holder has died has at least this long to find another agent. */
+  cutOffMs: 600_000,
+  /** A member that has just started, stood still or met the others again decides nothing for so long. */
+  doubtMs: 10_000,
+  /** Looks that are further apart show that the agent has stood still. */
+  stallMs: 5000,
+  /** Some frameworks reconcile at each update, so an answer at once would make a loop without a pause. */
+  reconcileMs: 250,
+  /** What has lost its task or its framework is looked for so often. */
+  sweepMs: 60_000,
   heartbeatMs: 15_000,
   /** Offers are made at most so often, and declined resources stay away for the next time by default. */
   allocationMs: 1000,

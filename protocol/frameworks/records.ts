@@ -28,8 +28,10 @@ export interface Framework {
   /** The newest subscription. */
   readonly stream: { readonly member: MemberId; readonly id: string; readonly since: Millis }
   readonly registeredAt: Millis
-  /** When that stream has ended. This is left out if its holder has died with it. */
+  /** When that stream has ended. If its holder has died with it, this is written some seconds later. */
   readonly disconnectedAt?: Millis | undefined
+  /** The stream has ended with its holder, and through no fault of the framework. */
+  readonly wasCutOff?: boolean | undefined
   /** It was torn down, or has stayed away for too long. It can never subscribe again. */
   readonly removedAt?: Millis | undefined
 }
@@ -73,6 +75,8 @@ export interface Report {
 export type Documents = Pick<ClusterView, 'record' | 'documents'>
 type Launch = Pick<Task, 'framework' | 'key'>
 
+/** This document is written with the first framework. Until then an agent looks for nothing else. */
+export const usedName = 'mesos:used'
 export const frameworkName = (key: string): string => `mesos:framework:${key}`
 export const taskName = ({ framework, key }: Launch): string => `mesos:task:${framework}:${key}`
 export const reportName = ({ framework, key }: Launch): string => `mesos:report:${framework}:${key}`
@@ -104,6 +108,10 @@ export function put(name: string, content: object | null): DocumentChange {
 function asciiJson(content: object): string {
   const escaped = (sign: string) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify(content).replace(/[^ -~]/g, escaped)
+}
+
+export function isUsed(view: Documents): boolean {
+  return stored(view, usedName) !== undefined
 }
 
 export function frameworkOf(view: Documents, key: string): Framework | undefined {

@@ -1,0 +1,223 @@
+/** The member that holds the stream of a framework: what it sends, and what it makes of the framework's calls. */
+import type { MemberId, Millis } from '../base/id.ts'
+import type { ClusterView } from '../contract/view.ts'
+import type { Change } from './changes.ts'
+import { frameworkLimits, frameworkTimes } from './limits.ts'
+import { type Offer, Offers } from './offers.ts'
+import type { Presence } from './presence.ts'
+import {
+  type Framework,
+  frameworkName,
+  frameworkOf,
+  put,
+  stored,
+  type Task,
+  taskName,
+} from './records.ts'
+import type { Rooms } from './room.ts'
+import { byMaster, patienceOf, type Update, Updates } from './updates.ts'
+
+export type StreamEvent =
+  | Update
+  | { readonly type: 'offers'; readonly offers: readonly Offer[] }
+  | { readonly type: 'rescind'; readonly offer: string }
+  | { readonly type: 'member-lost'; readonly member: MemberId }
+  | { readonly type: 'heartbeat' }
+  /** This is the last event of its stream. */
+  | { readonly type: 'error'; readonly message: string }
+
+export interface Surroundings {
+  readonly view: ClusterView
+  readonly presence: Presence
+  /** These are the written tasks of the framework. */
+  readonly tasks: readonly Task[]
+  rooms(): Rooms
+}
+
+interface Asked extends Pick<Task, 'id' | 'kill'> {
+  readonly member?: MemberId | undefined
+}
+
+export class Holder {
+  /** This is what the framework's document should say. */
+  framework: Framework
+  readonly offers: Offers
+  readonly #updates = new Updates()
+  /** These are the tasks by their ids, as of the last look. Of two with one id it is the later. */
+  #tasks = new Map<string, Task>()
+  /** These are accepted, and their write has not been seen yet. */
+  readonly #staged = new Map<string, Task>()
+  readonly #asked = new Map<string, Asked>()
+  #isAskedForAll = false
+  #answersAt: Millis = 0
+  #heartbeatAt: Millis = 0
+  /** These members were here during this stream, and the framework has not been told of their loss. */
+  readonly #met = new Set<MemberId>()
+  /** Until this time the holder may lack what an earlier one has written. It is undefined once it has caught up. */
+  #behindUntil: Millis | undefined
+  closedAt: Millis | undefined
+
+  constructor(framework: Framework, mayBeBehind: boolean) {
+    this.framework = framework
+    this.offers = new Offers(framework.stream.id)
+    if (mayBeBehind) this.#behindUntil = framework.stream.since + frameworkTimes.catchUpMs
+  }
+
+  get staged(): Task[] {
+    return [...this.#staged.values()]
+  }
+
+  /** Whether all that the framework has said of its tasks is written. */
+  get isWritten(): boolean {
+    return this.#updates.isWritten
+  }
+
+  /** Returns the task with this id, unless it has completed. */
+  task(id: string): Task | undefined {
+    const task = this.#staged.get(id) ?? this.#tasks.get(id)
+    return task && !this.#updates.isCompleted(task) ? task : undefined
+  }
+
+  get liveTasks(): Task[] {
+    const written = [...this.#tasks.values()].filter(({ id }) => !this.#staged.has(id))
+    return [...written, ...this.staged].filter(({ completedAt }) => completedAt === undefined)
+  }
+
+  /** From now on the task takes its id and its room, and can be killed. */
+  stage(task: Task): void {
+    this.#staged.set(task.id, task)
+  }
+
+  /** The task will not be written. */
+  unstage({ id }: Task): void {
+    this.#staged.delete(id)
+  }
+
+  isKilled(task: Task): boolean {
+    return this.#updates.isKilled(task)
+  }
+
+  acknowledge(view: ClusterView, id: string, uuid: string): void {
+    const known = this.#tasks.get(id)
+    const task = known && stored<Task>(view, taskName(known))
+    if (task && task.completedAt === undefined) this.#updates.acknowledge(view, task, uuid)
+  }
+
+  /** Mesos answers the kill of a task that it does not know as it answers a reconciliation. */
+  kill(asked: Asked, kill: NonNullable<Task['kill']>): void {
+    const task = this.task(asked.id)
+    if (task !== undefined) this.#updates.kill(task, kill)
+    else if (this.#asked.size < frameworkLimits.tasksPerFramework)
+      this.#asked.set(asked.id, { ...asked, kill })
+  }
+
+  /** Without any, all tasks are meant that have not completed. */
+  reconcile(tasks: readonly Asked[]): void {
+    if (tasks.length === 0) this.#isAskedForAll = true
+    for (const asked of tasks)
+      if (this.#asked.size < frameworkLimits.tasksPerFramework && !this.#asked.has(asked.id))
+        this.#asked.set(asked.id, asked)
+  }
+
+  /** Call `written` when all of the result is answered. */
+  changes(view: ClusterView, tasks: readonly Task[]): Change[] {
+    const live = tasks.filter(({ completedAt }) => completedAt === undefined)
+    const changes = this.#updates.changes(view, live)
+    const written = frameworkOf(view, this.framework.key)
+    if (this.closedAt !== undefined || written === undefined || this.#endOf(written)) return changes
+    // Somebody has written of an earlier stream, or has taken this one for dead.
+    if (written.stream.id !== this.framework.stream.id || written.disconnectedAt !== undefined)
+      changes.push({ documents: [put(frameworkName(written.key), this.framework)], steps: [] })
+    return changes
+  }
+
+  written(): void {
+    this.#updates.written()
+  }
+
+  look(around: Surroundings): StreamEvent[] {
+    const { view, presence, tasks } = around
+    const now = view.time()
+    this.#learn(tasks)
+    if (this.closedAt !== undefined) return []
+    const written = frameworkOf(view, this.framework.key)
+    const message = written && this.#endOf(written)
+    if (message !== undefined) return [{ type: 'error', message }]
+    const events: StreamEvent[] = []
+    if (now >= this.#heartbeatAt) {
+      this.#heartbeatAt = now + frameworkTimes.heartbeatMs
+      events.push({ type: 'heartbeat' })
+    }
+    if (!this.#hasCaughtUp(view)) return events
+    const live = [...tasks.filter(({ completedAt }) => completedAt === undefined), ...this.staged]
+    events.push(...this.#updates.look(view, this.framework, live, presence), ...this.#answers(view))
+    if (!this.offers.isDue(now)) return events
+    const { rescinded, made } = this.offers.look(this.framework, around.rooms(), now)
+    for (const { id } of rescinded) events.push({ type: 'rescind', offer: id })
+    if (made.length > 0) events.push({ type: 'offers', offers: made })
+    return [...events, ...this.#losses(presence)]
+  }
+
+  #learn(tasks: readonly Task[]): void {
+    this.#tasks = new Map()
+    for (const task of tasks) {
+      if (this.#staged.get(task.id)?.key === task.key) this.#staged.delete(task.id)
+      const { launchedAt = -1 } = this.#tasks.get(task.id) ?? {}
+      if (task.launchedAt > launchedAt) this.#tasks.set(task.id, task)
+    }
+  }
+
+  #endOf({ removedAt, stream }: Framework): string | undefined {
+    if (removedAt !== undefined) return 'Framework has been removed'
+    const own = this.framework.stream
+    const isNewer = stream.since > own.since || (stream.since === own.since && stream.id > own.id)
+    return isNewer ? 'Framework failed over' : undefined
+  }
+
+  #hasCaughtUp(view: ClusterView): boolean {
+    if (this.#behindUntil === undefined) return true
+    const now = view.time()
+    if (now < this.#behindUntil && view.apartMs() >= now - this.framework.stream.since) return false
+    this.#behindUntil = undefined
+    return true
+  }
+
+  #answers(view: ClusterView): Update[] {
+    const now = view.time()
+    if (now < this.#answersAt) return []
+    if (this.#isAskedForAll)
+      for (const { id } of this.liveTasks) if (!this.#asked.has(id)) this.#asked.set(id, { id })
+    this.#isAskedForAll = false
+    const asked = [...this.#asked.values()].slice(0, frameworkLimits.updatesPerLook)
+    if (asked.length > 0) this.#answersAt = now + frameworkTimes.reconcileMs
+    return asked.flatMap((each) => {
+      this.#asked.delete(each.id)
+      return this.#answer(view, each) ?? []
+    })
+  }
+
+  #answer(view: ClusterView, asked: Asked): Update | undefined {
+    const { id, member, kill } = asked
+    // The task was not known when it was killed, because this holder was behind.
+    if (kill && this.task(id)) return void this.kill(asked, kill)
+    const task = this.#staged.get(id) ?? this.#tasks.get(id)
+    const told = { ...byMaster(view.time()), reason: 'REASON_RECONCILIATION' }
+    if (task === undefined) {
+      const isHere = member !== undefined && view.memberState(member) === 'alive'
+      const state = isHere ? 'TASK_GONE' : 'TASK_UNKNOWN'
+      const message = `Reconciliation: Task is unknown${isHere ? ' to the agent' : ''}`
+      return { type: 'update', task: { id, member }, status: { state, ...told, message } }
+    }
+    const { state, healthy } = this.#updates.standing(view, task)
+    const message = 'Reconciliation: Latest task state'
+    return { type: 'update', task, status: { state, healthy, ...told, message } }
+  }
+
+  #losses(presence: Presence): StreamEvent[] {
+    for (const { id, state } of presence.nodes.values()) if (state === 'alive') this.#met.add(id)
+    const patienceMs = patienceOf(this.framework)
+    const lost = [...this.#met].filter((member) => (presence.awayMs(member) ?? -1) >= patienceMs)
+    for (const member of lost) this.#met.delete(member)
+    return lost.map((member) => ({ type: 'member-lost', member }))
+  }
+}

@@ -1,0 +1,35 @@
+/** The job of a task or of a task group: a batch that runs once, and only on the member that was offered. */
+import type { JobId, MemberId } from '../base/id.ts'
+import type { Change } from './changes.ts'
+import { type Framework, put, type Task, taskName } from './records.ts'
+
+/** The label whose value is the key of the job's framework. */
+export const frameworkLabel = 'mesos.framework'
+
+export interface Placing {
+  readonly id: JobId
+  readonly member: MemberId
+  readonly labels?: { readonly [name: string]: string } | undefined
+  readonly deadline?: string | undefined
+}
+
+export function pinnedJob(framework: Framework, placing: Placing, tasks: readonly object[]) {
+  const { id, member, labels, deadline } = placing
+  return {
+    ...{ id, type: 'batch', tasks, restart: { attempts: 0 } },
+    labels: { ...labels, [frameworkLabel]: framework.key },
+    constraints: [{ attribute: 'node.id', operator: '=', value: member }],
+    batch: { keep: '1h', ...(deadline !== undefined && { deadline }) },
+    // The holder decides when a task is lost, and the steward must not end the job before that.
+    lostAfter: '336h',
+    // The room was offered as free, so nothing is stopped for it.
+    preempt: false,
+  }
+}
+
+export function launching(spec: object, tasks: readonly Task[]): Change {
+  return {
+    documents: tasks.map((task) => put(taskName(task), task)),
+    steps: [{ type: 'submit-job', spec, mode: 'create', ifMatch: null, copies: null }],
+  }
+}

@@ -1,0 +1,81 @@
+/** What the allocation of a task says of it, in the words of Mesos. */
+import type { Millis } from '../base/id.ts'
+import type { ClusterView } from '../contract/view.ts'
+import { reasonOf } from '../placement/job/stop-reasons.ts'
+import type { AllocationBody, TaskStatus } from '../records/allocation.ts'
+import type { Task } from './records.ts'
+import type { Status } from './status.ts'
+
+type Told = Omit<Status, 'at' | 'source'> & { readonly source?: Status['source'] }
+
+/** Returns the allocation that has begun the work of the task's job. There is never a second one. */
+export function begunAllocation(
+  view: Pick<ClusterView, 'allocations'>,
+  { job, member }: Pick<Task, 'job' | 'member'>,
+): AllocationBody | undefined {
+  return view.allocations({ job, member }).find(({ body }) => (body.tries ?? 0) > 0)?.body
+}
+
+/** Returns the statuses that follow `last`. No state is left out that the task has been in between two looks. */
+export function newsOf(
+  task: Task,
+  body: AllocationBody,
+  last: Status | undefined,
+  { now, tellsKilling }: { readonly now: Millis; readonly tellsKilling: boolean },
+): Status[] {
+  const part = body.tasks.find(({ name }) => name === task.part)
+  if (part === undefined) return []
+  const news: Told[] = []
+  const state = () => (news.at(-1) ?? last)?.state
+  const hasRun = part.state === 'running' || (part.startedAt !== null && part.exitCode !== null)
+  if (last === undefined) news.push({ state: 'TASK_STARTING' })
+  if (state() === 'TASK_STARTING' && hasRun) news.push({ state: 'TASK_RUNNING' })
+  const isEnding = body.state === 'stopping' || part.state === 'exited'
+  if (isEnding && tellsKilling && task.kill && state() === 'TASK_RUNNING')
+    news.push({ state: 'TASK_KILLING' })
+  if (part.state === 'exited') news.push(endOf(task, part, body))
+  else if (state() === 'TASK_RUNNING' && task.hasHealthCheck && !isEnding) {
+    const healthy = body.healthy || (last?.healthy === true && part.failingCheck === undefined)
+    if (healthy !== (last?.healthy ?? false))
+      news.push({ state: 'TASK_RUNNING', healthy, reason: healthReason })
+  }
+  return news.map((told) => ({ source: 'SOURCE_EXECUTOR', ...told, at: now }))
+}
+
+const healthReason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
+const byAgent = { source: 'SOURCE_AGENT' } as const
+
+function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
+  const { reason, exitCode, startedAt } = part
+  if (reason === null)
+    return {
+      state: task.kill ? 'TASK_KILLED' : 'TASK_FINISHED',
+      message: 'Command exited with status 0',
+    }
+  // A task that was stopped has the reason of its allocation. One that has failed has given its own to that.
+  if (reason === body.reason) return stoppedEnd(task, part, reason)
+  const told = { state: 'TASK_FAILED', message: reason } as const
+  if (/^its .*check.* failed/.test(reason))
+    return { ...told, state: 'TASK_KILLED', healthy: false, reason: healthReason }
+  if (reason.includes(': out of memory'))
+    return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
+  if (reason.startsWith('not running when'))
+    return { ...told, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
+  if (exitCode === null || startedAt === null)
+    return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LAUNCH_FAILED' }
+  const message = `Command ${reason.replace(/^exited with /, 'exited with status ')}`
+  return { ...told, message }
+}
+
+function stoppedEnd({ kill }: Task, { startedAt }: TaskStatus, message: string): Told {
+  const killed = { state: 'TASK_KILLED', message } as const
+  if (kill && startedAt === null) return { ...killed, reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
+  if (kill) return { ...killed, message: 'Command terminated, as the framework has asked' }
+  if (message.includes('took longer than its deadline'))
+    return { ...killed, state: 'TASK_FAILED', reason: 'REASON_MAX_COMPLETION_TIME_REACHED' }
+  if (message === reasonOf('leave'))
+    return { ...killed, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_REMOVED' }
+  if (message.startsWith('drained from') || message === reasonOf('drain'))
+    return { ...killed, ...byAgent, reason: 'REASON_AGENT_DRAINING' }
+  return killed
+}
