@@ -1,0 +1,120 @@
+/** Drives `protocol/frameworks/` in an agent: it looks often, sends the events and writes the commands. */
+import type { Command } from '../../../../protocol/contract/request.ts'
+import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
+import type { Holder } from '../../../../protocol/frameworks/holder.ts'
+import type { Agent } from '../../dcos/http/call.ts'
+import type { EventStream } from '../wire/event-stream.ts'
+import type { SchedulerEvent } from '../wire/messages.ts'
+import { shownEvent } from './shown.ts'
+
+/** A framework whose stream this agent holds. */
+export interface Connection {
+  readonly holder: Holder
+  readonly stream: EventStream<SchedulerEvent>
+}
+
+/** The pause between two looks while this agent has a stream or a task, and otherwise. */
+const busyMs = 100
+const idleMs = 1000
+/** A look is followed by a pause of nine times its length, so many tasks never take more than a tenth of a core. */
+const pauseFactor = 9
+
+const drivers = new WeakMap<Agent, Driver>()
+
+/** The first call starts it. */
+export function driverOf(agent: Agent): Driver {
+  if (!drivers.has(agent)) drivers.set(agent, new Driver(agent))
+  return drivers.get(agent)!
+}
+
+export class Driver {
+  readonly frameworks: Frameworks
+  readonly #agent: Agent
+  readonly #connections = new Map<Holder, Connection>()
+  readonly #unsubscribe: () => void
+  #timer: NodeJS.Timeout | undefined
+  #dueAt = Infinity
+  #restsUntil = 0
+  #isClosed = false
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+    this.frameworks = new Frameworks(agent.backend.view())
+    this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
+      if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
+    })
+    this.wake()
+  }
+
+  /** Returns the newest open stream of the framework with this key, if this agent holds one. */
+  connectionOf(key: string): Connection | undefined {
+    return [...this.#connections.values()].findLast(({ holder }) => holder.framework.key === key)
+  }
+
+  add(connection: Connection): void {
+    const { holder, stream } = connection
+    this.#connections.set(holder, connection)
+    stream.onClose(() => {
+      this.#connections.delete(holder)
+      holder.closedAt ??= this.#agent.backend.view().time()
+      this.wake()
+    })
+    this.wake()
+  }
+
+  /** Lets the next look come within this time, unless the last one was too long. */
+  wake(withinMs = 0): void {
+    const dueAt = Math.max(performance.now() + withinMs, this.#restsUntil)
+    if (this.#isClosed || dueAt >= this.#dueAt) return
+    clearTimeout(this.#timer)
+    this.#dueAt = dueAt
+    this.#timer = setTimeout(() => this.#look(), dueAt - performance.now()).unref()
+  }
+
+  /** The frameworks have not left, so nothing is written of the end of their streams. */
+  close(): void {
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+    this.#unsubscribe()
+    for (const { stream } of this.#connections.values()) stream.end()
+  }
+
+  #look(): void {
+    const [began, { backend }] = [performance.now(), this.#agent]
+    this.#dueAt = Infinity
+    try {
+      if (backend.ready()) this.#step()
+      else for (const { stream } of this.#connections.values()) stream.end()
+    } catch (error) {
+      this.#agent.onError(error, 'a look at the frameworks of Mesos')
+      this.#restsUntil = performance.now() + idleMs
+    }
+    const now = performance.now()
+    this.#restsUntil = Math.max(
+      this.#restsUntil,
+      now + Math.min(idleMs, pauseFactor * (now - began)),
+    )
+    this.wake(this.frameworks.isBusy(backend.view()) ? busyMs : idleMs)
+  }
+
+  #step(): void {
+    const view = this.#agent.backend.view()
+    const { events, commands } = this.frameworks.look(view)
+    if (commands.length > 0) void this.#write(commands)
+    for (const [holder, event] of events) {
+      const stream = this.#connections.get(holder)?.stream
+      stream?.send(shownEvent(view, holder.framework, event))
+      if (event.type !== 'error') continue
+      this.#connections.delete(holder)
+      stream?.end()
+    }
+  }
+
+  /** What is refused follows from the records again, so it is tried again after the usual pause. */
+  async #write(commands: readonly Command[]): Promise<void> {
+    const { backend } = this.#agent
+    const replies = await Promise.allSettled(commands.map((command) => backend.request(command)))
+    this.frameworks.written()
+    if (replies.every((each) => each.status === 'fulfilled' && each.value.ok)) this.wake()
+  }
+}

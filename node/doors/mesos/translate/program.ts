@@ -1,0 +1,184 @@
+/** Makes a task of a job from what a TaskInfo or an ExecutorInfo says. Marathon has the same in other words. */
+import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
+import type { Environment } from '../../dcos/schema/parts.ts'
+import type { Notes } from '../../dcos/translate/dialect.ts'
+import { ephemeralVolume, type Mount } from '../../dcos/translate/mounts.ts'
+import { type Image, type Program, taskOf } from '../../dcos/translate/program.ts'
+import { toName } from '../../values.ts'
+import type { CommandInfo, ContainerInfo, Secret, TaskInfo } from '../wire/messages.ts'
+import { checksOf, portsOf } from './ports.ts'
+import { roomOf } from './resources.ts'
+
+export type Runnable = Omit<TaskInfo, 'name' | 'task_id' | 'agent_id' | 'executor'>
+
+export interface Around {
+  /** The name of the task within its job. */
+  readonly name: string
+  /** The user of the FrameworkInfo. */
+  readonly user: string
+  /** The command's own variables win against these. */
+  readonly env?: Environment
+  readonly mounts?: readonly Mount[]
+  digestOf(uri: string): string | undefined
+}
+
+/** The command executor of Mesos gives a task so long after its signal. */
+const usualGraceSeconds = 3
+
+/** Returns the task, and the volumes that its job needs for it. What cannot be done is a refusal among the notes. */
+export function programOf(given: Runnable, around: Around, notes: Notes) {
+  const { command = {}, container, limits, kill_policy } = given
+  const room = roomOf(given.resources)
+  const { cpu, memory, disk, gpu } = room.resources
+  const secrets = new Secrets(notes)
+  const image = imageOf(container, secrets)
+  const network = networkOf(container, image !== undefined, notes)
+  const mounts = mountsOf(container, secrets, notes)
+  const grace = kill_policy?.grace_period?.nanoseconds
+  const program: Program = {
+    ...{ name: around.name, paths, image, network, ...lineOf(command, container, image) },
+    isOfMesos: container?.type !== 'DOCKER',
+    resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
+    limits: limits && { cpus: limitOf(limits.cpus?.value), mem: limitOf(limits.mem?.value) },
+    user: command.user ?? userOf(around.user, container),
+    env: { ...around.env, ...envOf(command, secrets) },
+    fetch: (command.uris ?? []).map(
+      ({ value, extract = true, executable = false, output_file }) => ({
+        ...{ uri: value, extract, executable, cache: false, destPath: output_file },
+      }),
+    ),
+    ...{ secrets: secrets.named, mounts: [...mounts, ...(around.mounts ?? [])] },
+    graceSeconds: grace === undefined ? usualGraceSeconds : grace / 1e9,
+    tty: container?.tty_info && true,
+  }
+  noteUnused(given, image !== undefined, notes)
+  const ports = portsOf(room.ports, given, network, notes)
+  const surroundings = { id: '', needs: [], digestOf: around.digestOf, nameOfHost: String }
+  return {
+    task: { ...taskOf(program, surroundings, notes), ports, checks: checksOf(given, ports, notes) },
+    volumes: mounts.flatMap(({ volume }) => (volume === undefined ? [] : ephemeralVolume(volume))),
+  }
+}
+
+const paths = {
+  ...{ command: 'command', image: 'container', env: 'command.environment' },
+  ...{ fetch: 'command.uris', own: 'container.' },
+}
+
+/** Most frameworks name root without a thought. Their tasks get the usual user of the node, who never may do more. */
+function userOf(user: string, container: ContainerInfo | undefined): string | undefined {
+  return user === 'root' || container?.type === 'DOCKER' ? undefined : user
+}
+
+function limitOf(value: number | undefined) {
+  return value === Infinity ? ('unlimited' as const) : value
+}
+
+/** The first of the arguments is the name of the program, except in Docker and for the entry point of an image. */
+function lineOf(command: CommandInfo, container: ContainerInfo | undefined, image?: Image) {
+  const { shell = true, value, arguments: given = [] } = command
+  if (shell) return { cmd: value && plain(value) }
+  const hasName = value !== undefined && container?.type !== 'DOCKER'
+  const args = [...(value === undefined ? [] : [value]), ...given.slice(hasName ? 1 : 0)]
+  return { args: args.map(plain), overridesEntrypoint: image !== undefined && value !== undefined }
+}
+
+/** Collects the secrets that a task refers to. */
+class Secrets {
+  readonly named: { [name: string]: { source: string } } = {}
+  readonly #notes: Notes
+
+  constructor(notes: Notes) {
+    this.#notes = notes
+  }
+
+  add({ reference }: Secret = {}, path: string): string {
+    if (reference === undefined || reference.key !== undefined) {
+      const text =
+        'Only a reference without a key can name a secret. `starling secret set` makes one.'
+      this.#notes.refuse(path, text)
+    }
+    const name = `secret${Object.keys(this.named).length}`
+    this.named[name] = { source: reference?.name ?? name }
+    return name
+  }
+}
+
+function envOf({ environment }: CommandInfo, secrets: Secrets): Environment {
+  const entries = (environment?.variables ?? []).map(({ name, type, value = '', secret }) => [
+    name,
+    type === 'SECRET' ? { secret: secrets.add(secret, `${paths.env}.${name}`) } : plain(value),
+  ])
+  return Object.fromEntries(entries)
+}
+
+function imageOf(container: ContainerInfo | undefined, secrets: Secrets) {
+  const { type, docker, mesos, hostname } = container ?? {}
+  const named = hostname === undefined ? [] : [{ key: 'hostname', value: hostname }]
+  if (type === 'DOCKER' && docker !== undefined) {
+    const { image, force_pull_image: forcePullImage, privileged, parameters = [] } = docker
+    return { image, forcePullImage, privileged, parameters: [...named, ...parameters] }
+  }
+  if (mesos?.image?.docker === undefined) return undefined
+  const { name: image, credential, config } = mesos.image.docker
+  const pullConfig = config && {
+    secret: secrets.add(config, 'container.mesos.image.docker.config'),
+  }
+  return {
+    image,
+    credential,
+    pullConfig,
+    parameters: named,
+    forcePullImage: mesos.image.cached === false,
+  }
+}
+
+function networkOf(container: ContainerInfo | undefined, hasImage: boolean, notes: Notes) {
+  const { type, docker, network_infos: networks = [] } = container ?? {}
+  const mode = type === 'DOCKER' ? (docker?.network ?? 'HOST') : networks.length ? 'USER' : 'HOST'
+  if (mode === 'HOST') return 'host'
+  if (!hasImage)
+    notes.refuse(
+      'container.network_infos',
+      'Only a task with an image can have a network of its own.',
+    )
+  else if (mode === 'USER')
+    notes.warn('container.network_infos', 'Starling has no named networks, so this is the bridge.')
+  return mode === 'NONE' ? 'none' : 'bridge'
+}
+
+function mountsOf(container: ContainerInfo | undefined, secrets: Secrets, notes: Notes): Mount[] {
+  return (container?.volumes ?? []).flatMap((volume, i): Mount[] => {
+    const { mode, container_path: target, host_path, source } = volume
+    const path = `container.volumes[${i}]`
+    const mount = { path, target, readOnly: mode === 'RO' }
+    const hostPath = host_path ?? source?.host_path?.path ?? source?.docker_volume?.name
+    const driver = source?.docker_volume?.driver ?? container?.docker?.volume_driver ?? 'local'
+    if (source?.secret) return [{ ...mount, secret: secrets.add(source.secret, path) }]
+    if (source?.sandbox_path) return [{ ...mount, volume: toName(source.sandbox_path.path) }]
+    if (hostPath !== undefined && driver === 'local') return [{ ...mount, hostPath }]
+    const text =
+      'Starling mounts paths of the node and of the sandbox, local volumes of Docker, and secrets.'
+    return notes.refuse(path, text) ?? []
+  })
+}
+
+/** These fields of a LinuxInfo restrict nothing. */
+const harmless = ['share_cgroups', 'share_pid_namespace', 'ipc_mode', 'shm_size']
+
+function noteUnused({ container, check, discovery }: Runnable, hasImage: boolean, notes: Notes) {
+  const cannot = 'Starling cannot enforce this. A container of Docker has parameters for it.'
+  for (const field of Object.keys(container?.linux_info ?? {})) {
+    const path = `container.linux_info.${field}`
+    if (harmless.includes(field)) notes.warn(path, 'This has no effect in Starling.')
+    else notes.refuse(path, cannot)
+  }
+  if (container?.rlimit_info) notes.refuse('container.rlimit_info', cannot)
+  if (!hasImage && (container?.type === 'DOCKER' || container?.mesos?.image))
+    notes.refuse('container', 'Name an image of Docker.')
+  if (!hasImage && container?.hostname)
+    notes.warn('container.hostname', 'A task without an image has the name of its node.')
+  if (check)
+    notes.warn('check', 'Starling runs only the health check, so no status has a check_status.')
+  if (discovery) notes.warn('discovery', 'The task is in no service of Starling.')
+}
