@@ -53,6 +53,8 @@ export interface Access {
   readonly need?: Need | undefined
   /** Without it, all but reads are. */
   readonly isAudited?: boolean | undefined
+  /** Most of its requests change nothing that matters. Those for which the door notes subjects are audited. */
+  readonly auditsNamed?: boolean
 }
 
 export interface GateOptions {
@@ -222,7 +224,8 @@ export class Gate {
   /** A read that is refused is noted, too, as far as the rate for writes allows. */
   #audit({ name, id }: Caller, request: FastifyRequest, reply: FastifyReply, isAudited: boolean) {
     const { audit } = this.#options
-    if (audit === undefined || (!isAudited && id === undefined)) return
+    const { auditsNamed } = request.routeOptions.config as Access
+    if (audit === undefined || (!isAudited && !auditsNamed && id === undefined)) return
     const { raw: response } = reply
     const head = { ...headOf(request), who: name, id }
     const add = (status: number) => audit.add({ ...head, names: namesNotedFor(request), status })
@@ -231,7 +234,8 @@ export class Gate {
       clearTimeout(timer)
       response.off('close', end)
       const status = response.headersSent ? response.statusCode : isShell ? 101 : 0
-      if (isAudited || (status === 403 && this.#entries.take(id!, performance.now()))) add(status)
+      const isWanted = status === 403 || (auditsNamed && subjects.has(request.raw))
+      if (isAudited || (isWanted && (!id || this.#entries.take(id, performance.now())))) add(status)
     }
     const timer = isShell ? setTimeout(end, shellNotedAfterMs) : undefined
     response.once('close', end)

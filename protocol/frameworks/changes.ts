@@ -37,8 +37,10 @@ export function batchesOf<C extends Change>(changes: readonly C[]): C[][] {
 
 /** Returns the step that ends the job and keeps its logs, or none if it has ended or is gone. */
 export function cancelling(view: Pick<ClusterView, 'job'>, job: JobId): Step[] {
-  const state = view.job(job)?.state
+  const { state, reason } = view.job(job) ?? {}
   if (state === undefined || state === 'cancelled' || state === 'complete') return []
+  // A job that has failed by its deadline has a reason, and could still be admitted.
+  if (state === 'failed' && reason === undefined) return []
   return [{ type: 'cancel-job', job, ifMatch: null, copies: null }]
 }
 

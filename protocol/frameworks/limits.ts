@@ -54,7 +54,8 @@ export const frameworkTimes = {
   reconcileMs: 250,
   /** What has lost its task or its framework is looked for so often. */
   sweepMs: 60_000,
-  heartbeatMs: 15_000,
+  /** Mesos takes 15 s, but one client gives its stream up after 10 s of silence. */
+  heartbeatMs: 5000,
   /** Offers are made at most so often, and declined resources stay away for the next time by default. */
   allocationMs: 1000,
   refuseMs: 5000,

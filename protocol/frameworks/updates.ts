@@ -81,7 +81,8 @@ export class Updates {
     return tasks.flatMap((task) => {
       const progress = this.#progress.get(task.key)
       if (progress?.patch === undefined) return []
-      const next = { ...task, ...progress.patch }
+      const acknowledged = Math.max(task.acknowledged, progress.patch.acknowledged ?? 0)
+      const next = { ...task, ...progress.patch, acknowledged }
       if (isSameProgress(task, next)) {
         progress.patch = undefined
         return []

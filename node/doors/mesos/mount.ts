@@ -3,6 +3,7 @@
  * that of the refusals. Each API is loaded with its first request.
  */
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../access/gate.ts'
 import { headersOf, RequestProblem } from '../../http/problem.ts'
 import type { Agent } from '../dcos/http/call.ts'
@@ -27,10 +28,18 @@ export function ofMaster(...paths: string[]): string[] {
   return ['', '/master', '/mesos', '/mesos/master'].flatMap((at) => paths.map((path) => at + path))
 }
 
-const apis: readonly Mounted[] = []
+const apis: readonly Mounted[] = [
+  {
+    method: 'POST',
+    paths: ofMaster('/api/v1/scheduler'),
+    access: { need: { role: 'submit', subject: 'own' }, isAudited: false, auditsNamed: true },
+    load: async (agent) => new (await import('./scheduler/scheduler.ts')).Scheduler(agent),
+  },
+]
 
 export function mesosDoor(agent: Agent) {
   return async (app: FastifyInstance): Promise<void> => {
+    driveOnceUsed(app, agent)
     app.removeAllContentTypeParsers()
     app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
     app.setErrorHandler((error: FastifyError, request, reply) => {
@@ -59,6 +68,20 @@ export function mesosDoor(agent: Agent) {
       app.addHook('onClose', async () => (await api)?.close?.())
     }
   }
+}
+
+/** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
+function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
+  let driver: Promise<{ close(): void }> | undefined
+  const timer = setInterval(() => {
+    if (!agent.backend.ready() || !isUsed(agent.backend.view())) return
+    clearInterval(timer)
+    driver = import('./scheduler/driver.ts').then(({ driverOf }) => driverOf(agent))
+  }, 1000).unref()
+  app.addHook('onClose', async () => {
+    clearInterval(timer)
+    ;(await driver)?.close()
+  })
 }
 
 /** Returns undefined for a bug of ours. */

@@ -71,7 +71,7 @@ export function read<T>(
 const warningsMax = 20
 
 /** The bodies of these APIs have no place for warnings, and strict clients refuse fields that they do not know. */
-export function warn({ reply }: Call, notes: readonly Note[]): void {
+export function warn({ reply }: Pick<Call, 'reply'>, notes: readonly Note[]): void {
   const lines = notes.map(({ path, text }) => `${pathText(path)}: ${text}`)
   const earlier = [reply.getHeader('warning') ?? []].flat().map(String)
   const room = warningsMax - earlier.length

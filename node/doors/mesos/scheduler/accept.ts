@@ -59,7 +59,7 @@ export async function accept(call: Call): Promise<void> {
     call.request,
     launches.slice(0, 16).map(({ tasks }) => tasks[0]!.job),
   )
-  await atMost(answerMs, Promise.all(launches.map((each) => launch(call, each))))
+  await atMost(Promise.all(launches.map((each) => launch(call, each))), answerMs, () => {})
 }
 
 function offersError(

@@ -13,7 +13,7 @@ interface Port {
 
 type Given = Pick<TaskInfo, 'container' | 'health_check'>
 
-/** `taken` are the ports among the task's resources. A check can ask only a port of the job, so its port is one, too. */
+/** `taken` are the ports among the resources. A check can ask only a port of the job, so its port is one, too. */
 export function portsOf(taken: readonly number[], given: Given, network: string, notes: Notes) {
   const { docker, network_infos = [] } = given.container ?? {}
   const mappings = [docker, ...network_infos].flatMap((each) => each?.port_mappings ?? [])

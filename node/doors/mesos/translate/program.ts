@@ -5,7 +5,7 @@ import type { Notes } from '../../dcos/translate/dialect.ts'
 import { ephemeralVolume, type Mount } from '../../dcos/translate/mounts.ts'
 import { type Image, type Program, taskOf } from '../../dcos/translate/program.ts'
 import { toName } from '../../values.ts'
-import type { CommandInfo, ContainerInfo, Secret, TaskInfo } from '../wire/messages.ts'
+import type { CommandInfo, ContainerInfo, Scalar, Secret, TaskInfo } from '../wire/messages.ts'
 import { checksOf, portsOf } from './ports.ts'
 import { roomOf } from './resources.ts'
 
@@ -39,12 +39,13 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
     ...{ name: around.name, paths, image, network, ...lineOf(command, container, image) },
     isOfMesos: container?.type !== 'DOCKER',
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
-    limits: limits && { cpus: limitOf(limits.cpus?.value), mem: limitOf(limits.mem?.value) },
+    limits: limits && Object.fromEntries(Object.entries(limits).map(limitOf)),
     user: command.user ?? userOf(around.user, container),
     env: { ...around.env, ...envOf(command, secrets) },
     fetch: (command.uris ?? []).map(
       ({ value, extract = true, executable = false, output_file }) => ({
-        ...{ uri: value, extract, executable, cache: false, destPath: output_file },
+        ...{ uri: value, extract, executable, cache: false },
+        ...(output_file !== undefined && { destPath: output_file }),
       }),
     ),
     ...{ secrets: secrets.named, mounts: [...mounts, ...(around.mounts ?? [])] },
@@ -70,8 +71,8 @@ function userOf(user: string, container: ContainerInfo | undefined): string | un
   return user === 'root' || container?.type === 'DOCKER' ? undefined : user
 }
 
-function limitOf(value: number | undefined) {
-  return value === Infinity ? ('unlimited' as const) : value
+function limitOf([name, { value }]: [string, Scalar]) {
+  return [name, value === Infinity ? 'unlimited' : value] as const
 }
 
 /** The first of the arguments is the name of the program, except in Docker and for the entry point of an image. */
