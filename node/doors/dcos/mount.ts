@@ -12,8 +12,7 @@ import type { Door } from './server/door.ts'
 const paths = [
   ...['/v2/*', '//v2/*', '/ping', '/marathon/*', '/service/*'],
   ...['/v1/scheduler/*', '/scheduler/*', '/capabilities', '/package/*'],
-  ...['/metadata', '/pkgpanda/*', '/acs/*'],
-  ...['/mesos/*', '/mesos_dns/*', '/slave/*', '/agent/*'],
+  ...['/metadata', '/pkgpanda/*', '/acs/*', '/mesos_dns/*'],
 ]
 
 /** The gate asks for the role. Each handler shows and changes only what is in the folders of the token. */

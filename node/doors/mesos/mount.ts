@@ -27,7 +27,49 @@ export function ofMaster(...paths: string[]): string[] {
   return ['', '/master', '/mesos', '/mesos/master'].flatMap((at) => paths.map((path) => at + path))
 }
 
-const apis: readonly Mounted[] = []
+/** The gate asks for the role. Each answer has only what is in the folders of the token. */
+const reads: Access = { need: { role: 'read', subject: 'own' }, isAudited: false }
+
+const apis: readonly Mounted[] = [
+  {
+    method: 'POST',
+    paths: ofMaster('/api/v1'),
+    access: reads,
+    load: async (agent) => new (await import('./operator/operator.ts')).Operator(agent),
+  },
+  {
+    method: 'GET',
+    paths: [
+      ...['/master/*', '/mesos/*', '/slave/*', '/agent/*', '/files/*', '/maintenance/*'],
+      ...['/state', '/state.json', '/state-summary', '/slaves', '/frameworks', '/tasks'],
+      ...['/tasks.json', '/roles', '/weights', '/quota', '/flags', '/metrics/snapshot'],
+    ],
+    access: reads,
+    load: async (agent) => new (await import('./operator/endpoints.ts')).Endpoints(agent),
+  },
+  {
+    method: 'GET',
+    paths: ofMaster('/health', '/redirect'),
+    access: { open: true },
+    load: async () => ({ answer: answerAsLeader }),
+  },
+]
+
+/** Every agent is the leader, so a client is led to the very address that it has asked. */
+function answerAsLeader({ routeOptions, host }: FastifyRequest, reply: FastifyReply) {
+  if (routeOptions.url!.endsWith('/redirect')) reply.code(307).header('location', `//${host}`)
+  return reply.send()
+}
+
+/**
+ * Mesos keeps an idle connection for good, and pymesos ends when it finds its own closed. Only a call that was accepted
+ * earns this, and the kernel notices a client that has died.
+ */
+function keepConnection({ raw: { socket } }: FastifyRequest, { raw }: FastifyReply): void {
+  raw.once('finish', () => {
+    if (raw.statusCode === 202) socket.setTimeout(0).setKeepAlive(true, 60_000)
+  })
+}
 
 export function mesosDoor(agent: Agent) {
   return async (app: FastifyInstance): Promise<void> => {
@@ -51,6 +93,7 @@ export function mesosDoor(agent: Agent) {
             503,
             'This agent is starting or leaving. Try again, or ask another one.',
           )
+        keepConnection(request, reply)
         api ??= load(agent)
         return (await api).answer(request, reply)
       }

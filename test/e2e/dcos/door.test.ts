@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Bed } from './bed.ts'
 import { testApps, testOthers } from './marathon.ts'
+import { testOperator } from './operator.ts'
 import { testSchedulers } from './schedulers.ts'
 import { testVersions } from './versions.ts'
 
@@ -15,7 +16,8 @@ door.before(async () => {
 
 door.after(() => bed.cluster.stop())
 
-for (const add of [testApps, testOthers, testSchedulers, testVersions]) add(door, () => bed)
+for (const add of [testApps, testOthers, testSchedulers, testVersions, testOperator])
+  add(door, () => bed)
 
 door('the agent has logged no failure of a request', () => {
   assert.not.match(bed.cluster.agents[0]!.log(), 'a request failed')

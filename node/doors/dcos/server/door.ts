@@ -4,8 +4,6 @@ import { isRead } from '../../../http/auth.ts'
 import { emptyHeader, throughSteward } from '../../steward.ts'
 import { adminRoutes } from '../cluster/admin-router.ts'
 import { dnsRoutes } from '../cluster/mesos-dns.ts'
-import { mesosRoutes } from '../cluster/mesos-state.ts'
-import { sandboxRoutes } from '../cluster/sandbox.ts'
 import { cosmosRoutes } from '../cosmos/cosmos.ts'
 import { chronosRoutes } from '../cron/chronos.ts'
 import { metronomeRoutes } from '../cron/metronome.ts'
@@ -23,7 +21,7 @@ import { taskRoutes } from '../marathon/tasks.ts'
 import { fetchMs } from '../store/batch.ts'
 import { siteOf } from '../store/site.ts'
 
-const others: Routes = [...adminRoutes, ...mesosRoutes, ...sandboxRoutes, ...cosmosRoutes]
+const others: Routes = [...adminRoutes, ...cosmosRoutes]
 /** The steward may have to read the files of an app first. */
 const writeMs = fetchMs + 30_000
 

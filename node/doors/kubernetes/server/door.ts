@@ -6,6 +6,7 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
+import { mesosVersion } from '../../mesos/wire/version.ts'
 import { throughSteward } from '../../steward.ts'
 import { release } from '../kinds/nodes.ts'
 import { resources } from '../kinds/resources.ts'
@@ -156,6 +157,8 @@ export class Door {
       return {
         ...release,
         ...unknownBuild,
+        // Mesos has this path, too. Clients of Kubernetes name themselves, and some refuse unknown fields.
+        ...(request.headers['user-agent'] === undefined && { version: mesosVersion }),
         platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
       }
     const { accept } = request.headers

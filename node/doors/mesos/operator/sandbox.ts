@@ -8,14 +8,8 @@ import { readInstance } from '../../../api/instance-logs.ts'
 import { admitReader, explain } from '../../../api/logs.ts'
 import { answerTimeoutMs, ask } from '../../../api/proxy.ts'
 import { signalOf } from '../../../http/stream.ts'
-import type { Call, Routes } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
-import { siteOf } from '../store/site.ts'
-
-export const sandboxRoutes: Routes = [
-  [/^\/(?:slave|agent)\/[^/]+\/files\/browse(?:\.json)?$/, { GET: browse }],
-  [/^\/(?:slave|agent)\/[^/]+\/files\/read(?:\.json)?$/, { GET: readFile }],
-]
+import { Refusal } from '../wire/refusal.ts'
+import { type Call, siteOf } from './call.ts'
 
 const streams = ['stdout', 'stderr'] as const
 /** A client asks again for the rest. */
@@ -27,9 +21,8 @@ interface Log {
   readonly stream: (typeof streams)[number]
 }
 
-function placeIn(call: Call) {
-  const path = (call.query.get('path') ?? '').split('/').filter((part) => part && part !== '.')
-  const [id = '', task = '', ...rest] = path
+function placeIn(call: Call, path: string) {
+  const [id = '', task = '', ...rest] = path.split('/').filter((part) => part && part !== '.')
   const allocation = siteOf(call).allocation(id)
   if (!allocation?.body.tasks.some(({ name }) => name === task))
     throw new Refusal(404, 'There is no such task.')
@@ -44,49 +37,62 @@ function noSuchFile(): Refusal {
   )
 }
 
-async function browse(call: Call) {
-  const { allocation, task, file } = placeIn(call)
+export async function filesIn(call: Call, path: string) {
+  const { allocation, task, file } = placeIn(call, path)
   if (file !== '') throw noSuchFile()
   const { id, runningSince, createdStamp } = allocation.body
   const mtime = Math.floor((runningSince ?? millisOf(createdStamp)) / 1000)
   const files = streams.map(async (stream) => {
-    const { end: size } = await part(call, { allocation, task, stream }, Infinity, 0)
+    const { size } = await bytesOf(call, { allocation, task, stream }, 0, 0)
     const about = { mtime, nlink: 1, mode: '-r--r--r--', uid: '-', gid: '-' }
     return { path: `/${id}/${task}/${stream}`, size, ...about }
   })
   return await Promise.all(files)
 }
 
-/** The offset -1 asks for the size. */
-async function readFile(call: Call) {
-  const { allocation, task, file } = placeIn(call)
+function logAt(call: Call, path: string): Log {
+  const { allocation, task, file } = placeIn(call, path)
   const stream = streams.find((each) => each === file)
   if (stream === undefined) throw noSuchFile()
-  const [offset, length] = ['offset', 'length'].map((name) => {
-    const given = call.query.get(name) ?? '-1'
-    if (/^(-1|\d{1,15})$/.test(given)) return given === '-1' ? Infinity : Number(given)
-    throw new Refusal(400, `The parameter ${name} must be a whole number.`)
-  }) as [number, number]
-  const log = { allocation, task, stream }
-  const { data, end } = await part(call, log, offset, Math.min(length, lengthMax))
-  return { data, offset: Math.min(offset, end) }
+  return { allocation, task, stream }
 }
 
-/** `end` is how far the log was read. */
-async function part(call: Call, log: Log, offset: number, length: number) {
-  let [data, end] = ['', 0]
+export function readBytes(call: Call, path: string, offset: number, length: number) {
+  return bytesOf(call, logAt(call, path), offset, Math.min(length, lengthMax))
+}
+
+async function bytesOf(call: Call, log: Log, offset: number, length: number) {
+  const parts: Buffer[] = []
+  let size = 0
   try {
-    for await (const read of textsOf(call, log)) {
-      // Clients add the length of the data to their offset, and languages count these signs in different ways.
-      const text = read.replace(/[\u{10000}-\u{10ffff}]/gu, '\ufffd')
-      data += text.slice(Math.max(0, offset - end), Math.max(0, offset + length - end))
-      end += text.length
-      if (end >= offset + length) break
+    for await (const text of textsOf(call, log)) {
+      const bytes = Buffer.from(text)
+      const part = bytes.subarray(Math.max(0, offset - size), Math.max(0, offset + length - size))
+      if (part.length > 0) parts.push(part)
+      size += bytes.length
     }
   } catch (error) {
     explain(error)
   }
-  return { data, end }
+  return { data: Buffer.concat(parts), size }
+}
+
+/** This counts in signs, because clients add the length of the text to their offset. */
+export async function readText(call: Call, path: string, offset: number, length: number) {
+  const until = offset + Math.min(length, lengthMax)
+  let [data, end] = ['', 0]
+  try {
+    for await (const read of textsOf(call, logAt(call, path))) {
+      // Languages count these signs in different ways.
+      const text = read.replace(/[\u{10000}-\u{10ffff}]/gu, '\ufffd')
+      data += text.slice(Math.max(0, offset - end), Math.max(0, until - end))
+      end += text.length
+      if (end >= until) break
+    }
+  } catch (error) {
+    explain(error)
+  }
+  return { data, offset: Math.min(offset, end) }
 }
 
 async function* textsOf({ backend, reply }: Call, { allocation, task, stream }: Log) {

@@ -1,0 +1,141 @@
+/** `POST /api/v1`: the calls with which an operator reads the cluster. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Agent } from '../../dcos/http/call.ts'
+import { masterInfoOf } from '../wire/cluster.ts'
+import { codecOf } from '../wire/codec.ts'
+import { acceptedBy, readCall } from '../wire/negotiate.ts'
+import { Refusal } from '../wire/refusal.ts'
+import { mesosVersion } from '../wire/version.ts'
+import { type Call, siteOf } from './call.ts'
+import type { OperatorCall } from './messages.ts'
+import { metricsAt } from './metrics.ts'
+import {
+  agentsAt,
+  executorsOf,
+  isRemoved,
+  type Picture,
+  pictureOf,
+  scalarsOf,
+  timeOf,
+} from './picture.ts'
+import { quotaStatusOf, rolesAt, weightsOf } from './roles.ts'
+import { filesIn, readBytes } from './sandbox.ts'
+import { flagsOf, startTime } from './state.ts'
+import { Subscribers } from './subscribers.ts'
+
+const calls = codecOf<OperatorCall>('master.Call')
+const responses = codecOf<object>('master.Response')
+
+function tasksOf({ tasks }: Picture) {
+  const lists = Object.entries(Object.groupBy(tasks, ({ list }) => list))
+  return Object.fromEntries(lists.map(([list, some]) => [list, some.map(({ task }) => task)]))
+}
+
+function frameworksOf({ frameworks }: Picture) {
+  return Object.groupBy(frameworks, (each) =>
+    isRemoved(each) ? 'completed_frameworks' : 'frameworks',
+  )
+}
+
+function stateOf(picture: Picture) {
+  return {
+    get_tasks: tasksOf(picture),
+    get_executors: { executors: executorsOf(picture.tasks) },
+    get_frameworks: frameworksOf(picture),
+    get_agents: { agents: picture.agents },
+  }
+}
+
+function present<T>(part: T | undefined, name: string): T {
+  if (part !== undefined) return part
+  throw new Refusal(400, `Failed to validate master::Call: Expecting '${name}' to be present`)
+}
+
+const pictureFor = (call: Call) => pictureOf(siteOf(call))
+const rolesFor = (call: Call) => rolesAt(siteOf(call), pictureFor(call))
+
+/** Each returns the part of the response that has the name of the call. */
+const readers: { readonly [type: string]: (call: Call, sent: OperatorCall) => object } = {
+  GET_HEALTH: () => ({ healthy: true }),
+  GET_VERSION: () => ({ version_info: { version: mesosVersion } }),
+  GET_FLAGS: (call) => ({
+    flags: Object.entries(flagsOf(call)).map(([name, value]) => ({ name, value })),
+  }),
+  GET_LOGGING_LEVEL: () => ({ level: 0 }),
+  GET_METRICS: (call) => ({
+    metrics: metricsAt(siteOf(call)).map(([name, value]) => ({ name, value })),
+  }),
+  GET_MASTER: ({ backend }) => ({
+    master_info: masterInfoOf(backend),
+    start_time: startTime(),
+    elected_time: startTime(),
+  }),
+  GET_STATE: (call) => stateOf(pictureFor(call)),
+  GET_AGENTS: (call) => ({ agents: agentsAt(siteOf(call)) }),
+  GET_FRAMEWORKS: (call) => frameworksOf(pictureFor(call)),
+  GET_TASKS: (call) => tasksOf(pictureFor(call)),
+  GET_EXECUTORS: (call) => ({ executors: executorsOf(pictureFor(call).tasks) }),
+  GET_ROLES: (call) => ({
+    roles: rolesFor(call).map(({ name, weight, frameworks, allocated }) => ({
+      ...{ name, weight, resources: scalarsOf(allocated) },
+      frameworks: frameworks.map((value) => ({ value })),
+    })),
+  }),
+  GET_WEIGHTS: (call) => ({ weight_infos: weightsOf(rolesFor(call)) }),
+  GET_QUOTA: (call) => ({ status: quotaStatusOf(rolesFor(call)) }),
+  GET_MAINTENANCE_STATUS: () => ({ status: {} }),
+  GET_MAINTENANCE_SCHEDULE: () => ({ schedule: {} }),
+  async LIST_FILES(call, { list_files }) {
+    const files = await filesIn(call, present(list_files, 'list_files').path)
+    return {
+      file_infos: files.map((file) => ({
+        ...file,
+        mtime: timeOf(file.mtime * 1000),
+        mode: 0o100444,
+      })),
+    }
+  },
+  async READ_FILE(call, { read_file }) {
+    const { path, offset, length = Infinity } = present(read_file, 'read_file')
+    const { data, size } = await readBytes(call, path, offset, length)
+    return { size, data: data.toString('base64') }
+  },
+}
+
+/** The calls that would change something, by a word of their names, and what does the same here. */
+const otherWays: readonly (readonly [RegExp, string])[] = [
+  [/QUOTA|WEIGHTS/, 'Use `starling quotas set`: a role is a folder.'],
+  [/MAINTENANCE|AGENT/, 'Use `starling drain` or `starling cordon`.'],
+  [/RESOURCES|VOLUME/, 'A framework can reserve resources and create volumes from an offer.'],
+]
+
+export class Operator {
+  readonly #agent: Agent
+  readonly #subscribers: Subscribers
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+    this.#subscribers = new Subscribers(agent)
+  }
+
+  async answer(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+    const sent = readCall(request, calls)
+    const [type, accepted] = [present(sent.type, 'type'), acceptedBy(request)]
+    const call = { ...this.#agent, request, reply }
+    if (type === 'SUBSCRIBE') {
+      this.#subscribers.add(call, stateOf)
+      return reply
+    }
+    const read = readers[type]
+    if (read === undefined) {
+      const [, way = ''] = otherWays.find(([words]) => words.test(type)) ?? []
+      throw new Refusal(501, `Starling does not take the call ${type}. ${way}`.trim())
+    }
+    const response = { type, [type.toLowerCase()]: await read(call, sent) }
+    return reply.type(accepted).send(responses.encode(response, accepted))
+  }
+
+  close(): void {
+    this.#subscribers.close()
+  }
+}

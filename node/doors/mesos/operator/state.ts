@@ -1,0 +1,254 @@
+/** The answers of `/state` and its kin. They are older than the API v1: an agent is a slave, and an id is a text. */
+
+import { masterInfoOf } from '../wire/cluster.ts'
+import type { Attribute, Resource, TaskStatus, TimeInfo } from '../wire/messages.ts'
+import { Refusal } from '../wire/refusal.ts'
+import { mesosVersion } from '../wire/version.ts'
+import { type Call, siteOf } from './call.ts'
+import type { ListedAgent, ListedFramework } from './messages.ts'
+import { agentCountsOf, countsByState } from './metrics.ts'
+import {
+  agentOf,
+  agentsAt,
+  amountsOf,
+  executorsOf,
+  isRemoved,
+  type Picture,
+  pictureOf,
+} from './picture.ts'
+import { rolesAt } from './roles.ts'
+import type { ListedTask } from './tasks.ts'
+
+const secondsOf = (time?: TimeInfo) => (time?.nanoseconds ?? 0) / 1e9
+
+export function startTime(): number {
+  return performance.timeOrigin / 1000
+}
+
+/** Mesos writes ports as a text, such as `[31000-31009, 31020-31020]`. */
+function roomOf(resources: readonly Resource[] = []) {
+  const ranges = resources.flatMap(({ name, ranges }) => (name === 'ports' && ranges?.range) || [])
+  const ports = `[${ranges.map(({ begin, end }) => `${begin}-${end}`).join(', ')}]`
+  return { ...amountsOf(resources), ...(ranges.length > 0 && { ports }) }
+}
+
+function statusOf({ state, timestamp, labels, container_status, healthy }: TaskStatus) {
+  return { state, timestamp, labels: labels?.labels, container_status, healthy }
+}
+
+function taskOf({ task, role }: ListedTask) {
+  const {
+    task_id,
+    framework_id,
+    executor_id,
+    agent_id,
+    resources,
+    statuses = [],
+    labels,
+    kill_policy,
+    ...rest
+  } = task
+  return {
+    ...{ ...rest, id: task_id.value, framework_id: framework_id.value, role },
+    ...{ executor_id: executor_id?.value ?? '', slave_id: agent_id.value },
+    ...{ resources: roomOf(resources), statuses: statuses.map(statusOf), labels: labels?.labels },
+  }
+}
+
+function slaveOf({ agent_info, total_resources, allocated_resources, ...rest }: ListedAgent) {
+  const { id, hostname, port, attributes = [], domain } = agent_info
+  const entryOf = ({ name, text, scalar }: Attribute) => [name, text?.value ?? scalar?.value]
+  return {
+    ...{ id: id.value, hostname, port, domain, ...rest, capabilities: [] },
+    attributes: Object.fromEntries(attributes.map(entryOf)),
+    ...{ resources: roomOf(total_resources), used_resources: roomOf(allocated_resources) },
+    ...{
+      offered_resources: roomOf(),
+      unreserved_resources: roomOf(total_resources),
+      reserved_resources: {},
+    },
+  }
+}
+
+function summaryOf({
+  framework_info: info,
+  allocated_resources,
+  active,
+  connected,
+  recovered,
+}: ListedFramework) {
+  const { id, name, hostname = '', webui_url = '', capabilities = [] } = info
+  return {
+    ...{ id: id.value, name, hostname, webui_url, active, connected, recovered },
+    ...{ used_resources: roomOf(allocated_resources), offered_resources: roomOf() },
+    capabilities: capabilities.flatMap(({ type }) => type ?? []),
+  }
+}
+
+function frameworkOf(framework: ListedFramework, tasks: readonly ListedTask[]) {
+  const {
+    user,
+    failover_timeout = 0,
+    checkpoint = false,
+    principal,
+    role = '*',
+    roles,
+    labels,
+  } = framework.framework_info
+  const { registered_time, reregistered_time, unregistered_time } = framework
+  const listed = (name: ListedTask['list']) => tasks.filter(({ list }) => list === name).map(taskOf)
+  const executors = executorsOf(tasks).map(({ executor_info: info, agent_id }) => ({
+    ...{ executor_id: info.executor_id.value, name: info.name ?? '', slave_id: agent_id.value },
+    ...{ framework_id: info.framework_id?.value, resources: roomOf(info.resources) },
+  }))
+  return {
+    ...summaryOf(framework),
+    ...{ user, failover_timeout, checkpoint, principal, ...(roles ? { roles } : { role }) },
+    ...{
+      registered_time: secondsOf(registered_time),
+      unregistered_time: secondsOf(unregistered_time),
+    },
+    reregistered_time: reregistered_time && secondsOf(reregistered_time),
+    ...{
+      resources: roomOf(framework.allocated_resources),
+      labels: labels?.labels,
+      executors,
+      offers: [],
+    },
+    ...{
+      tasks: listed('tasks'),
+      unreachable_tasks: listed('unreachable_tasks'),
+      completed_tasks: listed('completed_tasks'),
+    },
+  }
+}
+
+function frameworkLists({ frameworks, tasks }: Picture, only?: string | null) {
+  const tasksOf = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
+  const listed = (areRemoved: boolean) =>
+    frameworks
+      .filter(
+        (each) => isRemoved(each) === areRemoved && matches(only, each.framework_info.id.value),
+      )
+      .map((each) => frameworkOf(each, tasksOf.get(each.framework_info.id.value) ?? []))
+  return {
+    frameworks: listed(false),
+    completed_frameworks: listed(true),
+    unregistered_frameworks: [],
+  }
+}
+
+function matches(wanted: string | null | undefined, id: string): boolean {
+  return (wanted ?? id) === id
+}
+
+export function masterState(call: Call) {
+  const picture = pictureOf(siteOf(call))
+  const leader_info = masterInfoOf(call.backend)
+  const { id, pid, hostname, domain } = leader_info
+  const { active, inactive, unreachable } = agentCountsOf(picture)
+  return {
+    ...{
+      version: mesosVersion,
+      cluster: call.cluster,
+      id,
+      pid,
+      hostname,
+      domain,
+      leader: pid,
+      leader_info,
+    },
+    ...{ start_time: startTime(), elected_time: startTime(), flags: flagsOf(call) },
+    ...{ activated_slaves: active, deactivated_slaves: inactive, unreachable_slaves: unreachable },
+    ...{ slaves: picture.agents.map(slaveOf), recovered_slaves: [], orphan_tasks: [] },
+    ...frameworkLists(picture),
+  }
+}
+
+export function flagsOf({ cluster, backend }: Call) {
+  return { cluster, port: String(masterInfoOf(backend).port) }
+}
+
+export function stateSummary(call: Call) {
+  const { agents, frameworks, tasks } = pictureOf(siteOf(call))
+  const byAgent = Map.groupBy(tasks, ({ task }) => task.agent_id.value)
+  const byFramework = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
+  const idsIn = (some: ListedTask[], field: 'agent_id' | 'framework_id') => [
+    ...new Set(some.map(({ task }) => task[field].value)),
+  ]
+  return {
+    ...{ hostname: masterInfoOf(call.backend).hostname, cluster: call.cluster },
+    slaves: agents.map(slaveOf).map((slave) => {
+      const own = byAgent.get(slave.id) ?? []
+      return { ...slave, ...countsByState(own), framework_ids: idsIn(own, 'framework_id') }
+    }),
+    frameworks: frameworks
+      .filter((each) => !isRemoved(each))
+      .map(summaryOf)
+      .map((summary) => {
+        const own = byFramework.get(summary.id) ?? []
+        return { ...summary, ...countsByState(own), slave_ids: idsIn(own, 'agent_id') }
+      }),
+  }
+}
+
+export function slaveList(call: Call, query: URLSearchParams) {
+  const slaves = agentsAt(siteOf(call)).map(slaveOf)
+  return {
+    slaves: slaves.filter(({ id }) => matches(query.get('slave_id'), id)),
+    recovered_slaves: [],
+  }
+}
+
+export function frameworkList(call: Call, query: URLSearchParams) {
+  return frameworkLists(pictureOf(siteOf(call)), query.get('framework_id'))
+}
+
+/** As in Mesos the newest hundred come by default, and a negative limit is none. */
+export function taskList(call: Call, query: URLSearchParams) {
+  const whole = (name: string, usual: number) =>
+    /^-?\d+$/.test(query.get(name) ?? '') ? Number(query.get(name)) : usual
+  const [offset, limit] = [Math.max(0, whole('offset', 0)), whole('limit', 100)]
+  const direction = query.get('order') === 'asc' ? 1 : -1
+  const tasks = pictureOf(siteOf(call))
+    .tasks.filter(({ task }) => matches(query.get('framework_id'), task.framework_id.value))
+    .filter(({ task }) => matches(query.get('task_id'), task.task_id.value))
+    .sort((a, b) => direction * (a.beganAt - b.beganAt))
+  return { tasks: tasks.slice(offset, limit < 0 ? undefined : offset + limit).map(taskOf) }
+}
+
+export function roleList(call: Call) {
+  const site = siteOf(call)
+  const roles = rolesAt(site, pictureOf(site)).map(({ quota, ...role }) => ({
+    ...{ ...role, resources: role.allocated },
+    quota: { role: role.name, guarantee: {}, limit: {}, consumed: role.allocated, ...quota },
+  }))
+  return { roles }
+}
+
+/** Any agent answers for every node. Clients look for the sandbox of a task in the list of executors. */
+export function agentState(call: Call, member: string) {
+  const site = siteOf(call)
+  const node = site.view.node(member)
+  const agent = node && agentOf(node)
+  if (agent === undefined) throw new Refusal(404, `There is no node ${member}.`)
+  const picture = pictureOf(site)
+  const here = picture.tasks.filter(({ task }) => task.agent_id.value === member)
+  const tasksOf = Map.groupBy(here, ({ task }) => task.framework_id.value)
+  const executorOf = (each: ListedTask) => ({
+    ...{ id: each.task.task_id.value, directory: each.sandbox() ?? '' },
+    ...{ tasks: [taskOf(each)], completed_tasks: [], queued_tasks: [] },
+  })
+  const frameworks = picture.frameworks.map(({ framework_info: { id, name } }) => {
+    const { ended = [], others = [] } = Object.groupBy(tasksOf.get(id.value) ?? [], ({ list }) =>
+      list === 'completed_tasks' ? 'ended' : 'others',
+    )
+    return {
+      id: id.value,
+      name,
+      executors: others.map(executorOf),
+      completed_executors: ended.map(executorOf),
+    }
+  })
+  return { ...slaveOf(agent), frameworks, completed_frameworks: [] }
+}

@@ -1,0 +1,148 @@
+/**
+ * The tasks that a caller may see. What no framework has launched is a task, too: services and system jobs belong to
+ * the framework `marathon`, and batches to `metronome`.
+ */
+import { millisOf } from '../../../../protocol/base/id.ts'
+import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import {
+  type Framework,
+  type Task as Launch,
+  reportOf,
+  tasksIn,
+} from '../../../../protocol/frameworks/records.ts'
+import { latestStatus } from '../../../../protocol/frameworks/report.ts'
+import { isTerminal } from '../../../../protocol/frameworks/status.ts'
+import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { noResources } from '../../../../protocol/records/job/resources.ts'
+import { addressesOf, healthOf, stateOf } from '../../dcos/marathon/shown-tasks.ts'
+import type { Site } from '../../dcos/store/site.ts'
+import { resourcesOf } from '../wire/cluster.ts'
+import type { ExecutorInfo, Task, TaskInfo, TaskState } from '../wire/messages.ts'
+
+export interface ListedTask {
+  /** It tells two launches with the same id apart. */
+  readonly key: string
+  readonly task: Task
+  readonly list: 'tasks' | 'unreachable_tasks' | 'completed_tasks'
+  readonly role: string
+  readonly beganAt: number
+  readonly executor?: ExecutorInfo | undefined
+  /** Returns the path of its sandbox, if its logs are still kept. */
+  sandbox(): string | undefined
+}
+
+export const builtInFrameworks = ['marathon', 'metronome']
+
+export function tasksAt(site: Site, frameworks: readonly Framework[]): ListedTask[] {
+  const byKey = new Map(frameworks.map((each) => [each.key, each]))
+  const launched = tasksIn(site.view).flatMap((task) => {
+    const framework = byKey.get(task.framework)
+    return framework ? launchedTask(site, framework, task) : []
+  })
+  const others = site.view
+    .allocations()
+    .filter(
+      ({ member, body }) =>
+        site.sees(body.job) && site.node(member) && site.view.memberState(member) !== 'left',
+    )
+  const ofJobs = [...Map.groupBy(others, ({ body }) => body.job)].flatMap(([job, allocations]) => {
+    const framework = builtInFrameworkOf(site, job)
+    return framework ? allocations.flatMap((each) => tasksOfInstance(site, framework, each)) : []
+  })
+  return [...launched, ...ofJobs]
+}
+
+function builtInFrameworkOf({ view }: Site, job: string): string | undefined {
+  const spec = (view.job(job) ?? view.stoppedJob(job))?.spec
+  if (spec?.labels['mesos.framework'] !== undefined) return undefined
+  return spec?.type === 'batch' || job.includes('@') ? 'metronome' : 'marathon'
+}
+
+function launchedTask({ view }: Site, framework: Framework, launch: Launch): ListedTask {
+  const { name, labels, discovery, kill_policy, limits, executor, command, resources } =
+    launch.info as TaskInfo
+  const { state } = latestStatus(view, launch)
+  const statuses = [...reportOf(view, launch).statuses, launch.verdict ?? []].flat()
+  const task = {
+    ...{
+      name,
+      labels,
+      discovery,
+      kill_policy,
+      limits,
+      state,
+      ...withoutSecrets(launch.info as TaskInfo),
+    },
+    ...{ task_id: { value: launch.id }, framework_id: { value: framework.id } },
+    agent_id: { value: launch.member },
+    executor_id: launch.executor && { value: launch.executor.id },
+    user: command?.user,
+    resources: resources ?? resourcesOf(launch.resources),
+    statuses: statuses.map((status) => ({
+      state: status.state,
+      timestamp: status.at / 1000,
+      task_id: { value: launch.id },
+    })),
+  } as Task
+  const isAway = state === 'TASK_UNREACHABLE'
+  const list = isAway ? 'unreachable_tasks' : isTerminal(state) ? 'completed_tasks' : 'tasks'
+  const sandbox = () => {
+    const own = launch.executor?.job
+    const body = view.allocations({ job: own ?? launch.job }).at(-1)?.body
+    return body && `/${body.id}/${own ? body.tasks[0]?.name : launch.part}`
+  }
+  return {
+    key: launch.key,
+    task,
+    list,
+    role: launch.role,
+    beganAt: launch.launchedAt,
+    executor,
+    sandbox,
+  }
+}
+
+/** Volumes, images and environments can hold the values of secrets, which the role `read` does not allow. */
+function withoutSecrets({ container, health_check: check }: TaskInfo) {
+  const { type, hostname, docker, network_infos } = container ?? {}
+  const command = check?.command && { value: check.command.value }
+  return {
+    container: type && { type, hostname, docker, network_infos },
+    health_check: check && { ...check, command },
+  }
+}
+
+/** An instance with several tasks is a task of Mesos for each, with the name of the task behind its id. */
+function tasksOfInstance(site: Site, framework: string, allocation: AllocationView): ListedTask[] {
+  const { member, body } = allocation
+  const [state, healthy] = [stateOf(allocation) as TaskState, healthOf(allocation)]
+  const addresses = addressesOf(site, allocation).map(({ ipAddress }) => ({
+    ip_address: ipAddress,
+  }))
+  const beganAt = millisOf(body.createdStamp)
+  const status = {
+    ...{ state, agent_id: { value: member }, timestamp: (body.runningSince ?? beganAt) / 1000 },
+    ...(healthy !== undefined && { healthy }),
+    container_status: {
+      container_id: { value: body.id },
+      network_infos: [{ ip_addresses: addresses }],
+    },
+  }
+  const list =
+    allocation.state === 'lost'
+      ? 'unreachable_tasks'
+      : isEnded(allocation.state)
+        ? 'completed_tasks'
+        : 'tasks'
+  return body.tasks.map(({ name }, i) => {
+    const key = body.tasks.length > 1 ? `${body.id}.${name}` : body.id
+    const task = {
+      ...{ name: body.job.split('/').reverse().join('.'), task_id: { value: key }, state },
+      ...{ framework_id: { value: framework }, agent_id: { value: member } },
+      // The record has only the sum of all tasks.
+      resources: resourcesOf(i === 0 ? body.resources : noResources),
+      statuses: [{ ...status, task_id: { value: key } }],
+    }
+    return { key, task, list, role: '*', beganAt, sandbox: () => `/${body.id}/${name}` }
+  })
+}
