@@ -22,6 +22,7 @@ import {
   subscriptionError,
   wishesOf,
 } from '../translate/framework.ts'
+import { masterInfoOf } from '../wire/cluster.ts'
 import { schedulerCalls, schedulerEvents } from '../wire/codec.ts'
 import { EventStream } from '../wire/event-stream.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
@@ -31,7 +32,6 @@ import { write } from './call.ts'
 import { calls, checkCall } from './calls.ts'
 import { Digests } from './digests.ts'
 import { type Driver, driverOf } from './driver.ts'
-import { masterInfoOf } from './shown.ts'
 
 const streamHeader = 'mesos-stream-id'
 /** A call can be faster than the news of its subscription at another agent. */

@@ -1,51 +1,13 @@
-/** Offers, statuses and the master, as Mesos shows them. */
-import { isIPv4 } from 'node:net'
+/** Offers and statuses, as Mesos shows them. */
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { StreamEvent } from '../../../../protocol/frameworks/holder.ts'
 import type { Offer as OwnOffer } from '../../../../protocol/frameworks/offers.ts'
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import { type Status, stateFor } from '../../../../protocol/frameworks/status.ts'
 import type { Update } from '../../../../protocol/frameworks/updates.ts'
-import type { NodeBody } from '../../../../protocol/records/node.ts'
-import type { Backend } from '../../../api/backend.ts'
-import { resourcesOf } from '../translate/resources.ts'
-import type {
-  Attribute,
-  DomainInfo,
-  MasterInfo,
-  Offer,
-  SchedulerEvent,
-  TaskReason,
-  TaskStatus,
-} from '../wire/messages.ts'
-
-export const mesosVersion = '1.11.0'
-
-/** The agent that is asked plays the master. */
-export function masterInfoOf(backend: Pick<Backend, 'self' | 'api' | 'view'>): MasterInfo {
-  const node = backend.view().node(backend.self)?.body
-  const url = new URL(backend.api())
-  const [host, port] = [node?.apiPort ? node.host : url.hostname, Number(url.port)]
-  // Mesos has the bytes of the address in the order of the network, and reads them as a number of its own machine.
-  const ip = isIPv4(host) ? Buffer.from(host.split('.').map(Number)).readUInt32LE() : 0
-  return {
-    ...{ id: backend.self, ip, port, pid: `master@${host}:${port}`, hostname: host },
-    ...{ version: mesosVersion, address: { hostname: host, ip: host, port } },
-    ...domainOf(node),
-  }
-}
-
-export function domainOf(node: NodeBody | undefined): { domain?: DomainInfo } {
-  const { region, zone } = node?.labels ?? {}
-  if (region === undefined && zone === undefined) return {}
-  return {
-    domain: { fault_domain: { region: { name: region ?? '' }, zone: { name: zone ?? '' } } },
-  }
-}
-
-export function attributesOf({ labels }: NodeBody): Attribute[] {
-  return Object.entries(labels).map(([name, value]) => ({ name, type: 'TEXT', text: { value } }))
-}
+import { resourcesWithPorts } from '../translate/resources.ts'
+import { placeOf } from '../wire/cluster.ts'
+import type { Offer, SchedulerEvent, TaskReason, TaskStatus } from '../wire/messages.ts'
 
 function shownOffer(view: ClusterView, framework: Framework, offer: OwnOffer): Offer {
   const node = view.node(offer.member)!.body!
@@ -54,10 +16,9 @@ function shownOffer(view: ClusterView, framework: Framework, offer: OwnOffer): O
   const isOld = !framework.capabilities.includes('RESERVATION_REFINEMENT')
   return {
     ...{ id: { value: offer.id }, framework_id: { value: framework.id } },
-    ...{ agent_id: { value: offer.member }, hostname: node.host, allocation_info },
-    ...{ url: { scheme: 'http', address, path: `/agent/${offer.member}` }, ...domainOf(node) },
-    attributes: attributesOf(node),
-    resources: resourcesOf(offer.resources, offer.ports).map((each) => ({
+    ...{ agent_id: { value: offer.member }, allocation_info },
+    ...{ url: { scheme: 'http', address, path: `/agent/${offer.member}` }, ...placeOf(node) },
+    resources: resourcesWithPorts(offer).map((each) => ({
       ...{ ...each, allocation_info },
       ...(isOld && { role: '*' }),
     })),

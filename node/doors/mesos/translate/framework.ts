@@ -5,8 +5,8 @@ import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { idProblem, newIdProblem } from '../../../../protocol/records/job/job-id.ts'
 import { toName } from '../../values.ts'
+import { resourcesOf } from '../wire/cluster.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
-import { resourcesOf } from './resources.ts'
 
 export type Subscribe = NonNullable<SchedulerCall['subscribe']>
 
