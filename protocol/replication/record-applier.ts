@@ -22,7 +22,7 @@ import { journaledRecords } from './journaled-records.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { isExpired } from './store/entry.ts'
-import { dotName, type ReplicaRecord } from './store/record.ts'
+import { compareRecords, dotName, type ReplicaRecord } from './store/record.ts'
 import { type Joined, nothingExpired, type RecordMap } from './store/record-map.ts'
 import { rejectionOf } from './store/rejection.ts'
 import type { DeltaLog } from './sync/delta-log.ts'
@@ -168,13 +168,15 @@ export class RecordApplier {
   }
 
   /**
-   * The deletion of the record's key, if there is one that has expired. Such a deletion is in no hash, so the sender
-   * would not hear of it otherwise.
+   * The deletion of the record's key, if there is one that has expired, also where the key was written again since.
+   * Such a deletion is in no hash, so the sender would not hear of it otherwise.
    */
   #expiredDeletionOf(record: ReplicaRecord, expiredUpTo: Stamp): readonly ReplicaRecord[] {
     if (record.body === null) return []
-    const newest = this.#init.map.get(record.key)?.versions[0]
-    return newest !== undefined && isExpired(newest, expiredUpTo) ? [newest] : []
+    const deletion = this.#init.map
+      .get(record.key)
+      ?.versions.find((held) => isExpired(held, expiredUpTo) && compareRecords(held, record) > 0)
+    return deletion === undefined ? [] : [deletion]
   }
 
   #isStale(from: MemberId, record: ReplicaRecord, staleUpTo: Millis | undefined): boolean {

@@ -42,7 +42,7 @@ export class Tombstones {
   readonly #outages: OutageLog
   /** When each key with a tombstone is to be looked at. */
   readonly #deadlines = new Deadlines()
-  /** The newest tombstone of each key, and when it came here. */
+  /** One tombstone of each key, and when it came here. */
   readonly #arrivals = new SparseMap<string, Dot & { readonly at: Millis }>()
 
   constructor(init: TombstonesInit) {
@@ -115,12 +115,15 @@ export class Tombstones {
     if (first.body !== null) return true
     const upMs = this.#safeTime(now) - millisOf(first.stamp) - this.#offSince(first)
     if (upMs < this.#ttlMs) return false
-    return upMs >= 2 * this.#ttlMs || agreedAt >= this.#arrivalOf(entry, now)
+    const arrival = this.#arrivalOf(entry, now)
+    // One that was old when it came would go at once, and a neighbour would bring back what it had deleted.
+    return agreedAt >= arrival || (upMs >= 2 * this.#ttlMs && now >= arrival + this.#lookEveryMs)
   }
 
-  /** When the entry's newest tombstone came here, or now if that is not known. */
-  #arrivalOf({ key, versions }: Entry, now: Millis): Millis {
-    const tombstone = versions.find((record) => record.body === null)!
+  /** When the entry's expired tombstone came here, or else its newest one. It is now if that is not known. */
+  #arrivalOf({ key, versions, unexpired }: Entry, now: Millis): Millis {
+    const expired = versions[unexpired]
+    const tombstone = expired?.body === null ? expired : versions.find(({ body }) => body === null)!
     const known = this.#arrivals.get(key)
     if (known !== undefined && isSameDot(known, tombstone)) return known.at
     this.#arrivals.set(key, { ...dotOf(tombstone), at: now })
@@ -148,7 +151,12 @@ export class Tombstones {
   /** When an expired tombstone is removed at the latest or, before that, looked at again. */
   #removalAt(tombstone: ReplicaRecord, now: Millis | undefined): Millis {
     const at = this.#after(tombstone, 2 * this.#ttlMs + this.#offSince(tombstone))
-    return now === undefined ? at : Math.min(at, now + Math.ceil(this.#ttlMs / looksPerLife))
+    if (now === undefined) return at
+    return Math.min(at > now ? at : Infinity, now + this.#lookEveryMs)
+  }
+
+  get #lookEveryMs(): Millis {
+    return Math.ceil(this.#ttlMs / looksPerLife)
   }
 
   #offSince(tombstone: ReplicaRecord): Millis {

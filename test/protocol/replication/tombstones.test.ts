@@ -139,6 +139,17 @@ test('a key that was written again keeps only what came after', () => {
   assert.is(replica.deadline(), undefined)
 })
 
+test('a deletion that is days old when it comes stays until the neighbours have it', () => {
+  const replica = makeReplica({ peers: () => ['m2'] })
+  const later = start + 5 * ttl
+  replica.joinRecords('m2', [write(1, 'x'), write(3, 'y', later), write(2, null)], later)
+  wake(replica, later + 1)
+  replica.joinRecords('m2', [write(1, 'x')], later + 2)
+  assert.equal([...replica.records()], [write(3, 'y', later)])
+  wake(replica, replica.deadline()!)
+  assert.equal(replica.size(), { records: 1, tombstones: 0 })
+})
+
 test('many that expire at once take several steps, each with a bound', () => {
   const replica = makeReplica()
   for (let i = 0; i < 600; i++) replica.writeOwn(`alloc/m1/${i}`, null, start)
