@@ -59,7 +59,8 @@ function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
     return { ...told, state: 'TASK_KILLED', healthy: false, reason: healthReason }
   if (reason.includes(': out of memory'))
     return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
-  if (reason.startsWith('not running when'))
+  // Nobody knows how a process has ended that no agent was watching.
+  if (exitCode === null && /the agent (came back|was away)$/.test(reason))
     return { ...told, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
   if (exitCode === null || startedAt === null)
     return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LAUNCH_FAILED' }

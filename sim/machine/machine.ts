@@ -87,6 +87,10 @@ export class Machine implements Agent, AgentMachine {
     return this.#simulator.states.isUp(this.index)
   }
 
+  get isFrozen(): boolean {
+    return this.#unread !== undefined
+  }
+
   /** True if the agent runs and its core is not created yet. */
   get isLazy(): boolean {
     return this.#simulator.states.isLazy(this.index)

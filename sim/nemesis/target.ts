@@ -1,5 +1,6 @@
 /** Finds the machines that a fault strikes, from the target in the scenario. */
 import type { Random } from '../../protocol/base/random.ts'
+import { frameworksIn } from '../../protocol/frameworks/records.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, sharePpm } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -19,6 +20,7 @@ export function machinesOf(
   const ofRegions = (chosen: readonly number[]) =>
     machines.filter(({ index }) => chosen.includes(topology.regionOf(index)))
   if (members !== undefined) return machines.filter(({ name }) => members.includes(name))
+  if (target.holders !== undefined) return up().filter((each) => isHolder(each) === target.holders)
   if (count !== undefined) return some(up(), even(random, countRange(count)), random)
   if (share !== undefined) return some(up(), shareOf(machines.length, share), random)
   if (rack !== undefined) return ofRacks([topology.rackNames.indexOf(rack)])
@@ -28,6 +30,12 @@ export function machinesOf(
     return ofRegions([topology.regions.findIndex(({ name }) => name === region)])
   const named = topology.classes.findIndex(({ name }) => name === target.class)
   return machines.filter(({ index }) => topology.classOf(index) === named)
+}
+
+function isHolder({ id, core }: Machine): boolean {
+  return frameworksIn(core.view()).some(
+    ({ stream, disconnectedAt }) => stream.member === id && disconnectedAt === undefined,
+  )
 }
 
 /** Returns at least one, because a fault must strike somebody. */

@@ -109,6 +109,7 @@ export function measure(run: Run): Measured {
     moves: metrics.starts.moved,
     ...measureAutoscaling(workload.traffic, workload.providers),
     ...workload.rebalances.measures(),
+    ...workload.frameworks.measures(),
     copies: delivered === 0 ? undefined : copies / delivered,
     messages: network.counts.sent / memberSeconds,
     bytes: (network.counts.bytes + metrics.bytesWeighed) / memberSeconds,

@@ -4,6 +4,7 @@
  * It ends after `for`, or at the end of the safety phase, when everything is repaired.
  */
 import {
+  boolean,
   type Infer,
   integer,
   list,
@@ -42,12 +43,14 @@ const targetSchema = refine(
     region: optional(text({ min: 1, max: 40 })),
     regions: optional(integer(1, 100)),
     class: optional(text({ min: 1, max: 40 })),
+    /** The members that hold the streams of frameworks. */
+    holders: optional(boolean()),
   }),
   (target, path, complain) => {
     if (Object.keys(target).length !== 1)
       complain(
         path,
-        'must have exactly one of members, count, share, rack, racks, region, regions, class',
+        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders',
       )
   },
 )

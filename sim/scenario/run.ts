@@ -110,6 +110,7 @@ export class Run {
       this.convergedUs = this.simulator.nowUs - this.healedUs
     else this.violations.push(...divergences(this.simulator))
     this.violations.push(...lostWrites(this.simulator, this.workload.ledger))
+    this.violations.push(...this.workload.frameworks.violations())
     this.phase = 'over'
   }
 
@@ -142,7 +143,8 @@ export class Run {
     const isCold = isBoot && this.scenario.start === 'cold'
     const startedUs = isCold ? durationUs(this.scenario.durations.bootSpread) : 0
     for (;;) {
-      if (this.simulator.nowUs > startedUs && isConverged(this.simulator)) return true
+      const mayRest = this.simulator.nowUs > startedUs && this.workload.frameworks.isAtRest
+      if (mayRest && isConverged(this.simulator)) return true
       if (this.simulator.nowUs >= endUs) return false
       yield* this.#advance(Math.min(everyUs, endUs - this.simulator.nowUs))
     }
@@ -177,7 +179,7 @@ function setsClocks(fault: FaultShape): boolean {
 }
 
 function simulatorOptions(
-  { seed, members, links, clocks, faults, encode }: SeededScenario,
+  { seed, members, links, clocks, faults, workload, encode }: SeededScenario,
   topology: Topology,
   { trace, machines, fullCoresOnly = false }: RunOptions,
 ): SimulatorOptions {
@@ -190,8 +192,11 @@ function simulatorOptions(
     clockDriftPpm: driftPpm,
     ...(faults.some(setsClocks) && { epochMs: afterYearsMs }),
     encode,
-    // The rows of quiet members would go on without the agent.
-    fullCoresOnly: fullCoresOnly || faults.some(({ fault }) => fault === 'freeze'),
+    // The rows of quiet members would go on without the agent, and a door reads the time of its core.
+    fullCoresOnly:
+      fullCoresOnly ||
+      faults.some(({ fault }) => fault === 'freeze') ||
+      workload.some(({ load }) => load === 'framework'),
     capacity: (machine) => capacityOf(topology, machine),
     labels: (machine) => labelsOf(topology, machine),
     ...machines,

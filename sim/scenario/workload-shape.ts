@@ -139,6 +139,26 @@ const rebalanceSchema = object({
   ...optionFields,
 })
 
+/** A framework of Mesos, which subscribes at any agent. */
+const frameworkSchema = object({
+  load: literal('framework'),
+  at: withDefault(duration, '0s'),
+  name: withDefault(shortName, 'framework'),
+  /** Its own folder is within this one. */
+  folder: withDefault(shortName, 'mesos'),
+  /** It launches so many tasks in all, and has `atOnce` of them at a time. */
+  tasks: integer(1, 100_000),
+  atOnce: withDefault(integer(1, 10_000), 10),
+  cpu: withDefault(integer(1, 1_000_000), 100),
+  memory: withDefault(integer(1, 16_777_216), 128),
+  runs: durationRange,
+  /** The share of the tasks that it kills once they run. */
+  kills: withDefault(share, '0%'),
+  /** These are as in its FrameworkInfo. */
+  checkpoint: withDefault(boolean(), false),
+  partitionAware: withDefault(boolean(), false),
+})
+
 export const workloadSchema = refine(
   union('load', {
     jobs: jobsSchema,
@@ -149,6 +169,7 @@ export const workloadSchema = refine(
     traffic: trafficSchema,
     machines: machinesSchema,
     rebalance: rebalanceSchema,
+    framework: frameworkSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -164,4 +185,5 @@ export type ArrivalsShape = Infer<typeof arrivalsSchema>
 export type TrafficShape = Infer<typeof trafficSchema>
 export type MachinesShape = Infer<typeof machinesSchema>
 export type RebalanceShape = Infer<typeof rebalanceSchema>
+export type FrameworkShape = Infer<typeof frameworkSchema>
 export type ActShape = Infer<typeof actSchema>

@@ -9,6 +9,7 @@ import { lookUs, Provider } from '../autoscale/provider.ts'
 import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationUs, sharePpm } from '../base/quantity.ts'
+import { PlayedFrameworks } from '../frameworks/frameworks.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Scenario } from '../scenario/shape.ts'
 import type {
@@ -49,6 +50,7 @@ export class Workload {
   readonly traffic: Traffic[] = []
   readonly providers: Provider[] = []
   readonly rebalances: Rebalances
+  readonly frameworks: PlayedFrameworks
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #jobs: JobId[] = []
@@ -59,6 +61,7 @@ export class Workload {
     this.#simulator = simulator
     this.#random = random
     this.rebalances = new Rebalances(simulator)
+    this.frameworks = new PlayedFrameworks(simulator)
   }
 
   /** Plays the workload of a scenario. Its times count from now, and no job arrives after `endUs`. */
@@ -71,6 +74,8 @@ export class Workload {
       else if (entry.load === 'machines')
         this.#after(durationUs(entry.at), () => this.#playMachines(entry))
       else if (entry.load === 'rebalance') this.#playRebalance(entry)
+      else if (entry.load === 'framework')
+        this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
     }
   }
@@ -103,6 +108,7 @@ export class Workload {
 
   stop(): void {
     this.#isStopped = true
+    this.frameworks.stop()
   }
 
   /** Submits a job to this machine. Its count and size are drawn if they are not given. */
