@@ -146,10 +146,13 @@ export class Updates {
       const { state, healthy } = latestStatus(view, task)
       return { state, healthy, ...byMaster(now), reason: 'REASON_AGENT_REREGISTERED' }
     }
-    if (awayMs === undefined || awayMs < patienceOf(framework)) return undefined
+    // The member may have what the earlier holder wrote last, so its time counts from the beginning of this stream.
+    const waitedMs = Math.min(awayMs ?? -1, now - framework.stream.since)
+    if (waitedMs < (presence.isSure ? patienceOf(framework) : frameworkTimes.agentTimeoutMs))
+      return undefined
     const end = unreportedEnd(view, task)
     const mayReturn =
-      presence.nodes.get(task.member)?.state === 'down' && awayMs < frameworkTimes.unreachableMs
+      presence.nodes.get(task.member)?.state === 'down' && waitedMs < frameworkTimes.unreachableMs
     if (end === undefined && mayReturn && framework.capabilities.includes('PARTITION_AWARE')) {
       if (progress.isUnreachable) return undefined
       progress.isUnreachable = true

@@ -4,7 +4,7 @@ import { tasksIn } from '../../protocol/frameworks/records.ts'
 import type { FrameworkShape } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { Doors, lookUs } from './doors.ts'
-import { endOf, isUnheardOf, Truths, wrongsOf } from './judge.ts'
+import { disorderOf, endOf, isUnheardOf, Truths, wrongsOf } from './judge.ts'
 import { Scheduler } from './scheduler.ts'
 
 export class PlayedFrameworks {
@@ -64,6 +64,9 @@ export class PlayedFrameworks {
       'framework.lost': given(ended('TASK_GONE', 'TASK_DROPPED')),
       'framework.updates': given(new Set(uuids).size),
       'framework.repeats': given(uuids.length - new Set(uuids).size),
+      'framework.disorder': given(
+        all.filter(({ updates }) => !disorderOf(updates).next().done).length,
+      ),
       'framework.failovers': given(
         schedulers.reduce((sum, each) => sum + each.subscriptions - 1, 0),
       ),
@@ -77,6 +80,8 @@ export class PlayedFrameworks {
       const isReached = holders.every((holder) => simulator.network.connects(holder, machine.index))
       this.#truths.look(machine, isReached)
     }
+    const away = simulator.machines.filter(({ isUp, isFrozen }) => !isUp || isFrozen)
+    if (simulator.network.hasBarriers || away.length > 1) this.#truths.noteSplit(simulator.nowUs)
     for (const scheduler of this.schedulers) scheduler.look()
     this.#doors.look()
     simulator.schedule(lookUs, 'request', { destination: -1, source: -1 }, () => this.#look())

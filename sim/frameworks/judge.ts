@@ -12,14 +12,21 @@ export interface Life {
 
 export interface Truth {
   readonly lives: readonly Life[]
-  /** Its own machine or agent has died, stood still or was cut off, or a start has failed there, since the launch. */
+  /** Its own machine or agent has died, stood still or was cut off since the launch. */
   readonly wasTroubled: boolean
+  /** The cluster was cut, or two agents were away at once. So a holder may have lacked both copies of a write. */
+  readonly wasSplit: boolean
 }
 
 export class Truths {
   readonly #lives = new Map<JobId, Life[]>()
   readonly #lifeOf = new Map<Machine, number>()
   readonly #troubledUs = new Map<string, number>()
+  #splitUs = -1
+
+  noteSplit(nowUs: number): void {
+    this.#splitUs = nowUs
+  }
 
   /** `isReached` says whether the machine is connected to the holders of all streams. */
   look(machine: Machine, isReached: boolean): void {
@@ -32,7 +39,7 @@ export class Truths {
 
   of({ task, atUs }: Launched): Truth {
     const wasTroubled = (this.#troubledUs.get(task.member) ?? -1) >= atUs
-    return { lives: this.#lives.get(task.job) ?? [], wasTroubled }
+    return { lives: this.#lives.get(task.job) ?? [], wasTroubled, wasSplit: this.#splitUs >= atUs }
   }
 
   #watch(machine: Machine): void {
@@ -51,12 +58,16 @@ export function endOf({ updates }: Pick<Launched, 'updates'>): Status | undefine
 }
 
 /** Returns what is wrong with the updates of a task, once the cluster is at rest. */
-export function* wrongsOf(launched: Launched, { lives, wasTroubled }: Truth): Generator<string> {
+export function* wrongsOf(launched: Launched, truth: Truth): Generator<string> {
+  const { lives, wasTroubled, wasSplit } = truth
   const { updates, runsUs, isKillAsked } = launched
   const [end, life] = [endOf(launched), lives[0]]
   const ranItsTime = life?.endedUs !== undefined && life.endedUs - life.beganUs >= runsUs
   const has = (state: string) => updates.some((each) => each.state === state && each.uuid)
-  yield* disorderOf(updates)
+  const isAmbiguous = ({ uuid, state }: Status) =>
+    uuid !== undefined && updates.some((each) => each.uuid === uuid && each.state !== state)
+  if (!wasSplit) yield* disorderOf(updates)
+  if (updates.some(isAmbiguous)) yield 'one uuid has two states'
   if (lives.length > 1) yield `it was started ${lives.length} times`
   if (has('TASK_RUNNING') && !life) yield 'TASK_RUNNING is invented'
   if (end === undefined) {
@@ -69,8 +80,9 @@ export function* wrongsOf(launched: Launched, { lives, wasTroubled }: Truth): Ge
   if (end.state === 'TASK_FAILED' && ranItsTime) yield 'TASK_FAILED is invented'
   if (end.state === 'TASK_DROPPED' && life) yield 'it was started in spite of TASK_DROPPED'
   if (wasTroubled || !life || end.reason === 'REASON_CONTAINER_LAUNCH_FAILED') return
-  // An ACCEPT that has no answer may have reached only the disk of an agent that comes back much later.
-  if (!launched.isAccepted && end.uuid === undefined && end.state === 'TASK_GONE') return
+  // An ACCEPT may have reached only the disks of agents that come back much later.
+  if ((wasSplit || !launched.isAccepted) && end.uuid === undefined && end.state === 'TASK_GONE')
+    return
   const allowed = isKillAsked ? ['TASK_KILLED', 'TASK_FINISHED'] : ['TASK_FINISHED']
   if (!allowed.includes(end.state)) yield `it has ended as ${end.state} on a machine that was well`
   for (const state of ['TASK_STARTING', 'TASK_RUNNING', end.state])
@@ -82,12 +94,11 @@ export function isUnheardOf({ updates }: Pick<Launched, 'updates'>): boolean {
   return ['TASK_UNREACHABLE', 'TASK_UNKNOWN'].includes(updates.at(-1)?.state ?? '')
 }
 
-/** An update may come twice in a row, but none comes after a later one, and a uuid has one meaning. */
-function* disorderOf(updates: readonly Status[]): Generator<string> {
+/** An update may come twice in a row, but none comes after a later one. */
+export function* disorderOf(updates: readonly Status[]): Generator<string> {
   const told = updates.filter(({ uuid }) => uuid !== undefined)
   for (const [i, { uuid, state }] of told.entries()) {
     const before = told[i - 1]
-    if (before?.uuid === uuid && before?.state !== state) yield `one uuid has two states`
     if (before === undefined || before.uuid === uuid) continue
     const isOld = told.findIndex((each) => each.uuid === uuid) < i
     if (isOld || isTerminal(before.state)) yield `${state} came after ${before.state}`

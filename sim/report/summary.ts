@@ -151,7 +151,8 @@ function gossipCounts({ simulator: { gossip } }: Run): { [name: string]: number 
  * Sorts the violations by promise. Whether all members see each other is listed as well, as the others depend on it.
  */
 function promisesOf({ scenario, violations, phase }: Run): ReportedPromise[] {
-  const names = ['members', ...scenario.promises]
+  const hasFramework = scenario.workload.some(({ load }) => load === 'framework')
+  const names = ['members', ...scenario.promises, ...(hasFramework ? ['Mesos'] : [])]
   const nameOf = (text: string) => names.find((name) => text.startsWith(name)) ?? 'members'
   return names.map((name) => {
     const findings = violations.filter((text) => nameOf(text) === name)

@@ -124,6 +124,11 @@ export const measures = {
   },
   'framework.updates': { unit: 'count', about: 'different updates that they have acknowledged' },
   'framework.repeats': { unit: 'count', better: less, about: 'updates that they got once more' },
+  'framework.disorder': {
+    unit: 'count',
+    better: less,
+    about: 'tasks whose updates came out of their order',
+  },
   'framework.failovers': { unit: 'count', about: 'times that they have subscribed again' },
   copies: { unit: 'rate', better: less, about: 'copies of a broadcast that a member receives' },
   messages: { unit: 'rate', better: less, about: 'messages that a member sends in a second' },

@@ -11,4 +11,5 @@ faults:
 durations: { safety: 45s, liveness: 120s }
 expect:
   - framework.failovers >= 3
+  - framework.disorder = 0
   - framework.finished >= 10
