@@ -88,6 +88,7 @@ function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] 
     ...all('services', 'secret', certificatesOf(spec)),
     ...all('tasks', 'variable', [...variablesOf(spec), ...bundled('var')]),
     ...all(spec.needs ? 'needs' : spec.after ? 'after' : 'schedule', 'job', awaitedBy(spec)),
+    ...all('reserved', 'job', spec.reserved?.map(({ job }) => job) ?? []),
     ...all('tasks', "engine's volume", volumes).map((each) => ({
       ...each,
       name: nameOfEngineVolume(each.name),

@@ -30,6 +30,12 @@ import { takenSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
+import {
+  type Reservation,
+  type Reserved,
+  reservationSchema,
+  reservedSchema,
+} from './reservations/room.ts'
 import { volumeIdLength } from './volume.ts'
 
 export type AllocationState =
@@ -91,6 +97,10 @@ export interface AllocationBody {
   /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
   readonly succeeds?: Succession
   readonly resources: Resources
+  /** The part of `resources` that it keeps for other jobs. Left out if its job has none. */
+  readonly reservation?: Reservation
+  /** What it has of the reservations of others, besides `resources`. */
+  readonly reserved?: Reserved
   /** Host ports by port name. */
   readonly ports: { readonly [name: string]: number }
   /** The ids of the volumes that it has, by their names in the job. Left out if there are none. */
@@ -250,6 +260,8 @@ export const allocationSchema: Schema<AllocationBody> = object(
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),
     resources: takenSchema,
+    reservation: optional(reservationSchema),
+    reserved: optional(reservedSchema),
     ports: hostPorts,
     volumes: optional(dictionary(text({ max: volumeIdLength }), limits.volumesPerJob)),
     tasks: list(taskStatusSchema, limits.tasksPerJob),

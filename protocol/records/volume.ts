@@ -69,6 +69,8 @@ export const volumeSchema = object(
     name: text({ min: 1, max: 63 }),
     /** MiB. */
     size: natural,
+    /** Its size is part of a reservation, for as long as its allocation lives. */
+    isReserved: optional(boolean()),
     /** How much is in it, in MiB, to a tenth of its size. */
     used: optional(natural),
     /** It has more in it than its size, and its disk is full. So no instance may use it before one of these changes. */

@@ -31,6 +31,7 @@ import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import { newStatus } from '../tasks/task-state.ts'
 import type { OwnVolumes, TakenVolumes } from '../volumes/own-volumes.ts'
+import type { Reservations } from './reservations.ts'
 
 /** What this member knows of itself when it decides. */
 export interface OwnState {
@@ -54,6 +55,7 @@ export interface OwnState {
   /** Returns why the job cannot begin, if it names a secret that is not set. */
   missingDocument(version: JobVersion): string | undefined
   readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
+  readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
 }
 
 interface WantedSlot {
@@ -116,23 +118,30 @@ export function refusalToBegin(
   const { spec } = version
   const { free, volumes } = own
   const instances = own.allocationsOf(slot.job)
-  const ports = { hostPorts: () => portsOfMachine(instances, own) }
+  const ports = { hostPorts: () => portsOfMachine(spec, instances, own) }
   const stable = stablePorts(spec, slot.slot, instances, volumes.portsOf(spec, slot))
   const withVolumes = { ...own, ...ports, free: add(free, volumes.heldBy(spec, slot)) }
   return (
     own.missingDocument(version) ??
     volumes.refusal(spec, slot) ??
+    own.reservations.refusal(spec) ??
     refusalOfSpec(spec, withVolumes, now) ??
     refusalOfPorts(Object.values(stable), ports)
   )
 }
 
 /** The ports that are taken here, and those that other agents of this machine have given to instances of the job. */
-function portsOfMachine(instances: readonly Placed[], own: OwnState): ReadonlySet<number> {
+function portsOfMachine(
+  spec: JobSpec,
+  instances: readonly Placed[],
+  own: OwnState,
+): ReadonlySet<number> {
   const beside = instances.filter(
     ({ member, body }) => !isEnded(body.state) && own.isOnThisMachine(member),
   )
-  return new Set([...own.hostPorts(), ...beside.flatMap(({ body }) => Object.values(body.ports))])
+  const kept = own.reservations.portsFor(spec)
+  const here = [...own.hostPorts()].filter((port) => !kept.has(port))
+  return new Set([...here, ...beside.flatMap(({ body }) => Object.values(body.ports))])
 }
 
 /** Returns why the job cannot run on this node, or why there is no room for it now. */
@@ -193,7 +202,7 @@ interface HeldBefore {
 }
 
 /**
- * The record of a new allocation. Its resources never change, even if a later version of the job asks for less. `ports`
+ * The record of a new allocation. What its tasks take never changes, even if a later version asks for less. `ports`
  * are those whose numbers the slot keeps.
  */
 export function newAllocation(

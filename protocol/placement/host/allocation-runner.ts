@@ -12,7 +12,9 @@ import type { GivenValues } from '../../contract/effect.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import { add, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reservation } from '../../records/reservations/room.ts'
 import { StopDelay } from '../job/stop-delay.ts'
 import type { CheckReport } from '../tasks/health.ts'
 import { type PlannedEnd, plannedEndOf } from '../tasks/planned-end.ts'
@@ -128,6 +130,12 @@ export class AllocationRunner implements Owner {
     if (this.isStopping || this.hasEnded) return
     this.stop({ state: 'complete', reason }, now)
     this.#change({ preemptedFor })
+  }
+
+  /** It keeps only this much for other jobs from now on. */
+  keep(reservation: Reservation): void {
+    const own = subtract(this.#body.resources, this.#body.reservation!)
+    this.#change({ reservation, resources: add(own, reservation) })
   }
 
   /** The driver may have dropped requests to watch the checks, while the disk refused writes. */

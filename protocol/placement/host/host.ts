@@ -211,8 +211,7 @@ export class Host {
 
   /** True when the agent may end: nothing of this member runs, or its tasks are left to the next agent. */
   isQuiet(): boolean {
-    if (this.#phase === 'kept') return true
-    return this.#phase === 'working' && this.allocations.roster.size === 0
+    return this.#phase === 'kept' || (this.#phase === 'working' && !this.allocations.roster.size)
   }
 
   availability(now: Millis): Availability {
@@ -295,6 +294,7 @@ export class Host {
       canPersist: this.#context.canPersist(),
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),
       hostPorts: () => roster.hostPorts(),
+      reservations: roster.reservations,
       isOnThisMachine: (member) =>
         member !== self &&
         isPresent(this.#context.stateOf(member)) &&

@@ -105,7 +105,8 @@ export class OwnAllocations {
     const ports = stablePorts(spec, wanted.slot, instances, this.volumes.portsOf(spec, wanted))
     const volumes = this.volumes.take(wanted.allocation, spec, wanted, now)
     const free = subtract(hooks.capacity(), this.roster.committed)
-    const body = newAllocation(wanted, spec, context.stamp(now), { ports, volumes, free })
+    const plain = newAllocation(wanted, spec, context.stamp(now), { ports, volumes, free })
+    const body = this.roster.reservations.given(plain, spec)
     const short = shortage(body.resources, free)
     invariant(short === undefined, `a slot was admitted although the node has too little ${short}`)
     const given = settingsOfAllocation(body, this.#init)
@@ -308,7 +309,7 @@ export class OwnAllocations {
     this.#beginRequests.forget(body.id)
     this.#init.leases.forget(body.id)
     this.#claims.forget(body.id)
-    this.roster.remove(runner)
+    for (const other of this.roster.remove(runner)) this.touch(other.body.id)
     this.#init.hooks.ended(body, now)
   }
 
@@ -319,7 +320,8 @@ export class OwnAllocations {
     if (job !== undefined) runner.useSpec(job.spec, isCurrent(job, body))
     const ours = [...this.roster.ofSlot(body.job, body.slot)].map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
-    const reason = this.#claims.stopReason(body, ours, { now, judgeAgainAt })
+    const lost = this.roster.review(runner)
+    const reason = this.#claims.stopReason(body, ours, { now, judgeAgainAt }) ?? lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }
 

@@ -15,8 +15,10 @@ import {
   subtract,
 } from '../../records/job/resources.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
+import { Reservations } from './reservations.ts'
 
 export class Roster {
+  readonly reservations = new Reservations()
   readonly #runners = new SparseMap<AllocationId, AllocationRunner>()
   readonly #byJob = new SparseMap<JobId, Map<AllocationId, AllocationRunner>>()
   #committed: Resources = noResources
@@ -27,7 +29,7 @@ export class Roster {
 
   /** What the allocations take together. */
   get committed(): Resources {
-    return this.#committed
+    return this.reservations.withUncovered(this.#committed)
   }
 
   add(runner: AllocationRunner): void {
@@ -37,9 +39,11 @@ export class Roster {
     const ofJob = this.#byJob.get(job) ?? new Map<AllocationId, AllocationRunner>()
     this.#byJob.set(job, ofJob.set(id, runner))
     this.#committed = add(this.#committed, resources)
+    this.reservations.add(runner)
   }
 
-  remove(runner: AllocationRunner): void {
+  /** Returns the allocations with which it has shared a reservation. */
+  remove(runner: AllocationRunner): AllocationRunner[] {
     const { id, job, resources } = runner.body
     const wasHere = this.#runners.delete(id)
     invariant(wasHere, 'the resources of an allocation were given back twice')
@@ -49,6 +53,17 @@ export class Roster {
     this.#committed = subtract(this.#committed, resources)
     const isRight = this.size === 0 ? isNothing(this.#committed) : !isNegative(this.#committed)
     invariant(isRight, 'what this node has promised is not the sum of what its allocations take')
+    return this.reservations.remove(runner)
+  }
+
+  /** Gives back what the allocation need not keep any more. Returns why it has to stop, if it has lost its room. */
+  review(runner: AllocationRunner): string | undefined {
+    const [smaller, before] = [this.reservations.shrunk(runner), runner.body.resources]
+    if (smaller !== undefined) {
+      runner.keep(smaller)
+      this.#committed = add(subtract(this.#committed, before), runner.body.resources)
+    }
+    return this.reservations.stopReason(runner.body)
   }
 
   get(id: AllocationId): AllocationRunner | undefined {

@@ -141,7 +141,8 @@ export class OwnVolumes {
       const before = body ?? (isNew ? this.#beginningOf(volume, { job, slot }, now) : undefined)
       const isUsed = before?.isUsed ?? false
       const owner = { job, slot, ...(isOfNode && { isOfNode }) }
-      this.write(id, { ...before, ...owner, name, size, allocation, isUsed })
+      const reserved = volume.isReserved && { isReserved: true }
+      this.write(id, { ...before, ...owner, ...reserved, name, size, allocation, isUsed })
       arePrepared ||= isUsed || before?.isPrepared === true
       ids[name] = id
     }
@@ -229,7 +230,8 @@ export class OwnVolumes {
     for (const volume of Object.values(volumes)) {
       const body = this.#volumes.get(volume)
       if (body?.allocation !== id) continue
-      this.write(volume, { ...body, allocation: null, ...kept })
+      const { isReserved: _, ...counted } = body
+      this.write(volume, { ...counted, allocation: null, ...kept })
       this.#removeUnwanted(volume, out, isStillEmpty(volume, body, { id, tasks }))
     }
     // Their room is given to others from now on, so they cannot stay as long as the logs do.

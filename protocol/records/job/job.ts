@@ -21,6 +21,7 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
+import { checkReservations, reservationFields, withReservations } from '../reservations/room.ts'
 import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
@@ -100,6 +101,7 @@ export const jobSchema = refine(
       optional(list(volumeSchema, limits.volumesPerJob)),
       [{ name: 'data', size: 10_240 }],
     ),
+    ...reservationFields,
     singleton: described(
       'No slot of the job ever runs twice at once, not even while the network is cut or a machine does not answer. ' +
         'For that it runs only where more than half of all nodes can be reached, and if its node is lost it starts ' +
@@ -230,6 +232,7 @@ export const jobSchema = refine(
     if (new Set(volumes).size < volumes.length)
       complain(join(path, 'volumes'), 'must have different names')
     checkVolumes(job, join(path, 'volumes'), complain)
+    checkReservations(job, tasksResources(job), path, complain)
     if (hasOnlyRuns(job) && hasKeptVolumes(job))
       complain(
         join(path, 'volumes'),
@@ -309,7 +312,7 @@ export interface JobBody {
  * What the tasks of one slot take together. What runs before and after the main tasks takes their room, but the files
  * of all tasks stay until the instance is forgotten.
  */
-export function slotResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
+function tasksResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
   const sum = (of: JobSpec['tasks']) =>
     of.reduce((total, task) => add(total, takenByTask(task.resources)), noResources)
   const alone = tasks.filter((task) => !isBeside(task))
@@ -318,9 +321,15 @@ export function slotResources({ tasks }: Pick<JobSpec, 'tasks'>): Resources {
   return withShare({ ...most, disk: sum(tasks).disk }, gpuShareOf(tasks))
 }
 
-/** The host ports that the tasks of one slot ask for by number. */
+/** What one slot takes of the free room of its node. */
+export function slotResources(spec: Pick<JobSpec, 'tasks' | 'reservation' | 'reserved'>) {
+  return withReservations(tasksResources(spec), spec)
+}
+
+/** The host ports that one slot asks for by number. */
 export function fixedPorts(spec: JobSpec): number[] {
-  return spec.tasks.flatMap((task) => task.ports.flatMap(({ host }) => host ?? []))
+  const own = spec.tasks.flatMap((task) => task.ports.flatMap(({ host }) => host ?? []))
+  return own.concat(spec.reservation?.ports ?? [])
 }
 
 /** The names of the ports whose numbers stay with the slot. */

@@ -1,5 +1,6 @@
 /** The volumes of a job: directories that stay when the tasks that use them end. */
 import {
+  boolean,
   choice,
   described,
   type Infer,
@@ -11,7 +12,7 @@ import {
 } from '../../base/schema.ts'
 import { duration, durationMs } from './duration.ts'
 import type { JobSpec } from './job.ts'
-import { shortName } from './job-id.ts'
+import { jobIdSchema, shortName } from './job-id.ts'
 import { part } from './part.ts'
 import { noResources, type Resources } from './resources.ts'
 
@@ -88,6 +89,16 @@ export const volumeSchema = part({
     optional(list(text({ min: 1, max: 4096 }), 256)),
     ['sh', '-c', 'pg_dumpall > "$VOLUME_DATA/dump.sql"'],
   ),
+  isReserved: described(
+    'Its `size` is part of the disk that the job takes from a reservation with `reserved`.',
+    optional(boolean()),
+  ),
+  from: described(
+    'The volume is that of a job in `reserved`, which has one of this name. One instance uses it at a time, and ' +
+      '`size` means nothing.',
+    optional(jobIdSchema),
+    'shop/room',
+  ),
 })
 
 export type VolumeSpec = Infer<typeof volumeSchema>
@@ -103,12 +114,12 @@ interface WithVolumes {
 
 /** The volumes that stay when an instance ends. */
 export function keptVolumes({ volumes = [] }: WithVolumes): readonly VolumeSpec[] {
-  return volumes.filter(({ keep = 'slot' }) => keep === 'slot' || keep === 'node')
+  return volumes.filter(({ keep = 'slot', from }) => !from && (keep === 'slot' || keep === 'node'))
 }
 
 /** Whether the job has volumes that its slots, or its nodes, keep. */
 export function hasVolumesOf(keeper: 'slot' | 'node', { volumes = [] }: WithVolumes): boolean {
-  return volumes.some(({ keep = 'slot' }) => keep === keeper)
+  return volumes.some(({ keep = 'slot', from }) => !from && keep === keeper)
 }
 
 /** Only one instance of a slot may use a volume at a time, so the old one has to stop before the new one starts. */
@@ -116,10 +127,11 @@ export function hasKeptVolumes(spec: WithVolumes): boolean {
   return spec.volumes !== undefined && keptVolumes(spec).length > 0
 }
 
-/** What the volumes take of a node. */
-export function spaceOf(volumes: readonly { readonly size: number }[]): Resources {
+/** What the volumes take of the free room of a node. */
+export function spaceOf(volumes: readonly Pick<VolumeSpec, 'size' | 'isReserved'>[]): Resources {
   if (volumes.length === 0) return noResources
-  return { ...noResources, disk: volumes.reduce((sum, { size }) => sum + size, 0) }
+  const disk = volumes.reduce((sum, { size, isReserved }) => sum + (isReserved ? 0 : size), 0)
+  return { ...noResources, disk }
 }
 
 export function checkVolumes(

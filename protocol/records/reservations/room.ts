@@ -1,0 +1,109 @@
+/** Room that an instance keeps on its node for other jobs, and what those take of it. */
+import {
+  described,
+  type Infer,
+  integer,
+  join,
+  list,
+  object,
+  optional,
+  withDefault,
+} from '../../base/schema.ts'
+import { jobIdSchema } from '../job/job-id.ts'
+import { add, hasLess, noResources, type Resources, subtract } from '../job/resources.ts'
+import type { VolumeSpec } from '../job/volume.ts'
+
+/** They take 6 KiB in the job and in its allocation. */
+export const reservedPortsMax = 1024
+export const reservationsPerJob = 32
+
+const amounts = {
+  cpu: described('CPU in millicores.', withDefault(integer(0, 1_000_000), 0)),
+  memory: described('Memory in MiB.', withDefault(integer(0, 16_777_216), 0)),
+  disk: described('Disk space in MiB.', withDefault(integer(0, 1_073_741_824), 0)),
+  gpu: described('Whole GPUs.', withDefault(integer(0, 1024), 0)),
+}
+
+export const reservationSchema = object({
+  ...amounts,
+  ports: described(
+    'Ports of the node that other jobs cannot ask for. They should be outside of those that it gives out as free ones.',
+    optional(list(integer(1, 65_535), reservedPortsMax)),
+    [31_000],
+  ),
+})
+
+export const reservedSchema = list(
+  object({
+    job: described('A job with a `reservation`.', jobIdSchema, 'shop/room'),
+    ...amounts,
+  }),
+  reservationsPerJob,
+)
+
+export type Reservation = Infer<typeof reservationSchema>
+export type Reserved = Infer<typeof reservedSchema>
+
+export const reservationFields = {
+  reservation: described(
+    'Room that each instance keeps on its node besides that of its tasks. Only jobs that name this one in `reserved` ' +
+      'get it. A smaller one holds at once, and a greater one for the next instance.',
+    optional(reservationSchema),
+    { cpu: 2000, memory: 4096 },
+  ),
+  reserved: described(
+    'So much of what the tasks ask for comes from the reservations of other jobs, and counts for no quota again. An ' +
+      'instance runs only beside an instance of each of these, and ends with it. It may also have their ports.',
+    optional(reservedSchema),
+    [{ job: 'shop/room', cpu: 100, memory: 64 }],
+  ),
+}
+
+interface WithRoom {
+  readonly reservation?: Reservation | undefined
+  readonly reserved?: Reserved | undefined
+  readonly volumes?: readonly VolumeSpec[] | undefined
+}
+
+export function sumOf(parts: readonly Resources[]): Resources {
+  return parts.reduce(add, noResources)
+}
+
+/** What a slot takes of the free room of its node, if its tasks ask for `ofTasks`. */
+export function withReservations(ofTasks: Resources, spec: WithRoom): Resources {
+  const { reservation, reserved } = spec
+  if (reservation === undefined && reserved === undefined) return ofTasks
+  const own = sumOf([ofTasks, reservation ?? noResources, reservedSpace(spec)])
+  return subtract(own, sumOf(reserved ?? []))
+}
+
+function reservedSpace({ volumes = [] }: WithRoom): Resources {
+  const disk = volumes.reduce((sum, { size, isReserved }) => sum + (isReserved ? size : 0), 0)
+  return { ...noResources, disk }
+}
+
+export function checkReservations(
+  job: WithRoom & { readonly id: string; readonly type: string },
+  ofTasks: Resources,
+  path: string,
+  complain: (path: string, message: string) => void,
+): void {
+  const { reserved = [], volumes = [] } = job
+  const [names, at] = [new Set(reserved.map((each) => each.job)), join(path, 'reserved')]
+  if (job.reservation !== undefined && job.type !== 'service')
+    complain(join(path, 'reservation'), 'is only for a job with type: service')
+  if (names.size > 0 && job.type === 'system') complain(at, 'is not for a system job')
+  if (names.size < reserved.length || names.has(job.id))
+    complain(at, 'must name other jobs, and each of them once')
+  if (hasLess(add(ofTasks, reservedSpace(job)), sumOf(reserved)))
+    complain(at, 'must not be more than the tasks ask for')
+  if (hasLess(sumOf(reserved), reservedSpace(job)))
+    complain(at, 'must have the disk for the volumes with isReserved')
+  volumes.forEach(({ from, isReserved, keep = 'slot', copies, onLost }, i) => {
+    if (from !== undefined && !names.has(from))
+      complain(join(path, `volumes[${i}].from`), 'must be a job in reserved')
+    const isPlain = keep === 'slot' && copies === undefined && onLost === undefined
+    if ((from !== undefined || isReserved) && !isPlain)
+      complain(join(path, `volumes[${i}]`), 'must have no keep, copies or onLost')
+  })
+}
