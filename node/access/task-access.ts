@@ -7,6 +7,7 @@ import type { JobId, MemberId } from '../../protocol/base/id.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
+import { executorVariables, isExecutor } from '../doors/mesos/executor/variables.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
 import { accountsOf } from '../identity/account-bundle.ts'
 import {
@@ -41,7 +42,11 @@ export class TaskAccess {
   variablesOf(task: TaskStart): { readonly [variable: string]: string } {
     const url = this.#urlFor(task)
     if (url === undefined) return {}
-    return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.seal, task) }
+    const token = taskToken(this.#init.seal, task)
+    // The agent has to see whose connection it is, so an executor goes past the proxy of services if it can.
+    const direct = hasOwnNetwork(task) ? url : this.#init.api()
+    const ofExecutor = isExecutor(task.spec) && executorVariables(direct, token)
+    return { STARLING_API: url, [tokenVariable]: token, ...ofExecutor }
   }
 
   /** Where clients of Kubernetes look for its API. Only a task with a service account is told. */
@@ -71,9 +76,12 @@ export class TaskAccess {
     const address = this.#init.apiAddress()
     if (address !== undefined) return `http://${address}`
     const url = this.#init.api()
-    const isInside = spec.docker !== undefined && spec.docker.network !== 'host'
-    return isInside && isLoopback(hostIn(url)) ? undefined : url
+    return hasOwnNetwork({ spec }) && isLoopback(hostIn(url)) ? undefined : url
   }
+}
+
+function hasOwnNetwork({ spec }: Pick<TaskStart, 'spec'>): boolean {
+  return spec.docker !== undefined && spec.docker.network !== 'host'
 }
 
 function hostIn(url: string): string {

@@ -12,6 +12,7 @@ export interface ProcessIdentity {
 
 export interface ProcessStat extends ProcessIdentity {
   readonly state: string
+  readonly parent: number
   readonly group: number
   readonly session: number
   /** User and system time in clock ticks, with that of children that have ended. */
@@ -37,6 +38,7 @@ export function parseStat(stat: string): ProcessStat | undefined {
   return {
     pid,
     state: fields[0] ?? '?',
+    parent: at(4),
     group: at(5),
     session: at(6),
     cpuTicks: at(14) + at(15) + at(16) + at(17),

@@ -17,6 +17,8 @@ interface Recorded {
 
 /** The token with which a task asks the API. */
 export const tokenVariable = 'STARLING_TOKEN'
+/** An executor of Mesos has the same token under this name, too. */
+export const executorTokenVariable = 'MESOS_EXECUTOR_AUTHENTICATION_TOKEN'
 
 export function secretVariablesOf({ env }: Pick<TaskSpec, 'env'>): string[] {
   return Object.keys(env).filter((variable) => typeof env[variable] !== 'string')

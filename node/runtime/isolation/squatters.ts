@@ -14,7 +14,7 @@ interface Listed {
   readonly uid: number
 }
 
-const tables = ['/proc/net/tcp', '/proc/net/tcp6']
+export const tables = ['/proc/net/tcp', '/proc/net/tcp6']
 const wildcards = ['0.0.0.0', '::']
 /** The groups are the local address, its port, the state and the user. */
 const row = /^ *\d+: (\w+):(\w{4}) \S+ (\w\w) \S+ \S+ \S+ +(\d+) /
@@ -78,7 +78,7 @@ function* socketsAt(table: string, port: number, isEnough = () => false): Genera
   }
 }
 
-function* linesOf(path: string): Generator<string> {
+export function* linesOf(path: string): Generator<string> {
   if (!existsSync(path)) return
   const [file, buffer] = [openSync(path, 'r'), Buffer.allocUnsafe(4096)]
   try {
@@ -94,7 +94,7 @@ function* linesOf(path: string): Generator<string> {
 }
 
 /** The kernel writes each four bytes of an address in reverse, on both architectures that have a release. */
-function addressIn(hexadecimal: string): string {
+export function addressIn(hexadecimal: string): string {
   const bytes = Buffer.from(hexadecimal, 'hex').swap32()
   if (bytes.length === 4) return bytes.join('.')
   const address = bytes.toString('hex').match(/.{4}/g)!.join(':')

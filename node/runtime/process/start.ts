@@ -22,7 +22,7 @@ import type { Cgroups } from '../limits/cgroups.ts'
 import { type ProcessIdentity, readProcess } from '../process-identity.ts'
 import { fenceOf } from '../resources/fence.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
-import { secretVariablesOf, tokenVariable } from '../secret-variables.ts'
+import { executorTokenVariable, secretVariablesOf, tokenVariable } from '../secret-variables.ts'
 import { type TaskPaths, type TaskRecord, writeRecord } from '../task-directory.ts'
 import { kill, markers } from '../task-processes.ts'
 import { resolverText } from './invocation.ts'
@@ -257,7 +257,7 @@ function recordOf(
     cgroups: cgroup.directories,
     ports: task.ports,
     env,
-    secretVariables: [...secretVariablesOf(task.spec), tokenVariable],
+    secretVariables: [...secretVariablesOf(task.spec), tokenVariable, executorTokenVariable],
     directory,
     user: user ?? null,
     ...(task.spec.process?.user !== undefined && { userName: task.spec.process.user }),

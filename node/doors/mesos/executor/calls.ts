@@ -1,0 +1,44 @@
+/** Checks the calls of executors in the words of Mesos, and reads their updates. */
+import { executorLimits, type Update } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import type { ExecutorCall, TaskStatus } from '../wire/messages.ts'
+import { Refusal } from '../wire/refusal.ts'
+
+function invalid(text: string): Refusal {
+  return new Refusal(400, `Failed to validate Executor::Call: ${text}`)
+}
+
+/** Throws a refusal. */
+export function validate(call: ExecutorCall): void {
+  if (call.type === undefined) throw invalid("Expecting 'type' to be present")
+  const field = ({ SUBSCRIBE: 'subscribe', UPDATE: 'update', MESSAGE: 'message' } as const)[
+    call.type as 'SUBSCRIBE'
+  ]
+  if (field !== undefined && call[field] === undefined)
+    throw invalid(`Expecting '${field}' to be present`)
+}
+
+/** Throws a refusal. */
+export function updateOf(call: ExecutorCall, status: TaskStatus, now: number): Update {
+  const { task_id, state, source, uuid, reason, message, healthy, timestamp, ...rest } = status
+  const { executor_id = call.executor_id, agent_id: _, ...more } = rest
+  const from = `from executor ${call.executor_id.value} of framework ${call.framework_id.value}`
+  if (uuid === undefined) throw invalid("Expecting 'uuid' to be present")
+  const bytes = Buffer.from(uuid, 'base64')
+  if (bytes.length !== 16) throw invalid('Not a valid UUID')
+  if (executor_id.value !== call.executor_id.value)
+    throw invalid(
+      `ExecutorID in Call: ${call.executor_id.value} does not match ExecutorID in TaskStatus: ${executor_id.value}`,
+    )
+  if (source !== 'SOURCE_EXECUTOR')
+    throw invalid(`Received Call ${from} with invalid source, expecting 'SOURCE_EXECUTOR'`)
+  if (state === 'TASK_STAGING') throw invalid(`Received TASK_STAGING ${from} which is not allowed`)
+  // A report is ASCII, in which each other character takes six bytes.
+  if (JSON.stringify(status).replace(/[^ -~]/g, '\\u0000').length > executorLimits.updateBytes)
+    throw new Refusal(
+      413,
+      `A status may have ${executorLimits.updateBytes} bytes in JSON. Send more in a MESSAGE.`,
+    )
+  const at = Number.isFinite(timestamp) ? 1000 * timestamp! : Math.floor(now)
+  const told = { state, source, at, uuid: bytes.toString('hex'), reason, message, healthy, more }
+  return { task: task_id.value, status: told }
+}

@@ -1,0 +1,97 @@
+/** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
+import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
+import { type Order, Supervisor } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import { stored, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
+import type { Backend } from '../../../api/backend.ts'
+import type { EventStream } from '../wire/event-stream.ts'
+import type { ExecutorEvent, TaskInfo } from '../wire/messages.ts'
+
+const heartbeatMs = 15_000
+
+export class Session {
+  readonly supervisor: Supervisor
+  /** They were launched on it, as of the last look at all tasks. */
+  tasks: readonly Task[] = []
+  readonly #backend: Backend
+  #stream: EventStream<ExecutorEvent> | undefined
+  #last: Promise<void> = Promise.resolve()
+  #next: Promise<void> | undefined
+
+  constructor(backend: Backend, job: string, startedAt: number) {
+    this.#backend = backend
+    this.supervisor = new Supervisor(job, startedAt)
+  }
+
+  get isConnected(): boolean {
+    return this.#stream !== undefined
+  }
+
+  /** The new stream takes the place of the old one. */
+  connect(stream: EventStream<ExecutorEvent>, known: readonly Task[]): void {
+    this.#stream?.end()
+    this.#stream = stream
+    this.supervisor.subscribe(known)
+    const timer = setInterval(() => stream.send({ type: 'HEARTBEAT' }), heartbeatMs).unref()
+    stream.onClose(() => {
+      clearInterval(timer)
+      if (this.#stream !== stream) return
+      this.#stream = undefined
+      this.supervisor.disconnect(this.#backend.view().time())
+    })
+  }
+
+  send(event: ExecutorEvent): void {
+    this.#stream?.send(event)
+  }
+
+  end(): void {
+    this.#stream?.end()
+  }
+
+  /** Resolves after a look that has begun since. Those who ask during one look share the next. */
+  look(): Promise<void> {
+    const begin = () => {
+      this.#next = undefined
+      return this.#look()
+    }
+    this.#next ??= this.#last.then(begin, begin)
+    this.#last = this.#next
+    return this.#next
+  }
+
+  /** What could not be written is found again by the next look. */
+  async #look(): Promise<void> {
+    const view = this.#backend.view()
+    const tasks = this.tasks.flatMap((task) => stored<Task>(view, taskName(task)) ?? [])
+    const look = this.supervisor.look(view, tasks)
+    for (const order of look.orders) this.send(eventOf(order))
+    // A job may end by itself before it is cancelled, and that refusal must not hold back a report.
+    const reports = look.changes.filter(({ documents }) => documents.length > 0)
+    for (const batch of batchesOf(reports))
+      if (!(await this.#backend.request(commandOf(batch, 1))).ok) return
+    this.supervisor.written(look)
+    for (const { task, status } of look.taken) {
+      const uuid = Buffer.from(status.uuid!, 'hex').toString('base64')
+      this.send({ type: 'ACKNOWLEDGED', acknowledged: { task_id: { value: task }, uuid } })
+    }
+    const stops = look.changes.filter((each) => !reports.includes(each))
+    await Promise.all(stops.map((each) => this.#backend.request(commandOf([each], 1))))
+    // A task that has ended gives back its room at once.
+    if (reports.length > 0 && this.#next === undefined) await this.#look()
+  }
+}
+
+function eventOf(order: Order): ExecutorEvent {
+  if (order.type === 'shutdown') return { type: 'SHUTDOWN' }
+  if (order.type === 'kill') {
+    const { id, kill } = order.task
+    const grace = kill?.graceMs === undefined ? undefined : { nanoseconds: 1e6 * kill.graceMs }
+    const policy = grace && { kill_policy: { grace_period: grace } }
+    return { type: 'KILL', kill: { task_id: { value: id }, ...policy } }
+  }
+  const byPart = order.tasks.toSorted((a, b) => (a.executor!.place ?? 0) - (b.executor!.place ?? 0))
+  const tasks = byPart.map(({ info }) => info as TaskInfo)
+  if (order.tasks[0]!.executor!.groupSize === undefined)
+    return { type: 'LAUNCH', launch: { task: tasks[0]! } }
+  return { type: 'LAUNCH_GROUP', launch_group: { task_group: { tasks } } }
+}

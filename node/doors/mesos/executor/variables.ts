@@ -1,0 +1,21 @@
+/** What an executor finds in its environment that only its agent knows. Every agent loads this file. */
+import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { executorTokenVariable } from '../../../runtime/secret-variables.ts'
+
+/** Of all jobs of this door, only that of an executor has this variable. */
+export const executorMark = 'MESOS_SUBSCRIPTION_BACKOFF_MAX'
+
+export function isExecutor({ env }: Pick<TaskSpec, 'env'>): boolean {
+  return Object.hasOwn(env, executorMark)
+}
+
+/** `api` is the URL at which the executor reaches the agent of its node. */
+export function executorVariables(api: string, token: string): { [variable: string]: string } {
+  const { hostname, port } = new URL(api)
+  const endpoint = `${hostname}:${port || 80}`
+  return {
+    MESOS_AGENT_ENDPOINT: endpoint,
+    MESOS_SLAVE_PID: `slave(1)@${endpoint}`,
+    [executorTokenVariable]: token,
+  }
+}
