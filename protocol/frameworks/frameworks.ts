@@ -6,6 +6,7 @@ import type { Millis } from '../base/id.ts'
 import type { Command } from '../contract/request.ts'
 import type { ClusterView } from '../contract/view.ts'
 import { batchesOf, type Change, commandOf } from './changes.ts'
+import { comingExecutors, type Executor, executorName, executorsIn } from './executors/records.ts'
 import { Holder, type StreamEvent } from './holder.ts'
 import { awaiting, dismantling, forgetting, keeperOf, rewriting, sweeping } from './keeper.ts'
 import { frameworkTimes } from './limits.ts'
@@ -21,6 +22,9 @@ import {
   usedName,
 } from './records.ts'
 import { Reporter } from './reporter.ts'
+import { comingReservations, freeLots, holdingsOf } from './reservations/holdings.ts'
+import { type Operation, operationName, operationsIn } from './reservations/operations.ts'
+import { givingUp, type Reservation, reservationsIn } from './reservations/records.ts'
 import { Rooms, unplaced } from './room.ts'
 
 export interface Outcome {
@@ -42,6 +46,9 @@ export class Frameworks {
   #frameworks: readonly Framework[] = []
   #tasks: readonly Task[] = []
   #tasksOf: ReadonlyMap<string, readonly Task[]> = new Map()
+  #executors: readonly Executor[] = []
+  #operations: readonly Operation[] = []
+  #reservations: readonly Reservation[] = []
   #nodesAt: Millis = 0
   #sweepAt: Millis
 
@@ -53,6 +60,10 @@ export class Frameworks {
   /** These are the tasks of all frameworks, as of the last look. */
   get tasks(): readonly Task[] {
     return this.#tasks
+  }
+
+  get executors(): readonly Executor[] {
+    return this.#executors
   }
 
   /** Whether something may happen within moments, so that looks should be frequent. */
@@ -86,7 +97,14 @@ export class Frameworks {
     const staged = [...this.#holders].flatMap((holder) => holder.staged)
     const tasks = [...this.#tasks, ...staged.filter(({ key }) => !written.has(key))]
     const nodes = new Map(view.nodes().map((node) => [node.id, node]))
-    return new Rooms(view, nodes, unplaced(view, tasks))
+    const executors = [...this.#holders].flatMap((holder) => holder.executors.staged)
+    const coming = [
+      ...unplaced(view, tasks),
+      ...comingExecutors(view, this.#executors, executors),
+      ...comingReservations(view, this.#reservations),
+    ]
+    const on = Map.groupBy(this.#reservations, ({ member }) => member)
+    return new Rooms(view, nodes, coming, (id) => freeLots(holdingsOf(view, id, on.get(id) ?? [])))
   }
 
   look(view: ClusterView): Outcome {
@@ -100,7 +118,8 @@ export class Frameworks {
     const rooms = () => (known ??= this.rooms(view))
     const events = [...this.#holders].flatMap((holder) => {
       const tasks = this.#tasksOf.get(holder.framework.key) ?? []
-      const own = holder.look({ view, presence: this.#presence, tasks, rooms })
+      const more = this.#othersOf(holder.framework)
+      const own = holder.look({ view, presence: this.#presence, tasks, rooms, ...more })
       if (own.some(({ type }) => type === 'error')) holder.closedAt = now
       return own.map((event) => [holder, event] as const)
     })
@@ -118,6 +137,14 @@ export class Frameworks {
     this.#frameworks = frameworksIn(view)
     this.#tasks = tasksIn(view)
     this.#tasksOf = Map.groupBy(this.#tasks, ({ framework }) => framework)
+    this.#executors = executorsIn(view)
+    this.#operations = operationsIn(view)
+    this.#reservations = reservationsIn(view)
+  }
+
+  #othersOf({ key }: Framework) {
+    const isOwn = ({ framework }: Executor | Operation) => framework === key
+    return { executors: this.#executors.filter(isOwn), operations: this.#operations.filter(isOwn) }
   }
 
   #commands(view: ClusterView): Command[] {
@@ -135,6 +162,7 @@ export class Frameworks {
       this.#sweepAt = view.time() + frameworkTimes.sweepMs
       kept.push(...sweeping(view, this.#tasks))
     }
+    if (this.#presence.isSure) kept.push(...givingUp(view, this.#reservations))
     const commands = [
       ...batchesOf(kept).map((batch) => commandOf(batch)),
       // A report is its member's own word, like an allocation, so it needs no copies.
@@ -149,7 +177,12 @@ export class Frameworks {
     const { key, stream, removedAt } = framework
     const tasks = this.#tasksOf.get(key) ?? []
     const old = forgetting(view, tasks)
-    if (removedAt !== undefined) return [...dismantling(view, framework, tasks), ...old]
+    if (removedAt !== undefined) {
+      const { executors, operations } = this.#othersOf(framework)
+      const names = [...executors.map(executorName), ...operations.map(operationName)]
+      const rest = names.map((name) => ({ documents: [put(name, null)], steps: [] }))
+      return [...dismantling(view, framework, tasks), ...rest, ...old]
+    }
     const holder = [...this.#holders].find((each) => each.framework.stream.id === stream.id)
     const isComing = [...this.#subscribing].some((each) => each.framework.key === key)
     if (isComing || (holder && holder.closedAt === undefined) || !this.#presence.isSure) return old

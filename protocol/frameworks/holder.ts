@@ -2,6 +2,8 @@
 import type { MemberId, Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
 import type { Change } from './changes.ts'
+import { type ExecutorEnd, HeldExecutors } from './executors/held.ts'
+import type { Executor } from './executors/records.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { type Offer, Offers } from './offers.ts'
 import type { Presence } from './presence.ts'
@@ -14,11 +16,14 @@ import {
   type Task,
   taskName,
 } from './records.ts'
+import { type Operation, type OperationUpdate, OperationUpdates } from './reservations/operations.ts'
 import type { Rooms } from './room.ts'
 import { byMaster, patienceOf, type Update, Updates } from './updates.ts'
 
 export type StreamEvent =
   | Update
+  | ExecutorEnd
+  | OperationUpdate
   | { readonly type: 'offers'; readonly offers: readonly Offer[] }
   | { readonly type: 'rescind'; readonly offer: string }
   | { readonly type: 'member-lost'; readonly member: MemberId }
@@ -31,6 +36,8 @@ export interface Surroundings {
   readonly presence: Presence
   /** These are the written tasks of the framework. */
   readonly tasks: readonly Task[]
+  readonly executors: readonly Executor[]
+  readonly operations: readonly Operation[]
   rooms(): Rooms
 }
 
@@ -42,6 +49,8 @@ export class Holder {
   /** This is what the framework's document should say. */
   framework: Framework
   readonly offers: Offers
+  readonly executors = new HeldExecutors()
+  readonly #operations = new OperationUpdates()
   readonly #updates = new Updates()
   /** These are the tasks by their ids, as of the last look. Of two with one id it is the later. */
   #tasks = new Map<string, Task>()
@@ -125,6 +134,7 @@ export class Holder {
     const changes = this.#updates.changes(view, live)
     const written = frameworkOf(view, this.framework.key)
     if (this.closedAt !== undefined || written === undefined || this.#endOf(written)) return changes
+    changes.push(...this.executors.changes(), ...this.#operations.changes)
     // Somebody has written of an earlier stream, or has taken this one for dead.
     if (written.stream.id !== this.framework.stream.id || written.disconnectedAt !== undefined)
       changes.push({ documents: [put(frameworkName(written.key), this.framework)], steps: [] })
@@ -151,6 +161,8 @@ export class Holder {
     if (!this.#hasCaughtUp(view)) return events
     const live = [...tasks.filter(({ completedAt }) => completedAt === undefined), ...this.staged]
     events.push(...this.#updates.look(view, this.framework, live, presence), ...this.#answers(view))
+    events.push(...this.executors.look(view, around.executors))
+    events.push(...this.#operations.look(view, around.operations))
     if (!this.offers.isDue(now)) return events
     const { rescinded, made } = this.offers.look(this.framework, around.rooms(), now)
     for (const { id } of rescinded) events.push({ type: 'rescind', offer: id })

@@ -2,6 +2,7 @@
 import type { JobId, MemberId } from '../base/id.ts'
 import type { Change } from './changes.ts'
 import { type Framework, put, type Task, taskName } from './records.ts'
+import type { Room } from './room.ts'
 
 /** The label whose value is the key of the job's framework. */
 export const frameworkLabel = 'mesos.framework'
@@ -18,12 +19,29 @@ export function pinnedJob(framework: Framework, placing: Placing, tasks: readonl
   return {
     ...{ id, type: 'batch', tasks, restart: { attempts: 0 } },
     labels: { ...labels, [frameworkLabel]: framework.key },
-    constraints: [{ attribute: 'node.id', operator: '=', value: member }],
+    ...pinnedTo(member),
     batch: { keep: '1h', ...(deadline !== undefined && { deadline }) },
+  }
+}
+
+export function pinnedTo(member: MemberId) {
+  return {
+    constraints: [{ attribute: 'node.id', operator: '=', value: member }],
     // The holder decides when a task is lost, and the steward must not end the job before that.
     lostAfter: '336h',
     // The room was offered as free, so nothing is stopped for it.
     preempt: false,
+  }
+}
+
+/** Returns a task that does nothing but take the room. */
+export function idleTask(name: string, { resources, ports }: Room) {
+  return {
+    ...{ name, process: { command: ['sleep', '2147483647'] }, resources },
+    ports: ports.map((host) => ({ name: `tcp${host}`, host })),
+    // It needs less than this, whatever it asks for.
+    limits: { memory: Math.max(16, resources.memory) },
+    withoutEnv: ['services', 'token'],
   }
 }
 

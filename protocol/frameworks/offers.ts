@@ -27,6 +27,8 @@ interface Filter {
 
 export class Offers {
   wishes: Wishes = () => true
+  /** Says whether the framework's token allows what is reserved for this role. */
+  reaches: (role: string) => boolean = () => true
   readonly #stream: string
   readonly #open = new Map<string, Offer>()
   /** An answer may cross the news that its offer is rescinded. It is taken as long as its tasks fit. */
@@ -123,18 +125,28 @@ export class Offers {
       const whole = held.length < frameworkLimits.offersPerMember && rooms.of(member)
       if (!whole) continue
       const free = held.reduce(without, whole)
-      const room = { ...free, resources: least(free.resources, allowed) }
-      if (!isWorthOffering(room.resources, held.length > 0)) continue
-      const role = rotated(roles, turn + made.length).find(
-        (each) => !this.#isRefused(member, each, room, now) && this.wishes(each, node, room),
-      )
+      const within = { ...free, resources: least(free.resources, allowed) }
+      const role = rotated(roles, turn + made.length).find((each) => {
+        const room = this.#roomFor(each, within)
+        if (!room.reserved && !isWorthOffering(room.resources, held.length > 0)) return false
+        return !this.#isRefused(member, each, room, now) && this.wishes(each, node, room)
+      })
       if (role === undefined) continue
+      const room = this.#roomFor(role, within)
       const offer = { ...room, id: `${this.#stream}-O${this.#made++}`, member, role }
       this.#open.set(offer.id, offer)
       allowed = lessened(allowed, room.resources)
       if (made.push(offer) === frameworkLimits.offersPerEvent) break
     }
     return made
+  }
+
+  /** What is reserved for a role is also for those below it. */
+  #roomFor(role: string, { reserved: all = [], ...room }: Room): Room {
+    const reserved = all.filter(
+      ({ owner }) => `${role}/`.startsWith(`${owner.role}/`) && this.reaches(owner.role),
+    )
+    return reserved.length === 0 ? room : { ...room, reserved }
   }
 
   #isRefused(member: MemberId, role: string, room: Room, now: Millis): boolean {

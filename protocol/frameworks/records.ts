@@ -10,6 +10,7 @@ import type { ClusterView } from '../contract/view.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Resources } from '../records/job/resources.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Lot } from './room.ts'
 import type { Status } from './status.ts'
 
 export interface Framework {
@@ -49,11 +50,13 @@ export interface Task {
   readonly job: JobId
   /** The name of the task within that job. */
   readonly part: string
+  /** These three are its `Room`, so the first two have only what is not reserved. */
   readonly resources: Resources
   readonly ports: readonly number[]
+  readonly reserved?: readonly Lot[] | undefined
   readonly hasHealthCheck: boolean
   /** An executor without a job is the default one. One with a job says itself when the task runs and ends. */
-  readonly executor?: { readonly id: string; readonly job?: JobId | undefined } | undefined
+  readonly executor?: TaskExecutor | undefined
   /** Its TaskInfo. Only the door reads it. */
   readonly info: object
   /** The framework has asked for its end. */
@@ -64,6 +67,13 @@ export interface Task {
   readonly verdict?: Status | undefined
   /** When its terminal status was acknowledged. */
   readonly completedAt?: Millis | undefined
+}
+
+export interface TaskExecutor {
+  readonly id: string
+  readonly job?: JobId | undefined
+  /** An executor with a job gets a task group as a whole, in its order. */
+  readonly group?: { readonly size: number; readonly place: number } | undefined
 }
 
 /** The statuses of a task, in their order. Those before `first` were acknowledged and are cut off. */

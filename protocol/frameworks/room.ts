@@ -1,26 +1,54 @@
 /** What can be offered: the free resources and ports of members, and what the quotas leave to a folder. */
-import type { MemberId } from '../base/id.ts'
+import type { JobId, MemberId } from '../base/id.ts'
 import type { ClusterView, NodeView } from '../contract/view.ts'
 import { type Measure, measures } from '../placement/contention/use.ts'
 import { type AllocationBody, isEnded } from '../records/allocation.ts'
 import { wholeGpu } from '../records/devices/amounts.ts'
 import { fixedPorts } from '../records/job/job.ts'
 import { isWithin } from '../records/job/job-id.ts'
-import { add, gpuMilliOf, noResources, type Resources } from '../records/job/resources.ts'
+import { add, gpuMilliOf, isNothing, noResources, type Resources } from '../records/job/resources.ts'
 import { frameworkLimits } from './limits.ts'
 import { reportOf, type Task } from './records.ts'
+import type { Owner, PersistentVolume } from './reservations/records.ts'
 
 export interface Room {
   readonly resources: Resources
   /** They are sorted. */
   readonly ports: readonly number[]
+  /** This comes on top of the other two. */
+  readonly reserved?: readonly Lot[] | undefined
+}
+
+/** Room that is reserved for one owner, or one persistent volume. Lots with the same name add up. */
+export interface Lot extends Omit<Room, 'reserved'> {
+  readonly name: string
+  readonly owner: Owner
+  readonly volume?: PersistentVolume
+}
+
+/** A job that is on its way to the member, and takes no room in the records yet. */
+export type Coming = Room & { readonly member: MemberId; readonly job: JobId }
+
+export function isEmpty({ resources, ports, reserved = [] }: Room): boolean {
+  return isNothing(resources) && ports.length === 0 && reserved.length === 0
+}
+
+function lotIn({ reserved }: Room, { name }: Lot): Room {
+  return reserved?.find((each) => each.name === name) ?? noRoom
+}
+
+function withLots(room: Room, lots: readonly Lot[] = []): Room {
+  const reserved = lots.filter((lot) => !isEmpty(lot))
+  return reserved.length === 0 ? room : { ...room, reserved }
 }
 
 export const noRoom: Room = { resources: noResources, ports: [] }
 
 export function joined(a: Room, b: Room): Room {
   const ports = [...a.ports, ...b.ports].sort((x, y) => x - y)
-  return { resources: add(a.resources, b.resources), ports }
+  const own = (a.reserved ?? []).map((lot) => ({ ...lot, ...joined(lot, lotIn(b, lot)) }))
+  const others = (b.reserved ?? []).filter((lot) => lotIn(a, lot) === noRoom)
+  return withLots({ resources: add(a.resources, b.resources), ports }, [...own, ...others])
 }
 
 function combined(a: Resources, b: Resources, by: (a: number, b: number) => number): Resources {
@@ -40,7 +68,8 @@ export function least(a: Resources, b: Resources): Resources {
 export function without(room: Room, taken: Room): Room {
   const gone = new Set(taken.ports)
   const ports = gone.size === 0 ? room.ports : room.ports.filter((port) => !gone.has(port))
-  return { resources: lessened(room.resources, taken.resources), ports }
+  const lots = room.reserved?.map((lot) => ({ ...lot, ...without(lot, lotIn(taken, lot)) }))
+  return withLots({ resources: lessened(room.resources, taken.resources), ports }, lots)
 }
 
 export function isEnough(free: Resources, need: Resources): boolean {
@@ -59,7 +88,7 @@ export function contains(room: Room, part: Room): boolean {
     while (at < room.ports.length && room.ports[at]! < port) at++
     if (room.ports[at++] !== port) return false
   }
-  return true
+  return part.reserved?.every((lot) => contains(lotIn(room, lot), lot)) ?? true
 }
 
 /** Returns the tasks that are on their way, and take no room in the records yet. */
@@ -82,13 +111,15 @@ export function isOffered({ state, draining, cordoned, body }: NodeView): boolea
 export class Rooms {
   readonly nodes: ReadonlyMap<MemberId, NodeView>
   readonly #view: ClusterView
-  readonly #coming: readonly Task[]
-  readonly #comingTo: ReadonlyMap<MemberId, readonly Task[]>
+  readonly #reservedOn: (member: MemberId) => Room
+  readonly #coming: readonly Coming[]
+  readonly #comingTo: ReadonlyMap<MemberId, readonly Coming[]>
   readonly #byHost: ReadonlyMap<string | undefined, readonly NodeView[]>
   readonly #known = new Map<MemberId, Room>()
 
-  /** `coming` are the tasks of all frameworks that are `unplaced`. */
-  constructor(view: ClusterView, nodes: ReadonlyMap<MemberId, NodeView>, coming: readonly Task[]) {
+  /** `coming` is of all frameworks. `reservedOn` returns what is free of a member's reservations. */
+  constructor(view: ClusterView, nodes: ReadonlyMap<MemberId, NodeView>, coming: readonly Coming[], reservedOn: (member: MemberId) => Room = () => noRoom) {
+    this.#reservedOn = reservedOn
     this.nodes = nodes
     this.#view = view
     this.#coming = coming
@@ -103,6 +134,10 @@ export class Rooms {
     if (node === undefined || !isOffered(node)) return undefined
     if (!this.#known.has(member)) this.#known.set(member, this.#roomOf(node))
     return this.#known.get(member)
+  }
+
+  comingTo(member: MemberId): readonly Coming[] {
+    return this.#comingTo.get(member) ?? []
   }
 
   /** Returns what the quotas around the folder still allow. Without a limit that is Infinity. */
@@ -128,14 +163,14 @@ export class Rooms {
     const held = beside.flatMap((node) =>
       this.#view.allocations({ member: node.id }).flatMap(({ body }) => this.#portsHeldBy(body)),
     )
-    const coming = this.#comingTo.get(id) ?? []
-    const all = { resources: body!.capacity, ports: portsOf(id, beside) }
-    return [{ resources: taken, ports: held }, ...coming].reduce(without, all)
+    const all: Room = { ...this.#reservedOn(id), resources: body!.capacity, ports: portsOf(id, beside) }
+    return [{ resources: taken, ports: held }, ...this.comingTo(id)].reduce(without, all)
   }
 
   /** An allocation shows its ports only a moment after its admission. */
-  #portsHeldBy({ state, job, ports }: AllocationBody): number[] {
+  #portsHeldBy({ state, job, ports, reservation }: AllocationBody): readonly number[] {
     if (isEnded(state)) return []
+    if (reservation?.ports) return [...reservation.ports, ...Object.values(ports)]
     const spec = state === 'pending' ? this.#view.job(job)?.spec : undefined
     return spec === undefined ? Object.values(ports) : fixedPorts(spec)
   }

@@ -2,11 +2,11 @@
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import type { ClusterView } from '../../contract/view.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import type { Resources } from '../../records/job/resources.ts'
 import { frameworkTimes } from '../limits.ts'
 import { type Documents, storedUnder } from '../records.ts'
+import type { Coming, Room } from '../room.ts'
 
-export interface Executor {
+export interface Executor extends Room {
   /** The key of its framework. */
   readonly framework: string
   /** It names this launch, because a framework may use the id of an ended executor again. */
@@ -16,7 +16,6 @@ export interface Executor {
   readonly role: string
   readonly job: JobId
   readonly launchedAt: Millis
-  readonly resources: Resources
   /** Its ExecutorInfo. Only the door reads it. */
   readonly info: object
 }
@@ -45,4 +44,11 @@ export function hasEnded(view: ExecutorView, { job, launchedAt }: Executor): boo
   const state = view.job(job)?.state
   const isLate = view.time() > launchedAt + frameworkTimes.admissionMs
   return state === 'cancelled' || (state === undefined && isLate)
+}
+
+/** Returns the executors that take no room in the records yet. */
+export function comingExecutors(view: ExecutorView, written: readonly Executor[], staged: readonly Executor[]): Coming[] {
+  const isComing = (each: Executor) => !allocationOf(view, each.job) && !hasEnded(view, each)
+  const unwritten = staged.filter(({ key }) => !written.some((each) => each.key === key))
+  return [...written.filter(isComing), ...unwritten]
 }

@@ -8,6 +8,7 @@ import { limits } from '../../base/limits.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { type Change, cancelling } from '../changes.ts'
 import { frameworkLimits, frameworkTimes } from '../limits.ts'
+import { begunAllocation } from '../observe.ts'
 import { reportOf, type Task } from '../records.ts'
 import { reporting } from '../report.ts'
 import { isTerminal, type Status } from '../status.ts'
@@ -109,7 +110,7 @@ export class Supervisor {
     const open = tasks.filter((task) => !hasReportedItsEnd(view, task))
     look.taken.push(...this.#waiting.filter(({ task }) => !open.some(({ id }) => id === task)))
     for (const group of Map.groupBy(tasks, ({ job }) => job).values()) {
-      const rest = group.filter((task) => open.includes(task))
+      const rest = group.filter((task) => !hasReportedItsEnd(view, task))
       if (rest.length > 0) this.#lookAtGroup(view, rest, own, look)
       else this.#release(view, group, look)
     }
@@ -137,7 +138,7 @@ export class Supervisor {
 
   /** The tasks have one job, which holds their room. */
   #lookAtGroup(view: ExecutorView, group: readonly Task[], own: Own, look: Look): void {
-    const room = allocationOf(view, group[0]!.job)
+    const room = begunAllocation(view, group[0]!)
     const isNew = group.every((task) => !this.#has(view, task))
     // The member's reporter drops what is never admitted.
     if (room === undefined && isNew) return
@@ -236,7 +237,7 @@ export function hasReportedItsEnd(view: ExecutorView, task: Task): boolean {
 
 /** The documents of a group may arrive one by one. */
 function isWhole(group: readonly Task[]): boolean {
-  return group.length >= (group[0]!.executor?.groupSize ?? 1)
+  return group.length >= (group[0]!.executor?.group?.size ?? 1)
 }
 
 function isLate({ launchedAt }: Task, now: Millis): boolean {

@@ -1,20 +1,13 @@
 /**
- * The reservations of one member while an ACCEPT goes through its operations. Each operation sees what those before it
- * have left. It takes effect as a whole, or returns why not and changes nothing.
+ * The reservations of one member while an ACCEPT goes through its operations. Mesos names only owners, and this finds
+ * the jobs that keep the room. Each operation sees what those before it have left.
  */
-import { fingerprint } from '../../base/hash.ts'
 import type { JobId } from '../../base/id.ts'
 import { add, noResources } from '../../records/job/resources.ts'
 import { type Reserved, reservationsPerJob } from '../../records/reservations/room.ts'
-import { type Holding, isEmpty, noRoom, type Room, without } from './holdings.ts'
-import type { Owner, Reservation } from './records.ts'
-
-/** Reserved resources that an operation names: some room, or the volume with that id. */
-export interface Wanted {
-  readonly owner: Owner
-  readonly room: Room
-  readonly volume?: string | undefined
-}
+import { isEmpty, type Lot, least, noRoom, type Room, without } from '../room.ts'
+import { type Holding, lotOf } from './holdings.ts'
+import type { Reservation } from './records.ts'
 
 /** What a job gets of the reservations. */
 export interface Share {
@@ -32,11 +25,6 @@ export interface Entry extends Holding {
   readonly share?: Share
 }
 
-/** The order of labels means nothing, and the door has sorted them. */
-export function nameOfOwner({ role, principal, labels }: Owner): string {
-  return fingerprint(JSON.stringify([role, principal, labels]))
-}
-
 export class Ledger {
   #entries: readonly Entry[]
 
@@ -48,89 +36,78 @@ export class Ledger {
     return this.#entries
   }
 
-  /** Keeps what `act` has done only if it returns nothing. */
-  attempt(act: () => string | undefined): string | undefined {
+  /** Keeps what `act` has done only if it does not throw. */
+  attempt<T>(act: () => T): T {
     const before = this.#entries
-    const refusal = act()
-    if (refusal !== undefined) this.#entries = before
-    return refusal
+    try {
+      return act()
+    } catch (error) {
+      this.#entries = before
+      throw error
+    }
   }
 
-  reserve(reservation: Reservation, room: Room): void {
+  /** `share` is the disk of a volume. */
+  add(reservation: Reservation, room: Room, share?: Share): void {
     const entry = { reservation, kept: room, free: room, isUsed: false, isNew: true }
-    this.#entries = [...this.#entries, entry]
+    this.#entries = [...this.#entries, { ...entry, ...(share && { share }) }]
   }
 
-  unreserve({ owner, room }: Wanted): string | undefined {
-    const parts = this.#partsOf(owner, room)
+  /** Returns false if that much is not free. */
+  unreserve(lot: Lot): boolean {
+    const parts = this.#partsOf(lot)
     for (const [entry, part] of parts ?? []) {
       const [kept, free] = [without(entry.kept, part), without(entry.free, part)]
-      this.#change(entry, { kept, free, isChanged: true, isRemoved: isEmpty(kept) && !entry.isUsed })
+      const isRemoved = isEmpty(kept) && !entry.isUsed
+      this.#change(entry, { kept, free, isChanged: true, isRemoved })
     }
-    return parts ? undefined : notFree
+    return parts !== undefined
   }
 
-  create(reservation: Reservation): string | undefined {
-    const { owner, volume } = reservation
-    const isTwin = ({ reservation: other, isRemoved }: Entry) =>
-      !isRemoved && other.owner.role === owner.role && other.volume?.id === volume!.id
-    if (this.#entries.some(isTwin)) return `Persistence ID '${volume!.id}' is not unique`
-    const share = this.take([{ owner, room: { ...noRoom, disk: volume!.size } }])
-    if (typeof share === 'string') return share
-    const entry = { reservation, kept: noRoom, free: noRoom, isUsed: false, isNew: true, share }
-    this.#entries = [...this.#entries, entry]
-    return undefined
+  /** Returns the entry of the volume, whether it is in use or not. */
+  volumeOf(lot: Lot): Entry | undefined {
+    return lot.volume && this.#entriesOf(lot)[0]
   }
 
-  /** `disk` returns what the job of a volume has taken. That is free for the operations that follow. */
-  destroy(wanted: Wanted, diskOf: (job: JobId) => Reserved): string | undefined {
-    const entry = this.#volumeOf(wanted)
-    if (entry === undefined) return 'Persistent volumes not found'
-    if (entry.isUsed) return 'Persistent volumes in use'
+  /** `taken` is what the job of the volume has of reservations. That is free for the operations that follow. */
+  destroy(entry: Entry, taken: Reserved): void {
     this.#change(entry, { isRemoved: true })
-    for (const { job, disk } of entry.share?.reserved ?? diskOf(entry.reservation.job)) {
+    for (const { job, disk } of taken) {
       const from = this.#entries.find(({ reservation }) => reservation.job === job)
       if (from === undefined) continue
-      const free = { ...from.free, disk: Math.min(from.kept.disk, from.free.disk + disk) }
-      const isUsed = !isEmpty(without(from.kept, free))
-      this.#change(from, { free, isUsed })
+      const resources = least(add(from.free.resources, { ...noResources, disk }), from.kept.resources)
+      const free = { ...from.free, resources }
+      this.#change(from, { free, isUsed: !isEmpty(without(from.kept, free)) })
     }
-    return undefined
   }
 
-  /** Returns the share of one job, or why it cannot have it. */
-  take(all: readonly Wanted[]): Share | string {
-    const reserved = new Map<JobId, Reserved[number]>()
+  /** Returns the share of one job. If it cannot have all of that, the result is undefined and nothing is taken. */
+  take(lots: readonly Lot[]): Share | undefined {
+    const [before, reserved] = [this.#entries, new Map<JobId, Reserved[number]>()]
     const used: Entry[] = []
-    const refusal = this.attempt(() => {
-      for (const wanted of all) {
-        const parts = this.#partsFor(wanted)
-        if (parts === undefined) return notFree
-        for (const [entry, part] of parts) {
-          const { job } = entry.reservation
-          reserved.set(job, { job, ...add(reserved.get(job) ?? noResources, part) })
-          used.push(entry)
-          this.#change(entry, { free: without(entry.free, part), isUsed: true })
-        }
+    const isTaken = lots.every((lot) => {
+      const parts = this.#partsOf(lot)
+      for (const [entry, part] of parts ?? []) {
+        const { job } = entry.reservation
+        reserved.set(job, { job, ...add(reserved.get(job) ?? noResources, part.resources) })
+        used.push(entry)
+        this.#change(entry, { free: without(entry.free, part), isUsed: true })
       }
-      return reserved.size > reservationsPerJob ? tooScattered : undefined
+      return parts !== undefined && reserved.size <= reservationsPerJob
     })
+    if (!isTaken) this.#entries = before
     const volumes = used.flatMap(({ reservation }) => (reservation.volume ? [reservation] : []))
     const needs = new Set(used.flatMap(({ isNew, reservation }) => (isNew ? reservation.job : [])))
-    return refusal ?? { reserved: [...reserved.values()], volumes, needs: [...needs] }
-  }
-
-  #partsFor(wanted: Wanted): [Entry, Room][] | undefined {
-    if (wanted.volume === undefined) return this.#partsOf(wanted.owner, wanted.room)
-    const entry = this.#volumeOf(wanted)
-    return entry === undefined || entry.isUsed ? undefined : [[entry, noRoom]]
+    return isTaken ? { reserved: [...reserved.values()], volumes, needs: [...needs] } : undefined
   }
 
   /** One owner may have made several reservations here, which Mesos shows as one. */
-  #partsOf(owner: Owner, room: Room): [Entry, Room][] | undefined {
+  #partsOf(lot: Lot): [Entry, Room][] | undefined {
+    const volume = this.volumeOf(lot)
+    if (lot.volume) return volume && !volume.isUsed ? [[volume, noRoom]] : undefined
     const parts: [Entry, Room][] = []
-    let rest = room
-    for (const entry of this.#entriesOf(owner)) {
+    let rest: Room = lot
+    for (const entry of this.#entriesOf(lot)) {
       const after = without(rest, entry.free)
       const part = without(rest, after)
       if (!isEmpty(part)) parts.push([entry, part])
@@ -139,16 +116,10 @@ export class Ledger {
     return isEmpty(rest) ? parts : undefined
   }
 
-  #volumeOf({ owner, room, volume: id }: Wanted): Entry | undefined {
-    return this.#entriesOf(owner).find(
-      ({ reservation: { volume } }) => volume?.id === id && volume?.size === room.disk,
-    )
-  }
-
-  #entriesOf(owner: Owner): Entry[] {
-    const name = nameOfOwner(owner)
+  #entriesOf({ name }: Lot): Entry[] {
     return this.#entries.filter(
-      ({ reservation, isRemoved }) => !isRemoved && nameOfOwner(reservation.owner) === name,
+      ({ reservation: { owner, volume }, isRemoved }) =>
+        !isRemoved && lotOf(owner, noRoom, volume).name === name,
     )
   }
 
@@ -156,6 +127,3 @@ export class Ledger {
     this.#entries = this.#entries.map((each) => (each === entry ? { ...each, ...change } : each))
   }
 }
-
-const notFree = 'the agent does not have these reserved resources free'
-const tooScattered = `the resources come from more than ${reservationsPerJob} reservations and volumes`

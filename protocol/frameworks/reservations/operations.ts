@@ -51,20 +51,28 @@ export function stateOf(view: ReservationView, { outcome, member }: Operation) {
   return outcome?.state ?? (isThere ? 'OPERATION_PENDING' : 'OPERATION_UNREACHABLE')
 }
 
+export interface OperationUpdate {
+  readonly type: 'operation'
+  readonly operation: Operation
+}
+
 export class OperationUpdates {
+  /** These are the outcomes that the last look has found, and that have to be written. */
+  changes: Change[] = []
   /** By uuid: when each is sent again, and after how long it was last. */
   #sent = new Map<string, { readonly dueAt: Millis; readonly pauseMs: Millis }>()
 
-  /** Returns the outcomes that have to be written, and the operations whose outcomes have to be sent now. */
-  look(view: ReservationView, operations: readonly Operation[]) {
+  /** Returns the written outcomes that have to be sent now. */
+  look(view: ReservationView, operations: readonly Operation[]): OperationUpdate[] {
     const [now, before] = [view.time(), this.#sent]
-    const [changes, due]: [Change[], Operation[]] = [[], []]
+    const due: OperationUpdate[] = []
+    this.changes = []
     this.#sent = new Map()
     for (const operation of operations) {
       if (operation.outcome === undefined) {
         const outcome = outcomeOf(view, operation)
         const documents = [put(operationName(operation), { ...operation, outcome })]
-        if (outcome !== undefined) changes.push({ documents, steps: [] })
+        if (outcome !== undefined) this.changes.push({ documents, steps: [] })
         continue
       }
       const uuid = uuidOfOperation(operation)
@@ -73,9 +81,9 @@ export class OperationUpdates {
       const pauseMs = last ? Math.min(2 * last.pauseMs, resendMaxMs) : resendMs
       const isDue = last === undefined || now >= last.dueAt
       this.#sent.set(uuid, isDue ? { dueAt: now + pauseMs, pauseMs } : last)
-      if (isDue) due.push(operation)
+      if (isDue) due.push({ type: 'operation', operation })
     }
-    return { changes, due }
+    return due
   }
 }
 

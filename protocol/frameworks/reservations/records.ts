@@ -73,9 +73,9 @@ export function removing(view: ReservationView, { key, job, volume }: Reservatio
  * Each member gives up the reservations that it has not admitted in time, so none of those begins later. It also
  * forgets those whose jobs somebody has stopped, once `starling start` cannot bring them back. Their volumes stay.
  */
-export function sweeping(view: ReservationView): Change[] {
+export function givingUp(view: ReservationView, all: readonly Reservation[]): Change[] {
   const now = view.time()
-  return reservationsIn(view).flatMap((each) => {
+  return all.flatMap((each) => {
     if (each.member !== view.self || now < each.madeAt + frameworkTimes.admissionMs) return []
     if (view.job(each.job) !== undefined)
       return isHeld(view, each.job) || wasHeld(view, each.job) ? [] : [removing(view, each)]

@@ -89,9 +89,9 @@ function eventOf(order: Order): ExecutorEvent {
     const policy = grace && { kill_policy: { grace_period: grace } }
     return { type: 'KILL', kill: { task_id: { value: id }, ...policy } }
   }
-  const byPart = order.tasks.toSorted((a, b) => (a.executor!.place ?? 0) - (b.executor!.place ?? 0))
-  const tasks = byPart.map(({ info }) => info as TaskInfo)
-  if (order.tasks[0]!.executor!.groupSize === undefined)
+  const placeOf = ({ executor }: Task) => executor!.group?.place ?? 0
+  const tasks = order.tasks.toSorted((a, b) => placeOf(a) - placeOf(b)).map(({ info }) => info as TaskInfo)
+  if (order.tasks[0]!.executor!.group === undefined)
     return { type: 'LAUNCH', launch: { task: tasks[0]! } }
   return { type: 'LAUNCH_GROUP', launch_group: { task_group: { tasks } } }
 }
