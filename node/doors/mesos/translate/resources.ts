@@ -1,6 +1,7 @@
 /** Resources as Mesos writes them, and as offers and jobs have them. */
 import type { Room } from '../../../../protocol/frameworks/room.ts'
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
+import { resourcesOf } from '../wire/cluster.ts'
 import type { Ranges, Resource } from '../wire/messages.ts'
 
 /** A framework has asked for what cannot be done. The text goes into the status of its task. */
@@ -16,11 +17,8 @@ const scalars = new Map<string, readonly [keyof Omit<Resources, 'devices'>, numb
   ['gpus', ['gpu', 1]],
 ])
 
-/** What is zero is left out. */
-export function resourcesOf(resources: Resources, ports: readonly number[] = []): Resource[] {
-  const all = [...scalars].flatMap(([name, [own, unit]]): Resource[] =>
-    resources[own] > 0 ? [{ name, type: 'SCALAR', scalar: { value: resources[own] / unit } }] : [],
-  )
+export function resourcesWithPorts({ resources, ports }: Room): Resource[] {
+  const all = resourcesOf(resources)
   if (ports.length > 0) all.push({ name: 'ports', type: 'RANGES', ranges: rangesOf(ports) })
   return all
 }
@@ -70,8 +68,8 @@ function addPorts(ports: Set<number>, { range = [] }: Ranges = {}): void {
 }
 
 /** Returns a text such as `cpus:0.5; mem:64; ports:[31000-31001]`. */
-export function roomText({ resources, ports }: Room): string {
-  const texts = resourcesOf(resources, ports).map(({ name, scalar, ranges }) => {
+export function roomText(room: Room): string {
+  const texts = resourcesWithPorts(room).map(({ name, scalar, ranges }) => {
     const spans = ranges?.range?.slice(0, 16).map(({ begin, end }) => `${begin}-${end}`)
     return `${name}:${scalar?.value ?? `[${spans?.join(', ')}]`}`
   })
