@@ -16,7 +16,11 @@ import {
   type Task,
   taskName,
 } from './records.ts'
-import { type Operation, type OperationUpdate, OperationUpdates } from './reservations/operations.ts'
+import {
+  type Operation,
+  type OperationUpdate,
+  OperationUpdates,
+} from './reservations/operations.ts'
 import type { Rooms } from './room.ts'
 import { byMaster, patienceOf, type Update, Updates } from './updates.ts'
 
@@ -166,7 +170,10 @@ export class Holder {
     if (!this.offers.isDue(now)) return events
     const { rescinded, made } = this.offers.look(this.framework, around.rooms(), now)
     for (const { id } of rescinded) events.push({ type: 'rescind', offer: id })
-    if (made.length > 0) events.push({ type: 'offers', offers: made })
+    const offers = made.map((offer) => {
+      return { ...offer, executors: this.executors.on(view, offer.member).map(({ id }) => id) }
+    })
+    if (offers.length > 0) events.push({ type: 'offers', offers })
     return [...events, ...this.#losses(presence)]
   }
 

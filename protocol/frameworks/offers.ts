@@ -14,6 +14,8 @@ export interface Offer extends Room {
   readonly id: string
   readonly member: MemberId
   readonly role: string
+  /** These are the ids of the framework's own executors on the member. */
+  readonly executors?: readonly string[]
 }
 
 /** Says whether the framework has any use for this. */

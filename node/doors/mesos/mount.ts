@@ -40,6 +40,19 @@ const apis: readonly Mounted[] = [
   },
   {
     method: 'POST',
+    paths: ['/api/v1/executor', '/slave(1)/api/v1/executor'],
+    // Most executors send no token, so executor/authentication.ts takes the place of the gate.
+    access: { open: true },
+    load: async (agent) => new (await import('./executor/api.ts')).ExecutorApi(agent),
+  },
+  {
+    method: 'POST',
+    paths: ['/api/v1/executor/messages'],
+    access: { isAudited: false },
+    load: async (agent) => new (await import('./executor/api.ts')).MessageApi(agent),
+  },
+  {
+    method: 'POST',
     paths: ofMaster('/api/v1'),
     access: reads,
     load: async (agent) => new (await import('./operator/operator.ts')).Operator(agent),

@@ -1,5 +1,6 @@
 /** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
 import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
 import { type Order, Supervisor } from '../../../../protocol/frameworks/executors/supervisor.ts'
 import { stored, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
 import type { Backend } from '../../../api/backend.ts'
@@ -10,6 +11,8 @@ const heartbeatMs = 15_000
 
 export class Session {
   readonly supervisor: Supervisor
+  /** It is undefined if its document has not come yet, or has gone before this agent has started. */
+  executor: Executor | undefined
   /** They were launched on it, as of the last look at all tasks. */
   tasks: readonly Task[] = []
   readonly #backend: Backend
@@ -20,10 +23,6 @@ export class Session {
   constructor(backend: Backend, job: string, startedAt: number) {
     this.#backend = backend
     this.supervisor = new Supervisor(job, startedAt)
-  }
-
-  get isConnected(): boolean {
-    return this.#stream !== undefined
   }
 
   /** The new stream takes the place of the old one. */
@@ -90,7 +89,9 @@ function eventOf(order: Order): ExecutorEvent {
     return { type: 'KILL', kill: { task_id: { value: id }, ...policy } }
   }
   const placeOf = ({ executor }: Task) => executor!.group?.place ?? 0
-  const tasks = order.tasks.toSorted((a, b) => placeOf(a) - placeOf(b)).map(({ info }) => info as TaskInfo)
+  const tasks = order.tasks
+    .toSorted((a, b) => placeOf(a) - placeOf(b))
+    .map(({ info }) => info as TaskInfo)
   if (order.tasks[0]!.executor!.group === undefined)
     return { type: 'LAUNCH', launch: { task: tasks[0]! } }
   return { type: 'LAUNCH_GROUP', launch_group: { task_group: { tasks } } }

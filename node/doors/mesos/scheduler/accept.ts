@@ -1,6 +1,7 @@
 /** ACCEPT and DECLINE. The operations of a call are checked in their order, each against what the others have left. */
 import { randomUUID } from 'node:crypto'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
 import { frameworkLimits, frameworkTimes } from '../../../../protocol/frameworks/limits.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
@@ -17,11 +18,16 @@ import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { noteSubjects } from '../../../access/gate.ts'
 import { within as atMost } from '../../../base/within.ts'
 import { toName } from '../../values.ts'
-import { Invalid, roomOf, roomText } from '../translate/resources.ts'
-import { checkAlone, checkGroup, checkTask, within } from '../translate/validation.ts'
+import { executorFor } from '../executor/scheduling.ts'
+import { tellRefusal } from '../reservations/calls.ts'
+import { splitOf } from '../reservations/lots.ts'
+import { Reserving } from '../reservations/reserving.ts'
+import { Invalid, roomText } from '../translate/resources.ts'
+import { checkAlone, checkGroup, checkTask, demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Filters, Id, OfferOperation, TaskInfo } from '../wire/messages.ts'
 import { type Call, tellEnd } from './call.ts'
-import { type Launch, launch } from './launch.ts'
+import type { Launch } from './jobs.ts'
+import { launch } from './launch.ts'
 
 /** A call is answered when its tasks are written. One whose files have to be read first is answered after this time. */
 const answerMs = 3000
@@ -49,16 +55,20 @@ export async function accept(call: Call): Promise<void> {
   if (message !== undefined) {
     for (const info of operations.flatMap(tasksOf))
       drop(call, info, `Task launched with invalid offers: ${message}`)
+    const why = `Operation attempted with invalid offers: ${message}`
+    for (const each of operations)
+      tellRefusal(call, each, { state: 'OPERATION_ERROR', message: why })
     return
   }
   const acceptance = new Acceptance(call, offers as Offer[])
   for (const operation of operations) acceptance.apply(operation)
-  refuse(call, offers[0]!, acceptance.left, filters)
+  refuse(call, offers[0]!, without(acceptance.left, acceptance.converted), filters)
   const { launches } = acceptance
   noteSubjects(
     call.request,
     launches.slice(0, 16).map(({ tasks }) => tasks[0]!.job),
   )
+  await acceptance.reserving.write()
   await atMost(Promise.all(launches.map((each) => launch(call, each))), answerMs, () => {})
 }
 
@@ -100,10 +110,22 @@ function drop(call: Call, info: TaskInfo, message: string): void {
   tellEnd(call, named(info), { state: 'TASK_DROPPED', reason: 'REASON_INVALID_OFFERS', message })
 }
 
+interface Checked {
+  /** This is what each task takes, and what their executor does. */
+  readonly rooms: readonly Room[]
+  readonly own: Room
+  /** It is set for an executor of the framework's own. */
+  readonly executor?: Executor
+  readonly isNew?: boolean
+}
+
 class Acceptance {
   readonly launches: Launch[] = []
   /** This is what the operations so far have left of the offers. */
   left: Room
+  /** The operations have made this, so the filter of the call is not meant for it. */
+  converted = noRoom
+  readonly reserving: Reserving
   /** These are what the member has free now and what the quota allows, which may be less than was offered. */
   #free: Room
   #allowed: Resources
@@ -115,6 +137,7 @@ class Acceptance {
     const rooms = call.driver.frameworks.rooms(call.agent.backend.view())
     this.#call = call
     this.#offer = offers[0]!
+    this.reserving = new Reserving(call, this.#offer, rooms)
     this.left = offers.reduce(joined, noRoom)
     this.#free = rooms.of(this.#offer.member) ?? noRoom
     this.#allowed = rooms.leftTo(call.holder.framework.folder)
@@ -124,19 +147,35 @@ class Acceptance {
   apply(operation: OfferOperation): void {
     if (operation.type === 'LAUNCH')
       for (const info of operation.launch?.task_infos ?? []) this.#launch([info])
-    else if (operation.type === 'LAUNCH_GROUP' && tasksOf(operation).length > 0)
+    else if (operation.type !== 'LAUNCH_GROUP') this.#convert(operation)
+    else if (tasksOf(operation).length > 0)
       this.#launch(tasksOf(operation), operation.launch_group?.executor)
+  }
+
+  #convert(operation: OfferOperation): void {
+    const conversion = this.reserving.apply(operation, (need) => {
+      demand(contains(this.left, need), `${roomText(this.left)} does not contain ${roomText(need)}`)
+      demand(contains(this.#free, need), this.#outdated)
+    })
+    if (conversion === undefined) return
+    const { consumed, converted } = conversion
+    this.left = joined(without(this.left, consumed), converted)
+    this.#free = joined(without(this.#free, consumed), converted)
+    this.converted = joined(without(this.converted, consumed), converted)
+  }
+
+  get #outdated(): string {
+    return `The offer is no longer valid: its agent has only ${roomText(this.#free)} free`
   }
 
   /** `group` is the executor of a task group. */
   #launch(infos: readonly TaskInfo[], group?: ExecutorInfo): void {
     const call = this.#call
     try {
-      const rooms = this.#check(infos, group)
-      const need = rooms.reduce(joined, noRoom)
-      const lack = this.#lack(need, infos.length)
+      const checked = this.#check(infos, group)
+      const need = checked.rooms.reduce(joined, checked.own)
+      const lack = this.#lack(need, infos.length) ?? this.#stage(infos, checked, need, group)
       if (lack !== undefined) for (const info of infos) drop(call, info, lack)
-      else this.#stage(infos, rooms, need, group)
     } catch (error) {
       if (!(error instanceof Invalid)) throw error
       const reason = group ? 'REASON_TASK_GROUP_INVALID' : 'REASON_TASK_INVALID'
@@ -145,8 +184,8 @@ class Acceptance {
     }
   }
 
-  /** Returns what each task takes. No process plays the default executor, so what that asks for stays free. */
-  #check(infos: readonly TaskInfo[], group: ExecutorInfo | undefined): Room[] {
+  /** No process plays the default executor, so what that asks for stays free, except for its persistent volumes. */
+  #check(infos: readonly TaskInfo[], group: ExecutorInfo | undefined): Checked {
     const { holder } = this.#call
     const ids = new Set<string>()
     const isTaken = (id: string) => holder.task(id) !== undefined || ids.size === ids.add(id).size
@@ -156,11 +195,20 @@ class Acceptance {
     })
     if (group === undefined) checkAlone(infos[0]!)
     else checkGroup(group, infos, holder.framework.id)
-    if (group ? group.type !== 'DEFAULT' : infos[0]!.executor !== undefined)
-      throw new Invalid('Starling runs no executors of a framework')
-    const own = within('Executor uses invalid resources', () => roomOf(group?.resources))
-    const total = rooms.reduce(joined, own)
-    if (contains(this.left, total)) return rooms
+    const custom = group?.type === 'DEFAULT' ? undefined : (group ?? infos[0]!.executor)
+    const found = custom && executorFor(this.#call, this.#offer, custom)
+    const asked = found
+      ? found.isNew
+        ? found.executor
+        : noRoom
+      : within('Executor uses invalid resources', () => splitOf(group?.resources))
+    demand(
+      !found || !rooms.some(({ reserved }) => reserved?.some(({ volume }) => volume)),
+      "Starling cannot add a volume to an executor that runs. Put it among the executor's own resources.",
+    )
+    const own = found ? asked : { ...noRoom, reserved: asked.reserved?.filter((lot) => lot.volume) }
+    const total = rooms.reduce(joined, asked)
+    if (contains(this.left, total)) return { rooms, own, ...found }
     const who = group ? 'task group and its executor are' : 'task and its executor is'
     throw new Invalid(
       `Total resources ${roomText(total)} required by ${who} more than available ${roomText(this.left)}`,
@@ -171,22 +219,26 @@ class Acceptance {
   #lack(need: Room, count: number): string | undefined {
     if (count > this.#tasksLeft)
       return `A framework may have ${frameworkLimits.tasksPerFramework} tasks whose ends it has not acknowledged`
-    if (!contains(this.#free, need))
-      return `The offer is no longer valid: its agent has only ${roomText(this.#free)} free`
+    if (!contains(this.#free, need)) return this.#outdated
     if (isEnough(this.#allowed, need.resources)) return undefined
     return `The offer is no longer valid: ${this.#call.holder.framework.folder} is at the limit of its quota`
   }
 
+  /** Returns why the tasks cannot have the reserved resources that they name. */
   #stage(
     infos: readonly TaskInfo[],
-    rooms: readonly Room[],
+    { rooms, own, executor, isNew }: Checked,
     need: Room,
     group?: ExecutorInfo,
-  ): void {
+  ): string | undefined {
     const { holder, agent } = this.#call
+    const { ledger } = this.reserving
+    const share = ledger.take(rooms.reduce(joined, executor ? noRoom : own).reserved ?? [])
+    const ownShare = share && ledger.take((executor && own.reserved) || [])
+    if (share === undefined || ownShare === undefined) return this.#outdated
     const [{ member, role }, { key: framework, folder }] = [this.#offer, holder.framework]
     const keys = infos.map(() => fingerprint(randomUUID()))
-    const job = `${folder}/${nameOf(group?.executor_id ?? infos[0]!.task_id)}-${keys[0]!.slice(0, 8)}`
+    const job = `${folder}/${nameOf(group && !executor ? group.executor_id : infos[0]!.task_id)}-${keys[0]!.slice(0, 8)}`
     const names = infos.map(({ task_id }) => nameOf(task_id))
     const tasks = infos.map(
       (info, i): Task => ({
@@ -195,17 +247,28 @@ class Acceptance {
           names.indexOf(names[i]!) === names.lastIndexOf(names[i]!)
             ? names[i]!
             : `${names[i]}.${i}`,
-        ...{ launchedAt: agent.backend.view().time(), acknowledged: 0, info: keptOf(info) },
+        ...{ launchedAt: agent.backend.view().time(), acknowledged: 0 },
+        info: executor ? info : keptOf(info),
         hasHealthCheck: info.health_check !== undefined,
-        executor: group && { id: group.executor_id.value },
+        executor: executor
+          ? { id: executor.id, job: executor.job, group: group && { size: infos.length, place: i } }
+          : group && { id: group.executor_id.value },
       }),
     )
     for (const task of tasks) holder.stage(task)
-    this.launches.push({ tasks, infos, isGroup: group !== undefined })
+    if (executor && isNew) holder.executors.stage(executor)
+    this.launches.push({
+      tasks,
+      infos,
+      group,
+      share,
+      executor: executor && { record: executor, share: isNew ? ownShare : undefined },
+    })
     this.left = without(this.left, need)
     this.#free = without(this.#free, need)
     this.#allowed = lessened(this.#allowed, need.resources)
     this.#tasksLeft -= tasks.length
+    return undefined
   }
 }
 

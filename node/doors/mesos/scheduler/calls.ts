@@ -3,6 +3,8 @@ import { commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { rewriting } from '../../../../protocol/frameworks/keeper.ts'
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import { noteSubjects } from '../../../access/gate.ts'
+import { message, shutdown } from '../executor/scheduling.ts'
+import { acknowledgeOperation, reconcileOperations } from '../reservations/calls.ts'
 import { describedBy, subscriptionError, wishesOf } from '../translate/framework.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
@@ -17,6 +19,10 @@ export const calls: { readonly [type in Type]?: (call: Call) => unknown } = {
   KILL: kill,
   TEARDOWN: teardown,
   UPDATE_FRAMEWORK: update,
+  MESSAGE: message,
+  SHUTDOWN: shutdown,
+  ACKNOWLEDGE_OPERATION_STATUS: acknowledgeOperation,
+  RECONCILE_OPERATIONS: reconcileOperations,
   ACKNOWLEDGE({ agent, holder, body }) {
     const { task_id, uuid } = body.acknowledge!
     holder.acknowledge(

@@ -3,6 +3,7 @@ import type { Command } from '../../../../protocol/contract/request.ts'
 import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Holder } from '../../../../protocol/frameworks/holder.ts'
 import type { Agent } from '../../dcos/http/call.ts'
+import { Executors } from '../executor/executors.ts'
 import type { EventStream } from '../wire/event-stream.ts'
 import type { SchedulerEvent } from '../wire/messages.ts'
 import { shownEvent } from './shown.ts'
@@ -29,6 +30,7 @@ export function driverOf(agent: Agent): Driver {
 
 export class Driver {
   readonly frameworks: Frameworks
+  readonly executors: Executors
   readonly #agent: Agent
   readonly #connections = new Map<Holder, Connection>()
   readonly #unsubscribe: () => void
@@ -40,6 +42,7 @@ export class Driver {
   constructor(agent: Agent) {
     this.#agent = agent
     this.frameworks = new Frameworks(agent.backend.view())
+    this.executors = new Executors(agent)
     this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
       if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
     })
@@ -76,6 +79,7 @@ export class Driver {
     this.#isClosed = true
     clearTimeout(this.#timer)
     this.#unsubscribe()
+    this.executors.close()
     for (const { stream } of this.#connections.values()) stream.end()
   }
 
@@ -100,6 +104,7 @@ export class Driver {
   #step(): void {
     const view = this.#agent.backend.view()
     const { events, commands } = this.frameworks.look(view)
+    this.executors.look(this.frameworks)
     if (commands.length > 0) void this.#write(commands)
     for (const [holder, event] of events) {
       const stream = this.#connections.get(holder)?.stream

@@ -1,29 +1,17 @@
-/** Makes the job of a task or of a task group that was accepted, checks it against the token, and writes it. */
+/** Writes the job of a task or of a task group that was accepted, once its files are read. */
 import { limits } from '../../../../protocol/base/limits.ts'
-import { check, type Issue } from '../../../../protocol/base/schema.ts'
 import { type Change, commandOf } from '../../../../protocol/frameworks/changes.ts'
-import { launching, pinnedJob } from '../../../../protocol/frameworks/launch.ts'
-import type { Task } from '../../../../protocol/frameworks/records.ts'
+import { type Executor, executorName } from '../../../../protocol/frameworks/executors/records.ts'
+import { launching } from '../../../../protocol/frameworks/launch.ts'
+import { put } from '../../../../protocol/frameworks/records.ts'
 import type { Status } from '../../../../protocol/frameworks/status.ts'
-import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import { callerOf, forbidden } from '../../../access/caller.ts'
-import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { RequestProblem } from '../../../http/problem.ts'
-import { warn } from '../../dcos/http/call.ts'
-import { asJson, Notes } from '../../dcos/translate/dialect.ts'
-import { toDuration } from '../../values.ts'
-import { programOf } from '../translate/program.ts'
 import { Invalid } from '../translate/resources.ts'
-import type { FrameworkInfo, TaskInfo } from '../wire/messages.ts'
+import type { ExecutorInfo } from '../wire/messages.ts'
 import { type Call, tellEnd, write } from './call.ts'
 import { Unfetched } from './digests.ts'
-
-/** The tasks are staged, and have one job. */
-export interface Launch {
-  readonly tasks: readonly Task[]
-  readonly infos: readonly TaskInfo[]
-  readonly isGroup: boolean
-}
+import { executorJobOf, issuesText, type Launch, roomJobOf, tasksJobOf } from './jobs.ts'
 
 type End = Pick<Status, 'state' | 'reason' | 'message'>
 
@@ -32,20 +20,37 @@ const growthBytes = 4096
 
 /** Whatever goes wrong is told to the framework as the end of the tasks. */
 export async function launch(call: Call, launched: Launch): Promise<void> {
-  const end = await attempt(call, launched).catch((error) => endFor(call, error, launched.isGroup))
+  const end = await inTurn(call, launched).catch((error) => endFor(call, error, !!launched.group))
   call.driver.wake()
   if (end === undefined) return
+  if (launched.executor?.share) call.holder.executors.unstage(launched.executor.record)
   for (const task of launched.tasks) {
     call.holder.unstage(task)
     tellEnd(call, task, end)
   }
 }
 
+/** The first launch on an executor writes that, too. Those that come meanwhile wait for it. */
+const firstLaunches = new WeakMap<Executor, Promise<unknown>>()
+
+function inTurn(call: Call, launched: Launch): Promise<End | undefined> {
+  const { record, share } = launched.executor ?? {}
+  if (record === undefined) return attempt(call, launched)
+  if (share !== undefined) {
+    const first = attempt(call, launched)
+    firstLaunches.set(record, first)
+    return first
+  }
+  const end = { state: 'TASK_DROPPED', message: 'Its executor could not be launched' } as const
+  const first = firstLaunches.get(record)?.catch(() => end) ?? Promise.resolve()
+  return first.then((failed) => (failed ? end : attempt(call, launched)))
+}
+
 async function attempt(call: Call, launched: Launch): Promise<End | undefined> {
   const { agent, holder } = call
-  const uris = launched.infos
-    .flatMap(({ command }) => command?.uris ?? [])
-    .map(({ value }) => value)
+  const { infos, executor } = launched
+  const run = executor ? (executor.share ? [executor.record.info as ExecutorInfo] : []) : infos
+  const uris = run.flatMap(({ command }) => command?.uris ?? []).map(({ value }) => value)
   // The agent reads with the rights of its machine, and the digest lets a task have what it has read.
   if (uris.length > 0 && !callerOf(call.request).hostAccess)
     throw forbidden('the agent would fetch a file, which needs a token with --host-access')
@@ -54,57 +59,30 @@ async function attempt(call: Call, launched: Launch): Promise<End | undefined> {
     return { state: 'TASK_KILLED', reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
   // Another holder may have told the framework by now that there is no such task.
   if (holder.closedAt !== undefined) return { state: 'TASK_DROPPED' }
-  const problem = await write(agent, commandOf([changeOf(call, launched, digests)]))
+  const problem = await write(agent, commandOf(changesOf(call, launched, digests)))
   if (problem?.code === 'invalid') throw new Invalid(issuesText(problem.issues) ?? problem.detail)
   return problem && { state: 'TASK_DROPPED', message: problem.detail }
 }
 
-function changeOf(call: Call, { tasks, infos }: Launch, digests: Map<string, string>): Change {
-  const { framework } = call.holder
-  const notes = new Notes()
-  const around = {
-    user: (framework.info as FrameworkInfo).user,
-    digestOf: (uri: string) => digests.get(uri),
-  }
-  const programs = infos.map((info, i) =>
-    programOf(info, { ...around, name: tasks[i]!.part }, notes),
-  )
-  const refused = notes.all.find(({ isRefusal }) => isRefusal)
-  if (refused !== undefined) throw new Invalid(`${refused.path}: ${refused.text}`)
-  if (!call.reply.sent) warn(call, notes.all)
-  const { job: id, member, id: first } = tasks[0]!
-  const placing = { id, member, labels: { 'mesos.task': first }, deadline: deadlineOf(infos) }
-  const volumes = new Map(programs.flatMap((each) => each.volumes).map((each) => [each.name, each]))
-  const spec = asJson({
-    ...pinnedJob(
-      framework,
-      placing,
-      programs.map(({ task }) => task),
-    ),
-    ...(volumes.size > 0 && { volumes: [...volumes.values()] }),
-  })
-  const checked = check(submittedJobSchema, spec)
-  if (!checked.ok) throw new Invalid(issuesText(checked.issues))
-  requireJobAllowed(callerOf(call.request), checked.value)
+function changesOf(call: Call, launched: Launch, digests: Map<string, string>): Change[] {
+  const { tasks, executor } = launched
   const launchedAt = call.agent.backend.view().time()
-  const change = launching(
-    spec,
-    tasks.map((task) => ({ ...task, launchedAt })),
-  )
+  const spec = executor ? roomJobOf(call, launched) : tasksJobOf(call, launched, digests)
+  const changes = [
+    launching(
+      spec,
+      tasks.map((task) => ({ ...task, launchedAt })),
+    ),
+  ]
+  if (executor?.share) {
+    const { record, share } = executor
+    const { steps } = launching(executorJobOf(call, record, share, digests), [])
+    changes.push({ documents: [put(executorName(record), { ...record, launchedAt })], steps })
+  }
   const most = limits.documentLength - growthBytes
-  if (change.documents.some(({ body }) => body!.text.length > most))
+  if (changes.some(({ documents }) => documents.some(({ body }) => body!.text.length > most)))
     throw new Invalid(`Starling keeps ${most} bytes of a TaskInfo. Put large data into a file.`)
-  return change
-}
-
-/** A task that takes too long ends its group, so the shortest time counts. */
-function deadlineOf(infos: readonly TaskInfo[]): string | undefined {
-  const times = infos.flatMap(({ max_completion_time: time }) => time?.nanoseconds ?? [])
-  return times.length === 0 ? undefined : toDuration(1000 * Math.ceil(Math.min(...times) / 1e9))
-}
-
-function issuesText([first]: readonly Issue[] = []): string | undefined {
-  return first && `This makes no valid job: its ${first.path} ${first.message}`
+  return changes
 }
 
 function endFor({ agent }: Call, error: Error, isGroup: boolean): End {

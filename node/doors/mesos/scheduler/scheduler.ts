@@ -11,13 +11,14 @@ import {
   frameworkOf,
   frameworksIn,
 } from '../../../../protocol/frameworks/records.ts'
-import { callerOf, grantHeader, grantOf, requireCovered } from '../../../access/caller.ts'
+import { callerOf, covers, grantHeader, grantOf, requireCovered } from '../../../access/caller.ts'
 import { noteSubjects } from '../../../access/gate.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import type { Agent } from '../../dcos/http/call.ts'
 import {
   describedBy,
   folderFor,
+  folderOfRole,
   type Subscribe,
   subscriptionError,
   wishesOf,
@@ -97,6 +98,7 @@ export class Scheduler {
     if (problem !== undefined) throw new Refusal(503, problem.detail)
     holder.offers.suppress(asked.suppressed_roles ?? [])
     holder.offers.wishes = wishesOf(asked)
+    holder.offers.reaches = (role) => covers(caller, `${folderOfRole(role)}/`)
     const stream = open()
     const heartbeat_interval_seconds = frameworkTimes.heartbeatMs / 1000
     const subscribed = { framework_id: { value: id }, heartbeat_interval_seconds }

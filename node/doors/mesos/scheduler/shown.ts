@@ -5,7 +5,7 @@ import type { Offer as OwnOffer } from '../../../../protocol/frameworks/offers.t
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import { type Status, stateFor } from '../../../../protocol/frameworks/status.ts'
 import type { Update } from '../../../../protocol/frameworks/updates.ts'
-import { resourcesWithPorts } from '../translate/resources.ts'
+import { shownOperation, shownRoom } from '../reservations/shown.ts'
 import { placeOf } from '../wire/cluster.ts'
 import type { Offer, SchedulerEvent, TaskReason, TaskStatus } from '../wire/messages.ts'
 
@@ -13,15 +13,13 @@ function shownOffer(view: ClusterView, framework: Framework, offer: OwnOffer): O
   const node = view.node(offer.member)!.body!
   const address = { hostname: node.host, ip: node.host, port: node.apiPort ?? 0 }
   const allocation_info = { role: offer.role }
-  const isOld = !framework.capabilities.includes('RESERVATION_REFINEMENT')
+  const executor_ids = offer.executors?.map((value) => ({ value }))
   return {
     ...{ id: { value: offer.id }, framework_id: { value: framework.id } },
     ...{ agent_id: { value: offer.member }, allocation_info },
     ...{ url: { scheme: 'http', address, path: `/agent/${offer.member}` }, ...placeOf(node) },
-    resources: resourcesWithPorts(offer).map((each) => ({
-      ...{ ...each, allocation_info },
-      ...(isOld && { role: '*' }),
-    })),
+    resources: shownRoom(framework, offer, offer.role),
+    ...(executor_ids?.length && { executor_ids }),
   }
 }
 
@@ -72,6 +70,15 @@ export function shownEvent(
     }
     case 'member-lost':
       return { type: 'FAILURE', failure: { agent_id: { value: event.member } } }
+    case 'executor-ended': {
+      const [{ member, id }, { status }] = [event.executor, event]
+      const failure = { agent_id: { value: member }, executor_id: { value: id }, status }
+      return { type: 'FAILURE', failure }
+    }
+    case 'operation': {
+      const status = shownOperation(view, event.operation)
+      return { type: 'UPDATE_OPERATION_STATUS', update_operation_status: { status } }
+    }
     case 'heartbeat':
       return { type: 'HEARTBEAT' }
     case 'error':

@@ -18,8 +18,14 @@ export interface Around {
   readonly user: string
   /** The command's own variables win against these. */
   readonly env?: Environment
-  readonly mounts?: readonly Mount[]
+  /** These are the persistent volumes of its job: their names there, by their ids and by their paths. */
+  readonly persistent?: Persistent
   digestOf(uri: string): string | undefined
+}
+
+export interface Persistent {
+  readonly byId: ReadonlyMap<string, string>
+  readonly byPath: ReadonlyMap<string, string>
 }
 
 /** The command executor of Mesos gives a task so long after its signal. */
@@ -33,7 +39,7 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
   const secrets = new Secrets(notes)
   const image = imageOf(container, secrets)
   const network = networkOf(container, image !== undefined, notes)
-  const mounts = mountsOf(container, secrets, notes)
+  const mounts = mountsOf(container, secrets, around, notes)
   const grace = kill_policy?.grace_period?.nanoseconds
   const program: Program = {
     ...{ name: around.name, paths, image, network, ...lineOf(command, container, image) },
@@ -48,7 +54,7 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
         ...(output_file !== undefined && { destPath: output_file }),
       }),
     ),
-    ...{ secrets: secrets.named, mounts: [...mounts, ...(around.mounts ?? [])] },
+    ...{ secrets: secrets.named, mounts: [...mounts, ...persistentOf(given, around)] },
     graceSeconds: grace === undefined ? usualGraceSeconds : grace / 1e9,
     tty: container?.tty_info && true,
   }
@@ -148,7 +154,12 @@ function networkOf(container: ContainerInfo | undefined, hasImage: boolean, note
   return mode === 'NONE' ? 'none' : 'bridge'
 }
 
-function mountsOf(container: ContainerInfo | undefined, secrets: Secrets, notes: Notes): Mount[] {
+function mountsOf(
+  container: ContainerInfo | undefined,
+  secrets: Secrets,
+  { persistent }: Around,
+  notes: Notes,
+): Mount[] {
   return (container?.volumes ?? []).flatMap((volume, i): Mount[] => {
     const { mode, container_path: target, host_path, source } = volume
     const path = `container.volumes[${i}]`
@@ -156,11 +167,22 @@ function mountsOf(container: ContainerInfo | undefined, secrets: Secrets, notes:
     const hostPath = host_path ?? source?.host_path?.path ?? source?.docker_volume?.name
     const driver = source?.docker_volume?.driver ?? container?.docker?.volume_driver ?? 'local'
     if (source?.secret) return [{ ...mount, secret: secrets.add(source.secret, path) }]
+    const kept = persistent?.byPath.get(source?.sandbox_path?.path ?? hostPath ?? '')
+    if (kept !== undefined) return [{ ...mount, volume: kept }]
     if (source?.sandbox_path) return [{ ...mount, volume: toName(source.sandbox_path.path) }]
     if (hostPath !== undefined && driver === 'local') return [{ ...mount, hostPath }]
     const text =
       'Starling mounts paths of the node and of the sandbox, local volumes of Docker, and secrets.'
     return notes.refuse(path, text) ?? []
+  })
+}
+
+function persistentOf({ resources = [] }: Runnable, { persistent }: Around): Mount[] {
+  return resources.flatMap(({ disk }, i) => {
+    if (!disk?.persistence) return []
+    const { container_path: target, mode } = disk.volume!
+    const volume = persistent?.byId.get(disk.persistence.id)
+    return [{ path: `resources[${i}].disk.volume`, target, readOnly: mode === 'RO', volume }]
   })
 }
 

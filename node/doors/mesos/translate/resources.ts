@@ -32,18 +32,18 @@ function rangesOf(sorted: readonly number[]): Ranges {
   return { range }
 }
 
-/** Returns the sum. Throws `Invalid`. */
+/** Returns the sum, whether it is reserved or not. The disk of a persistent volume is taken already. Throws `Invalid`. */
 export function roomOf(given: readonly Resource[] = []): Room {
   const resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
   const ports = new Set<number>()
-  for (const { name, type, scalar, ranges, revocable } of given) {
+  for (const { name, type, scalar, ranges, revocable, disk } of given) {
     const [own, unit] = scalars.get(name) ?? []
     if (revocable) throw new Invalid('Starling offers no revocable resources')
     if (name === 'ports' && type === 'RANGES') addPorts(ports, ranges)
     else if (own === undefined) throw new Invalid(`no agent offers '${name}' as ${type}`)
     else if (type !== 'SCALAR' || !Number.isFinite(scalar?.value) || scalar!.value < 0)
       throw new Invalid(`'${name}' must be a scalar that is not negative`)
-    else resources[own] += scalar!.value * unit!
+    else if (!disk?.persistence) resources[own] += scalar!.value * unit!
   }
   if (!Number.isInteger(resources.gpu))
     throw new Invalid("The 'gpus' resource must be an unsigned integer")
@@ -73,5 +73,8 @@ export function roomText(room: Room): string {
     const spans = ranges?.range?.slice(0, 16).map(({ begin, end }) => `${begin}-${end}`)
     return `${name}:${scalar?.value ?? `[${spans?.join(', ')}]`}`
   })
-  return texts.join('; ') || '{}'
+  const lots = (room.reserved ?? []).map(
+    (lot) => `(${lot.owner.role})${lot.volume ? `[${lot.volume.id}]` : ''} ${roomText(lot)}`,
+  )
+  return [...texts, ...lots].join('; ') || '{}'
 }

@@ -1,11 +1,11 @@
 /** The checks of a master of Mesos for tasks and task groups, in its words. Each function throws `Invalid`. */
-import type { Room } from '../../../../protocol/frameworks/room.ts'
-import { isNothing } from '../../../../protocol/records/job/resources.ts'
+import { isEmpty, type Room } from '../../../../protocol/frameworks/room.ts'
+import { splitOf } from '../reservations/lots.ts'
 import type { ExecutorInfo, TaskInfo } from '../wire/messages.ts'
 import { idError } from './framework.ts'
-import { Invalid, roomOf } from './resources.ts'
+import { Invalid } from './resources.ts'
 
-function demand(isSo: unknown, otherwise: string): void {
+export function demand(isSo: unknown, otherwise: string): void {
   if (!isSo) throw new Invalid(otherwise)
 }
 
@@ -45,8 +45,8 @@ export function checkTask(task: TaskInfo, member: string, isTaken: (id: string) 
       type === 'SECRET' || value !== undefined,
       `Task's \`CommandInfo\` is invalid: Environment variable '${name}' of type 'VALUE' must have a value set`,
     )
-  const room = within('Task uses invalid resources', () => roomOf(task.resources))
-  demand(!isNothing(room.resources) || room.ports.length > 0, 'Task uses no resources')
+  const room = within('Task uses invalid resources', () => splitOf(task.resources))
+  demand(!isEmpty(room), 'Task uses no resources')
   return room
 }
 
