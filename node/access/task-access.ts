@@ -7,7 +7,6 @@ import type { JobId, MemberId } from '../../protocol/base/id.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { isEnded } from '../../protocol/records/allocation.ts'
-import { executorVariables, isExecutor } from '../doors/mesos/executor/variables.ts'
 import { isLoopback, isSameToken } from '../http/auth.ts'
 import { accountsOf } from '../identity/account-bundle.ts'
 import {
@@ -18,6 +17,7 @@ import {
 } from '../identity/task-token.ts'
 import type { TaskStart } from '../runtime/runtime.ts'
 import { tokenVariable } from '../runtime/secret-variables.ts'
+import { executorVariables, isExecutor } from './executor-variables.ts'
 
 export interface TaskAccessInit {
   readonly seal: Seal

@@ -6,10 +6,12 @@ import type { Millis } from '../base/id.ts'
 import type { Command } from '../contract/request.ts'
 import type { ClusterView } from '../contract/view.ts'
 import { batchesOf, type Change, commandOf } from './changes.ts'
-import { comingExecutors, type Executor, executorName, executorsIn } from './executors/records.ts'
+import { comingExecutors, type Executor, executorName, executorsIn } from './executors.ts'
 import { Holder, type StreamEvent } from './holder.ts'
+import { comingReservations, freeLots, holdingsOf } from './holdings.ts'
 import { awaiting, dismantling, forgetting, keeperOf, rewriting, sweeping } from './keeper.ts'
 import { frameworkTimes } from './limits.ts'
+import { type Operation, operationName, operationsIn } from './operations.ts'
 import { Presence } from './presence.ts'
 import {
   type Framework,
@@ -22,9 +24,7 @@ import {
   usedName,
 } from './records.ts'
 import { Reporter } from './reporter.ts'
-import { comingReservations, freeLots, holdingsOf } from './reservations/holdings.ts'
-import { type Operation, operationName, operationsIn } from './reservations/operations.ts'
-import { givingUp, type Reservation, reservationsIn } from './reservations/records.ts'
+import { givingUp, type Reservation, reservationsIn } from './reservations.ts'
 import { Rooms, unplaced } from './room.ts'
 
 export interface Outcome {

@@ -2,10 +2,11 @@
 import type { MemberId, Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
 import type { Change } from './changes.ts'
-import { type ExecutorEnd, HeldExecutors } from './executors/held.ts'
-import type { Executor } from './executors/records.ts'
+import type { Executor } from './executors.ts'
+import { type ExecutorEnd, HeldExecutors } from './held-executors.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { type Offer, Offers } from './offers.ts'
+import { type Operation, type OperationUpdate, OperationUpdates } from './operations.ts'
 import type { Presence } from './presence.ts'
 import {
   type Framework,
@@ -16,11 +17,6 @@ import {
   type Task,
   taskName,
 } from './records.ts'
-import {
-  type Operation,
-  type OperationUpdate,
-  OperationUpdates,
-} from './reservations/operations.ts'
 import type { Rooms } from './room.ts'
 import { byMaster, patienceOf, type Update, Updates } from './updates.ts'
 

@@ -6,10 +6,16 @@ import { type AllocationBody, isEnded } from '../records/allocation.ts'
 import { wholeGpu } from '../records/devices/amounts.ts'
 import { fixedPorts } from '../records/job/job.ts'
 import { isWithin } from '../records/job/job-id.ts'
-import { add, gpuMilliOf, isNothing, noResources, type Resources } from '../records/job/resources.ts'
+import {
+  add,
+  gpuMilliOf,
+  isNothing,
+  noResources,
+  type Resources,
+} from '../records/job/resources.ts'
 import { frameworkLimits } from './limits.ts'
 import { reportOf, type Task } from './records.ts'
-import type { Owner, PersistentVolume } from './reservations/records.ts'
+import type { Owner, PersistentVolume } from './reservations.ts'
 
 export interface Room {
   readonly resources: Resources
@@ -117,8 +123,13 @@ export class Rooms {
   readonly #byHost: ReadonlyMap<string | undefined, readonly NodeView[]>
   readonly #known = new Map<MemberId, Room>()
 
-  /** `coming` is of all frameworks. `reservedOn` returns what is free of a member's reservations. */
-  constructor(view: ClusterView, nodes: ReadonlyMap<MemberId, NodeView>, coming: readonly Coming[], reservedOn: (member: MemberId) => Room = () => noRoom) {
+  /** `coming` is of all frameworks. `reservedOn` returns the free lots of a member. */
+  constructor(
+    view: ClusterView,
+    nodes: ReadonlyMap<MemberId, NodeView>,
+    coming: readonly Coming[],
+    reservedOn: (member: MemberId) => Room = () => noRoom,
+  ) {
     this.#reservedOn = reservedOn
     this.nodes = nodes
     this.#view = view
@@ -163,7 +174,11 @@ export class Rooms {
     const held = beside.flatMap((node) =>
       this.#view.allocations({ member: node.id }).flatMap(({ body }) => this.#portsHeldBy(body)),
     )
-    const all: Room = { ...this.#reservedOn(id), resources: body!.capacity, ports: portsOf(id, beside) }
+    const all: Room = {
+      ...this.#reservedOn(id),
+      resources: body!.capacity,
+      ports: portsOf(id, beside),
+    }
     return [{ resources: taken, ports: held }, ...this.comingTo(id)].reduce(without, all)
   }
 

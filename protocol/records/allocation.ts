@@ -25,17 +25,17 @@ import {
   text,
 } from '../base/schema.ts'
 import { hostPorts } from './host-ports.ts'
-import type { Resources } from './job/resources.ts'
-import { takenSchema } from './job/resources.ts'
-import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
-import { type Moved, movedTime } from './moved-times.ts'
-import { type Succession, successionSchema } from './rebalance.ts'
 import {
   type Reservation,
   type Reserved,
   reservationSchema,
   reservedSchema,
-} from './reservations/room.ts'
+} from './job/reservation.ts'
+import type { Resources } from './job/resources.ts'
+import { takenSchema } from './job/resources.ts'
+import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
+import { type Moved, movedTime } from './moved-times.ts'
+import { type Succession, successionSchema } from './rebalance.ts'
 import { volumeIdLength } from './volume.ts'
 
 export type AllocationState =

@@ -43,13 +43,15 @@ const apis: readonly Mounted[] = [
     paths: ['/api/v1/executor', '/slave(1)/api/v1/executor'],
     // Most executors send no token, so executor/authentication.ts takes the place of the gate.
     access: { open: true },
-    load: async (agent) => new (await import('./executor/api.ts')).ExecutorApi(agent),
+    load: async (agent) =>
+      new (await import('./executor/api.ts')).ExecutorApi(agent, await driverFor(agent)),
   },
   {
     method: 'POST',
     paths: ['/api/v1/executor/messages'],
     access: { isAudited: false },
-    load: async (agent) => new (await import('./executor/api.ts')).MessageApi(agent),
+    load: async (agent) =>
+      (await import('./executor/messages.ts')).receiver(await driverFor(agent)),
   },
   {
     method: 'POST',
@@ -125,13 +127,17 @@ export function mesosDoor(agent: Agent) {
   }
 }
 
+async function driverFor(agent: Agent) {
+  return (await import('./scheduler/driver.ts')).driverOf(agent)
+}
+
 /** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
 function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
   let driver: Promise<{ close(): void }> | undefined
   const timer = setInterval(() => {
     if (!agent.backend.ready() || !isUsed(agent.backend.view())) return
     clearInterval(timer)
-    driver = import('./scheduler/driver.ts').then(({ driverOf }) => driverOf(agent))
+    driver = driverFor(agent)
   }, 1000).unref()
   app.addHook('onClose', async () => {
     clearInterval(timer)

@@ -6,6 +6,7 @@ import type { JobId } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec } from '../../records/job/job.ts'
+import { type Reservation, sumOf } from '../../records/job/reservation.ts'
 import {
   add,
   dimensions,
@@ -15,7 +16,6 @@ import {
   shortage,
   subtract,
 } from '../../records/job/resources.ts'
-import { type Reservation, sumOf } from '../../records/reservations/room.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
 export class Reservations {

@@ -21,7 +21,6 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
-import { checkReservations, reservationFields, withReservations } from '../reservations/room.ts'
 import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
@@ -30,6 +29,7 @@ import { duration } from './duration.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
+import { checkReservations, reservationFields, withReservations } from './reservation.ts'
 import { add, greatest, noResources, type Resources, takenByTask, withShare } from './resources.ts'
 import { restartSchema } from './restart.ts'
 import { isBeside, roleOf } from './role.ts'

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
-import { allocationOf } from '../../../../protocol/frameworks/executors/records.ts'
+import { allocationOf } from '../../../../protocol/frameworks/executors.ts'
 import { frameworkOf } from '../../../../protocol/frameworks/records.ts'
 import type { Agent } from '../../dcos/http/call.ts'
-import { type Driver, driverOf } from '../scheduler/driver.ts'
+import type { Driver } from '../scheduler/driver.ts'
 import { agentInfoOf } from '../wire/cluster.ts'
 import { executorCalls, executorEvents } from '../wire/codec.ts'
 import { EventStream } from '../wire/event-stream.ts'
@@ -15,7 +15,7 @@ import { Refusal } from '../wire/refusal.ts'
 import { authenticate } from './authentication.ts'
 import { updateOf, validate } from './calls.ts'
 import type { Executors } from './executors.ts'
-import { receive, toScheduler } from './messages.ts'
+import { toScheduler } from './messages.ts'
 
 /** An executor can be faster than the documents about it, and than the record of its own start. */
 const arrivalMs = 3000
@@ -26,9 +26,9 @@ export class ExecutorApi {
   readonly #agent: Agent
   readonly #driver: Driver
 
-  constructor(agent: Agent) {
+  constructor(agent: Agent, driver: Driver) {
     this.#agent = agent
-    this.#driver = driverOf(agent)
+    this.#driver = driver
   }
 
   close(): void {
@@ -97,18 +97,5 @@ export class ExecutorApi {
       throw new Refusal(503, 'Too many updates wait for the framework. Send this one again later.')
     await session.look()
     this.#driver.wake()
-  }
-}
-
-/** Takes the messages that other agents pass on. */
-export class MessageApi {
-  readonly #driver: Driver
-
-  constructor(agent: Agent) {
-    this.#driver = driverOf(agent)
-  }
-
-  answer(request: FastifyRequest, reply: FastifyReply): FastifyReply {
-    return receive(this.#driver, request, reply)
   }
 }

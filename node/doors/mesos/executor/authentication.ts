@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import type { FastifyRequest } from 'fastify'
-import { allocationOf, type Executor } from '../../../../protocol/frameworks/executors/records.ts'
+import { allocationOf, type Executor } from '../../../../protocol/frameworks/executors.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { isProxied } from '../../../base/proxied.ts'
 import { isFromThisMachine, tokenIn } from '../../../http/auth.ts'

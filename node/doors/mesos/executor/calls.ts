@@ -1,5 +1,5 @@
 /** Checks the calls of executors in the words of Mesos, and reads their updates. */
-import { executorLimits, type Update } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import { executorLimits, type Update } from '../../../../protocol/frameworks/supervisor.ts'
 import type { ExecutorCall, TaskStatus } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
 

@@ -1,13 +1,9 @@
 /** The executors of this node. Each has a session for as long as it runs, or has tasks whose ends are not written. */
 import type { JobId } from '../../../../protocol/base/id.ts'
-import {
-  allocationOf,
-  type Executor,
-  hasEnded,
-} from '../../../../protocol/frameworks/executors/records.ts'
-import { hasReportedItsEnd } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import { allocationOf, type Executor, hasEnded } from '../../../../protocol/frameworks/executors.ts'
 import type { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
+import { hasReportedItsEnd } from '../../../../protocol/frameworks/supervisor.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import type { Agent } from '../../dcos/http/call.ts'
 import { Session } from './session.ts'

@@ -1,7 +1,7 @@
 /** Messages between a scheduler and its executors. As in Mesos, one that cannot be delivered at once is lost. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { MemberId } from '../../../../protocol/base/id.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import { frameworkOf } from '../../../../protocol/frameworks/records.ts'
 import { callerOf } from '../../../access/caller.ts'
 import { askIfThere } from '../../../api/proxy.ts'
@@ -56,7 +56,14 @@ function deliver(driver: Driver, { to, framework, id, member }: Envelope, data: 
   else driver.connectionOf(framework)?.stream.send({ type: 'MESSAGE', message: { ...from, data } })
 }
 
-export function receive(driver: Driver, request: FastifyRequest, reply: FastifyReply) {
+/** Returns the API that takes the messages of other agents. */
+export function receiver(driver: Driver) {
+  return {
+    answer: (request: FastifyRequest, reply: FastifyReply) => receive(driver, request, reply),
+  }
+}
+
+function receive(driver: Driver, request: FastifyRequest, reply: FastifyReply) {
   if (callerOf(request).kind !== 'agent') throw new Refusal(403, 'Only agents pass messages on.')
   const data = (request.body as Buffer | undefined)?.toString('base64') ?? ''
   deliver(driver, request.query as Envelope, data)

@@ -1,8 +1,8 @@
 /** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
 import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
-import { type Order, Supervisor } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import { stored, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
+import { type Order, Supervisor } from '../../../../protocol/frameworks/supervisor.ts'
 import type { Backend } from '../../../api/backend.ts'
 import type { EventStream } from '../wire/event-stream.ts'
 import type { ExecutorEvent, TaskInfo } from '../wire/messages.ts'

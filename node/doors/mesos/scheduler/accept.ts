@@ -1,7 +1,7 @@
 /** ACCEPT and DECLINE. The operations of a call are checked in their order, each against what the others have left. */
 import { randomUUID } from 'node:crypto'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import { frameworkLimits, frameworkTimes } from '../../../../protocol/frameworks/limits.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
@@ -18,16 +18,16 @@ import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { noteSubjects } from '../../../access/gate.ts'
 import { within as atMost } from '../../../base/within.ts'
 import { toName } from '../../values.ts'
-import { executorFor } from '../executor/scheduling.ts'
-import { tellRefusal } from '../reservations/calls.ts'
-import { splitOf } from '../reservations/lots.ts'
-import { Reserving } from '../reservations/reserving.ts'
+import { splitOf } from '../translate/lots.ts'
 import { Invalid, roomText } from '../translate/resources.ts'
 import { checkAlone, checkGroup, checkTask, demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Filters, Id, OfferOperation, TaskInfo } from '../wire/messages.ts'
 import { type Call, tellEnd } from './call.ts'
 import type { Launch } from './jobs.ts'
 import { launch } from './launch.ts'
+import { tellRefusal } from './operations.ts'
+import { executorFor } from './own-executors.ts'
+import { Reserving } from './reserving.ts'
 
 /** A call is answered when its tasks are written. One whose files have to be read first is answered after this time. */
 const answerMs = 3000
@@ -238,7 +238,8 @@ class Acceptance {
     if (share === undefined || ownShare === undefined) return this.#outdated
     const [{ member, role }, { key: framework, folder }] = [this.#offer, holder.framework]
     const keys = infos.map(() => fingerprint(randomUUID()))
-    const job = `${folder}/${nameOf(group && !executor ? group.executor_id : infos[0]!.task_id)}-${keys[0]!.slice(0, 8)}`
+    const named = group && !executor ? group.executor_id : infos[0]!.task_id
+    const job = `${folder}/${nameOf(named)}-${keys[0]!.slice(0, 8)}`
     const names = infos.map(({ task_id }) => nameOf(task_id))
     const tasks = infos.map(
       (info, i): Task => ({

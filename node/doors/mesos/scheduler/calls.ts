@@ -3,13 +3,13 @@ import { commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { rewriting } from '../../../../protocol/frameworks/keeper.ts'
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import { noteSubjects } from '../../../access/gate.ts'
-import { message, shutdown } from '../executor/scheduling.ts'
-import { acknowledgeOperation, reconcileOperations } from '../reservations/calls.ts'
 import { describedBy, subscriptionError, wishesOf } from '../translate/framework.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { accept, decline } from './accept.ts'
 import { type Call, write } from './call.ts'
+import { acknowledgeOperation, reconcileOperations } from './operations.ts'
+import { message, shutdown } from './own-executors.ts'
 
 type Type = NonNullable<SchedulerCall['type']>
 

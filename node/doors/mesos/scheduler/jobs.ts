@@ -1,22 +1,22 @@
 /** Makes the jobs of tasks and executors, and checks them against the token. Each function throws `Invalid`. */
 import { check, type Issue } from '../../../../protocol/base/schema.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import { idleTask, type Placing, pinnedJob } from '../../../../protocol/frameworks/launch.ts'
+import type { Share } from '../../../../protocol/frameworks/ledger.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
-import { fieldsOf } from '../../../../protocol/frameworks/reservations/jobs.ts'
-import type { Share } from '../../../../protocol/frameworks/reservations/ledger.ts'
-import { volumeNameOf } from '../../../../protocol/frameworks/reservations/records.ts'
+import { fieldsOf } from '../../../../protocol/frameworks/reservation-jobs.ts'
+import { volumeNameOf } from '../../../../protocol/frameworks/reservations.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import { callerOf } from '../../../access/caller.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { warn } from '../../dcos/http/call.ts'
 import { asJson, Notes } from '../../dcos/translate/dialect.ts'
 import { toDuration } from '../../values.ts'
-import { environmentOf, fieldsOfExecutor } from '../executor/scheduling.ts'
 import { type Around, type Persistent, programOf, type Runnable } from '../translate/program.ts'
 import { Invalid, roomOf } from '../translate/resources.ts'
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from '../wire/messages.ts'
 import type { Call } from './call.ts'
+import { environmentOf, fieldsOfExecutor } from './own-executors.ts'
 
 /** The tasks are staged, and have one job. */
 export interface Launch {

@@ -1,7 +1,7 @@
 /** Writes the job of a task or of a task group that was accepted, once its files are read. */
 import { limits } from '../../../../protocol/base/limits.ts'
 import { type Change, commandOf } from '../../../../protocol/frameworks/changes.ts'
-import { type Executor, executorName } from '../../../../protocol/frameworks/executors/records.ts'
+import { type Executor, executorName } from '../../../../protocol/frameworks/executors.ts'
 import { launching } from '../../../../protocol/frameworks/launch.ts'
 import { put } from '../../../../protocol/frameworks/records.ts'
 import type { Status } from '../../../../protocol/frameworks/status.ts'

@@ -5,7 +5,7 @@ import type { Offer as OwnOffer } from '../../../../protocol/frameworks/offers.t
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import { type Status, stateFor } from '../../../../protocol/frameworks/status.ts'
 import type { Update } from '../../../../protocol/frameworks/updates.ts'
-import { shownOperation, shownRoom } from '../reservations/shown.ts'
+import { shownOperation, shownRoom } from '../translate/reserved.ts'
 import { placeOf } from '../wire/cluster.ts'
 import type { Offer, SchedulerEvent, TaskReason, TaskStatus } from '../wire/messages.ts'
 

@@ -32,7 +32,7 @@ function rangesOf(sorted: readonly number[]): Ranges {
   return { range }
 }
 
-/** Returns the sum, whether it is reserved or not. The disk of a persistent volume is taken already. Throws `Invalid`. */
+/** Returns the sum, reserved or not, without the disk of persistent volumes. Throws `Invalid`. */
 export function roomOf(given: readonly Resource[] = []): Room {
   const resources = { cpu: 0, memory: 0, disk: 0, gpu: 0 }
   const ports = new Set<number>()

@@ -1,8 +1,8 @@
 /** The checks of a master of Mesos for tasks and task groups, in its words. Each function throws `Invalid`. */
 import { isEmpty, type Room } from '../../../../protocol/frameworks/room.ts'
-import { splitOf } from '../reservations/lots.ts'
 import type { ExecutorInfo, TaskInfo } from '../wire/messages.ts'
 import { idError } from './framework.ts'
+import { splitOf } from './lots.ts'
 import { Invalid } from './resources.ts'
 
 export function demand(isSo: unknown, otherwise: string): void {

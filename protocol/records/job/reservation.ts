@@ -9,9 +9,9 @@ import {
   optional,
   withDefault,
 } from '../../base/schema.ts'
-import { jobIdSchema } from '../job/job-id.ts'
-import { add, hasLess, noResources, type Resources, subtract } from '../job/resources.ts'
-import type { VolumeSpec } from '../job/volume.ts'
+import { jobIdSchema } from './job-id.ts'
+import { add, hasLess, noResources, type Resources, subtract } from './resources.ts'
+import type { VolumeSpec } from './volume.ts'
 
 /** They take 6 KiB in the job and in its allocation. */
 export const reservedPortsMax = 1024

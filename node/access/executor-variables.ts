@@ -1,8 +1,8 @@
-/** What an executor finds in its environment that only its agent knows. Every agent loads this file. */
-import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
-import { executorTokenVariable } from '../../../runtime/secret-variables.ts'
+/** What an executor of Mesos finds in its environment that only its agent knows. */
+import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { executorTokenVariable } from '../runtime/secret-variables.ts'
 
-/** Of all jobs of this door, only that of an executor has this variable. */
+/** Of all jobs of the door for Mesos, only that of an executor has this variable. */
 export const executorMark = 'MESOS_SUBSCRIPTION_BACKOFF_MAX'
 
 export function isExecutor({ env }: Pick<TaskSpec, 'env'>): boolean {

@@ -2,12 +2,12 @@
  * The reservations of one member while an ACCEPT goes through its operations. Mesos names only owners, and this finds
  * the jobs that keep the room. Each operation sees what those before it have left.
  */
-import type { JobId } from '../../base/id.ts'
-import { add, noResources } from '../../records/job/resources.ts'
-import { type Reserved, reservationsPerJob } from '../../records/reservations/room.ts'
-import { isEmpty, type Lot, least, noRoom, type Room, without } from '../room.ts'
+import type { JobId } from '../base/id.ts'
+import { type Reserved, reservationsPerJob } from '../records/job/reservation.ts'
+import { add, noResources } from '../records/job/resources.ts'
 import { type Holding, lotOf } from './holdings.ts'
-import type { Reservation } from './records.ts'
+import type { Reservation } from './reservations.ts'
+import { isEmpty, type Lot, least, noRoom, type Room, without } from './room.ts'
 
 /** What a job gets of the reservations. */
 export interface Share {
@@ -75,7 +75,10 @@ export class Ledger {
     for (const { job, disk } of taken) {
       const from = this.#entries.find(({ reservation }) => reservation.job === job)
       if (from === undefined) continue
-      const resources = least(add(from.free.resources, { ...noResources, disk }), from.kept.resources)
+      const resources = least(
+        add(from.free.resources, { ...noResources, disk }),
+        from.kept.resources,
+      )
       const free = { ...from.free, resources }
       this.#change(from, { free, isUsed: !isEmpty(without(from.kept, free)) })
     }

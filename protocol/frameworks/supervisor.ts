@@ -3,16 +3,16 @@
  * ends. Nothing here has to outlive the agent. An executor keeps each task and update until an update is acknowledged,
  * which happens only once that is on the disk, and names the rest when it subscribes again.
  */
-import type { JobId, Millis } from '../../base/id.ts'
-import { limits } from '../../base/limits.ts'
-import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { type Change, cancelling } from '../changes.ts'
-import { frameworkLimits, frameworkTimes } from '../limits.ts'
-import { begunAllocation } from '../observe.ts'
-import { reportOf, type Task } from '../records.ts'
-import { reporting } from '../report.ts'
-import { isTerminal, type Status } from '../status.ts'
-import { allocationOf, type ExecutorView } from './records.ts'
+import type { JobId, Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
+import { type AllocationBody, isEnded } from '../records/allocation.ts'
+import { type Change, cancelling } from './changes.ts'
+import { allocationOf, type ExecutorView } from './executors.ts'
+import { frameworkLimits, frameworkTimes } from './limits.ts'
+import { begunAllocation } from './observe.ts'
+import { reportOf, type Task } from './records.ts'
+import { reporting } from './report.ts'
+import { isTerminal, type Status } from './status.ts'
 
 export const executorLimits = {
   /** Updates that wait for room in their reports: 256 × 16 KiB are 4 MiB at most. */
@@ -212,7 +212,11 @@ export class Supervisor {
 
   #has(view: ExecutorView, task: Task): boolean {
     const isReported = reportOf(view, task).statuses.length > 0
-    return isReported || this.#handed.has(task.key) || this.#waiting.some((each) => each.task === task.id)
+    return (
+      isReported ||
+      this.#handed.has(task.key) ||
+      this.#waiting.some((each) => each.task === task.id)
+    )
   }
 
   #ranBefore(own: Own): boolean {

@@ -1,11 +1,10 @@
 /** What is reserved on a member, and how much of that is free. */
-import { fingerprint } from '../../base/hash.ts'
-import type { JobId, MemberId } from '../../base/id.ts'
-import { isEnded } from '../../records/allocation.ts'
-import { fixedPorts, type JobSpec } from '../../records/job/job.ts'
-import { noResources } from '../../records/job/resources.ts'
-import { sumOf } from '../../records/reservations/room.ts'
-import { type Coming, joined, type Lot, noRoom, type Room, without } from '../room.ts'
+import { fingerprint } from '../base/hash.ts'
+import type { JobId, MemberId } from '../base/id.ts'
+import { isEnded } from '../records/allocation.ts'
+import { fixedPorts, type JobSpec } from '../records/job/job.ts'
+import { sumOf } from '../records/job/reservation.ts'
+import { noResources } from '../records/job/resources.ts'
 import {
   isHeld,
   type Owner,
@@ -13,7 +12,8 @@ import {
   type Reservation,
   type ReservationView,
   wasHeld,
-} from './records.ts'
+} from './reservations.ts'
+import { type Coming, joined, type Lot, noRoom, type Room, without } from './room.ts'
 
 export interface Holding {
   readonly reservation: Reservation

@@ -1,17 +1,17 @@
 /** Reserved resources and the statuses of operations, as Mesos shows them. */
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
-import type { Framework } from '../../../../protocol/frameworks/records.ts'
-import { freeLots, holdingsOf } from '../../../../protocol/frameworks/reservations/holdings.ts'
+import { freeLots, holdingsOf } from '../../../../protocol/frameworks/holdings.ts'
 import {
   type Operation,
   stateOf,
   uuidOfOperation,
-} from '../../../../protocol/frameworks/reservations/operations.ts'
-import type { Reservation } from '../../../../protocol/frameworks/reservations/records.ts'
+} from '../../../../protocol/frameworks/operations.ts'
+import type { Framework } from '../../../../protocol/frameworks/records.ts'
+import type { Reservation } from '../../../../protocol/frameworks/reservations.ts'
 import type { Lot, Room } from '../../../../protocol/frameworks/room.ts'
-import { resourcesWithPorts } from '../translate/resources.ts'
 import type { DiskInfo, Labels, OperationStatus, Resource } from '../wire/messages.ts'
+import { resourcesWithPorts } from './resources.ts'
 
 function shownLot(lot: Lot, isOld: boolean): Resource[] {
   const { role, principal, labels } = lot.owner

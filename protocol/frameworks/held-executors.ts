@@ -1,9 +1,9 @@
 /** The executors of one framework, as the holder of its stream sees them. */
-import type { MemberId } from '../../base/id.ts'
-import type { ClusterView } from '../../contract/view.ts'
-import type { Change } from '../changes.ts'
-import { put } from '../records.ts'
-import { allocationOf, type Executor, executorName, hasEnded } from './records.ts'
+import type { MemberId } from '../base/id.ts'
+import type { ClusterView } from '../contract/view.ts'
+import type { Change } from './changes.ts'
+import { allocationOf, type Executor, executorName, hasEnded } from './executors.ts'
+import { put } from './records.ts'
 
 export interface ExecutorEnd {
   readonly type: 'executor-ended'
@@ -26,7 +26,10 @@ export class HeldExecutors {
   /** Returns those of the member that have not ended. */
   on(view: ClusterView, member: MemberId): Executor[] {
     const isLive = (each: Executor) => each.member === member && !hasEnded(view, each)
-    return [...this.#written.filter(isLive), ...this.staged.filter((each) => each.member === member)]
+    return [
+      ...this.#written.filter(isLive),
+      ...this.staged.filter((each) => each.member === member),
+    ]
   }
 
   stage(executor: Executor): void {

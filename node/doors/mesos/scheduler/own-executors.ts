@@ -3,20 +3,20 @@ import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { cancelling, commandOf } from '../../../../protocol/frameworks/changes.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors/records.ts'
-import { executorLimits } from '../../../../protocol/frameworks/executors/supervisor.ts'
+import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
+import { executorLimits } from '../../../../protocol/frameworks/supervisor.ts'
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
+import { executorMark } from '../../../access/executor-variables.ts'
 import { toDuration, toName } from '../../values.ts'
-import { splitOf } from '../reservations/lots.ts'
-import { type Call, write } from '../scheduler/call.ts'
+import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
+import { splitOf } from '../translate/lots.ts'
 import { roomText } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Id } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
-import { toExecutor } from './messages.ts'
-import { executorMark } from './variables.ts'
+import { type Call, write } from './call.ts'
 
 function find({ agent, holder }: Call, member: string, { value }: Id): Executor | undefined {
   return holder.executors.on(agent.backend.view(), member).find(({ id }) => id === value)
@@ -67,7 +67,7 @@ function graceMsOf({ shutdown_grace_period: grace }: ExecutorInfo): number {
   return grace ? Math.round(grace.nanoseconds / 1e6) : executorLimits.shutdownMs
 }
 
-/** variables.ts has those that only its agent knows. Every executor may stay while its agent starts again. */
+/** Its agent adds those that only it knows. Every executor may stay while its agent starts again. */
 export function environmentOf({ id, member, info }: Executor): { [variable: string]: string } {
   return {
     MESOS_FRAMEWORK_ID: plain((info as ExecutorInfo).framework_id!.value),

@@ -2,14 +2,14 @@
  * An operation that its framework has given an id. The holder of the stream writes its document, notes its outcome
  * there, and sends that until it is acknowledged. So a holder that follows sends the same.
  */
-import { fingerprint } from '../../base/hash.ts'
-import type { MemberId, Millis } from '../../base/id.ts'
-import { isPresent } from '../../base/member-state.ts'
-import type { Change } from '../changes.ts'
-import { frameworkTimes } from '../limits.ts'
-import { type Documents, put, stored, storedUnder } from '../records.ts'
-import { uuidOf } from '../status.ts'
-import { type Reservation, type ReservationView, reservationName, wasHeld } from './records.ts'
+import { fingerprint } from '../base/hash.ts'
+import type { MemberId, Millis } from '../base/id.ts'
+import { isPresent } from '../base/member-state.ts'
+import type { Change } from './changes.ts'
+import { frameworkTimes } from './limits.ts'
+import { type Documents, put, stored, storedUnder } from './records.ts'
+import { type Reservation, type ReservationView, reservationName, wasHeld } from './reservations.ts'
+import { uuidOf } from './status.ts'
 
 /** A framework that acknowledges nothing gets errors beyond this: 1,000 × 2 KiB. */
 export const operationsPerFramework = 1000
@@ -93,7 +93,12 @@ function outcomeOf(view: ReservationView, { awaits, member, at }: Operation): Ou
   // A holder that has just taken over may not have all documents yet.
   if (view.time() < at + frameworkTimes.admissionMs) return undefined
   if (made.includes(undefined))
-    return { state: 'OPERATION_FAILED', message: 'The agent has not admitted the resources in time' }
+    return {
+      state: 'OPERATION_FAILED',
+      message: 'The agent has not admitted the resources in time',
+    }
   const hasLeft = (view.node(member)?.state ?? 'left') === 'left'
-  return hasLeft ? { state: 'OPERATION_GONE_BY_OPERATOR', message: 'The agent has left' } : undefined
+  return hasLeft
+    ? { state: 'OPERATION_GONE_BY_OPERATOR', message: 'The agent has left' }
+    : undefined
 }

@@ -1,10 +1,10 @@
 /** An executor of a framework's own. The holder of the framework's stream writes its document. */
-import type { JobId, MemberId, Millis } from '../../base/id.ts'
-import type { ClusterView } from '../../contract/view.ts'
-import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { frameworkTimes } from '../limits.ts'
-import { type Documents, storedUnder } from '../records.ts'
-import type { Coming, Room } from '../room.ts'
+import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { ClusterView } from '../contract/view.ts'
+import { type AllocationBody, isEnded } from '../records/allocation.ts'
+import { frameworkTimes } from './limits.ts'
+import { type Documents, storedUnder } from './records.ts'
+import type { Coming, Room } from './room.ts'
 
 export interface Executor extends Room {
   /** The key of its framework. */
@@ -47,7 +47,11 @@ export function hasEnded(view: ExecutorView, { job, launchedAt }: Executor): boo
 }
 
 /** Returns the executors that take no room in the records yet. */
-export function comingExecutors(view: ExecutorView, written: readonly Executor[], staged: readonly Executor[]): Coming[] {
+export function comingExecutors(
+  view: ExecutorView,
+  written: readonly Executor[],
+  staged: readonly Executor[],
+): Coming[] {
   const isComing = (each: Executor) => !allocationOf(view, each.job) && !hasEnded(view, each)
   const unwritten = staged.filter(({ key }) => !written.some((each) => each.key === key))
   return [...written.filter(isComing), ...unwritten]

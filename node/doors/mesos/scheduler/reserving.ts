@@ -3,21 +3,18 @@ import { randomUUID } from 'node:crypto'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { commandOf } from '../../../../protocol/frameworks/changes.ts'
+import { holdingsOf, lotOf } from '../../../../protocol/frameworks/holdings.ts'
+import { Ledger } from '../../../../protocol/frameworks/ledger.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
-import { put } from '../../../../protocol/frameworks/records.ts'
-import { holdingsOf, lotOf } from '../../../../protocol/frameworks/reservations/holdings.ts'
-import { changeOf } from '../../../../protocol/frameworks/reservations/jobs.ts'
-import { Ledger } from '../../../../protocol/frameworks/reservations/ledger.ts'
 import {
   type Operation,
   operationName,
   operationsIn,
   operationsPerFramework,
-} from '../../../../protocol/frameworks/reservations/operations.ts'
-import {
-  type Reservation,
-  reservationsIn,
-} from '../../../../protocol/frameworks/reservations/records.ts'
+} from '../../../../protocol/frameworks/operations.ts'
+import { put } from '../../../../protocol/frameworks/records.ts'
+import { changeOf } from '../../../../protocol/frameworks/reservation-jobs.ts'
+import { type Reservation, reservationsIn } from '../../../../protocol/frameworks/reservations.ts'
 import {
   isEmpty,
   isEnough,
@@ -31,14 +28,14 @@ import {
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { callerOf, covers } from '../../../access/caller.ts'
 import { warn } from '../../dcos/http/call.ts'
-import { type Call, write } from '../scheduler/call.ts'
 import { folderOfRole, idError } from '../translate/framework.ts'
+import { splitOf } from '../translate/lots.ts'
+import { shownRoom } from '../translate/reserved.ts'
 import { Invalid, roomText } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
 import type { DiskInfo, OfferOperation, Resource } from '../wire/messages.ts'
-import { operationOf, tellRefusal } from './calls.ts'
-import { splitOf } from './lots.ts'
-import { shownRoom } from './shown.ts'
+import { type Call, write } from './call.ts'
+import { operationOf, tellRefusal } from './operations.ts'
 
 /** Each is a job with a process that sleeps, in 1 MiB: 256 MiB for a node. */
 const reservationsPerMember = 256

@@ -1,10 +1,10 @@
 /** Reads the reservations and the volumes among resources, in the form of Mesos before 1.4 and in that since. */
 import { compareText } from '../../../../protocol/base/id.ts'
-import { lotOf, lotOfVolume } from '../../../../protocol/frameworks/reservations/holdings.ts'
-import type { Owner } from '../../../../protocol/frameworks/reservations/records.ts'
+import { lotOf, lotOfVolume } from '../../../../protocol/frameworks/holdings.ts'
+import type { Owner } from '../../../../protocol/frameworks/reservations.ts'
 import { joined, type Lot, noRoom, type Room } from '../../../../protocol/frameworks/room.ts'
-import { Invalid, roomOf } from '../translate/resources.ts'
 import type { Resource } from '../wire/messages.ts'
+import { Invalid, roomOf } from './resources.ts'
 
 /** Returns what is not reserved, and the lots. Throws `Invalid`. */
 export function splitOf(given: readonly Resource[] = []): Room {

@@ -1,11 +1,11 @@
 /** The jobs that keep reserved room and volumes, and the fields with which others take of them. */
-import type { Step } from '../../contract/request.ts'
-import type { Change } from '../changes.ts'
-import { idleTask, pinnedTo } from '../launch.ts'
-import { put } from '../records.ts'
-import { noRoom } from '../room.ts'
+import type { Step } from '../contract/request.ts'
+import type { Change } from './changes.ts'
+import { idleTask, pinnedTo } from './launch.ts'
 import type { Entry, Share } from './ledger.ts'
-import { type ReservationView, removing, reservationName, volumeNameOf } from './records.ts'
+import { put } from './records.ts'
+import { type ReservationView, removing, reservationName, volumeNameOf } from './reservations.ts'
+import { noRoom } from './room.ts'
 
 /** Returns the fields of a job that has this share. */
 export function fieldsOf({ reserved, needs, volumes }: Share) {
@@ -32,7 +32,9 @@ export function changeOf(view: ReservationView, entry: Entry): Change | undefine
 
 function jobOf({ reservation, kept: { resources, ports }, share }: Entry) {
   const { job: id, member, owner, volume } = reservation
-  const volumes = volume && [{ name: volumeNameOf(reservation), size: volume.size, isReserved: true }]
+  const volumes = volume && [
+    { name: volumeNameOf(reservation), size: volume.size, isReserved: true },
+  ]
   const labels = { 'mesos.role': owner.role, ...(volume && { 'mesos.volume': volume.id }) }
   return {
     ...{ id, ...pinnedTo(member), labels, tasks: [idleTask('room', noRoom)] },

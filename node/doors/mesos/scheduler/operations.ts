@@ -1,16 +1,16 @@
 /** The calls about the statuses of operations. */
 import { commandOf } from '../../../../protocol/frameworks/changes.ts'
-import { put, stored } from '../../../../protocol/frameworks/records.ts'
 import {
   type Operation,
   operationName,
   operationsIn,
   operationsPerFramework,
-} from '../../../../protocol/frameworks/reservations/operations.ts'
-import { type Call, write } from '../scheduler/call.ts'
+} from '../../../../protocol/frameworks/operations.ts'
+import { put, stored } from '../../../../protocol/frameworks/records.ts'
+import { shownOperation } from '../translate/reserved.ts'
 import type { OfferOperation, OperationStatus } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
-import { shownOperation } from './shown.ts'
+import { type Call, write } from './call.ts'
 
 function tell({ stream }: Call, status: OperationStatus): void {
   stream.send({ type: 'UPDATE_OPERATION_STATUS', update_operation_status: { status } })

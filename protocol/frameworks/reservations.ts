@@ -2,13 +2,13 @@
  * A reservation or a persistent volume of Mesos is a job that keeps room on one member. The job says how much that is,
  * and a document says for whom. Both outlive the framework that has made them.
  */
-import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
-import type { ClusterView } from '../../contract/view.ts'
-import { isLive } from '../../records/allocation.ts'
-import { kinds } from '../../records/kinds.ts'
-import { type Change, deleting } from '../changes.ts'
-import { frameworkTimes } from '../limits.ts'
-import { type Documents, put, storedUnder } from '../records.ts'
+import { type JobId, type MemberId, type Millis, millisOf } from '../base/id.ts'
+import type { ClusterView } from '../contract/view.ts'
+import { isLive } from '../records/allocation.ts'
+import { kinds } from '../records/kinds.ts'
+import { type Change, deleting } from './changes.ts'
+import { frameworkTimes } from './limits.ts'
+import { type Documents, put, storedUnder } from './records.ts'
 
 /** Mesos tells reserved resources apart by all of this. */
 export interface Owner {
@@ -66,7 +66,10 @@ export function removing(view: ReservationView, { key, job, volume }: Reservatio
     const how = { isForced: true, isDeferred: true, copies: null }
     return { type: 'delete-volume', member, volume: id, ...how } as const
   })
-  return { documents: [put(reservationName(key), null)], steps: [...deleting(view, job), ...deletions] }
+  return {
+    documents: [put(reservationName(key), null)],
+    steps: [...deleting(view, job), ...deletions],
+  }
 }
 
 /**
