@@ -8,6 +8,8 @@ import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { accept, decline } from './accept.ts'
 import { type Call, write } from './call.ts'
+import { acknowledgeOperation, reconcileOperations } from './operations.ts'
+import { message, shutdown } from './own-executors.ts'
 
 type Type = NonNullable<SchedulerCall['type']>
 
@@ -17,6 +19,10 @@ export const calls: { readonly [type in Type]?: (call: Call) => unknown } = {
   KILL: kill,
   TEARDOWN: teardown,
   UPDATE_FRAMEWORK: update,
+  MESSAGE: message,
+  SHUTDOWN: shutdown,
+  ACKNOWLEDGE_OPERATION_STATUS: acknowledgeOperation,
+  RECONCILE_OPERATIONS: reconcileOperations,
   ACKNOWLEDGE({ agent, holder, body }) {
     const { task_id, uuid } = body.acknowledge!
     holder.acknowledge(
