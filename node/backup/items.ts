@@ -15,6 +15,7 @@ import {
   union,
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
 import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
 import { quotaSchema } from '../../protocol/records/quota.ts'
@@ -51,9 +52,12 @@ export type Item = Infer<typeof itemSchema>
 
 /** Jobs come last, so that what they name is there when they are restored. */
 export function itemsOf(view: ClusterView): Item[] {
-  const documents = view.documents()
+  // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
+  const documents = view.documents().filter(({ name }) => !name.startsWith('mesos:'))
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
-  const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
+  const jobs = view
+    .jobs()
+    .filter(({ spec }) => spec.run === undefined && spec.labels[frameworkLabel] === undefined)
   const { quotas, isPreempting } = view.quotas()
   return [
     ...quotas.map(

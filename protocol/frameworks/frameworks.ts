@@ -50,6 +50,8 @@ export class Frameworks {
   #operations: readonly Operation[] = []
   #reservations: readonly Reservation[] = []
   #nodesAt: Millis = 0
+  /** Reports change only with the records, or when a time is over. */
+  #isReportDue = true
   #sweepAt: Millis
 
   constructor(view: ClusterView) {
@@ -110,8 +112,11 @@ export class Frameworks {
   look(view: ClusterView): Outcome {
     const now = view.time()
     this.#read(view)
+    const kept = [this.#frameworks, this.#tasks, this.#reservations]
+    if (kept.every(({ length }) => length === 0)) return { events: [], commands: [] }
     if (Math.abs(now - this.#nodesAt) >= frameworkTimes.allocationMs) {
       this.#nodesAt = now
+      this.#isReportDue = true
       this.#presence.look(view.nodes(), now)
     }
     let known: Rooms | undefined
@@ -134,6 +139,7 @@ export class Frameworks {
   #read(view: ClusterView): void {
     if (view.digest() === this.#digest) return
     this.#digest = view.digest()
+    this.#isReportDue = true
     this.#frameworks = frameworksIn(view)
     this.#tasks = tasksIn(view)
     this.#tasksOf = Map.groupBy(this.#tasks, ({ framework }) => framework)
@@ -163,10 +169,12 @@ export class Frameworks {
       kept.push(...sweeping(view, this.#tasks))
     }
     if (this.#presence.isSure) kept.push(...givingUp(view, this.#reservations))
+    const reports = this.#isReportDue ? this.#reporter.changes(view, this.#tasks) : []
+    this.#isReportDue = false
     const commands = [
       ...batchesOf(kept).map((batch) => commandOf(batch)),
       // A report is its member's own word, like an allocation, so it needs no copies.
-      ...batchesOf(this.#reporter.changes(view, this.#tasks)).map((batch) => commandOf(batch, 1)),
+      ...batchesOf(reports).map((batch) => commandOf(batch, 1)),
     ]
     this.#isWriting = commands.length > 0
     return commands

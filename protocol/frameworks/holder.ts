@@ -177,8 +177,9 @@ export class Holder {
     this.#tasks = new Map()
     for (const task of tasks) {
       if (this.#staged.get(task.id)?.key === task.key) this.#staged.delete(task.id)
-      const { launchedAt = -1 } = this.#tasks.get(task.id) ?? {}
-      if (task.launchedAt > launchedAt) this.#tasks.set(task.id, task)
+      const other = this.#tasks.get(task.id)
+      const endOf = ({ completedAt = Infinity }: Task) => completedAt
+      if (other === undefined || endOf(task) > endOf(other)) this.#tasks.set(task.id, task)
     }
   }
 

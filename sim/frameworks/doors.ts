@@ -15,6 +15,7 @@ export class Door {
   readonly frameworks: Frameworks
   readonly listeners = new Map<Holder, (event: StreamEvent) => void>()
   readonly #life: number
+  #looks = 0
 
   constructor(machine: Machine) {
     this.machine = machine
@@ -36,6 +37,8 @@ export class Door {
   }
 
   look(): void {
+    // The time of a view is that of the last step, and a member that is alone makes few.
+    if (++this.#looks % 5 === 0) this.machine.receive({ type: 'tick' })
     const { events, commands } = this.frameworks.look(this.machine.core.view())
     let left = commands.length
     for (const command of commands)

@@ -257,6 +257,7 @@ export class Agents {
         runtimes: ['process'],
         host: this.#isOneMachine ? '10.0.0.1' : member,
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
+        hasFrameworks: true,
       },
     })
   }

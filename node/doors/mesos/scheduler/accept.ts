@@ -42,10 +42,10 @@ export function decline(call: Call): void {
   }
 }
 
-function refuse({ agent, holder }: Call, offer: Offer, rest: Room, filters: Filters = {}): void {
+function refuse({ driver, holder }: Call, offer: Offer, rest: Room, filters: Filters = {}): void {
   const { refuse_seconds: seconds = -1 } = filters
   const ms = seconds >= 0 ? Math.min(1000 * seconds, refuseMsMax) : frameworkTimes.refuseMs
-  if (ms > 0) holder.offers.refuse(offer, rest, agent.backend.view().time() + ms)
+  if (ms > 0) holder.offers.refuse(offer, rest, driver.view().time() + ms)
 }
 
 export async function accept(call: Call): Promise<void> {

@@ -1,5 +1,6 @@
 /** Drives `protocol/frameworks/` in an agent: it looks often, sends the events and writes the commands. */
 import type { Command } from '../../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Holder } from '../../../../protocol/frameworks/holder.ts'
 import type { Agent } from '../../dcos/http/call.ts'
@@ -38,15 +39,27 @@ export class Driver {
   #dueAt = Infinity
   #restsUntil = 0
   #isClosed = false
+  #clock = { step: 0, seenAt: 0, shown: 0 }
 
   constructor(agent: Agent) {
     this.#agent = agent
-    this.frameworks = new Frameworks(agent.backend.view())
+    this.frameworks = new Frameworks(this.view())
     this.executors = new Executors(agent)
     this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
       if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
     })
     this.wake()
+  }
+
+  /** The time of the core's view is that of its last step, and a lone agent makes few. This one goes on. */
+  view(): ClusterView {
+    const view = this.#agent.backend.view()
+    const [step, now, before] = [view.time(), performance.now(), this.#clock]
+    const seenAt = step === before.step ? before.seenAt : now
+    // It goes back only if the cluster's time has.
+    const shown = Math.max(step + Math.floor(now - seenAt), step < before.step ? 0 : before.shown)
+    this.#clock = { step, seenAt, shown }
+    return { ...view, time: () => shown }
   }
 
   /** Returns the newest open stream of the framework with this key, if this agent holds one. */
@@ -59,7 +72,7 @@ export class Driver {
     this.#connections.set(holder, connection)
     stream.onClose(() => {
       this.#connections.delete(holder)
-      holder.closedAt ??= this.#agent.backend.view().time()
+      holder.closedAt ??= this.view().time()
       this.wake()
     })
     this.wake()
@@ -102,7 +115,7 @@ export class Driver {
   }
 
   #step(): void {
-    const view = this.#agent.backend.view()
+    const view = this.view()
     const { events, commands } = this.frameworks.look(view)
     this.executors.look(this.frameworks)
     if (commands.length > 0) void this.#write(commands)

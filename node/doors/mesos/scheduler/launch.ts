@@ -66,7 +66,7 @@ async function attempt(call: Call, launched: Launch): Promise<End | undefined> {
 
 function changesOf(call: Call, launched: Launch, digests: Map<string, string>): Change[] {
   const { tasks, executor } = launched
-  const launchedAt = call.agent.backend.view().time()
+  const launchedAt = call.driver.view().time()
   const spec = executor ? roomJobOf(call, launched) : tasksJobOf(call, launched, digests)
   const changes = [
     launching(

@@ -92,7 +92,7 @@ export class Scheduler {
       return reply
     }
     const subscription = { ...describedBy(info, id, folder), stream: streamId }
-    const { holder, command } = frameworks.subscribing(backend.view(), subscription)
+    const { holder, command } = frameworks.subscribing(this.#driver.view(), subscription)
     const problem = await write(this.#agent, command)
     frameworks.hold(holder, problem === undefined)
     if (problem !== undefined) throw new Refusal(503, problem.detail)

@@ -1,0 +1,175 @@
+/** The updates of tasks, and what becomes of frameworks whose streams end. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { commandOf } from '../../../protocol/frameworks/changes.ts'
+import { forgetting } from '../../../protocol/frameworks/keeper.ts'
+import { frameworkTimes } from '../../../protocol/frameworks/limits.ts'
+import { tasksIn } from '../../../protocol/frameworks/records.ts'
+import { Cluster } from './cluster.ts'
+
+const tasks = suite('protocol/frameworks/tasks')
+
+const whole = (id: string, end: string) => [`${id} STARTING`, `${id} RUNNING`, `${id} ${end}`]
+
+/** The task `one` runs on b, and a holds the stream. */
+function running(more: Parameters<Cluster['subscribe']>[1] = {}) {
+  const cluster = new Cluster()
+  const client = cluster.subscribe('a', more)
+  client.launch('one', 'b')
+  cluster.advance(3000)
+  assert.equal(client.updates(), ['one STARTING', 'one RUNNING'])
+  return { cluster, client, isRunning: () => cluster.agents.tasks().length > 0 }
+}
+
+tasks('an update comes again until it is acknowledged, and the next holder goes on with it', () => {
+  const cluster = new Cluster()
+  const first = cluster.subscribe('a')
+  first.acknowledges = false
+  first.launch('one', 'b', { command: ['crash', '100', '0'] })
+  cluster.advance(13_000)
+  const sent = first.take('update').map(({ status }) => status)
+  assert.equal(sent, [sent[0], sent[0]])
+  first.holder.acknowledge(first.view, 'one', 'f'.repeat(32))
+  cluster.advance(1000)
+  assert.equal(first.updates(), [], 'another uuid means nothing')
+  first.holder.acknowledge(first.view, 'one', sent[0]!.uuid!)
+  cluster.advance(1000)
+  const [unacknowledged] = first.take('update')
+  cluster.agents.kill('a')
+  const second = cluster.subscribe('c')
+  cluster.advance(8000)
+  assert.equal(
+    second.events.find(({ type }) => type === 'update'),
+    unacknowledged,
+  )
+  assert.equal(second.updates(), ['one RUNNING', 'one FINISHED'])
+})
+
+tasks('a task ends as its program does, and its id is free once that is acknowledged', () => {
+  const cluster = new Cluster()
+  const client = cluster.subscribe('a')
+  for (const [code, end] of [
+    ['3', 'FAILED'],
+    ['0', 'FINISHED'],
+  ] as const) {
+    client.launch('one', 'b', { command: ['crash', '10', code] })
+    assert.ok(client.holder.task('one'))
+    cluster.advance(4000)
+    assert.equal(client.updates(), whole('one', end))
+    assert.not.ok(client.holder.task('one'))
+  }
+  client.holder.reconcile([{ id: 'one' }, { id: 'two' }, { id: 'three', member: 'b' }])
+  cluster.advance(1000)
+  assert.equal(client.updates(), ['(one FINISHED)', '(two UNKNOWN)', '(three GONE)'])
+  assert.is(cluster.agents.starts.length, 2)
+  const view = cluster.view()
+  assert.equal(forgetting(view, tasksIn(view)), [])
+  const later = { ...view, time: () => view.time() + frameworkTimes.completedMs }
+  cluster.must('a', commandOf(forgetting(later, tasksIn(view))))
+  assert.equal(view.jobIds(), [])
+  assert.equal(
+    view.documents('mesos:').map(({ name }) => name.split(':')[1]),
+    ['framework', 'used'],
+  )
+})
+
+tasks('a task is killed by its framework, or by somebody who stops its job', () => {
+  const { cluster, client, isRunning } = running({ capabilities: ['TASK_KILLING_STATE'] })
+  client.holder.kill({ id: 'one' }, { at: 1 })
+  client.launch('two', 'c')
+  cluster.advance(3000)
+  assert.equal(client.updates().sort(), [
+    'one KILLED',
+    'one KILLING',
+    'two RUNNING',
+    'two STARTING',
+  ])
+  const { job } = client.holder.task('two')!
+  cluster.must('b', { type: 'delete-job', job, ifMatch: null, copies: null })
+  cluster.advance(3000)
+  assert.equal(client.updates(), ['two KILLED'])
+  assert.not.ok(isRunning())
+})
+
+tasks('a task that is not admitted is dropped with the reason, and never starts later', () => {
+  const cluster = new Cluster()
+  const client = cluster.subscribe('a')
+  client.launch('one', 'b', { cpu: 3000 })
+  cluster.advance(1000)
+  client.launch('two', 'b', { cpu: 3000 })
+  cluster.advance(frameworkTimes.admissionMs + 3000)
+  const { status } = client.take('update').at(-1)!
+  assert.is(status.state, 'TASK_DROPPED')
+  assert.match(status.message!, 'cpu: needs 3000, 1000 free')
+  client.holder.kill({ id: 'one' }, { at: 1 })
+  cluster.advance(10_000)
+  assert.equal([client.updates(), cluster.agents.starts.length], [['one KILLED'], 1])
+})
+
+tasks('the task of a member that stays away is gone, and is stopped when that comes back', () => {
+  const { cluster, client, isRunning } = running()
+  cluster.agents.kill('b')
+  cluster.advance(frameworkTimes.agentGraceMs - 2000)
+  assert.equal(client.updates(), [])
+  cluster.advance(8000)
+  assert.equal(client.updates(), ['one GONE'])
+  assert.equal(client.take('member-lost'), [{ type: 'member-lost', member: 'b' }])
+  cluster.start('b')
+  cluster.advance(8000)
+  assert.equal([client.updates(), isRunning()], [[], false])
+})
+
+tasks('a framework that knows of partitions keeps such a task', () => {
+  const { cluster, client, isRunning } = running({ capabilities: ['PARTITION_AWARE'] })
+  cluster.agents.kill('b')
+  cluster.advance(frameworkTimes.agentGraceMs + 6000)
+  client.holder.reconcile([])
+  cluster.advance(1000)
+  cluster.start('b')
+  cluster.advance(8000)
+  assert.equal(client.updates(), ['(one UNREACHABLE)', '(one UNREACHABLE)', '(one RUNNING)'])
+  assert.ok(isRunning())
+})
+
+tasks('a new subscription ends the older stream, and failover_timeout ends the framework', () => {
+  const { cluster, client, isRunning } = running()
+  const second = cluster.subscribe('c', { failoverMs: 20_000 })
+  cluster.advance(2000)
+  assert.equal(client.take('error'), [{ type: 'error', message: 'Framework failed over' }])
+  second.close()
+  cluster.advance(18_000)
+  assert.ok(isRunning() && cluster.framework()!.disconnectedAt)
+  cluster.advance(6000)
+  assert.ok(!isRunning() && cluster.framework()!.removedAt)
+})
+
+tasks('a framework whose holder has died has ten minutes, also without a failover_timeout', () => {
+  const { cluster, isRunning } = running({ failoverMs: 0 })
+  cluster.agents.kill('a')
+  cluster.advance(frameworkTimes.cutOffMs, 2000)
+  assert.ok(isRunning())
+  cluster.advance(30_000, 2000)
+  assert.ok(!isRunning() && cluster.framework('b')!.removedAt)
+})
+
+tasks(
+  'a holder that is cut off harms nothing of a framework that has gone to another agent',
+  () => {
+    const { cluster, client, isRunning } = running({ failoverMs: 0 })
+    client.acknowledges = false
+    for (const other of ['b', 'c']) cluster.agents.network.cut('a', other)
+    cluster.advance(5000)
+    const second = cluster.subscribe('c', { failoverMs: 0 })
+    cluster.advance(frameworkTimes.agentTimeoutMs + 5000, 1000)
+    assert.equal(client.updates(), ['one GONE'], 'nobody listens to this')
+    client.close()
+    cluster.advance(5000)
+    cluster.agents.network.healAll()
+    cluster.advance(40_000, 1000)
+    assert.ok(cluster.agents.areEqual() && isRunning())
+    assert.equal(cluster.framework(), JSON.parse(JSON.stringify(second.holder.framework)))
+    assert.equal([second.updates(), second.take('error')], [[], []])
+  },
+)
+
+tasks.run()
