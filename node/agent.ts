@@ -152,7 +152,8 @@ export class Agent {
     })
     const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
     this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
-    this.#reporter = new NodeReporter({ ...shared, ...adapters, usage: this.#usage })
+    const api = { troubles: () => this.#api?.troubles?.() ?? [] }
+    this.#reporter = new NodeReporter({ ...shared, ...adapters, usage: this.#usage, api })
     this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
   }
 

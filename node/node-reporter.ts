@@ -28,6 +28,7 @@ export interface NodeReporterInit {
   readonly runtimes: Runtimes
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
   readonly trust: { troubles(): readonly string[] }
+  readonly api: { troubles(): readonly string[] }
   readonly usage: Pick<UsageSampler, 'total'>
   readonly names: Pick<Names, 'troubles'>
   readonly upgrader: Pick<Upgrader, 'installation' | 'unreadableJobs'>
@@ -75,8 +76,8 @@ export class NodeReporter {
   }
 
   #describe(): NodeBody {
-    const { settings, network, runtimes, secrets, trust, names, upgrader } = this.#init
-    const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs]
+    const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
+    const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs, api]
     const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
       addresses: network.addresses(),

@@ -233,6 +233,7 @@ export class MemberCore implements Core {
         return placement.onMessage(from, message, now, out)
       case 'load-report':
       case 'stop-request':
+      case 'withdraw-request':
       case 'consent-request':
       case 'consent-response':
       case 'permit-request':

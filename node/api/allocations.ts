@@ -166,10 +166,11 @@ export function allocationRoutes(backend: Backend): Route[] {
       method: 'POST',
       path: '/v1/allocations/:id/stop',
       summary: 'Stop one allocation; its slot is placed again',
+      query: { kill: flag('End its tasks at once, whatever their `stopGrace` is.') },
       answers: { 200: { shape: writtenShape }, ...notFound },
-      async handle({ params }) {
+      async handle({ params, query: { kill: isKill = false } }) {
         const allocation = findAllocation(backend.view(), params.id!).body.id
-        return toWritten(await backend.request({ type: 'stop-allocation', allocation }))
+        return toWritten(await backend.request({ type: 'stop-allocation', allocation, isKill }))
       },
     }),
     execRoute(backend),

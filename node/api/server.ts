@@ -92,6 +92,8 @@ export interface ApiAddress {
 }
 
 export interface Api {
+  /** Tells a person what has failed of the work that goes on beside the API. */
+  troubles?(): readonly string[]
   /** Rejects where the host is not loopback and no token is asked for. Port 0 takes any free port. */
   listen(host: string, port: number): Promise<ApiAddress>
   /** Answers a connection from another agent, which the network has authenticated, with the same routes. */

@@ -52,6 +52,7 @@ export class AutoscaleMount {
     })
     return {
       ...api,
+      troubles: () => this.#scaler?.troubles() ?? [],
       close: () => {
         for (const each of chores) each?.stop()
         return api.close()

@@ -54,7 +54,8 @@ function checked(value: unknown): number {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
   if (typeof number !== 'number' || !Number.isFinite(number))
     throw new Error('its answer is no number')
-  return Math.max(0, number)
+  if (number < 0) throw new Error('its answer is below 0')
+  return number
 }
 
 interface Asked {
@@ -72,7 +73,12 @@ async function queryResult(promql: string, asked: Asked): Promise<unknown> {
   if (!Array.isArray(result)) throw new Error('its answer is not that of Prometheus')
   if (result.length > 1)
     throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
-  return result.length === 0 ? 0 : childAt(result, '0.value.1')
+  // A mistyped name, a dead exporter and a store that is down look like no load at all.
+  if (result.length === 0)
+    throw new Error('the query gives no series: add `or vector(0)` if that means no load')
+  if (childAt(answer, 'isPartial') === true || childAt(answer, 'warnings.0') !== undefined)
+    throw new Error('its answer has warnings, and may be incomplete')
+  return childAt(result, '0.value.1')
 }
 
 async function numberAt({ path, field }: QueueSource, asked: Asked): Promise<unknown> {

@@ -18,6 +18,7 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
 import { quotaSchema } from '../../protocol/records/quota.ts'
+import { rebalancePolicySchema, theRebalance } from '../../protocol/records/rebalance.ts'
 import { sealedSchema } from '../../protocol/records/secret.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
 import { anyText } from '../api/shapes.ts'
@@ -32,6 +33,12 @@ export const itemSchema = union('kind', {
   quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
   /** Preemption is on. */
   preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
+  /** The cluster rebalances by itself. */
+  rebalancePolicy: object({
+    kind: literal('rebalancePolicy'),
+    name: literal(theRebalance),
+    policy: rebalancePolicySchema,
+  }),
   document: object({ kind: literal('document'), name: documentName, body: documentSchema }),
   job: object({
     kind: literal('job'),
@@ -55,11 +62,13 @@ export function itemsOf(view: ClusterView): Item[] {
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
   const { quotas, isPreempting } = view.quotas()
+  const policy = view.rebalancePolicy()
   return [
     ...quotas.map(
       ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
     ),
     ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
+    ...(policy ? [{ kind: 'rebalancePolicy', name: theRebalance, policy } as const] : []),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
     ...documents

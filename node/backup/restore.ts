@@ -36,6 +36,8 @@ function commandFor(item: Item, { sealer }: Target): Command {
       return { type: 'set-quota', folder: name, quota: item.quota, copies: null }
     case 'preemption':
       return { type: 'set-preemption', isOn: true, copies: null }
+    case 'rebalancePolicy':
+      return { type: 'automate-rebalance', policy: item.policy, copies: null }
     case 'secret': {
       const value = sealer.open(name, item.sealed) ?? lacks(item.sealed.key)
       const [sealed, valueId] = [sealer.seal(name, value), sealer.nameOf(name, value, undefined)]

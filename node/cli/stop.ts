@@ -21,6 +21,7 @@ import { waitForJob } from './wait-job.ts'
 
 interface StopOptions extends CommonOptions, WaitOptions {
   allocation?: boolean
+  kill?: boolean
   yes?: boolean
 }
 
@@ -37,10 +38,11 @@ function addDelete(program: Command): void {
   const verb = talking(program, 'stop <jobs...>', what)
   addWaiting(verb, 'until all of it has stopped')
     .option('--allocation', 'stop allocations instead; their slots are placed again')
+    .option('--kill', 'give the tasks no time to end, also if they are stopping already')
     .option('-y, --yes', 'delete the jobs of a folder without asking first')
     .action(async (names: string[], options: StopOptions, command: Command) => {
       const client = clientOf(options, command)
-      if (options.allocation) await stopAllocations(client, names)
+      if (options.allocation) await stopAllocations(client, names, options)
       else await stopJobs(client, names, options)
     })
 }
@@ -56,6 +58,11 @@ async function stopJobs(
   const jobs = [...named, ...within]
   await deleteJobs(client, jobs)
   const ids = jobs.map(({ id }) => id)
+  for (const job of options.kill ? ids : []) {
+    const all = await client.list<Allocation>('/v1/allocations', { job })
+    const left = all.filter((each) => !hasEnded(each)).map(({ id }) => id)
+    await stopAllocations(client, left, options)
+  }
   if (options.wait) await waitUntilStopped(client, names.join(', '), ids, options.timeout)
 }
 
@@ -101,10 +108,14 @@ async function listStopped(client: Client, { json }: CommonOptions): Promise<voi
 /** A job to delete. With a version it is deleted only if nobody has changed it since. */
 type Doomed = Pick<BriefJob, 'id'> & Partial<Pick<BriefJob, 'version'>>
 
-async function stopAllocations(client: Client, ids: readonly string[]): Promise<void> {
+async function stopAllocations(
+  client: Client,
+  ids: readonly string[],
+  { kill }: StopOptions,
+): Promise<void> {
   for (const id of ids) {
-    await client.ask({ method: 'POST', path: `${pathOf('allocations', id)}/stop` })
-    print(`${id} is told to stop\n`)
+    await client.ask({ method: 'POST', path: `${pathOf('allocations', id)}/stop`, query: { kill } })
+    print(`${id} is ${kill ? 'killed' : 'told to stop'}\n`)
   }
 }
 

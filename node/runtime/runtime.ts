@@ -131,6 +131,8 @@ export interface Runtime {
   start(task: TaskStart): Promise<TaskStarted>
   /** Sends the stop signal, and SIGKILL after `graceMs`. Resolves when no process of the task is left. */
   stop(ref: TaskRef, graceMs: number): Promise<TaskExit>
+  /** Tells a person what it cannot enforce on this machine. */
+  readonly warnings?: readonly string[]
   /** Sends a signal to the main process of the task. */
   signal(ref: TaskRef, signal: NodeJS.Signals): Promise<void>
   /** Moves each running task to its cores. One that cannot be moved now is tried again at the next call. */

@@ -143,7 +143,8 @@ export class Runtimes {
   troubles(): string[] {
     const { required = [] } = this.#options
     const missing = this.#entries.flatMap(({ runtime, isAvailable, isObserved }) => {
-      if (isAvailable || !(isObserved || required.includes(runtime.kind))) return []
+      if (isAvailable) return runtime.warnings ?? []
+      if (!(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
     const open = this.kinds().includes('process') ? (this.#lender?.troubles() ?? []) : []

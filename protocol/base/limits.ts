@@ -172,6 +172,8 @@ export const limits = {
   preemptionNodes: 128,
   /** Instances that stop for one slot: 256 × 144 B = 36 KiB in a request. */
   victimsPerSlot: 256,
+  /** The most that a victim gets of its `stopDelay`, and of its `stopGrace`. A cloud gives a spot machine 2 minutes. */
+  victimGraceMs: 300_000,
   /** Slots for which one node makes room at a time. Each is looked at in every step: 64 × 20 µs. */
   claimsPerMember: 64,
   /** Waiting jobs that are compared with one that has found room: 256 × 2 µs. */

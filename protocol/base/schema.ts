@@ -78,13 +78,13 @@ export function text(options: TextOptions): Schema<string> {
   }
 }
 
-/** An integer of [min, max]. */
-export function integer(min: number, max: number): Schema<number> {
+/** An integer of [min, max]. Whoever writes something else is told the `unit`, such as `MiB: write 1024 for 1Gi`. */
+export function integer(min: number, max: number, unit?: string): Schema<number> {
   return {
     json: { type: 'integer', minimum: min, maximum: max },
     read(value, path, issues) {
       if (typeof value !== 'number' || !Number.isSafeInteger(value))
-        complain(issues, path, 'must be an integer')
+        complain(issues, path, unit ? `must be an integer, in ${unit}` : 'must be an integer')
       else if (value < min) complain(issues, path, `must be at least ${min}`)
       else if (value > max) complain(issues, path, `must be at most ${max}`)
       else return value

@@ -59,7 +59,7 @@ export interface Write {
 export type Outcome =
   | { readonly problem: Problem }
   /** There is nothing to write. `stop` is an allocation that its member is asked to stop. */
-  | { readonly accepted: Accepted; readonly stop?: Placed }
+  | { readonly accepted: Accepted; readonly stop?: Placed; readonly isKill?: boolean }
   /** The records say so already: the client is answered once as many nodes have them as a write would need. */
   | { readonly accepted: Accepted; readonly confirm: readonly string[] }
   | {

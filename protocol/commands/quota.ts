@@ -3,9 +3,10 @@ import { limits } from '../base/limits.ts'
 import { check } from '../base/schema.ts'
 import { isSameContent, type Value } from '../base/value.ts'
 import type { Problem } from '../contract/request.ts'
-import { excessOf, useOf } from '../placement/contention/use.ts'
+import { excessOf, measures, useOf } from '../placement/contention/use.ts'
 import { hasOnlyRuns, type JobSpec, slotResources } from '../records/job/job.ts'
 import { foldersOf, idProblem, isWithin, newIdProblem } from '../records/job/job-id.ts'
+import { limitsOf, type TaskSpec } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
 import { type Quota, submittedQuotaSchema } from '../records/quota.ts'
 import { wholeCluster } from '../records/trust.ts'
@@ -19,6 +20,13 @@ export const quotaRules: Rules<'set-quota' | 'set-preemption'> = {
 }
 
 function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outcome {
+  if (folder === 'default')
+    return {
+      problem: refusal(
+        'invalid',
+        'jobs in no folder have no quota: give them ids such as shop/web',
+      ),
+    }
   const wrongName = idProblem(folder, 'folder') ?? newIdProblem(`${folder}/a`)
   if (wrongName !== undefined) return { problem: refusal('invalid', wrongName) }
   const key = kinds.quota.key(folder)
@@ -37,6 +45,10 @@ function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outc
 function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts) {
   if (Object.keys(quota).length === 0)
     return refusal('invalid', 'a quota needs one of limit, share, weight and maxPriority')
+  const { share = {}, limit = {} } = quota
+  const above = measures.find((each) => (share[each as 'cpu'] ?? 0) > (limit[each] ?? Infinity))
+  if (above !== undefined)
+    return refusal('invalid', `the share of ${above} is above the limit: lower it, or raise that`)
   if (isNew && facts.keys(kinds.quota.prefix).length >= limits.quotas)
     return refusal('invalid', `the cluster has ${limits.quotas} quotas already: delete one`)
   const isSystem = ({ id, type }: JobSpec) => type === 'system' && isWithin(folder, id)
@@ -86,6 +98,8 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
         'invalid',
         `the quota of ${folder} has a limit, which cannot hold for a system job: submit it in another folder`,
       )
+    const evasion = spec.tasks.map((task) => evasionBy(task, limit)).find(Boolean)
+    if (evasion !== undefined) return refusal('invalid', `the quota of ${folder} limits ${evasion}`)
     const isEmpty = spec.count === 0 && !hasOnlyRuns(spec)
     const excess = isEmpty ? undefined : excessOf(useOf(slotResources(spec)), limit)
     if (excess !== undefined)
@@ -96,4 +110,16 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
       )
   }
   return undefined
+}
+
+/** A limit counts what tasks ask for. This says how the task would take more than that from others. */
+function evasionBy(task: TaskSpec, limit: NonNullable<Quota['limit']>): string | undefined {
+  const { name, resources } = task
+  const { cpu, cores, memory, latency } = resources
+  if (limit.memory !== undefined && memory === 0)
+    return `memory, and the task ${name} asks for none: give it a request`
+  if (limit.cpu === undefined || cores !== undefined) return undefined
+  if (cpu === 0) return `CPU, and the task ${name} asks for none: give it a request`
+  if (latency !== 'sensitive' || (limitsOf(task).cpu || Infinity) <= cpu) return undefined
+  return `CPU, and the sensitive task ${name} could take all of it: give it limits.cpu: ${cpu}, as in its request`
 }

@@ -96,7 +96,7 @@ export class Requests {
     const asked = 'copies' in command ? command.copies : null
     if ('writes' in outcome) return this.#write(request, outcome, asked, now, out)
     if ('confirm' in outcome) return this.#confirm(request, outcome, asked, now, out)
-    if (outcome.stop !== undefined) this.#stop(outcome.stop, now, out)
+    if (outcome.stop !== undefined) this.#stop(outcome.stop, outcome.isKill, now, out)
     reply(request, { ok: true, copies: 1, ...outcome.accepted }, out)
   }
 
@@ -152,9 +152,14 @@ export class Requests {
     this.#pending.set(request, { accepted, notifications: [], asked })
   }
 
-  #stop({ member, body }: Placed, now: Millis, out: EffectSink): void {
+  #stop({ member, body }: Placed, isKill: boolean | undefined, now: Millis, out: EffectSink): void {
     const reason = 'stopped by a user'
-    const message = { type: 'stop-request', allocation: body.id, reason } as const
+    const message = {
+      type: 'stop-request',
+      allocation: body.id,
+      reason,
+      ...(isKill && { isKill }),
+    } as const
     if (member === this.#replica.self) this.#placement.host.onStopRequest(message, now, out)
     else out.push({ type: 'send', to: member, message })
   }

@@ -32,8 +32,12 @@ export interface DocumentChange {
 
 export type Command =
   | Step
-  /** Stops one allocation. Its slot is placed again. */
-  | { readonly type: 'stop-allocation'; readonly allocation: AllocationId }
+  /** Stops one allocation. Its slot is placed again. With `isKill` it gets no time to end. */
+  | {
+      readonly type: 'stop-allocation'
+      readonly allocation: AllocationId
+      readonly isKill?: boolean
+    }
   /** `digest`, `key`, `uses` and `parent` are as in records/join-token.ts. */
   | (Write & {
       readonly type: 'create-join-token'

@@ -190,8 +190,8 @@ export class Placement {
       case 'place-response':
         if (message.availability && from !== this.#self)
           this.learn(from, [message.availability], now)
-        this.steward.onPlaceResponse(from, message, now)
-        return this.#contention.onPlaceResponse(message, out)
+        this.#contention.onPlaceResponse(from, message, now, out)
+        return this.steward.onPlaceResponse(from, message, now)
       case 'volume-handover':
         return this.#moves.onHandover(from, message, out)
       case 'load-report':

@@ -133,6 +133,14 @@ export class Layout {
     )
   }
 
+  /** Whether the instance would take CPU beside free GPUs, which other jobs of the cluster could use. */
+  strandsGpus(target: Site, { service, site }: Slot): boolean {
+    const isWanted = service.slotSearch.requirements.gpuKinds.length > 0
+    return (
+      isWanted && site.node.capacity.gpu === 0 && gpuMilliOf(candidateOf(target, service).free) > 0
+    )
+  }
+
   /** Whether the node can take the instance. It has to be asked within `without`. */
   takes(target: Site, slot: Slot): boolean {
     const { service, placed, site } = slot
@@ -141,10 +149,6 @@ export class Layout {
     if (!this.mayMove(slot)) return false
     const candidate = candidateOf(target, service)
     if (slotSearch.refusal(candidate) !== undefined) return false
-    // Placement keeps the CPU beside free GPUs for the slots that need them.
-    const strandsGpus =
-      gpuMilliOf(slotSearch.requirements.need) === 0 && gpuMilliOf(candidate.free) > 0
-    if (strandsGpus && site.node.capacity.gpu === 0) return false
     return !portsAt(target, slot).some((port) => this.#takenPorts().has(port))
   }
 

@@ -88,6 +88,7 @@ export class Levelling {
       const gain = relief + this.#offBy(target.load) - this.#offBy(load)
       const size = load - target.load
       if (gain <= 0 || gain * leastGainPart < size || scoreAt(service, target) > score) continue
+      if (this.#layout.strandsGpus(target, slot)) continue
       if (this.#layout.takes(target, slot)) steps.push({ slot, target, gain, size })
       if (steps.length === targetsCompared) break
     }

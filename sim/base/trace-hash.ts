@@ -94,6 +94,7 @@ function markOfMessage(message: Message): number {
     case 'begin-request':
     case 'begin-response':
       return chain(kind, hashText(message.allocation))
+    case 'withdraw-request':
     case 'consent-request':
     case 'consent-response':
       return chain(kind, hashText(message.claim))

@@ -18,6 +18,7 @@ export interface TakenStep {
 
 export const stepsKept = 20
 const hookMs = 120_000
+const failureShownMs = 600_000
 const lookMaxMs = 5000
 
 export class NodeScaler extends Chore {
@@ -40,6 +41,13 @@ export class NodeScaler extends Chore {
   async look(): Promise<void> {
     if (!this.#backend.ready()) return
     for (const step of this.#keeper.look(this.#plan(), performance.now())) await this.#take(step)
+  }
+
+  /** A step that is still needed is tried again long before its failure is out of date. */
+  troubles(): string[] {
+    const last = this.steps.at(-1)
+    const isFailing = last?.failure && this.#backend.view().time() - last.at < failureShownMs
+    return isFailing ? ['the hook of --pools fails: `starling pools` at this agent says why'] : []
   }
 
   /** A plan looks at all jobs, so that of a quiet cluster is kept. */

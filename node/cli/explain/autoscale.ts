@@ -5,6 +5,7 @@ import { autoscalerLabel } from '../../../protocol/contract/autoscale.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { ShownPools } from '../../autoscale/pools/routes.ts'
 import type { Autoscale } from '../../autoscale/routes.ts'
+import { stackLabel } from '../../doors/compose/stack.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
@@ -71,6 +72,10 @@ async function change(client: Client, id: string, options: Options): Promise<voi
   if (owner !== undefined)
     throw new CommandFailure(
       `the HorizontalPodAutoscaler ${owner} scales ${id}: change that with kubectl`,
+    )
+  if (newest.labels[stackLabel] !== undefined)
+    throw new CommandFailure(
+      `the next \`up\` would undo that: give the service x-starling: { autoscale: { min: 1, max: 5, cpu: 70 } }`,
     )
   const runs = deployment?.runs && ((await specOf(client, id, deployment.runs)) as Job['spec'])
   const { count: _, autoscale: __, ...spec } = runs || newest

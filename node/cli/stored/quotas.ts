@@ -6,9 +6,10 @@ import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 import { readFolder } from '../names.ts'
-import { table } from '../text/table.ts'
+import { memory, table } from '../text/table.ts'
 
 type Amounts = NonNullable<ShownQuota['limit']>
+type Measure = (typeof measures)[number]
 
 interface SetOptions extends CommonOptions {
   limit?: Amounts | typeof none
@@ -25,7 +26,7 @@ const examples = `
   starling quotas set shop --limit cpu=8000,memory=16384    never more; millicores and MiB
   starling quotas set data --share gpu=8                more is borrowed, and stopped when others need it
   starling quotas set lab --weight 2 --max-priority 40
-  starling quotas set shop --limit none                 what you leave out stays as it is
+  starling quotas set shop --limit memory=32Gi,cpu=none what you leave out stays as it is
   starling quotas rm shop
 `
 
@@ -33,12 +34,8 @@ export function addQuotas(program: Command): void {
   reading(program, 'quotas', 'List the quotas of folders, or set and delete one')
     .addArgument(new Argument('[action]').choices(['ls', 'set', 'rm']).default('ls'))
     .argument('[folder]')
-    .option(
-      '--limit <amounts>',
-      `the most that it gets, of ${measures.join(', ')}`,
-      orNone(readAmounts),
-    )
-    .option('--share <amounts>', 'what it has without borrowing', orNone(readAmounts))
+    .option('--limit <amounts>', `the most that it gets, of ${measures.join(', ')}`, addAmounts)
+    .option('--share <amounts>', 'what it has without borrowing', addAmounts)
     .option('--weight <number>', 'its part of what is borrowed', orNone(readNumber))
     .option('--max-priority <number>', 'the highest priority that counts', orNone(readNumber))
     .addHelpText('after', examples)
@@ -51,6 +48,7 @@ export function addQuotas(program: Command): void {
       const body = action === 'set' ? await changed(client, folder, options) : undefined
       const answer = await client.ask({ method: body ? 'PUT' : 'DELETE', path, body })
       tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
+      if (body && !options.json) await show(client, folder, options)
     })
   reading(program, 'preemption', 'Show or set whether jobs stop others that have a lower priority')
     .addArgument(new Argument('[state]').choices(['on', 'off']))
@@ -70,15 +68,26 @@ function orNone<T>(read: (text: string) => T): (text: string) => T | typeof none
   return (text) => (text === none ? none : read(text))
 }
 
-function readAmounts(text: string): Amounts {
+const sizes = { '': 1, Mi: 1, Gi: 2 ** 10, Ti: 2 ** 20 }
+const units: { [measure in Measure]: { readonly [suffix: string]: number } } = {
+  ...{ cpu: { '': 1, m: 1 }, memory: sizes, disk: sizes },
+  ...{ gpu: { '': 1 }, instances: { '': 1 } },
+}
+
+/** The option may be repeated. An amount of `none` is there as undefined, so that it replaces the one that is set. */
+function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeof none {
+  if (text === none) return none
   const pairs = text.split(',').map((pair) => {
-    const [, name, amount] = /^([a-z]+)=([0-9]{1,12})$/.exec(pair) ?? []
-    if (measures.some((each) => each === name)) return [name, Number(amount)]
+    const [, name, amount, suffix = ''] =
+      /^([a-z]+)=(?:([0-9]{1,9})(m|[MGT]i)?|none)$/.exec(pair) ?? []
+    const unit = measures.includes(name as Measure) ? units[name as Measure][suffix] : undefined
+    if (unit !== undefined) return [name, amount && Number(amount) * unit]
     throw new InvalidArgumentError(
-      `write whole numbers, as in cpu=8000,memory=16384; there are ${measures.join(', ')}.`,
+      'write whole numbers, as in cpu=8000,memory=16Gi. CPU is in millicores, and memory and disk are in MiB or ' +
+        `Gi. There are ${measures.join(', ')}, and NAME=none takes one away.`,
     )
   })
-  return Object.fromEntries(pairs)
+  return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }
 }
 
 /** Returns the quota that the folder has, with what the options change. */
@@ -87,8 +96,9 @@ async function changed(client: Client, folder: string, options: SetOptions): Pro
   const held = items.find((each) => each.folder === folder)
   const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
     const [given, before] = [options[name], held?.[name]]
-    if (typeof given === 'object') return [name, { ...(before as Amounts), ...given }]
-    return [name, given === none ? undefined : (given ?? before)]
+    if (typeof given !== 'object') return [name, given === none ? undefined : (given ?? before)]
+    const all = { ...(before as Amounts), ...given }
+    return [name, Object.values(all).some((amount) => amount !== undefined) ? all : undefined]
   })
   return Object.fromEntries(fields)
 }
@@ -118,7 +128,6 @@ function rowsOf(quota: ShownQuota): string[][] {
   const share: Amounts = quota.share ?? {}
   const named = measures.filter((each) => (limit[each] ?? share[each]) !== undefined)
   const notes = [
-    measures.some((each) => used[each] > (limit[each] ?? Infinity)) && 'over its limit',
     borrowing && 'borrows',
     weight !== undefined && `weight ${weight}`,
     maxPriority !== undefined && `priority at most ${maxPriority}`,
@@ -126,7 +135,17 @@ function rowsOf(quota: ShownQuota): string[][] {
   return (named.length > 0 ? named : (['cpu', 'memory'] as const)).map((each, i) => [
     i === 0 ? folder : '',
     each,
-    ...[used[each], share[each], limit[each]].map((amount) => String(amount ?? '-')),
-    i === 0 ? notes.join(', ') : '',
+    ...[used[each], share[each], limit[each]].map((amount) => shownAmount(each, amount)),
+    [
+      ...(used[each] > (limit[each] ?? Infinity) ? ['over its limit'] : []),
+      ...(i === 0 ? notes : []),
+    ].join(', '),
   ])
+}
+
+/** The units are shown, so that whoever has meant 8 cores sees `8m`. */
+function shownAmount(measure: Measure, amount: number | undefined): string {
+  if (amount === undefined) return '-'
+  if (measure === 'cpu') return `${amount}m`
+  return measure === 'memory' || measure === 'disk' ? memory(amount) : String(amount)
 }

@@ -68,7 +68,7 @@ function WaitingJob({ job: { id, waiting, count } }: { job: BriefJob }) {
   )
 }
 
-function reasonsOf({ slots }: Why): string {
+function reasonsOf({ slots, note }: Why): string {
   const slot = slots.find(({ state }) => state === 'waiting')
-  return slot === undefined ? '' : sayRefusals(slot) || (slot.reason ?? '')
+  return (slot && (sayRefusals(slot) || slot.reason)) || (note ?? '')
 }

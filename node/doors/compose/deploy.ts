@@ -34,6 +34,7 @@ export function resourcesOf({ field }: Service) {
       cpu: millicoresOf(reserved?.get('cpus')) ?? weightOf(field),
       memory: either(mibOf, ['reservations', 'memory'], 'mem_reservation'),
       ...devicesOf(field, reserved),
+      latency: field.get('x-starling', 'latency')?.oneOf('sensitive', 'tolerant'),
     },
     limits: {
       cpu: either(millicoresOf, ['limits', 'cpus'], 'cpus') ?? quotaOf(field),
@@ -90,10 +91,34 @@ function requestOf(device: Field): readonly [kind: string, count: number] {
     driver === 'nvidia' || capabilities.includes('gpu') ? 'gpu' : (capabilities[0] ?? 'gpu')
   const count = (device.isMap ? part('count') : device)?.text() ?? ''
   if (/^\d+$/.test(count)) return [kind, Number(count)]
+  const ids = part('device_ids')
+  if (ids !== undefined) {
+    ids.remark('The service gets so many, and Starling chooses which.')
+    return [kind, ids.texts().length]
+  }
   device.warn(
     `The service gets one ${kind === 'gpu' ? 'GPU' : kind}, which Starling chooses. Write \`count\` for more.`,
   )
   return [kind, 1]
+}
+
+/** Returns the fields of the job for which Compose has no words. The agent checks them. */
+export function extensionsOf({ field }: Service) {
+  const own = field.get('x-starling')
+  const autoscale = own?.get('autoscale')
+  return {
+    priority: own?.get('priority')?.number(),
+    preempt: own?.get('preempt')?.flag(),
+    autoscale: autoscale && plainOf(autoscale),
+  }
+}
+
+function plainOf(field: Field): unknown {
+  if (field.isList) return field.items().map(plainOf)
+  if (field.isMap)
+    return Object.fromEntries([...field.entries()].map(([name, each]) => [name, plainOf(each)]))
+  const text = field.text()
+  return /^\d+$/.test(text ?? '') ? Number(text) : text
 }
 
 /** Returns `constraints` and `spread` of the job. */

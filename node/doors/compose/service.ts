@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
 import { pruned, toName } from '../values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
-import { placementOf, resourcesOf, updateOf } from './deploy.ts'
+import { extensionsOf, placementOf, resourcesOf, updateOf } from './deploy.ts'
 import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'
 import { type ReadService, reachOf } from './read-service.ts'
 import { imageLabel, jobOfService, serviceLabel, stackLabel } from './stack.ts'
@@ -54,7 +54,7 @@ export function jobOf(service: ReadService, others: readonly ReadService[], kind
     // Compose leads to a container whatever its check says. Among several, the healthy ones are better.
     services: services.map((each) => ({ ...each, ...(isOnlyOne && { evenUnhealthy: true }) })),
     constraints: [...constraints, ...home.constraints],
-    spread,
+    ...{ spread, ...extensionsOf(service) },
     affinities: preferred && [{ attribute: 'node.name', value: preferred, weight: 100 }],
     restart: restartOf(service, type),
     ...dependenciesFor(service, kinds),

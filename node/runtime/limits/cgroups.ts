@@ -64,6 +64,20 @@ export class Cgroups {
     this.#parent = parent
   }
 
+  /** Whoever starts an agent without root does not expect limits, and is told only if it is to lend cores. */
+  warnings(pins = false): string[] {
+    const has = ({ root }: Hierarchy) => existsSync(join(root, this.#parent, 'cpuset.cpus'))
+    const lacks = [
+      this.limits === 'none' &&
+        process.getuid?.() === 0 &&
+        'processes have no limits for memory and CPU: give this machine the control groups memory, cpu and pids',
+      pins &&
+        !this.#hierarchies.some(has) &&
+        'processes cannot keep to cores: run the agent as root with the control group cpuset, or leave out --cores',
+    ]
+    return lacks.filter((each) => each !== false)
+  }
+
   /** Makes a new group without processes. What an earlier one of this name still has is killed. */
   async create(name: string): Promise<Cgroup> {
     const directories = this.#hierarchies.map(({ root }) => join(root, this.#parent, name))

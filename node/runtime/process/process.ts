@@ -99,6 +99,7 @@ class LocalProcesses implements ProcessRuntime {
   readonly #startingGroups = new Set<string>()
   readonly #adopting = new Map<string, Promise<ProcessTask | undefined>>()
   readonly #logs: TaskLogs
+  readonly warnings: readonly string[]
   readonly #spareShell: SpareShell
   readonly #timer: NodeJS.Timeout
   #isClosed = false
@@ -112,6 +113,7 @@ class LocalProcesses implements ProcessRuntime {
       options.limits === 'none'
         ? new Cgroups('none', [], parent)
         : detectCgroups(parent, options.pins)
+    this.warnings = options.limits === 'none' ? [] : this.#cgroups.warnings(options.pins)
     this.#spareShell = new SpareShell(this.#cgroups)
     this.#logs = new TaskLogs(this.#dataDir, options.logBytesMax ?? 32 * 1024 * 1024)
     this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref()

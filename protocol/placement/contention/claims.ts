@@ -37,6 +37,7 @@ import type {
 import { ofSlot } from '../state/placed-list.ts'
 import { promiseOf } from './promise.ts'
 import { type Asked, type Sources, Standing } from './standing.ts'
+import { lackingFor } from './use.ts'
 import { causeOf, chooseVictims, type Victim } from './victims.ts'
 
 export interface ClaimsInit extends Sources {
@@ -64,6 +65,8 @@ interface Claim extends Asked {
 
 /** A steward counts a consent for `waitingRetryMs`, so the news of the stop has four seconds to reach it. */
 const consentMs = 1000
+
+export const withdrawn = 'room has come free elsewhere'
 
 export class Claims {
   readonly #init: ClaimsInit
@@ -109,11 +112,16 @@ export class Claims {
   }
 
   onConsent({ claim: id, job, isGiven }: ConsentResponse, now: Millis, out: EffectSink): void {
-    const claim = [...this.#claims.values()].find(({ request }) => request.allocation === id)
+    const claim = this.#find(id)
     if (claim === undefined || now >= claim.dueAt || !claim.awaited.delete(job)) return
     if (!isGiven)
       this.#drop(claim, 'a job that would have to stop needs all of its instances', now, out)
     else if (claim.awaited.size === 0) this.#stopVictims(claim, now, out)
+  }
+
+  onWithdrawal(from: MemberId, id: AllocationId, now: Millis, out: EffectSink): void {
+    const claim = this.#find(id)
+    if (claim?.from === from) this.#drop(claim, withdrawn, now, out)
   }
 
   /**
@@ -154,18 +162,24 @@ export class Claims {
     if (!rules.mayStopOthers(spec)) return undefined
     const standing = new Standing(spec, this.#claims.values(), this.#init, now)
     const runners = [...host.allocations.roster.runners()]
-    const pool = runners
-      .filter(({ isStopping }) => !isStopping)
-      .flatMap(({ body }) => standing.victimOf({ member: context.self, stamp: 0, body }) ?? [])
     const leaving = runners.filter((each) => each.isStopping || standing.going.has(each.body.id))
     const untaken = subtract(add(host.ownState().free, this.held), standing.neededOn(context.self))
     const ports = [...this.#claims.values()].flatMap((claim) => fixedPorts(claim.spec))
     if (fixedPorts(spec).some((port) => ports.includes(port))) return undefined
+    const need = slotResources(spec)
+    const coming = leaving.reduce((sum, { body }) => add(sum, body.resources), untaken)
+    const lacking = lackingFor(need, coming)
+    const pool = runners
+      .filter(({ isStopping }) => !isStopping)
+      .flatMap(
+        ({ body }) => standing.victimOf({ member: context.self, stamp: 0, body }, lacking) ?? [],
+      )
     const short = {
-      need: slotResources(spec),
-      free: leaving.reduce((sum, { body }) => add(sum, body.resources), untaken),
+      need,
+      free: coming,
       fits: (free: Resources) => this.#refusal(request, free, now) === undefined,
-      mayJoin: (victim: Victim, others: readonly Victim[]) => standing.mayJoin(victim, others),
+      mayJoin: (victim: Victim, others: readonly Victim[]) =>
+        standing.mayJoin(victim, others, lacking),
     }
     const named = pool.filter(({ placed }) => asked.victims.includes(placed.body.id))
     const others = pool.filter(({ rank }) => rank <= asked.rankMax)
@@ -236,6 +250,10 @@ export class Claims {
     const availability = this.#init.host.availability(now)
     const answer = { job, slot, requested, allocation, reason, availability, records: [] }
     this.#init.send(claim.from, { type: 'place-response', ...answer }, out)
+  }
+
+  #find(id: AllocationId): Claim | undefined {
+    return [...this.#claims.values()].find(({ request }) => request.allocation === id)
   }
 
   #isPlacedElsewhere(claim: Claim): boolean {

@@ -13,8 +13,9 @@ import type {
   PlacementMessage,
   PlaceResponse,
 } from '../state/message.ts'
+import type { PendingPlacement } from '../steward/pending-placements.ts'
 import type { Steward } from '../steward/steward.ts'
-import { Claims, type ClaimsInit } from './claims.ts'
+import { Claims, type ClaimsInit, withdrawn } from './claims.ts'
 import { Permits } from './permits.ts'
 import { Spare } from './promise.ts'
 
@@ -57,6 +58,8 @@ export class Contention {
     switch (message.type) {
       case 'preempt-request':
         return this.claims.onRequest(from, message, now, out)
+      case 'withdraw-request':
+        return this.claims.onWithdrawal(from, message.claim, now, out)
       case 'consent-request': {
         const { claim, job } = message
         const isGiven = this.#consents(message, now)
@@ -74,10 +77,36 @@ export class Contention {
     }
   }
 
-  /** A host that still makes room for a slot says so again and again. The permit has to last as long. */
-  onPlaceResponse({ requested, allocation }: PlaceResponse, out: EffectSink): void {
-    const permit = this.#steward.pending.get(requested)?.permit
-    if (permit !== undefined && allocation !== null) this.#send(permit.keeper, permit.request, out)
+  /**
+   * A host that still makes room for a slot says so again and again. The permit has to last as long, and room may have
+   * come free elsewhere meanwhile. The slot goes there only when the host has given it up, so it never begins twice.
+   * This has to see the answer before the steward does.
+   */
+  onPlaceResponse(from: MemberId, response: PlaceResponse, now: Millis, out: EffectSink): void {
+    const { pending, scarcity } = this.#steward
+    const { requested, allocation, reason } = response
+    const placement = pending.get(requested)
+    if (placement?.member !== from) return
+    // That host is not avoided. If the other room is gone, its victims are stopping already, and no others have to.
+    if (reason === withdrawn) {
+      pending.close(placement)
+      return this.#steward.retry(now, placement.job)
+    }
+    if (allocation === null || scarcity.inventory.allocation(allocation) !== undefined) return
+    const { permit, victims } = placement
+    if (permit !== undefined) this.#send(permit.keeper, permit.request, out)
+    if (victims && pending.isAccepted(placement) && this.#fitsElsewhere(placement, now))
+      this.#send(from, { type: 'withdraw-request', claim: requested }, out)
+  }
+
+  #fitsElsewhere({ job: id, slot, member }: PendingPlacement, now: Millis): boolean {
+    const { scarcity, evaluator, pending } = this.#steward
+    const job = scarcity.inventory.job(id)
+    if (job === undefined) return false
+    const { slotSearch } = evaluator.factsOf(job, now)
+    slotSearch.occupancy.remove(member)
+    const skips = (each: MemberId) => each === member || !!pending.avoided(id, slot, each, now)
+    return !slotSearch.search(slot, skips).isEmpty
   }
 
   #onPermit({ allocation, refusal }: PermitResponse, now: Millis, out: EffectSink): void {

@@ -118,8 +118,17 @@ export class Contest {
   hindrance(slot: number): string | undefined {
     const { slotSearch } = this.#init
     if (!this.mayStopOthers || !slotSearch.search(slot).isEmpty) return undefined
-    if (this.preemption(slot).best || !this.standing.hasMetNeeded) return undefined
+    if (this.preemption(slot).best) return undefined
+    if (!this.standing.hasMetNeeded) return this.#cappedPriority()
     return 'the instances that could make room are needed for their `update.minHealthy`, or may not be repeated'
+  }
+
+  /** Says so if a quota keeps the job's priority from counting in full. */
+  #cappedPriority(): string | undefined {
+    const { spec } = this.#init.job
+    const counted = this.#sources.rules.priorityOf(spec)
+    if (counted === spec.priority) return undefined
+    return `its priority counts as ${counted}, the most that the quota of its folder allows`
   }
 
   awaited(slot: number): string | undefined {

@@ -11,6 +11,7 @@ import type { Candidate } from '../fit/feasibility.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { Sources, Standing } from './standing.ts'
+import { lackingFor } from './use.ts'
 import { chooseVictims, compareHarm, type Victim } from './victims.ts'
 
 export interface Preemption {
@@ -59,21 +60,23 @@ export function victimsOn(
   if (!candidate?.node?.hasQuotas) return undefined
   if (!wanted.fits({ ...candidate, free: candidate.node.capacity })) return undefined
   const all = sources.inventory.allocationsOn(member).filter(({ body }) => !isEnded(body.state))
-  const pool = all.flatMap((placed) => standing.victimOf(placed) ?? [])
   const leaving = all.filter(({ body }) => !isLive(body.state) || standing.going.has(body.id))
   const mayWait = leaving.some((placed) => isWorthWaiting(placed, standing, sources))
-  if (pool.length === 0 && !mayWait) return undefined
   const taken = add(sources.inventory.committed(member), standing.neededOn(member))
   const now = subtract(candidate.node.capacity, taken)
   // Only the node's own report tells what its volumes take.
   let free = { ...now, disk: Math.min(now.disk, candidate.free.disk) }
   for (const { body } of leaving) free = add(free, body.resources)
   for (const need of claimedByOthers(leaving, wanted, sources)) free = subtract(free, need)
+  const need = slotResources(standing.spec)
+  const lacking = lackingFor(need, free)
+  const pool = all.flatMap((placed) => standing.victimOf(placed, lacking) ?? [])
+  if (pool.length === 0 && !mayWait) return undefined
   const victims = chooseVictims(pool, {
-    need: slotResources(standing.spec),
+    need,
     free,
     fits: (free) => wanted.fits({ ...candidate, free }),
-    mayJoin: (victim, others) => standing.mayJoin(victim, others),
+    mayJoin: (victim, others) => standing.mayJoin(victim, others, lacking),
   })
   return victims?.length === 0 && !mayWait ? undefined : victims
 }

@@ -4,13 +4,14 @@
  *
  * Of two jobs only those quotas count that cover one and not the other. No two jobs can stop each other in turn: a
  * priority counts only for a job that would borrow nothing, and borrowed room goes only to a folder that then has no
- * more than the one that loses it.
+ * more than the one that loses it. Only the resources count that the node lacks, so a folder that borrows idle
+ * CPU still gets its share of the GPUs.
  */
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { isLive } from '../../records/allocation.ts'
 import { type JobSpec, slotResources } from '../../records/job/job.ts'
 import { isWithin } from '../../records/job/job-id.ts'
-import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import { add, type Dimension, noResources, type Resources } from '../../records/job/resources.ts'
 import { mayBorrow } from '../../records/quota.ts'
 import type { Job } from '../job/job.ts'
 import type { PlacementContext } from '../state/context.ts'
@@ -38,6 +39,8 @@ export interface Asked {
   /** The instances that are to stop for it. */
   readonly victims?: readonly AllocationId[] | undefined
 }
+
+type Lacking = readonly Dimension[]
 
 const borrowedRanks = 101
 
@@ -85,11 +88,11 @@ export class Standing {
   }
 
   /** Returns undefined if the instance may not be stopped for the job. */
-  victimOf(placed: Placed): Victim | undefined {
+  victimOf(placed: Placed, lacking: Lacking): Victim | undefined {
     const { body } = placed
     const job = this.#sources.inventory.job(body.job)
     if (job === undefined || !isLive(body.state) || this.going.has(body.id)) return undefined
-    const rank = this.#rankOf(job, placed, [])
+    const rank = this.#rankOf(job, placed, lacking, [])
     if (rank === undefined) return undefined
     if (!this.#spareOf(job).allows([placed])) {
       this.hasMetNeeded ||= job.spec.type !== 'system'
@@ -100,10 +103,10 @@ export class Standing {
     return { placed, rank, ranMs }
   }
 
-  mayJoin({ placed, rank }: Victim, others: readonly Victim[]): boolean {
+  mayJoin({ placed, rank }: Victim, others: readonly Victim[], lacking: Lacking): boolean {
     const job = this.#sources.inventory.job(placed.body.job)!
     const beside = others.map((each) => each.placed)
-    if (rank < 0 && this.#rankOf(job, placed, beside) === undefined) return false
+    if (rank < 0 && this.#rankOf(job, placed, lacking, beside) === undefined) return false
     if (promiseOf(job) === 0) return true
     return this.#spareOf(job).allows([placed, ...beside.filter(({ body }) => body.job === job.id)])
   }
@@ -116,24 +119,31 @@ export class Standing {
     return own - theirs || rules.priorityOf(other) - rules.priorityOf(this.spec)
   }
 
-  #rankOf(job: Job, { body }: Placed, beside: readonly Placed[]): number | undefined {
+  #rankOf(
+    job: Job,
+    { body }: Placed,
+    lacking: Lacking,
+    beside: readonly Placed[],
+  ): number | undefined {
     const { rules } = this.#sources
     const priority = rules.priorityOf(job.spec)
-    const own = this.#borrowed(this.spec.id, job.id, this.#need)
-    const before = this.#borrowed(job.id, this.spec.id, noUse, beside)
-    const after = this.#borrowed(
-      job.id,
-      this.spec.id,
-      plus(noUse, useOf(body.resources), -1),
-      beside,
-    )
+    const own = this.#borrowed(this.spec.id, job.id, this.#need, lacking)
+    const freed = plus(noUse, useOf(body.resources), -1)
+    const before = this.#borrowed(job.id, this.spec.id, noUse, lacking, beside)
+    const after = this.#borrowed(job.id, this.spec.id, freed, lacking, beside)
     if (after < before && own <= after) return priority - borrowedRanks
     const isAbove = rules.isPreempting && own === 0 && rules.priorityOf(this.spec) > priority
     return isAbove ? priority : undefined
   }
 
   /** The most that a folder of the job would have borrowed, among those that the other job is not in. */
-  #borrowed(job: JobId, other: JobId, change: Use, gone: readonly Placed[] = []): number {
+  #borrowed(
+    job: JobId,
+    other: JobId,
+    change: Use,
+    lacking?: Lacking,
+    gone: readonly Placed[] = [],
+  ): number {
     const { rules, ledger } = this.#sources
     if (!rules.isLending) return 0
     let largest = 0
@@ -142,7 +152,7 @@ export class Standing {
       let use = plus(plus(ledger.of(folder).live, this.#changes.get(folder) ?? noUse), change)
       for (const { body } of gone)
         if (isWithin(folder, body.job)) use = plus(use, useOf(body.resources), -1)
-      largest = Math.max(largest, borrowedOf(use, quota, ledger.capacity()))
+      largest = Math.max(largest, borrowedOf(use, quota, ledger.capacity(), lacking))
     }
     return largest
   }

@@ -1,6 +1,11 @@
 /** What slots take of a quota. GPUs are counted in thousandths, so that shares of one add up. */
 import { wholeGpu } from '../../records/devices/amounts.ts'
-import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
+import {
+  type Dimension,
+  dimensions,
+  gpuMilliOf,
+  type Resources,
+} from '../../records/job/resources.ts'
 import type { Quota } from '../../records/quota.ts'
 
 export const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
@@ -49,14 +54,29 @@ export function excessOf(growth: Use, limit: Amounts, held = noUse): Measure | u
   return measures.find((each) => growth[each] > 0 && after[each] > (limit[each] ?? Infinity))
 }
 
+const lent: readonly Dimension[] = dimensions
+
+/** What a node lacks for a slot. If the sums are enough, its GPUs are in pieces or it lacks a device. */
+export function lackingFor(need: Resources, free: Resources): readonly Dimension[] {
+  const missing = growthOf(useOf(need), useOf(free))
+  const lacking = lent.filter((each) => missing[each] > 0)
+  if (lacking.length > 0) return lacking
+  return gpuMilliOf(need) > 0 ? ['gpu'] : lent
+}
+
 /**
  * How much a folder has borrowed, as in Dominant Resource Fairness (Ghodsi et al., NSDI 2011): the largest part of the
- * cluster that it has beyond its share, of any resource, divided by its weight.
+ * cluster that it has beyond its share, of any of these resources, divided by its weight.
  */
-export function borrowedOf(use: Use, { share, weight = 1 }: Quota, cluster: Use): number {
+export function borrowedOf(
+  use: Use,
+  { share, weight = 1 }: Quota,
+  cluster: Use,
+  counted = lent,
+): number {
   const [has, all] = [shownUse(use), shownUse(cluster)]
   let largest = 0
-  for (const each of ['cpu', 'memory', 'disk', 'gpu'] as const) {
+  for (const each of counted) {
     const own = share === undefined ? 0 : (share[each] ?? Infinity)
     if (all[each] > 0) largest = Math.max(largest, (has[each] - own) / all[each])
   }

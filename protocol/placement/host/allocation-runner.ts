@@ -123,6 +123,11 @@ export class AllocationRunner implements Owner {
     if (!isFailure && this.#body.runningSince !== null) this.#stopDelay.begin(now)
   }
 
+  /** The allocation has to be stopping. */
+  kill(): void {
+    this.#tasks.kill()
+  }
+
   /** Stops it to make room for a slot of another job. */
   preempt(preemptedFor: { job: string; slot: number }, reason: string, now: Millis): void {
     if (this.isStopping || this.hasEnded) return

@@ -133,11 +133,11 @@ export class Host {
   }
 
   onStopRequest(request: StopRequest, now: Millis, out: EffectSink): void {
-    const { allocation, reason } = request
-    const runner = this.allocations.roster.get(allocation)
+    const runner = this.allocations.roster.get(request.allocation)
     if (isOutdated(request, runner?.body, this.#inventory)) return
-    runner?.stop({ state: 'complete', reason }, now)
-    this.allocations.touch(allocation)
+    runner?.stop({ state: 'complete', reason: request.reason }, now)
+    if (request.isKill) runner?.kill()
+    this.allocations.touch(request.allocation)
     this.#settle(now, out)
   }
 

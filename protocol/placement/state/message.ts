@@ -72,6 +72,12 @@ export const preemptRequestSchema = object({
   rankMax: integer(-1000, 1000),
 })
 
+/** Takes a `preempt-request` back. The member declines the slot then, unless it has admitted it already. */
+export const withdrawRequestSchema = object({
+  type: literal('withdraw-request'),
+  claim: allocationId,
+})
+
 /** Asks the steward of a job whether these instances of it may stop. `claim` is the allocation that gets their room. */
 export const consentRequestSchema = object({
   type: literal('consent-request'),
@@ -130,6 +136,8 @@ export const stopRequestSchema = object({
    * may not have heard of the end.
    */
   winner: optional(allocationId),
+  /** Its tasks get no time to end, even if they have been stopping for a while. */
+  isKill: optional(boolean()),
 })
 
 /**
@@ -215,6 +223,7 @@ export const placementMessages = {
   'place-request': placeRequestSchema,
   'place-response': placeResponseSchema,
   'preempt-request': preemptRequestSchema,
+  'withdraw-request': withdrawRequestSchema,
   'consent-request': consentRequestSchema,
   'consent-response': consentResponseSchema,
   'permit-request': permitRequestSchema,
@@ -242,6 +251,7 @@ export type PermitRequest = Infer<typeof permitRequestSchema>
 export type PermitResponse = Infer<typeof permitResponseSchema>
 export type ContentionMessage =
   | PreemptRequest
+  | Infer<typeof withdrawRequestSchema>
   | ConsentRequest
   | ConsentResponse
   | PermitRequest

@@ -20,6 +20,7 @@ import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
 import { isHashOf, withoutSettings } from '../job/spec-hash.ts'
 import { isStrict } from '../job/strict.ts'
 import { waitsFor } from '../job/system-rollout.ts'
+import { stopsFirst } from '../job/update-policy.ts'
 import { findCandidates } from '../search/candidates.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
 import type { Placed } from '../state/placed.ts'
@@ -146,13 +147,15 @@ const changes = {
 } as const
 
 /** A healthy allocation is not stopped for a new version that has room nowhere. Returns what is missing. */
-function stuckBecause({ plan }: WhyFacts, slots: readonly WhySlot[]): string | undefined {
+function stuckBecause({ plan, job }: WhyFacts, slots: readonly WhySlot[]): string | undefined {
   for (const { slot, cause } of plan.replace) {
     const candidates = slots[slot]?.candidates ?? []
     if (candidates.length === 0 || candidates.some(({ refusal }) => refusal === undefined)) continue
     const what = changes[cause]
     const missing = [...new Set(candidates.map(({ refusal }) => refusal))].slice(0, 3).join('; ')
-    return `the ${what} waits: slot ${slot} would fit on no node (${missing})`
+    const mayHelp = cause === 'update' && /\b(gpu|devices?|cores)\b/.test(missing)
+    const cure = mayHelp && !stopsFirst(job) ? '; `update.order: stop-first` would help' : ''
+    return `the ${what} waits: slot ${slot} would fit on no node (${missing})${cure}`
   }
   return undefined
 }

@@ -1,5 +1,6 @@
 /** The effects that start, watch and stop one task. Each function returns the state of the task after the request. */
 import type { Millis } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
 import type { EffectSink, GivenValues } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { durationMs } from '../../records/job/duration.ts'
@@ -48,8 +49,10 @@ export function stopTask(
   run: TaskRun,
   body: AllocationBody,
   { out, issue }: Step,
-  { delayMs = 0, graceMs = graceOf(run) }: { delayMs?: Millis; graceMs?: Millis } = {},
+  times: { delayMs?: Millis; graceMs?: Millis } = {},
 ): TaskRun {
+  const delayMs = asVictim(times.delayMs ?? 0, body)
+  const graceMs = asVictim(times.graceMs ?? graceOf(run), body)
   const unwatched = unwatchChecks(run, body, out)
   const id = issue()
   const task = run.status.name
@@ -57,6 +60,11 @@ export function stopTask(
   const hook = command !== undefined && graceMs > 0 && { command }
   out.push({ type: 'stop-task', id, allocation: body.id, task, delayMs, graceMs, ...hook })
   return stopAsked(unwatched, id)
+}
+
+/** A job could otherwise keep what it has borrowed for as long as it likes. */
+function asVictim(ms: Millis, { preemptedFor }: AllocationBody): Millis {
+  return preemptedFor === undefined ? ms : Math.min(ms, limits.victimGraceMs)
 }
 
 function graceOf({ spec }: TaskRun): Millis {

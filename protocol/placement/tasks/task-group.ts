@@ -65,6 +65,7 @@ export class TaskGroup {
   #runs: readonly TaskRun[]
   /** Why a task waits. The allocation is looked at again when the secret is set. */
   #missing: string | null = null
+  #isKillAsked = false
 
   constructor(owner: Owner) {
     this.#owner = owner
@@ -206,8 +207,19 @@ export class TaskGroup {
     return triesBegun(before, this.#runs)
   }
 
+  /** The next `windDown` ends what runs at once. A stop that is under way is answered later, and ignored. */
+  kill(): void {
+    this.#isKillAsked = true
+  }
+
   /** Stops what still runs, and then lets the last tasks run. */
   windDown(end: PlannedEnd, step: RunStep): void {
+    if (this.#isKillAsked)
+      this.#update(
+        (run) => run.mayRun,
+        (run) => stopTask({ ...run, stopping: null }, this.#owner.body, step, { graceMs: 0 }),
+      )
+    this.#isKillAsked = false
     const before = this.#runs
     this.#runs = before.map((run) => (mayStop(run, before) ? this.#stop(run, end, step) : run))
     for (let run = nextLast(this.#runs); run !== undefined; ) {

@@ -24,7 +24,7 @@ const least = integer(0, limits.slotsPerJob)
 const most = integer(1, limits.slotsPerJob)
 /** In thousandths, and times 10,000 instances, a load stays far below 2^53. */
 const target = integer(1, 100_000_000)
-const percent = integer(1, 100_000)
+const percent = integer(1, 100_000, 'percent: write 70 for 70%')
 
 const sourceFields = {
   target: described('So much of it is for one instance.', target, 20),
@@ -86,7 +86,7 @@ const queueSchema = refine(queueFields, (queue, path, complain) => {
 
 const queryFields = object({
   promql: described(
-    'The query. It has to give one number, or none for 0.',
+    'The query. It has to give one number. While it gives none, no instance is stopped.',
     text({ min: 1, max: 2048 }),
     'sum(kafka_consumergroup_lag)',
   ),

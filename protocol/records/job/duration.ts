@@ -18,6 +18,8 @@ const plainDuration = text({
 })
 
 export const duration: Schema<string> = {
-  ...plainDuration,
   json: { ...plainDuration.json, title: 'duration' },
+  // A bare number gets the hint, too.
+  read: (value, path, issues) =>
+    plainDuration.read(typeof value === 'number' ? '' : value, path, issues),
 }

@@ -47,6 +47,8 @@ export type Dimension = (typeof dimensions)[number]
 
 export const millicoresPerCore = 1000
 
+const millicores = integer(0, 1_000_000, 'millicores: write 500 for 500m, or for half a core')
+const mebibytes = (max: number) => integer(0, max, 'MiB: write 1024 for 1Gi')
 const gpuCount = integer(0, 1024)
 const wholeGpus: Schema<number> = { ...gpuCount, read: readGpus }
 
@@ -61,20 +63,20 @@ const amounts = {
   cpu: described(
     'CPU in millicores: 1000 is one core. On a busy node each task gets its share by this number. What others leave ' +
       'idle, it may use as well.',
-    withDefault(integer(0, 1_000_000), 100),
+    withDefault(millicores, 100),
   ),
   memory: described(
     'Memory in MiB. A task that needs more is killed and restarted, unless it has a higher `limits.memory`. With 0 ' +
       'there is no limit.',
-    withDefault(integer(0, 16_777_216), 64),
+    withDefault(mebibytes(16_777_216), 64),
   ),
   disk: described(
     'Disk space in MiB. It counts when a node is chosen, and is no limit for the task.',
-    withDefault(integer(0, 1_073_741_824), 0),
+    withDefault(mebibytes(1_073_741_824), 0),
   ),
   gpu: described(
-    'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers. A constraint ' +
-      'on the label `gpu-model` chooses their type.',
+    'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers, or their ' +
+      'files if `--devices` names them. A constraint on the label `gpu-model` chooses their type.',
     withDefault(wholeGpus, 0),
   ),
 }
@@ -93,7 +95,7 @@ const requestFields = part({
   gpuShare: described(
     'A share of one GPU in thousandths: 250 is a quarter. The shares on a GPU never add up to more than all of it, ' +
       'but the program has to keep to its own, which it finds in `$STARLING_GPU_SHARE`.',
-    optional(integer(1, wholeGpu - 1)),
+    optional(integer(1, wholeGpu - 1, 'thousandths: write 250 for a quarter')),
     250,
   ),
   cores: described(
@@ -104,7 +106,7 @@ const requestFields = part({
   ),
   devices: described(
     'How many devices of each kind the task has to itself. A node offers them with `--devices`. ' +
-      '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`.',
+      '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`, or its numbers from 0 on if it is only counted.',
     optional(deviceCounts(1)),
     { fpga: 1 },
   ),
@@ -130,13 +132,13 @@ export type Request = Infer<typeof requestSchema>
 export const limitsSchema = object({
   cpu: described(
     'The most CPU that it gets, in millicores, also on an idle node. If it is left out or 0, there is no limit.',
-    optional(integer(0, 1_000_000)),
+    optional(millicores),
     1500,
   ),
   memory: described(
     'The hard limit in MiB, at which it is killed. With 0 there is none. `resources.memory` is then the soft limit: ' +
       'the node keeps only that much free, and if its memory runs out, tasks that may use more are killed first.',
-    optional(integer(0, 16_777_216)),
+    optional(mebibytes(16_777_216)),
     512,
   ),
 })

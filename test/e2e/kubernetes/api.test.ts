@@ -12,7 +12,7 @@ import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/c
 import { service, workload } from '../../../scripts/trials/kubectl/story.ts'
 import { allocationsOf, logsOf, submit } from '../allocations.ts'
 import { ask, boundMs, done, Informer, soon } from './client.ts'
-import { givesPriority, limitsItsFolder, preempts } from './quotas.ts'
+import { givesPriority, killsWhatWillNotStop, limitsItsFolder, preempts } from './quotas.ts'
 
 const api = suite('e2e/kubernetes')
 let cluster: LocalCluster
@@ -279,6 +279,7 @@ api(
 api('a ResourceQuota is the limit of its folder', () => limitsItsFolder(a(), b()))
 api('a PriorityClass gives its priority, also if it comes late', () => givesPriority(a(), b()))
 api('an urgent job stops the instance that its plan has named', () => preempts(a(), b()))
+api('stop --kill ends tasks that take their time', () => killsWhatWillNotStop(a(), b()))
 
 api('a Service and its Deployment find each other when their agents do', async () => {
   await b().kill()

@@ -1,10 +1,11 @@
 /** Priorities and quotas on real agents, by Kubernetes and by the native API. */
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/doors/kubernetes/objects/object.ts'
-import type { LocalAgent } from '../../../scripts/cluster/cluster.ts'
+import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
 import { workload } from '../../../scripts/trials/kubectl/story.ts'
 import { submit } from '../allocations.ts'
-import { ask, done, soon } from './client.ts'
+import { said } from '../command-line.ts'
+import { ask, boundMs, done, soon } from './client.ts'
 
 function sleeper(id: string, count: number, cpu: number, more: object = {}) {
   const main = { name: 'main', process: { command: ['sleep', '600'] }, resources: { cpu } }
@@ -24,6 +25,10 @@ export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<voi
   assert.match((await done(a, 'GET', '/v1/jobs/team%2Fweb/why')).note, /limit of instances 2/)
   const { status } = await done(a, 'GET', `${path}/q`)
   assert.equal(status.used, { pods: '2', 'requests.memory': '128Mi' })
+  const table = await said(a, 'quotas set team --limit memory=2Gi --limit cpu=500m,disk=none')
+  assert.match(table, /cpu +2m +- +500m.*memory +128Mi +- +2.0Gi/s)
+  assert.is((await done(a, 'GET', `${path}/q`)).status.hard['requests.memory'], '2Gi')
+  await said(a, 'quotas set team --limit cpu=none')
   await done(a, 'DELETE', `${path}/q`, {})
   await soon(b, '/v1/jobs/team%2Fweb', ({ running }) => running === 3)
   const { items } = await done(a, 'GET', '/v1/quotas')
@@ -42,6 +47,11 @@ export async function givesPriority(a: LocalAgent, b: LocalAgent): Promise<void>
   const { warnings } = await ask(a, 'POST', '/apis/scheduling.k8s.io/v1/priorityclasses', high)
   assert.match(warnings, /starling preemption on/)
   await soon(b, '/v1/jobs/urgent', ({ priority }) => priority === 80)
+  const low = { metadata: { name: 'low' }, value: -1000 }
+  await done(a, 'POST', '/apis/scheduling.k8s.io/v1/priorityclasses', low)
+  urgent.spec.template.spec.priorityClassName = 'low'
+  await done(a, 'PUT', `${deployments}/urgent`, urgent)
+  await soon(b, '/v1/jobs/urgent', ({ priority }) => priority === 35)
   await done(a, 'DELETE', `${deployments}/urgent`, {})
 }
 
@@ -60,4 +70,17 @@ export async function preempts(a: LocalAgent, b: LocalAgent): Promise<void> {
   await done(a, 'DELETE', '/v1/jobs/high')
   await soon(b, '/v1/jobs/low', ({ running, failed }) => running === 2 && failed === 0)
   await done(a, 'DELETE', '/v1/jobs/low')
+}
+
+export async function killsWhatWillNotStop(a: LocalAgent, b: LocalAgent): Promise<void> {
+  const command = ['sh', '-c', 'trap "" TERM; echo deaf; sleep 600']
+  const tasks = [{ name: 'main', process: { command }, stopGrace: '10m' }]
+  await submit(a, { id: 'deaf', count: 2, tasks })
+  const isDeaf = async () => (await said(a, 'logs deaf')).match(/deaf$/gm)?.length === 2
+  await soon(a, '/v1/jobs/deaf', ({ running }) => running === 2)
+  await until(isDeaf, 'both ignore the signal', boundMs)
+  await said(a, 'stop deaf')
+  const path = '/v1/allocations?job=deaf'
+  await soon(b, path, ({ items }) => items.every(({ state }: Fields) => state === 'stopping'))
+  await said(b, 'stop deaf --kill --wait --timeout 1m')
 }

@@ -47,6 +47,20 @@ plan('one large instance moves instead of several small ones', () => {
   assert.equal(told(cluster.plan()), ['large a→b load'])
 })
 
+plan('a node with GPUs takes part, but gets no mere load while a job uses GPUs', () => {
+  const cluster = new Cluster('a')
+  cluster.submit('web', 2, { cpu: 10 })
+  for (const id of ['one', 'two']) cluster.submit(id, 1, { cpu: 2500 })
+  cluster.settle()
+  cluster.agents.start('b', { cpu: 6000, gpu: 2 })
+  cluster.settle()
+  assert.equal(told(cluster.plan()), ['web a→b spread', 'one a→b load'])
+  const tasks = [{ name: 'main', process: { command: ['sleep', '9'] }, resources: { gpu: 1 } }]
+  cluster.submit('model', 1, { tasks })
+  cluster.settle()
+  assert.equal(told(cluster.plan()), ['web a→b spread'])
+})
+
 plan('a zone that returns gets its share, by a spread as by group-by', () => {
   const cluster = new Cluster('ab')
   label(cluster, { a: { zone: 'x' }, b: { zone: 'x' } })

@@ -89,16 +89,11 @@ function stillGuarded(job: JsonObject, held: JobSpec): JsonObject {
 function withinLimits(job: JsonObject): JsonObject {
   const tasks = fromJson<TaskSpec[]>(job.tasks).map((task) => {
     const { docker, resources } = task
-    if (docker?.limits === undefined) return task
-    const raised = (of: 'cpu' | 'memory') =>
-      docker.limits![of] && Math.max(docker.limits![of], resources[of])
-    return {
-      ...task,
-      docker: {
-        ...docker,
-        limits: { ...docker.limits, cpu: raised('cpu'), memory: raised('memory') },
-      },
-    }
+    const held = task.limits ?? docker?.limits
+    if (held === undefined) return task
+    const raised = (of: 'cpu' | 'memory') => held[of] && Math.max(held[of], resources[of])
+    const limits = { ...held, cpu: raised('cpu'), memory: raised('memory') }
+    return task.limits ? { ...task, limits } : { ...task, docker: { ...docker, limits } }
   })
   return asJson({ ...job, tasks })
 }

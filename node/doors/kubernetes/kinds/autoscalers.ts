@@ -41,8 +41,24 @@ export const autoscalers: Resource = {
     const { refusals, warnings } = readAutoscaler(object, noResources)
     if (refusals.length > 0) throw invalid(object, object.metadata.name, refusals)
     const late = hasOtherReleases(state) ? [`it may begin only later, as ${otherReleases}`] : []
-    return { ...stored.write(state, object), warnings: [...warnings.map(sentenceOf), ...late] }
+    return {
+      ...stored.write(state, object),
+      warnings: [...warnings.map(sentenceOf), ...late, ...rivalsOf(state, object)],
+    }
   },
+}
+
+/** Kubernetes scales by neither of two. Here the job can have only one policy. */
+function rivalsOf(state: State, object: KubeObject): string[] {
+  const { name, namespace } = object.metadata
+  return stored
+    .list(state, namespace)
+    .filter((other) => other.object.metadata.name !== name)
+    .filter((other) => scaledBy(other.object) === (scaledBy(object) ?? ''))
+    .map(
+      (other) =>
+        `${other.object.metadata.name} scales the same workload, and only one of the two counts: delete one`,
+    )
 }
 
 const otherReleases = 'the agents have several releases: finish the upgrade, and write it again'

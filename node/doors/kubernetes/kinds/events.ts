@@ -64,6 +64,7 @@ function happeningsOf(state: State, { instance, object }: HeldPod): Happening[] 
     ...allocation.body.tasks.flatMap((task) =>
       ofTask(task, changed).map((each) => ({ ...each, container: task.name })),
     ),
+    ...(allocation.body.preemptedFor ? [{ ...stop, reason: 'Preempted' }] : []),
     ...(isTerminating(instance) ? [stop] : []),
   ]
 }

@@ -85,7 +85,8 @@ export function whyItWaits(state: State, { owner, slot, namespace }: Instance): 
     const refusals = [...new Set(candidates.flatMap(({ refusal }) => refusal ?? []))]
     const fitsNowhere =
       refusals.length > 0 ? `it fits on no node (${refusals.slice(0, 3).join('; ')})` : undefined
-    const said = reason ?? fitsNowhere ?? why?.note ?? 'it is being placed'
+    const known = [fitsNowhere, why?.note].filter(Boolean).join(', and ')
+    const said = reason ?? (known || 'it is being placed')
     // A job waits for a claim by naming a variable that nobody sets.
     const [, claim] = /([^\s/]+)\.persistentvolumeclaim is not set/.exec(said) ?? []
     if (claim === undefined) return said.replace(missingSetting, '$2 "$1" not found')

@@ -193,21 +193,22 @@ function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, is
 function remove(state: State, held: HeldPod, { isForced }: Deletion): Plan {
   const { owner, allocation } = held.instance
   const hidden = isForced ? noteOn(state, held, held.object.metadata, true) : []
-  if (owner === undefined) return { documents: hidden }
+  const stops = allocation === undefined || isOver(held.instance) ? [] : [allocation.body.id]
+  const after = stops.map(
+    (id) => ({ type: 'stop-allocation', allocation: id, isKill: isForced }) as const,
+  )
+  const killing = isForced ? { documents: hidden, after } : { documents: hidden }
+  if (owner === undefined) return killing
   if (owner.object.kind === 'Pod')
     return {
-      documents: hidden,
+      ...killing,
       steps: [{ type: 'delete-job', job: owner.job.id, ifMatch: null, copies: null }],
     }
   const isHidden =
     allocation !== undefined &&
     (isForced || isOver(held.instance) || owner.job.spec.type === 'batch')
   const metadata = { ...held.object.metadata, deletionTimestamp: timeAt(state.now) }
-  const stops = allocation === undefined || isOver(held.instance) ? [] : [allocation.body.id]
-  return {
-    documents: noteOn(state, held, metadata, isHidden),
-    after: stops.map((id) => ({ type: 'stop-allocation', allocation: id })),
-  }
+  return { documents: noteOn(state, held, metadata, isHidden), after }
 }
 
 function statusesIn({ containerStatuses = [] }: Fields): Fields[] {

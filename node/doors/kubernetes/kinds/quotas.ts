@@ -114,7 +114,15 @@ function statusOf(state: State, object: KubeObject) {
     const [measure, , suffix] = enforced.get(name)!
     return [name, canonicalQuantity(`${held!.used[measure]}${suffix}`)]
   })
-  const hard = names.map((name) => [name, object.spec.hard[name]])
+  // An admin or another ResourceQuota may have set another limit, and the status has the one that holds.
+  const own = new Map(amountsIn(object))
+  const hard = names.flatMap((name) => {
+    const [measure, , suffix] = enforced.get(name)!
+    const amount = held!.limit?.[measure]
+    if (amount === undefined) return []
+    const isOwn = amount === own.get(measure)
+    return [[name, isOwn ? object.spec.hard[name] : canonicalQuantity(`${amount}${suffix}`)]]
+  })
   return names.length === 0
     ? {}
     : { hard: Object.fromEntries(hard), used: Object.fromEntries(used) }

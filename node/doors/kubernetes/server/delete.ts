@@ -109,7 +109,7 @@ async function remove(call: Call, state: State, held: Held, options: Fields): Pr
   })
   if (resource.kind === 'Namespace') await empty(call, name, isDry)
   const own = resource.kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined
-  const isOther = own !== undefined && (options.gracePeriodSeconds ?? own) !== own
+  const isOther = own !== undefined && (options.gracePeriodSeconds || own) !== own
   const grace = isOther
     ? [`gracePeriodSeconds is ignored: the containers get ${own} s to end, as their pod says`]
     : []

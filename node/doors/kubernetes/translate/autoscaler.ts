@@ -105,6 +105,10 @@ function targetsOf(
   }
   const name = source.child('metric').text('name') ?? ''
   const target = Math.ceil(average ?? 0)
+  if (resource === undefined && target > (average ?? 0))
+    source
+      .child('target')
+      .warn('averageValue', `is rounded up to ${target}, since targets are whole numbers`)
   if (target > 0 && type !== 'External' && requestRates.test(name)) return { requests: target }
   const service = object.child('metadata').labels('annotations')[prometheusAnnotation]
   const promql = promqlOf(name, source.child('metric').child('selector'))

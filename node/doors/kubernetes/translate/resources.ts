@@ -77,7 +77,9 @@ export function readResources(
 }
 
 function countOf(resources: Fields, name: string): number | undefined {
-  return inUnits(limitOf(resources, name) ?? requestOf(resources, name), 1)
+  const count = limitOf(resources, name) ?? requestOf(resources, name)
+  if (Number.isInteger(count ?? 0)) return count
+  return resources.refuse('', `must have a whole number of ${name}; a part of a GPU is ${gpuShare}`)
 }
 
 function extendedIn(resources: Fields): Pick<Request, 'cores' | 'gpuShare' | 'devices'> {

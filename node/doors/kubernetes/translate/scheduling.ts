@@ -176,7 +176,8 @@ export function readPriority(pod: Pod): Pick<JobDraft, 'priority' | 'preempt'> {
     name === undefined ? each.flag('globalDefault') : nameOf(each) === name,
   )
   const ofClass =
-    builtInClasses.get(name ?? '') ?? (found && priorityOfValue(found.integer('value') ?? 0))
+    builtInClasses.get(name ?? '') ??
+    (found && priorityOfValue(Number(found.numberOrText('value')) || 0))
   if (name !== undefined && ofClass === undefined)
     spec.warn(
       'priorityClassName',

@@ -66,6 +66,32 @@ preemption(
   },
 )
 
+preemption('a slot does not wait for its victims when room comes free elsewhere', () => {
+  const agents = start()
+  submit(agents, batch('low', 1, 10, 4000))
+  submit(agents, batch('middle', 2, 40, 4000))
+  turnOn(agents)
+  submit(agents, batch('urgent', 1, 90, 4000), second)
+  const [victim] = running(agents, 'low')
+  finish(agents, 'middle', 1)
+  assert.equal([counts(agents, 'urgent'), running(agents, 'low')], [[1], [victim]])
+  agents.advance(2 * stopMs)
+  assert.equal(counts(agents, 'urgent', 'low', 'middle'), [1, 1, 1])
+  assert.is(agents.core('a').view().allocations({ job: 'urgent' }).length, 1)
+})
+
+preemption('a victim keeps its room for minutes at most, and not at all if it is killed', () => {
+  const agents = start('a')
+  const slow = batch('low', 2, 10, 2000)
+  submit(agents, { ...slow, tasks: [{ ...slow.tasks[0], stopDelay: '10m' }] })
+  turnOn(agents)
+  submit(agents, batch('urgent', 2, 90, 2000))
+  ask(agents, { type: 'stop-allocation', allocation: preempted(agents)[0]!, isKill: true })
+  assert.equal(counts(agents, 'low', 'urgent'), [1, 1])
+  agents.advance(300 * second)
+  assert.equal(counts(agents, 'low', 'urgent'), [0, 2])
+})
+
 preemption('one large victim makes room for several slots, also of several jobs', () => {
   const agents = start()
   turnOn(agents)

@@ -41,6 +41,33 @@ quotas('jobs that come to all agents at once never take a folder over its limit'
   }
 })
 
+quotas('only what a node lacks counts as borrowed: idle memory keeps nobody from its CPU', () => {
+  const agents = start('a')
+  setQuota(agents, 'shop', { share: { cpu: 3000, memory: 1 } })
+  setQuota(agents, 'data', { share: { cpu: 1000 } })
+  submit(agents, batch('data/train', 4))
+  submit(agents, batch('shop/report', 4), 3 * stopMs)
+  assert.equal(counts(agents, 'shop/', 'data/'), [3, 1])
+})
+
+quotas('a task cannot get around a limit by asking for nothing, or for the first place', () => {
+  const agents = start('a')
+  setQuota(agents, 'shop', { limit: { cpu: 1000, memory: 512 } })
+  const table: [resources: object, limits: object | undefined, refusal: RegExp | undefined][] = [
+    [{ cpu: 0 }, undefined, /limits CPU, and the task main asks for none/],
+    [{ memory: 0 }, undefined, /limits memory, and the task main asks for none/],
+    [{ cpu: 10, latency: 'sensitive' }, undefined, /give it limits.cpu: 10/],
+    [{ cpu: 10, latency: 'sensitive' }, { cpu: 10 }, undefined],
+  ]
+  for (const [resources, limits, refusal] of table) {
+    const web = job('shop/web', 1)
+    submit(agents, { ...web, tasks: [{ ...web.tasks[0], resources, limits }] })
+    const { reply } = agents.replies.at(-1)!
+    assert.is(reply.ok, refusal === undefined)
+    if (refusal !== undefined) assert.match(JSON.stringify(reply), refusal)
+  }
+})
+
 quotas('a limit holds while nodes take long to make room', () => {
   const agents = start()
   turnOn(agents)
