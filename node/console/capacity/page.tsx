@@ -25,7 +25,8 @@ export function CapacityPage() {
     return <Opening>Reading the cluster.</Opening>
   const open = openNodes(allNodes)
   const live = allJobs.reduce((sum, job) => sum + job.live, 0)
-  const average = averageAsk(allNodes, live)
+  // The nodes tell of all instances, and a token for some folders sees only its own.
+  const average = averageAsk(allNodes, may('read everywhere') ? live : 0)
   return (
     <>
       <Answer nodes={allNodes} average={average} />

@@ -87,6 +87,7 @@ function QuotaRow({ quota, onEdit }: { quota: ShownQuota; onEdit: () => void }) 
           look="btn small"
           label={`Delete the quota of ${folder}`}
           needs={needs}
+          warning="Delete this quota?"
           run={() => change(pathOf('quotas', folder), 'DELETE')}
         >
           Delete
@@ -97,7 +98,7 @@ function QuotaRow({ quota, onEdit }: { quota: ShownQuota; onEdit: () => void }) 
 }
 
 const fields = [
-  ['limit', 'Limit', 'cpu=8000,memory=16384'],
+  ['limit', 'Limit, in millicores and MiB', 'cpu=8000,memory=16384'],
   ['share', 'Share', 'gpu=8'],
   ['weight', 'Weight', '1'],
   ['maxPriority', 'Highest priority', '100'],

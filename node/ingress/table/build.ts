@@ -34,9 +34,11 @@ export function buildTable(offers: readonly Offer[], reservations: readonly Clai
   const shares = new Map(groups.flatMap((group) => sharesIn(group, isServed)))
   const targetsOf = (group: readonly Offer[]) =>
     group.flatMap((offer) => toTarget(offer, shares.get(offer)!))
-  // A job that sleeps counts the share that it would get, so the requests wake it.
+  // A job that sleeps counts the share that it would get, so the requests wake it. Those that nobody serves count, too.
   const meterOf = (group: readonly Offer[]) =>
-    meteredOf(sharesIn(group, (offer) => isServed(offer) || mayWake(offer)))
+    meteredOf(
+      sharesIn(group, (offer) => isServed(offer) || mayWake(offer) || !group.some(isServed)),
+    )
   const isStream = ([first]: readonly Offer[]) => first!.route.port !== undefined
   return {
     rules: groups

@@ -5,8 +5,10 @@
 import { Deadlines } from '../../base/deadline.ts'
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
+import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import { isLive } from '../../records/allocation.ts'
 import { slotResources } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Job } from '../job/job.ts'
@@ -107,6 +109,18 @@ export class Autoscaler {
     }
   }
 
+  #healthySlotsOf({ id, count }: Job): number[] {
+    const { context, inventory } = this.#init
+    const slots = inventory
+      .allocationsOf(id)
+      .filter(
+        ({ member, body }) =>
+          body.healthy && isLive(body.state) && isPresent(context.stateOf(member)),
+      )
+      .map(({ body }) => body.slot)
+    return [...new Set(slots)].filter((slot) => slot < count).sort((a, b) => a - b)
+  }
+
   #look(id: JobId, now: Millis, out: EffectSink): void {
     const { context, inventory } = this.#init
     const job = inventory.job(id)
@@ -116,6 +130,7 @@ export class Autoscaler {
       policy: job.scaling.policy,
       count: job.count,
       resources: slotResources(job.spec),
+      healthySlots: () => this.#healthySlotsOf(job),
     }
     const { count, reason, nextAt } = this.#jobs.get(id)!.look(scaled, now, time)
     if (nextAt !== undefined) this.#looks!.set(id, nextAt)

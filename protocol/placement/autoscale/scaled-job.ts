@@ -47,7 +47,7 @@ export class ScaledJob {
   }
 
   /** `time` is that by which schedules go. */
-  look(job: Scaled, now: Millis, time: Millis): Verdict {
+  look(job: Scaled & { healthySlots(): readonly number[] }, now: Millis, time: Millis): Verdict {
     const { policy, count } = job
     for (const [member, { at }] of this.#reports)
       if (at < now - silenceMs) this.#reports.delete(member)
@@ -65,12 +65,14 @@ export class ScaledJob {
     const steady = this.#steadied({ min: least, max: most }, policy, count, now)
     // Whoever has woken a job waits for it.
     const asked = count === 0 && least > 0 ? Math.max(1, steady) : steady
-    const next = clamp(asked, bounds.min, bounds.max)
+    const bounded = clamp(asked, bounds.min, bounds.max)
+    const next =
+      bounded < count ? Math.min(bounds.max, countWith(bounded, job.healthySlots())) : bounded
     const isAtRest = this.#reports.size === 0 && next === bounds.min
     const restMs = bounds.until && Math.min(restMaxMs, bounds.until - time)
     this.last = {
       ...{ count: next, needs, isAtRest, wanted: clamp(count, least, most) },
-      reason: reasonFor({ count, asked, next }, needs, bounds),
+      reason: reasonFor({ count, asked, next: bounded }, needs, bounds),
       nextAt: isAtRest ? restMs && now + restMs : now + lookMs,
     }
     return this.last
@@ -99,6 +101,15 @@ export class ScaledJob {
     this.#bounds = holds ? held : { ...boundsAt(policy, time), policy, since: time }
     return this.#bounds
   }
+}
+
+/**
+ * The highest slots stop, whichever are healthy. This returns the least count that keeps so many healthy instances, or
+ * all that there are. The slots are sorted.
+ */
+function countWith(instances: number, healthySlots: readonly number[]): number {
+  const last = healthySlots.slice(0, instances).at(-1) ?? -1
+  return Math.max(instances, last + 1)
 }
 
 function reasonFor(

@@ -34,6 +34,7 @@ test('a quota is set, shows what is used of it, and is deleted', async () => {
   await press('Set the quota')
   await page.getByText('Its limit is 2 cores, 3 instances.').waitFor()
   await press('Delete the quota of lab')
+  await press('Delete this quota?')
   await page.getByText('No folder has a quota.').waitFor()
   assert.equal(complaints, [])
 })

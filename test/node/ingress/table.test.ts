@@ -212,6 +212,12 @@ table('a weight is a percentage, however many instances there are', () => {
     )
 })
 
+table('requests count for a job that scales, also while none of its instances is healthy', () => {
+  const sick = { ...offer('main', {}, 0), scaled: { main: 0 } }
+  assert.equal(buildTable([sick]).rules[0]!.metered?.shares, { main: 1 })
+  assert.is(buildTable([sick, offer('other', {})]).rules[0]!.metered, undefined)
+})
+
 table('the order of offers does not matter, and each host has the instances of one folder', () => {
   const route = fc.record({
     host: fc.constantFrom('a.test', '*.test', 'b.test'),

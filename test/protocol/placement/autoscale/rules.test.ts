@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert'
 import { boundsAt } from '../../../../protocol/placement/autoscale/bounds.ts'
 import { needsOf } from '../../../../protocol/placement/autoscale/needs.ts'
 import { firstHop } from '../../../../protocol/placement/autoscale/relay.ts'
+import { ScaledJob } from '../../../../protocol/placement/autoscale/scaled-job.ts'
 
 const rules = suite('protocol/placement/autoscale/rules')
 
@@ -37,6 +38,24 @@ rules(
     assert.equal([cpu!.value, cpu!.least, cpu!.most, memory!.least], [undefined, 0, 2, 2])
   },
 )
+
+rules('no healthy instance is stopped while one that stays is not healthy', () => {
+  const table: [healthy: number[], min: number, count: number][] = [
+    [[0, 1, 2, 3], 1, 1],
+    [[1, 2, 3], 1, 2],
+    [[0, 3], 2, 4],
+    [[2], 2, 3],
+    [[], 1, 1],
+    [[1, 2, 3], 0, 0],
+  ]
+  for (const [healthy, min, count] of table) {
+    const policy = { min, max: 4, requests: 1, cooldown: '0s' }
+    const job = { policy, count: 4, resources: { cpu: 0, memory: 0 }, healthySlots: () => healthy }
+    const scaled = new ScaledJob()
+    scaled.look(job, 0, 0)
+    assert.is(scaled.look(job, 1000, 1000).count, count, `${healthy} with at least ${min}`)
+  }
+})
 
 rules('where schedules overlap, the greatest numbers count', () => {
   const schedules = [
