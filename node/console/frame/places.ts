@@ -67,6 +67,11 @@ export const places: readonly Place[] = [
     load: async () => (await import('../schedules/page.tsx')).SchedulesPage,
   },
   {
+    page: 'frameworks',
+    word: 'Frameworks',
+    load: async () => (await import('../frameworks/page.tsx')).FrameworksPage,
+  },
+  {
     page: 'volumes',
     word: 'Volumes',
     load: async () => (await import('../volumes/page.tsx')).VolumesPage,

@@ -32,6 +32,7 @@ const openings: readonly [string, RegExp][] = [
   ['packages/kafka', /Install kafka/],
   ['services', /service/],
   ['schedules', /Nothing runs by itself/],
+  ['frameworks', /No framework of Mesos/],
   ['volumes', /There is no volume/],
   ['artifacts', /No node keeps any file/],
   ['secrets', /There is no secret/],
