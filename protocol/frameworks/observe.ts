@@ -46,7 +46,7 @@ const healthReason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
 const byAgent = { source: 'SOURCE_AGENT' } as const
 
 function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
-  const { reason, exitCode, startedAt } = part
+  const { reason, exitCode } = part
   if (reason === null)
     return {
       state: task.kill ? 'TASK_KILLED' : 'TASK_FINISHED',
@@ -62,7 +62,8 @@ function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
   // Nobody knows how a process has ended that no agent was watching.
   if (exitCode === null && /the agent (came back|was away)$/.test(reason))
     return { ...told, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
-  if (exitCode === null || startedAt === null)
+  // A start of which nobody knows the outcome is followed by a stop, so it has an exit code, too.
+  if (!/^(exited with|killed by) /.test(reason))
     return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LAUNCH_FAILED' }
   const message = `Command ${reason.replace(/^exited with /, 'exited with status ')}`
   return { ...told, message }
