@@ -15,6 +15,7 @@ import { tryJoin } from './trials/join/trial.ts'
 import { tryKeys } from './trials/keys/trial.ts'
 import { tryRbac } from './trials/kubectl/rbac.ts'
 import { tryKubectl } from './trials/kubectl/trial.ts'
+import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
 import { tryPods } from './trials/pods/trial.ts'
@@ -40,6 +41,7 @@ const trials = {
   doctor: tryDoctor,
   clients: tryClients,
   dcos: tryDcos,
+  mesos: tryMesos,
   compose: tryCompose,
   together: tryTogether,
   pods: tryPods,
@@ -85,6 +87,10 @@ dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaSc
   through Marathon, kubectl and starling run in turn. It needs kubectl, micromamba and pip, and keeps the clients in
   .starling/clients/. The part with containers needs root and docker. With a checkout of marathon-lb in $MARATHON_LB it
   also tries that with haproxy. $ONLY selects parts by a pattern.
+mesos: frameworks in Python, JavaScript and Java run tasks on three machines, and the agent that holds their streams is
+  killed. Then a framework and the work of five other doors fill one cluster, within quotas. It needs what together
+  needs, and curl, micromamba, pip, mvn and Java 17. It keeps the clients in .starling/clients/. $ONLY selects among
+  failover and mixed by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
   Chromium and a console that is built.

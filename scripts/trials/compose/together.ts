@@ -49,17 +49,16 @@ tasks: [{ name: main, process: { command: [sleep, "3600"] }, resources: { cpu: 1
 export async function tryTogether(): Promise<boolean> {
   const bed = await StackBed.start(machines, machines.agents)
   try {
-    bed.write({ ...files, kubeconfig: await bed.starling('kubeconfig') })
-    await step('each door starts its job, and they call each other', () => start(bed))
+    await step('each door starts its job, and they call each other', () => startThree(bed))
     await step('each door scales its job, until the cluster is full', () => fill(bed))
-    await step('another agent and its console show all of them', () => areShown(bed))
+    await step('another agent and its console show all of them', () => areShown(bed, jobs))
     return true
   } finally {
     await bed.stop()
   }
 }
 
-function kubectl(bed: StackBed, words: string): Promise<string> {
+export function kubectl(bed: StackBed, words: string): Promise<string> {
   return bed.output([
     'kubectl',
     '--kubeconfig=kubeconfig',
@@ -68,7 +67,8 @@ function kubectl(bed: StackBed, words: string): Promise<string> {
   ])
 }
 
-async function start(bed: StackBed): Promise<void> {
+export async function startThree(bed: StackBed): Promise<void> {
+  bed.write({ ...files, kubeconfig: await bed.starling('kubeconfig') })
   await kubectl(bed, 'apply -f front.yaml')
   await bed.starling('up')
   await bed.starling('run worker.yaml --wait')
@@ -83,33 +83,35 @@ async function fill(bed: StackBed): Promise<void> {
   await kubectl(bed, 'scale deployment/front --replicas=4')
   await bed.starling('up --yes', { env: { REPLICAS: '5' } })
   await bed.starling('scale worker 19')
-  const shares = async () => {
-    const nodes = await bed.list<Node>('nodes')
-    const running = await bed.list<Allocation>('allocations?state=running')
-    return (['cpu', 'memory'] as const).map((kind) => {
-      assert.ok(nodes.every(({ committed, capacity }) => committed[kind] <= capacity[kind]))
-      const taken = running.reduce((sum, { resources }) => sum + resources[kind], 0)
-      return (100 * taken) / nodes.reduce((sum, { capacity }) => sum + capacity[kind], 0)
-    })
-  }
   await until(
-    async () => (await shares())[0]! >= 95,
+    async () => (await sharesOf(bed))[0]! >= 95,
     'what runs takes 95 % of the CPU',
     patienceMs,
     1000,
   )
-  const [cpu, memory] = (await shares()).map((share) => share.toFixed(1))
+  const [cpu, memory] = (await sharesOf(bed)).map((share) => share.toFixed(1))
   process.stdout.write(`     what runs has ${cpu} % of the CPU and ${memory} % of the memory\n`)
 }
 
-async function areShown(bed: StackBed): Promise<void> {
+/** Resolves with the percentages of the CPU and of the memory that running instances have. */
+export async function sharesOf(bed: StackBed): Promise<number[]> {
+  const nodes = await bed.list<Node>('nodes')
+  const running = await bed.list<Allocation>('allocations?state=running')
+  return (['cpu', 'memory'] as const).map((kind) => {
+    assert.ok(nodes.every(({ committed, capacity }) => committed[kind] <= capacity[kind]))
+    const taken = running.reduce((sum, { resources }) => sum + resources[kind], 0)
+    return (100 * taken) / nodes.reduce((sum, { capacity }) => sum + capacity[kind], 0)
+  })
+}
+
+export async function areShown(bed: StackBed, ids: readonly string[]): Promise<void> {
   const listed = await bed.starling('jobs', { on: 2 })
-  for (const id of jobs) assert.match(listed, new RegExp(`^${id} `, 'm'))
+  for (const id of ids) assert.match(listed, new RegExp(`^${id} `, 'm'))
   const browser = await openBrowser()
   try {
     const page = await browser.newPage()
     await page.goto(`${bed.cluster.agents[2]!.api}/#/jobs`, { timeout: patienceMs })
-    for (const id of jobs)
+    for (const id of ids)
       await page.locator(`a[href="#/jobs/${id}"]`).first().waitFor({ timeout: 60_000 })
   } finally {
     await browser.close()

@@ -86,6 +86,9 @@ export async function dcosAttacks(teams: Teams, { shop, plain, reader }: Tokens)
     ["another's task, at one's own app", shop, `DELETE /v2/apps/shop/web/tasks/${task}`, {}, 404, 'does not exist'],
     ["the team's log, from another node", reader, log(teams.shop.allocations[1]), {}, 200, 'key of shop'],
     ["another's log", shop, log(task), {}, 404, 'no such task'],
+    ["another's log, by a call of Mesos", shop, 'POST /api/v1',
+      { body: { type: 'LIST_FILES', list_files: { path: `/${task}/server` } } }, 404, 'no such task'],
+    ['no token for the calls of Mesos', undefined, 'POST /api/v1', { body: { type: 'GET_STATE' } }, 401, 'Bearer'],
     ["another's name in Mesos-DNS", shop, 'GET /mesos_dns/v1/hosts/web-bank.marathon.mesos', {}, 200, '"ip":""'],
     ['a job of Metronome elsewhere', shop, `POST ${metronome}`, { body: runOf('bank.new') }, 403, elsewhere],
     ["a job after another's", shop, 'POST /scheduler/dependency',
@@ -105,6 +108,7 @@ export function dcosLists(node: string): string[] {
     ...['/v2/queue?embed=lastUnusedOffers', '/v2/pods', '/v2/pods/::status', metronome],
     ...['/service/metronome/v1/queue', '/v1/scheduler/jobs', '/v1/scheduler/graph/csv'],
     ...['/mesos/master/state.json', `/slave/${node}/state.json`, '/mesos_dns/v1/enumerate'],
+    ...['/tasks?limit=-1', '/master/frameworks'],
   ]
   return [...paths.map((path) => `GET ${path}`), 'POST /package/list']
 }
