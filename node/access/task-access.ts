@@ -17,6 +17,7 @@ import {
 } from '../identity/task-token.ts'
 import type { TaskStart } from '../runtime/runtime.ts'
 import { tokenVariable } from '../runtime/secret-variables.ts'
+import { executorVariables, isExecutor } from './executor-variables.ts'
 
 export interface TaskAccessInit {
   readonly seal: Seal
@@ -41,7 +42,11 @@ export class TaskAccess {
   variablesOf(task: TaskStart): { readonly [variable: string]: string } {
     const url = this.#urlFor(task)
     if (url === undefined) return {}
-    return { STARLING_API: url, [tokenVariable]: taskToken(this.#init.seal, task) }
+    const token = taskToken(this.#init.seal, task)
+    // The agent has to see whose connection it is, so an executor goes past the proxy of services if it can.
+    const direct = hasOwnNetwork(task) ? url : this.#init.api()
+    const ofExecutor = isExecutor(task.spec) && executorVariables(direct, token)
+    return { STARLING_API: url, [tokenVariable]: token, ...ofExecutor }
   }
 
   /** Where clients of Kubernetes look for its API. Only a task with a service account is told. */
@@ -71,9 +76,12 @@ export class TaskAccess {
     const address = this.#init.apiAddress()
     if (address !== undefined) return `http://${address}`
     const url = this.#init.api()
-    const isInside = spec.docker !== undefined && spec.docker.network !== 'host'
-    return isInside && isLoopback(hostIn(url)) ? undefined : url
+    return hasOwnNetwork({ spec }) && isLoopback(hostIn(url)) ? undefined : url
   }
+}
+
+function hasOwnNetwork({ spec }: Pick<TaskStart, 'spec'>): boolean {
+  return spec.docker !== undefined && spec.docker.network !== 'host'
 }
 
 function hostIn(url: string): string {

@@ -10,6 +10,7 @@ import type { ClusterView } from '../contract/view.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { Resources } from '../records/job/resources.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Lot } from './room.ts'
 import type { Status } from './status.ts'
 
 export interface Framework {
@@ -28,8 +29,10 @@ export interface Framework {
   /** The newest subscription. */
   readonly stream: { readonly member: MemberId; readonly id: string; readonly since: Millis }
   readonly registeredAt: Millis
-  /** When that stream has ended. This is left out if its holder has died with it. */
+  /** When that stream has ended. If its holder has died with it, this is written some seconds later. */
   readonly disconnectedAt?: Millis | undefined
+  /** The stream has ended with its holder, and through no fault of the framework. */
+  readonly wasCutOff?: boolean | undefined
   /** It was torn down, or has stayed away for too long. It can never subscribe again. */
   readonly removedAt?: Millis | undefined
 }
@@ -47,11 +50,13 @@ export interface Task {
   readonly job: JobId
   /** The name of the task within that job. */
   readonly part: string
+  /** These three are its `Room`, so the first two have only what is not reserved. */
   readonly resources: Resources
   readonly ports: readonly number[]
+  readonly reserved?: readonly Lot[] | undefined
   readonly hasHealthCheck: boolean
   /** An executor without a job is the default one. One with a job says itself when the task runs and ends. */
-  readonly executor?: { readonly id: string; readonly job?: JobId | undefined } | undefined
+  readonly executor?: TaskExecutor | undefined
   /** Its TaskInfo. Only the door reads it. */
   readonly info: object
   /** The framework has asked for its end. */
@@ -64,6 +69,13 @@ export interface Task {
   readonly completedAt?: Millis | undefined
 }
 
+export interface TaskExecutor {
+  readonly id: string
+  readonly job?: JobId | undefined
+  /** An executor with a job gets a task group as a whole, in its order. */
+  readonly group?: { readonly size: number; readonly place: number } | undefined
+}
+
 /** The statuses of a task, in their order. Those before `first` were acknowledged and are cut off. */
 export interface Report {
   readonly first: number
@@ -73,6 +85,8 @@ export interface Report {
 export type Documents = Pick<ClusterView, 'record' | 'documents'>
 type Launch = Pick<Task, 'framework' | 'key'>
 
+/** This document is written with the first framework. Until then an agent looks for nothing else. */
+export const usedName = 'mesos:used'
 export const frameworkName = (key: string): string => `mesos:framework:${key}`
 export const taskName = ({ framework, key }: Launch): string => `mesos:task:${framework}:${key}`
 export const reportName = ({ framework, key }: Launch): string => `mesos:report:${framework}:${key}`
@@ -104,6 +118,10 @@ export function put(name: string, content: object | null): DocumentChange {
 function asciiJson(content: object): string {
   const escaped = (sign: string) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify(content).replace(/[^ -~]/g, escaped)
+}
+
+export function isUsed(view: Documents): boolean {
+  return stored(view, usedName) !== undefined
 }
 
 export function frameworkOf(view: Documents, key: string): Framework | undefined {

@@ -3,6 +3,7 @@
  * that of the refusals. Each API is loaded with its first request.
  */
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../access/gate.ts'
 import { headersOf, RequestProblem } from '../../http/problem.ts'
 import type { Agent } from '../dcos/http/call.ts'
@@ -31,6 +32,27 @@ export function ofMaster(...paths: string[]): string[] {
 const reads: Access = { need: { role: 'read', subject: 'own' }, isAudited: false }
 
 const apis: readonly Mounted[] = [
+  {
+    method: 'POST',
+    paths: ofMaster('/api/v1/scheduler'),
+    access: { need: { role: 'submit', subject: 'own' }, isAudited: false, auditsNamed: true },
+    load: async (agent) => new (await import('./scheduler/scheduler.ts')).Scheduler(agent),
+  },
+  {
+    method: 'POST',
+    paths: ['/api/v1/executor', '/slave(1)/api/v1/executor'],
+    // Most executors send no token, so executor/authentication.ts takes the place of the gate.
+    access: { open: true },
+    load: async (agent) =>
+      new (await import('./executor/api.ts')).ExecutorApi(agent, await driverFor(agent)),
+  },
+  {
+    method: 'POST',
+    paths: ['/api/v1/executor/messages'],
+    access: { isAudited: false },
+    load: async (agent) =>
+      (await import('./executor/messages.ts')).receiver(await driverFor(agent)),
+  },
   {
     method: 'POST',
     paths: ofMaster('/api/v1'),
@@ -73,6 +95,7 @@ function keepConnection({ raw: { socket } }: FastifyRequest, { raw }: FastifyRep
 
 export function mesosDoor(agent: Agent) {
   return async (app: FastifyInstance): Promise<void> => {
+    driveOnceUsed(app, agent)
     app.removeAllContentTypeParsers()
     app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
     app.setErrorHandler((error: FastifyError, request, reply) => {
@@ -102,6 +125,24 @@ export function mesosDoor(agent: Agent) {
       app.addHook('onClose', async () => (await api)?.close?.())
     }
   }
+}
+
+async function driverFor(agent: Agent) {
+  return (await import('./scheduler/driver.ts')).driverOf(agent)
+}
+
+/** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
+function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
+  let driver: Promise<{ close(): void }> | undefined
+  const timer = setInterval(() => {
+    if (!agent.backend.ready() || !isUsed(agent.backend.view())) return
+    clearInterval(timer)
+    driver = driverFor(agent)
+  }, 1000).unref()
+  app.addHook('onClose', async () => {
+    clearInterval(timer)
+    ;(await driver)?.close()
+  })
 }
 
 /** Returns undefined for a bug of ours. */
