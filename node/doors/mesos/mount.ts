@@ -55,8 +55,8 @@ const apis: readonly Mounted[] = [
   },
   {
     method: 'POST',
-    paths: ofMaster('/api/v1'),
-    access: reads,
+    paths: ofMaster('/api/v1', '/teardown'),
+    access: { ...reads, auditsNamed: true },
     load: async (agent) => new (await import('./operator/operator.ts')).Operator(agent),
   },
   {

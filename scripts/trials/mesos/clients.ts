@@ -31,10 +31,9 @@ export function installClients() {
     '--ignore-scripts',
     'mesos-framework@0.5.3',
     '@dcos/recordio@0.1.8',
-    'rxjs@6.6.7',
   ]
   const javascript = installed('mesos-javascript', (directory) => [...npm, '--prefix', directory])
-  const maven = `mkdir -p "$0" && cd "$0" && echo "$1" > pom.xml && mvn -qB dependency:copy-dependencies`
+  const maven = `mkdir -p "$0" && cd "$0" && echo "$1" > pom.xml && mvn -q -B dependency:copy-dependencies`
   const java = installed('mesos-java', (directory) => ['sh', '-c', maven, directory, pom])
   const classPath = `${java}/target/dependency/*:${java}`
   execFileSync('javac', ['-cp', classPath, '-d', java, join(import.meta.dirname, 'Scheduler.java')])

@@ -5,13 +5,15 @@ import { type StackBed, step } from '../compose/bed.ts'
 import type { Clients } from './clients.ts'
 
 /** The web interface of DC/OS reads the stream with this library. */
-const subscriber = `const { parse, default: other } = require('@dcos/recordio'), { Subject } = require('rxjs')
-const [url, token] = process.argv.slice(1), soFar = new Subject()
+const subscriber = `const { read } = require('@dcos/recordio')
+const [url, token] = process.argv.slice(1)
 const headers = { 'content-type': 'application/json', authorization: 'Bearer ' + token }
-soFar.pipe(parse ?? other).subscribe((record) => process.stdout.write(record, () => process.exit()))
 fetch(url, { method: 'POST', headers, body: '{"type":"SUBSCRIBE"}' }).then(async ({ body }) => {
   let text = ''
-  for await (const more of body.pipeThrough(new TextDecoderStream())) soFar.next((text += more))
+  for await (const more of body.pipeThrough(new TextDecoderStream())) {
+    const [[record]] = read((text += more))
+    if (record) return process.stdout.write(record, () => process.exit())
+  }
 })`
 
 export async function tryOperators(bed: StackBed, clients: Clients, token: string): Promise<void> {

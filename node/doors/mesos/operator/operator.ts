@@ -1,8 +1,13 @@
-/** `POST /api/v1`: the calls with which an operator reads the cluster. */
+/** `POST /api/v1`: the calls with which an operator reads the cluster, or removes a framework. */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { operationsIn, uuidOfOperation } from '../../../../protocol/frameworks/operations.ts'
 import type { Agent } from '../../dcos/http/call.ts'
+import type { Site } from '../../dcos/store/site.ts'
+import { shownOperation } from '../translate/reserved.ts'
 import { masterInfoOf } from '../wire/cluster.ts'
 import { codecOf } from '../wire/codec.ts'
+import type { Operation } from '../wire/messages.ts'
 import { acceptedBy, readCall } from '../wire/negotiate.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { mesosVersion } from '../wire/version.ts'
@@ -11,7 +16,7 @@ import type { OperatorCall } from './messages.ts'
 import { metricsAt } from './metrics.ts'
 import {
   agentsAt,
-  executorsOf,
+  frameworksAt,
   isRemoved,
   type Picture,
   pictureOf,
@@ -22,6 +27,7 @@ import { quotaStatusOf, rolesAt, weightsOf } from './roles.ts'
 import { filesIn, readBytes } from './sandbox.ts'
 import { flagsOf, startTime } from './state.ts'
 import { Subscribers } from './subscribers.ts'
+import { tearDown } from './teardown.ts'
 
 const calls = codecOf<OperatorCall>('master.Call')
 const responses = codecOf<object>('master.Response')
@@ -40,10 +46,24 @@ function frameworksOf({ frameworks }: Picture) {
 function stateOf(picture: Picture) {
   return {
     get_tasks: tasksOf(picture),
-    get_executors: { executors: executorsOf(picture.tasks) },
+    get_executors: { executors: picture.executors },
     get_frameworks: frameworksOf(picture),
     get_agents: { agents: picture.agents },
   }
+}
+
+/** An operation is kept until its framework has acknowledged its outcome. */
+function operationsAt(site: Site): Operation[] {
+  const ids = new Map(frameworksAt(site).map(({ key, id }) => [key, id]))
+  return operationsIn(site.view).flatMap((operation) => {
+    const value = ids.get(operation.framework)
+    if (value === undefined) return []
+    const uuid = { value: Buffer.from(uuidOfOperation(operation), 'hex').toString('base64') }
+    return {
+      ...{ framework_id: { value }, agent_id: { value: operation.member }, uuid },
+      ...{ info: operation.info, latest_status: shownOperation(site.view, operation) },
+    }
+  })
 }
 
 function present<T>(part: T | undefined, name: string): T {
@@ -74,7 +94,8 @@ const readers: { readonly [type: string]: (call: Call, sent: OperatorCall) => ob
   GET_AGENTS: (call) => ({ agents: agentsAt(siteOf(call)) }),
   GET_FRAMEWORKS: (call) => frameworksOf(pictureFor(call)),
   GET_TASKS: (call) => tasksOf(pictureFor(call)),
-  GET_EXECUTORS: (call) => ({ executors: executorsOf(pictureFor(call).tasks) }),
+  GET_EXECUTORS: (call) => ({ executors: pictureFor(call).executors }),
+  GET_OPERATIONS: (call) => ({ operations: operationsAt(siteOf(call)) }),
   GET_ROLES: (call) => ({
     roles: rolesFor(call).map(({ name, weight, frameworks, allocated }) => ({
       ...{ name, weight, resources: scalarsOf(allocated) },
@@ -119,12 +140,23 @@ export class Operator {
   }
 
   async answer(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+    const call = { ...this.#agent, request, reply }
+    if (request.routeOptions.url!.endsWith('/teardown')) {
+      const id = new URLSearchParams(String(request.body ?? '')).get('frameworkId')
+      if (id === null)
+        throw new Refusal(400, "Missing 'frameworkId' query parameter in the request body")
+      await tearDown(call, id)
+      return reply.send()
+    }
     const sent = readCall(request, calls)
     const [type, accepted] = [present(sent.type, 'type'), acceptedBy(request)]
-    const call = { ...this.#agent, request, reply }
     if (type === 'SUBSCRIBE') {
       this.#subscribers.add(call, stateOf)
       return reply
+    }
+    if (type === 'TEARDOWN') {
+      await tearDown(call, present(sent.teardown, 'teardown').framework_id.value)
+      return reply.send()
     }
     const read = readers[type]
     if (read === undefined) {

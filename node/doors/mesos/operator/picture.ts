@@ -1,10 +1,14 @@
 /** The cluster as a master of Mesos would list it for one caller, at one moment. */
+
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
+import { executorsIn, hasEnded } from '../../../../protocol/frameworks/executors.ts'
 import { type Framework, frameworksIn } from '../../../../protocol/frameworks/records.ts'
+import { reservationsIn } from '../../../../protocol/frameworks/reservations.ts'
 import type { Site } from '../../dcos/store/site.ts'
+import { reservedOn, shownRoom } from '../translate/reserved.ts'
 import { agentInfoOf, resourcesOf } from '../wire/cluster.ts'
-import type { Resource, TimeInfo } from '../wire/messages.ts'
+import type { ExecutorInfo, Resource, TimeInfo } from '../wire/messages.ts'
 import { mesosVersion } from '../wire/version.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
 import { builtInFrameworks, type ListedTask, tasksAt } from './tasks.ts'
@@ -14,20 +18,24 @@ export interface Picture {
   /** Those that were removed have an `unregistered_time`. */
   readonly frameworks: readonly ListedFramework[]
   readonly tasks: readonly ListedTask[]
+  /** These are the executors of frameworks' own that have not ended. */
+  readonly executors: readonly ListedExecutor[]
+}
+
+export function frameworksAt(site: Site): Framework[] {
+  return frameworksIn(site.view).filter(({ folder }) => site.sees(`${folder}/`))
 }
 
 export function pictureOf(site: Site): Picture {
-  const subscribed = frameworksIn(site.view).filter(({ folder }) => site.sees(`${folder}/`))
-  const tasks = tasksAt(site, subscribed)
-  const byFramework = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
-  const frameworks = [
-    ...builtInFrameworks.map(builtIn),
-    ...subscribed.map((each) => listed(site, each)),
-  ].map((each) => ({
-    ...each,
-    allocated_resources: takenBy(byFramework.get(each.framework_info.id.value) ?? []),
-  }))
-  return { agents: agentsAt(site), frameworks, tasks }
+  const subscribed = frameworksAt(site)
+  const [tasks, executors] = [tasksAt(site, subscribed), executorsAt(site, subscribed)]
+  const taken = Map.groupBy(takersOf({ tasks, executors }), ({ framework }) => framework)
+  const all = [...builtInFrameworks.map(builtIn), ...subscribed.map((each) => listed(site, each))]
+  const frameworks = all.map((each) => {
+    const amounts = sumOf(taken.get(each.framework_info.id.value))
+    return { ...each, allocated_resources: scalarsOf(amounts) }
+  })
+  return { agents: agentsAt(site), frameworks, tasks, executors }
 }
 
 function builtIn(name: string) {
@@ -55,36 +63,53 @@ export function isRemoved(framework: ListedFramework): boolean {
   return framework.unregistered_time !== undefined
 }
 
-export function agentsAt({ view }: Site): ListedAgent[] {
-  return view.nodes().flatMap((node) => (node.state === 'left' ? [] : (agentOf(node) ?? [])))
+export function agentsAt(site: Site): ListedAgent[] {
+  const { view } = site
+  const seen = reservationsIn(view).filter(({ job }) => site.sees(job))
+  const byMember = Map.groupBy(seen, ({ member }) => member)
+  return view.nodes().flatMap((node) => {
+    const own = byMember.get(node.id)
+    return node.state === 'left' ? [] : agentOf(node, own ? reservedOn(view, node.id, own) : [])
+  })
 }
 
-export function agentOf(node: NodeView): ListedAgent | undefined {
+function agentOf(node: NodeView, reserved: readonly Resource[]): ListedAgent[] {
   const { id, body, state, committed, cordoned, draining, instances } = node
-  if (body === undefined) return undefined
+  if (body === undefined) return []
   const agent_info = agentInfoOf(id, body)
   const drain_info = { state: instances > 0 ? 'DRAINING' : 'DRAINED', config: {} } as const
-  return {
+  const less = reserved.map((each) => ({ ...each, scalar: { value: -(each.scalar?.value ?? 0) } }))
+  const unreserved = scalarsOf(amountsOf([...resourcesOf(body.capacity), ...less]))
+  const agent = {
     ...{ agent_info, version: mesosVersion, pid: `slave(1)@${body.host}:${agent_info.port}` },
     ...{ active: isPresent(state), deactivated: cordoned || draining },
-    ...{ total_resources: resourcesOf(body.capacity), allocated_resources: resourcesOf(committed) },
+    ...{
+      total_resources: [...unreserved, ...reserved],
+      allocated_resources: resourcesOf(committed),
+    },
     ...(draining && { drain_info }),
   }
+  return [agent]
 }
 
-/** Returns each executor of a framework's own that has a task which has not ended. */
-export function executorsOf(tasks: readonly ListedTask[]): ListedExecutor[] {
-  const found = new Map<string, ListedExecutor>()
-  for (const { task, list, executor } of tasks) {
-    if (executor === undefined || list !== 'tasks') continue
-    const { framework_id, agent_id } = task
-    const key = JSON.stringify([framework_id, agent_id, executor.executor_id])
+function executorsAt({ view }: Site, frameworks: readonly Framework[]): ListedExecutor[] {
+  const byKey = new Map(frameworks.map((each) => [each.key, each]))
+  return executorsIn(view).flatMap((executor) => {
+    const framework = byKey.get(executor.framework)
+    if (framework === undefined || hasEnded(view, executor)) return []
     // Its command and its data may hold secrets, which the role `read` does not allow.
-    const { executor_id, name, type, resources, labels } = executor
-    const executor_info = { executor_id, framework_id, name, type, resources, labels }
-    found.set(key, { executor_info, agent_id } as ListedExecutor)
-  }
-  return [...found.values()]
+    const { executor_id, name, type, labels } = executor.info as ExecutorInfo
+    const resources = shownRoom(framework, executor, executor.role)
+    const executor_info = {
+      executor_id,
+      framework_id: { value: framework.id },
+      name,
+      type,
+      resources,
+      labels,
+    }
+    return { executor_info, agent_id: { value: executor.member } } as ListedExecutor
+  })
 }
 
 export type Amounts = { [name in (typeof scalarNames)[number]]: number }
@@ -99,18 +124,32 @@ export function amountsOf(resources: readonly Resource[] = []): Amounts {
   ) as Amounts
 }
 
-export function scalarsOf(amounts: Partial<Amounts>): Resource[] {
-  return Object.entries(amounts).map(([name, value]) => ({
-    name,
-    type: 'SCALAR',
-    scalar: { value },
-  }))
+export function scalarsOf(amounts: Amounts): Resource[] {
+  const some = Object.entries(amounts).filter(([, value]) => value > 0)
+  return some.map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }))
 }
 
-export function takenBy(tasks: readonly ListedTask[]): Resource[] {
-  const own = tasks.flatMap(({ list, task }) => (list === 'tasks' ? (task.resources ?? []) : []))
-  const ofExecutors = executorsOf(tasks).flatMap(
-    ({ executor_info }) => executor_info.resources ?? [],
+interface Taker {
+  readonly framework: string
+  readonly role: string
+  readonly resources: readonly Resource[]
+}
+
+/** Returns the tasks and the executors that have resources now. */
+export function takersOf({ tasks, executors }: Pick<Picture, 'tasks' | 'executors'>): Taker[] {
+  const ofTasks = tasks.flatMap(({ list, role, task: { framework_id, resources = [] } }) =>
+    list === 'tasks' ? { framework: framework_id.value, role, resources } : [],
   )
-  return scalarsOf(amountsOf([...own, ...ofExecutors])).filter(({ scalar }) => scalar!.value > 0)
+  const ofExecutors = executors.map(({ executor_info: { framework_id, resources = [] } }) => {
+    return {
+      framework: framework_id!.value,
+      role: resources[0]?.allocation_info?.role ?? '*',
+      resources,
+    }
+  })
+  return [...ofTasks, ...ofExecutors]
+}
+
+export function sumOf(takers: readonly Taker[] = []): Amounts {
+  return amountsOf(takers.flatMap(({ resources }) => resources))
 }

@@ -1,7 +1,9 @@
 /** A role is a folder. Its quota is the folder's limit, and its guarantee is the folder's share. */
+
 import type { Quota } from '../../../../protocol/records/quota.ts'
 import type { Site } from '../../dcos/store/site.ts'
-import { type Amounts, amountsOf, isRemoved, type Picture, takenBy } from './picture.ts'
+import { folderOfRole, rolesOf } from '../translate/framework.ts'
+import { type Amounts, isRemoved, type Picture, sumOf, takersOf } from './picture.ts'
 
 export interface Role {
   readonly name: string
@@ -15,25 +17,23 @@ export interface Role {
     | undefined
 }
 
-export function rolesAt(site: Site, { frameworks, tasks }: Picture): Role[] {
+export function rolesAt(site: Site, picture: Picture): Role[] {
   const quotas = site.view.quotas().quotas.filter(({ folder }) => site.sees(`${folder}/`))
-  const memberships = frameworks
+  const memberships = picture.frameworks
     .filter((each) => !isRemoved(each))
-    .flatMap(({ framework_info: { id, role = '*', roles = [role] } }) =>
-      roles.map((name) => ({ name, id: id.value })),
+    .flatMap(({ framework_info: info }) =>
+      rolesOf(info).map((name) => ({ name, id: info.id.value })),
     )
   const members = Map.groupBy(memberships, ({ name }) => name)
-  const tasksOf = Map.groupBy(tasks, ({ role }) => role)
-  const names = new Set([...members.keys(), ...quotas.map(({ folder }) => folder)])
-  return [...names].sort().map((name) => {
-    const found = quotas.find(({ folder }) => folder === name)
+  const taken = Map.groupBy(takersOf(picture), ({ role }) => role)
+  const ofRoles = new Set([...members.keys()].map(folderOfRole))
+  const otherFolders = quotas.flatMap(({ folder }) => (ofRoles.has(folder) ? [] : folder))
+  return [...members.keys(), ...otherFolders].sort().map((name) => {
+    const own = members.has(name) ? folderOfRole(name) : name
+    const found = quotas.find(({ folder }) => folder === own)
     return {
-      ...{
-        name,
-        weight: found?.weight ?? 1,
-        frameworks: (members.get(name) ?? []).map(({ id }) => id),
-      },
-      allocated: amountsOf(takenBy(tasksOf.get(name) ?? [])),
+      ...{ name, weight: found?.weight ?? 1, allocated: sumOf(taken.get(name)) },
+      frameworks: (members.get(name) ?? []).map(({ id }) => id),
       quota: found && {
         guarantee: named(found.share),
         limit: named(found.limit),

@@ -5,17 +5,9 @@ import type { Attribute, Resource, TaskStatus, TimeInfo } from '../wire/messages
 import { Refusal } from '../wire/refusal.ts'
 import { mesosVersion } from '../wire/version.ts'
 import { type Call, siteOf } from './call.ts'
-import type { ListedAgent, ListedFramework } from './messages.ts'
+import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
 import { agentCountsOf, countsByState } from './metrics.ts'
-import {
-  agentOf,
-  agentsAt,
-  amountsOf,
-  executorsOf,
-  isRemoved,
-  type Picture,
-  pictureOf,
-} from './picture.ts'
+import { agentsAt, amountsOf, isRemoved, type Picture, pictureOf } from './picture.ts'
 import { rolesAt } from './roles.ts'
 import type { ListedTask } from './tasks.ts'
 
@@ -57,16 +49,19 @@ function taskOf({ task, role }: ListedTask) {
 
 function slaveOf({ agent_info, total_resources, allocated_resources, ...rest }: ListedAgent) {
   const { id, hostname, port, attributes = [], domain } = agent_info
-  const entryOf = ({ name, text, scalar }: Attribute) => [name, text?.value ?? scalar?.value]
+  const entryOf = ({ name, text }: Attribute) => [name, text?.value]
+  const byRole = Map.groupBy(
+    total_resources,
+    ({ reservations }) => reservations?.at(-1)?.role ?? '*',
+  )
+  const reserved = [...byRole].filter(([role]) => role !== '*')
   return {
     ...{ id: id.value, hostname, port, domain, ...rest, capabilities: [] },
     attributes: Object.fromEntries(attributes.map(entryOf)),
     ...{ resources: roomOf(total_resources), used_resources: roomOf(allocated_resources) },
-    ...{
-      offered_resources: roomOf(),
-      unreserved_resources: roomOf(total_resources),
-      reserved_resources: {},
-    },
+    ...{ offered_resources: roomOf(), unreserved_resources: roomOf(byRole.get('*')) },
+    reserved_resources: Object.fromEntries(reserved.map(([role, all]) => [role, roomOf(all)])),
+    reserved_resources_full: Object.fromEntries(reserved),
   }
 }
 
@@ -85,7 +80,11 @@ function summaryOf({
   }
 }
 
-function frameworkOf(framework: ListedFramework, tasks: readonly ListedTask[]) {
+function frameworkOf(
+  framework: ListedFramework,
+  tasks: readonly ListedTask[],
+  own: readonly ListedExecutor[],
+) {
   const {
     user,
     failover_timeout = 0,
@@ -97,7 +96,7 @@ function frameworkOf(framework: ListedFramework, tasks: readonly ListedTask[]) {
   } = framework.framework_info
   const { registered_time, reregistered_time, unregistered_time } = framework
   const listed = (name: ListedTask['list']) => tasks.filter(({ list }) => list === name).map(taskOf)
-  const executors = executorsOf(tasks).map(({ executor_info: info, agent_id }) => ({
+  const executors = own.map(({ executor_info: info, agent_id }) => ({
     ...{ executor_id: info.executor_id.value, name: info.name ?? '', slave_id: agent_id.value },
     ...{ framework_id: info.framework_id?.value, resources: roomOf(info.resources) },
   }))
@@ -123,14 +122,21 @@ function frameworkOf(framework: ListedFramework, tasks: readonly ListedTask[]) {
   }
 }
 
-function frameworkLists({ frameworks, tasks }: Picture, only?: string | null) {
+function frameworkLists({ frameworks, tasks, executors }: Picture, only?: string | null) {
   const tasksOf = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
+  const executorsOf = Map.groupBy(
+    executors,
+    ({ executor_info }) => executor_info.framework_id!.value,
+  )
   const listed = (areRemoved: boolean) =>
     frameworks
       .filter(
         (each) => isRemoved(each) === areRemoved && matches(only, each.framework_info.id.value),
       )
-      .map((each) => frameworkOf(each, tasksOf.get(each.framework_info.id.value) ?? []))
+      .map((each) => {
+        const id = each.framework_info.id.value
+        return frameworkOf(each, tasksOf.get(id) ?? [], executorsOf.get(id) ?? [])
+      })
   return {
     frameworks: listed(false),
     completed_frameworks: listed(true),
@@ -228,11 +234,9 @@ export function roleList(call: Call) {
 
 /** Any agent answers for every node. Clients look for the sandbox of a task in the list of executors. */
 export function agentState(call: Call, member: string) {
-  const site = siteOf(call)
-  const node = site.view.node(member)
-  const agent = node && agentOf(node)
+  const picture = pictureOf(siteOf(call))
+  const agent = picture.agents.find(({ agent_info }) => agent_info.id.value === member)
   if (agent === undefined) throw new Refusal(404, `There is no node ${member}.`)
-  const picture = pictureOf(site)
   const here = picture.tasks.filter(({ task }) => task.agent_id.value === member)
   const tasksOf = Map.groupBy(here, ({ task }) => task.framework_id.value)
   const executorOf = (each: ListedTask) => ({

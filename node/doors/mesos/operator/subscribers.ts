@@ -43,7 +43,7 @@ export class Subscribers {
     const stream = new EventStream(reply, events)
     const caller = callerOf(request)
     const key = JSON.stringify(caller.folders)
-    const nothing = { agents: [], frameworks: [], tasks: [] }
+    const nothing = { agents: [], frameworks: [], tasks: [], executors: [] }
     const audience = this.#audiences.get(key) ?? {
       caller,
       streams: new Set(),

@@ -2,8 +2,10 @@
  * The tasks that a caller may see. What no framework has launched is a task, too: services and system jobs belong to
  * the framework `marathon`, and batches to `metronome`.
  */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import { frameworkLabel } from '../../../../protocol/frameworks/launch.ts'
 import {
   type Framework,
   type Task as Launch,
@@ -11,13 +13,15 @@ import {
   tasksIn,
 } from '../../../../protocol/frameworks/records.ts'
 import { latestStatus } from '../../../../protocol/frameworks/report.ts'
-import { isTerminal } from '../../../../protocol/frameworks/status.ts'
+import { isTerminal, stateFor } from '../../../../protocol/frameworks/status.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import { addressesOf, healthOf, stateOf } from '../../dcos/marathon/shown-tasks.ts'
 import type { Site } from '../../dcos/store/site.ts'
+import { shownStatus } from '../scheduler/shown.ts'
+import { shownRoom } from '../translate/reserved.ts'
 import { resourcesOf } from '../wire/cluster.ts'
-import type { ExecutorInfo, Task, TaskInfo, TaskState } from '../wire/messages.ts'
+import type { Task, TaskInfo, TaskState } from '../wire/messages.ts'
 
 export interface ListedTask {
   /** It tells two launches with the same id apart. */
@@ -26,7 +30,6 @@ export interface ListedTask {
   readonly list: 'tasks' | 'unreachable_tasks' | 'completed_tasks'
   readonly role: string
   readonly beganAt: number
-  readonly executor?: ExecutorInfo | undefined
   /** Returns the path of its sandbox, if its logs are still kept. */
   sandbox(): string | undefined
 }
@@ -54,35 +57,25 @@ export function tasksAt(site: Site, frameworks: readonly Framework[]): ListedTas
 
 function builtInFrameworkOf({ view }: Site, job: string): string | undefined {
   const spec = (view.job(job) ?? view.stoppedJob(job))?.spec
-  if (spec?.labels['mesos.framework'] !== undefined) return undefined
+  if (spec && (frameworkLabel in spec.labels || 'mesos.role' in spec.labels)) return undefined
   return spec?.type === 'batch' || job.includes('@') ? 'metronome' : 'marathon'
 }
 
 function launchedTask({ view }: Site, framework: Framework, launch: Launch): ListedTask {
-  const { name, labels, discovery, kill_policy, limits, executor, command, resources } =
-    launch.info as TaskInfo
-  const { state } = latestStatus(view, launch)
+  const info = launch.info as TaskInfo
+  const { name, labels, discovery, kill_policy, limits } = info
+  const state = stateFor(framework.capabilities, latestStatus(view, launch).state)
   const statuses = [...reportOf(view, launch).statuses, launch.verdict ?? []].flat()
   const task = {
-    ...{
-      name,
-      labels,
-      discovery,
-      kill_policy,
-      limits,
-      state,
-      ...withoutSecrets(launch.info as TaskInfo),
-    },
+    ...{ name, labels, discovery, kill_policy, limits, state, ...withoutSecrets(info) },
     ...{ task_id: { value: launch.id }, framework_id: { value: framework.id } },
-    agent_id: { value: launch.member },
+    ...{ agent_id: { value: launch.member }, user: info.command?.user },
     executor_id: launch.executor && { value: launch.executor.id },
-    user: command?.user,
-    resources: resources ?? resourcesOf(launch.resources),
-    statuses: statuses.map((status) => ({
-      state: status.state,
-      timestamp: status.at / 1000,
-      task_id: { value: launch.id },
-    })),
+    resources: shownRoom(framework, launch, launch.role),
+    // A master of Mesos keeps no data of a status, either.
+    statuses: statuses
+      .map((each) => shownStatus(view, framework, launch, each))
+      .map(({ data: _, ...rest }) => rest),
   } as Task
   const isAway = state === 'TASK_UNREACHABLE'
   const list = isAway ? 'unreachable_tasks' : isTerminal(state) ? 'completed_tasks' : 'tasks'
@@ -91,15 +84,7 @@ function launchedTask({ view }: Site, framework: Framework, launch: Launch): Lis
     const body = view.allocations({ job: own ?? launch.job }).at(-1)?.body
     return body && `/${body.id}/${own ? body.tasks[0]?.name : launch.part}`
   }
-  return {
-    key: launch.key,
-    task,
-    list,
-    role: launch.role,
-    beganAt: launch.launchedAt,
-    executor,
-    sandbox,
-  }
+  return { key: launch.key, task, list, role: launch.role, beganAt: launch.launchedAt, sandbox }
 }
 
 /** Volumes, images and environments can hold the values of secrets, which the role `read` does not allow. */
