@@ -60,7 +60,7 @@ function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
   if (reason.includes(': out of memory'))
     return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
   // Nobody knows how a process has ended that no agent was watching.
-  if (exitCode === null && /the agent (came back|was away)$/.test(reason))
+  if (exitCode === null && /agent (came back|was away|was watching)/.test(reason))
     return { ...told, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
   // A start of which nobody knows the outcome is followed by a stop, so it has an exit code, too.
   if (!/^(exited with|killed by) /.test(reason))

@@ -36,6 +36,7 @@ const ends: [exitCode: number | null, reason: string, by: 'itself' | 'allocation
   [143, failedCheck, 'itself', `TASK_KILLED ${health} false`],
   [null, 'no such image', 'itself', 'TASK_FAILED REASON_CONTAINER_LAUNCH_FAILED'],
   [143, 'the engine does not answer', 'itself', 'TASK_FAILED REASON_CONTAINER_LAUNCH_FAILED'],
+  [null, 'ended while no agent was watching', 'itself', 'TASK_GONE REASON_AGENT_RESTARTED'],
   [null, 'not running when the agent came back', 'itself', 'TASK_GONE REASON_AGENT_RESTARTED'],
   [null, 'exited with an unknown code while the agent was away', 'itself', 'TASK_GONE REASON_AGENT_RESTARTED'],
   [143, 'other: exited with 1', 'allocation', 'TASK_KILLED'],

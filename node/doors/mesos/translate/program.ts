@@ -2,8 +2,8 @@
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
 import type { Environment } from '../../dcos/schema/parts.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
-import { ephemeralVolume, type Mount } from '../../dcos/translate/mounts.ts'
-import { type Image, type Program, taskOf } from '../../dcos/translate/program.ts'
+import { ephemeralVolume, type Mount, sandbox } from '../../dcos/translate/mounts.ts'
+import { type Image, type Program, shell, taskOf } from '../../dcos/translate/program.ts'
 import { toName } from '../../values.ts'
 import type { CommandInfo, ContainerInfo, Scalar, Secret, TaskInfo } from '../wire/messages.ts'
 import { checksOf, portsOf } from './ports.ts'
@@ -47,7 +47,7 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
     limits: limits && Object.fromEntries(Object.entries(limits).map(limitOf)),
     user: command.user ?? userOf(around.user, container),
-    env: { ...around.env, ...envOf(command, secrets) },
+    env: { ...(image && { MESOS_SANDBOX: sandbox }), ...around.env, ...envOf(command, secrets) },
     fetch: (command.uris ?? []).map(
       ({ value, extract = true, executable = false, output_file }) => ({
         ...{ uri: value, extract, executable, cache: false },
@@ -81,13 +81,19 @@ function limitOf([name, { value }]: [string, Scalar]) {
   return [name, value === Infinity ? 'unlimited' : value] as const
 }
 
+/** Only a process itself knows where its directory is. */
+const sandboxLine = 'export MESOS_SANDBOX="$PWD" MESOS_DIRECTORY="$PWD"; '
+
 /** The first of the arguments is the name of the program, except in Docker and for the entry point of an image. */
 function lineOf(command: CommandInfo, container: ContainerInfo | undefined, image?: Image) {
-  const { shell = true, value, arguments: given = [] } = command
-  if (shell) return { cmd: value && plain(value) }
+  const { shell: inShell = true, value, arguments: given = [] } = command
   const hasName = value !== undefined && container?.type !== 'DOCKER'
-  const args = [...(value === undefined ? [] : [value]), ...given.slice(hasName ? 1 : 0)]
-  return { args: args.map(plain), overridesEntrypoint: image !== undefined && value !== undefined }
+  const args = [value ?? [], given.slice(hasName ? 1 : 0)].flat().map(plain)
+  if (image !== undefined)
+    return inShell ? { cmd: value && plain(value) } : { args, overridesEntrypoint: Boolean(value) }
+  if (!value) return {}
+  const rest = inShell ? [sandboxLine + plain(value)] : [`${sandboxLine}exec "$@"`, 'sh', ...args]
+  return { args: [...shell, ...rest] }
 }
 
 /** Collects the secrets that a task refers to. */
