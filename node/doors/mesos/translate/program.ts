@@ -41,13 +41,15 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
   const network = networkOf(container, image !== undefined, notes)
   const mounts = mountsOf(container, secrets, around, notes)
   const grace = kill_policy?.grace_period?.nanoseconds
+  // The engine can make no directory in a container that is read-only.
+  const hasSandbox = image?.parameters.every(({ key }) => key !== 'read-only')
   const program: Program = {
     ...{ name: around.name, paths, image, network, ...lineOf(command, container, image) },
     isOfMesos: container?.type !== 'DOCKER',
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
     limits: limits && Object.fromEntries(Object.entries(limits).map(limitOf)),
     user: command.user ?? userOf(around.user, container),
-    env: { ...(image && { MESOS_SANDBOX: sandbox }), ...around.env, ...envOf(command, secrets) },
+    env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...around.env, ...envOf(command, secrets) },
     fetch: (command.uris ?? []).map(
       ({ value, extract = true, executable = false, output_file }) => ({
         ...{ uri: value, extract, executable, cache: false },

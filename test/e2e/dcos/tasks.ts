@@ -1,0 +1,71 @@
+/** The scheduler API of Mesos at a real agent: its refusals, and tasks from their offer to their ends. */
+import type { Test } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { Any, Bed } from './bed.ts'
+import { Framework, scalar } from './framework.ts'
+
+const resources = [scalar('cpus', 0.01), scalar('mem', 32)]
+
+export function testTasks(door: Test, bed: () => Bed): void {
+  door('tasks of a framework end as their commands do, and a teardown ends the rest', async () => {
+    const framework = await new Framework(bed().api).subscribe({ name: 'tasks' })
+    const offer = await framework.offer()
+    const task = (name: string, value: string, more: object = {}) => ({
+      ...{ name, task_id: { value: name }, agent_id: offer.agent_id, resources },
+      ...{ command: { value }, ...more },
+    })
+    const executor = { type: 'DEFAULT', executor_id: { value: 'pod' }, resources }
+    const tasks = [task('first', 'exit 3'), task('second', 'sleep 60')]
+    const task_infos = [
+      ...[task('good', 'test -d "$MESOS_SANDBOX"'), task('good', 'true'), task('rest', 'sleep 60')],
+      task('large', 'true', { resources: [scalar('cpus', 999)] }),
+      task('victim', 'sleep 60', { discovery: { visibility: 'CLUSTER' } }),
+    ]
+    const warning = await framework.accept(
+      offer,
+      { type: 'LAUNCH', launch: { task_infos } },
+      { type: 'LAUNCH_GROUP', launch_group: { executor, task_group: { tasks } } },
+    )
+    assert.match(warning!, '/discovery')
+    await framework.accept(offer, { type: 'LAUNCH', launch: { task_infos: [task('late', 'true')] } })
+    await framework.status('victim', 'TASK_RUNNING')
+    await framework.call('KILL', { task_id: { value: 'victim' } })
+    for (const [name, state, message] of [
+      ['good', 'TASK_FINISHED', 'status 0'],
+      ['good', 'TASK_ERROR', 'Task has duplicate ID: good'],
+      ['large', 'TASK_ERROR', 'Total resources cpus:999 required by task'],
+      ['late', 'TASK_LOST', 'is no longer valid'],
+      ['victim', 'TASK_KILLED', 'as the framework has asked'],
+      ['first', 'TASK_FAILED', 'Command exited with status 3'],
+      ['second', 'TASK_KILLED', 'first: exited with 3'],
+    ] as const)
+      assert.match((await framework.status(name, state)).message, message)
+    await framework.call('TEARDOWN')
+    const isOwn = ({ id }: Any) => id.startsWith('mesos/tasks/rest-')
+    await bed().until('GET /v1/jobs', ({ items }) => items.find(isOwn).state === 'cancelled')
+    const subscribe = { framework_info: { id: framework.id, user: '', name: 'tasks' } }
+    const again = { type: 'SUBSCRIBE', framework_id: framework.id, subscribe }
+    assert.match((await bed().ask('POST /api/v1/scheduler', again, { accept: '*/*' })).text, 'has been removed')
+  })
+
+  door('a wrong call of a scheduler gets the answer of Mesos', async () => {
+    const framework_id = { value: 'chosen' }
+    const first = await new Framework(bed().api).subscribe({ name: 'wrong', id: framework_id })
+    const subscribe = { framework_info: { user: '', name: '' } }
+    for (const [call, headers, status, text] of [
+      [{}, {}, 400, "Expecting 'type' to be present"],
+      [{ type: 'KILL', framework_id }, {}, 400, "Expecting 'kill' to be present"],
+      [{ type: 'REVIVE', framework_id }, {}, 400, "should include the 'Mesos-Stream-Id' header"],
+      [{ type: 'REVIVE', framework_id: { value: 'x' } }, {}, 400, 'Framework cannot be found'],
+      [{ type: 'SUBSCRIBE', subscribe }, { 'mesos-stream-id': 'x' }, 400, 'should not include'],
+      [{ type: 'SUBSCRIBE', subscribe }, { accept: 'text/html' }, 406, "Expecting 'Accept'"],
+      [{ type: 'SUBSCRIBE', framework_id, subscribe }, {}, 400, "'framework_id' differs"],
+    ] as const) {
+      const answer = await bed().ask('POST /api/v1/scheduler', call, headers)
+      assert.equal([answer.status, answer.text.includes(text)], [status, true], answer.text)
+    }
+    const second = await new Framework(bed().api).subscribe({ name: 'wrong', id: framework_id })
+    await first.gets(({ error }) => error?.message === 'Framework failed over')
+    await second.call('TEARDOWN')
+  })
+}
