@@ -9,7 +9,15 @@ import { batchesOf, type Change, commandOf } from './changes.ts'
 import { comingExecutors, type Executor, executorName, executorsIn } from './executors.ts'
 import { Holder, type StreamEvent } from './holder.ts'
 import { comingReservations, freeLots, holdingsOf } from './holdings.ts'
-import { awaiting, dismantling, forgetting, keeperOf, rewriting, sweeping } from './keeper.ts'
+import {
+  awaiting,
+  dismantling,
+  forgetting,
+  keeperOf,
+  removedSince,
+  rewriting,
+  sweeping,
+} from './keeper.ts'
 import { frameworkTimes } from './limits.ts'
 import { type Operation, operationName, operationsIn } from './operations.ts'
 import { Presence } from './presence.ts'
@@ -44,14 +52,15 @@ export class Frameworks {
   #isWriting = false
   #digest = ''
   #frameworks: readonly Framework[] = []
+  #removedSince: Millis = 0
   #tasks: readonly Task[] = []
   #tasksOf: ReadonlyMap<string, readonly Task[]> = new Map()
   #executors: readonly Executor[] = []
   #operations: readonly Operation[] = []
   #reservations: readonly Reservation[] = []
   #nodesAt: Millis = 0
-  /** Reports change only with the records, or when a time is over. */
-  #isReportDue = true
+  /** The records have changed, or a second has passed. Until then the reporter and the keeper have nothing to do. */
+  #hasNews = true
   #sweepAt: Millis
 
   constructor(view: ClusterView) {
@@ -116,7 +125,7 @@ export class Frameworks {
     if (kept.every(({ length }) => length === 0)) return { events: [], commands: [] }
     if (Math.abs(now - this.#nodesAt) >= frameworkTimes.allocationMs) {
       this.#nodesAt = now
-      this.#isReportDue = true
+      this.#hasNews = true
       this.#presence.look(view.nodes(), now)
     }
     let known: Rooms | undefined
@@ -139,8 +148,9 @@ export class Frameworks {
   #read(view: ClusterView): void {
     if (view.digest() === this.#digest) return
     this.#digest = view.digest()
-    this.#isReportDue = true
+    this.#hasNews = true
     this.#frameworks = frameworksIn(view)
+    this.#removedSince = removedSince(this.#frameworks)
     this.#tasks = tasksIn(view)
     this.#tasksOf = Map.groupBy(this.#tasks, ({ framework }) => framework)
     this.#executors = executorsIn(view)
@@ -169,8 +179,8 @@ export class Frameworks {
       kept.push(...sweeping(view, this.#tasks))
     }
     if (this.#presence.isSure) kept.push(...givingUp(view, this.#reservations))
-    const reports = this.#isReportDue ? this.#reporter.changes(view, this.#tasks) : []
-    this.#isReportDue = false
+    const reports = this.#hasNews ? this.#reporter.changes(view, this.#tasks) : []
+    this.#hasNews = false
     const commands = [
       ...batchesOf(kept).map((batch) => commandOf(batch)),
       // A report is its member's own word, like an allocation, so it needs no copies.
@@ -181,7 +191,7 @@ export class Frameworks {
   }
 
   #keep(view: ClusterView, framework: Framework): Change[] {
-    if (keeperOf(framework, this.#presence) !== view.self) return []
+    if (!this.#hasNews || keeperOf(framework, this.#presence) !== view.self) return []
     const { key, stream, removedAt } = framework
     const tasks = this.#tasksOf.get(key) ?? []
     const old = forgetting(view, tasks)
@@ -189,7 +199,7 @@ export class Frameworks {
       const { executors, operations } = this.#othersOf(framework)
       const names = [...executors.map(executorName), ...operations.map(operationName)]
       const rest = names.map((name) => ({ documents: [put(name, null)], steps: [] }))
-      return [...dismantling(view, framework, tasks), ...rest, ...old]
+      return [...dismantling(view, framework, tasks, this.#removedSince), ...rest, ...old]
     }
     const holder = [...this.#holders].find((each) => each.framework.stream.id === stream.id)
     const isComing = [...this.#subscribing].some((each) => each.framework.key === key)

@@ -50,11 +50,22 @@ export function awaiting(
   return now < disconnectedAt + waitMs ? [] : [rewriting(framework, { removedAt: now })]
 }
 
+/** Returns the time before which removed frameworks are too many to be remembered. */
+export function removedSince(frameworks: readonly Framework[]): Millis {
+  const times = frameworks.flatMap(({ removedAt }) => removedAt ?? []).sort((a, b) => b - a)
+  return times[frameworkLimits.frameworks - 1] ?? 0
+}
+
 /** Ends all that a removed framework has. Its tasks stay for a while, as completed ones do. */
-export function dismantling(view: ClusterView, framework: Framework, tasks: readonly Task[]) {
+export function dismantling(
+  view: ClusterView,
+  framework: Framework,
+  tasks: readonly Task[],
+  since: Millis,
+) {
   const now = view.time()
   const { key, folder, removedAt } = framework
-  if (tasks.length === 0 && now > removedAt! + frameworkTimes.removedMs)
+  if (tasks.length === 0 && removedAt! < Math.max(since, now - frameworkTimes.removedMs))
     return [{ documents: [put(frameworkName(key), null)], steps: [] }]
   const live = tasks.filter(({ completedAt }) => completedAt === undefined)
   if (live.length === 0 && now > removedAt! + frameworkTimes.sweepMs) return []

@@ -1,7 +1,7 @@
 /** The limits and the times of frameworks. Where Mesos has a default, it is the same here. */
 
 export const frameworkLimits = {
-  /** Each has a document of about 1 KiB, and every agent looks at all of them once a second. */
+  /** Each has a document of about 1 KiB, and every agent looks at all once a second. As many removed ones stay. */
   frameworks: 1000,
   /** A task takes four records: 10,000 × 4 are an eighth of all that a cluster may have. */
   tasksPerFramework: 10_000,

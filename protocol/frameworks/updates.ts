@@ -148,11 +148,11 @@ export class Updates {
     }
     // The member may have what the earlier holder wrote last, so its time counts from the beginning of this stream.
     const waitedMs = Math.min(awayMs ?? -1, now - framework.stream.since)
-    if (waitedMs < (presence.isSure ? patienceOf(framework) : frameworkTimes.agentTimeoutMs))
-      return undefined
+    const { state: standing } = presence.nodes.get(task.member) ?? {}
+    const patienceMs = standing === 'left' ? frameworkTimes.catchUpMs : patienceOf(framework)
+    if (waitedMs < (presence.isSure ? patienceMs : frameworkTimes.agentTimeoutMs)) return undefined
     const end = unreportedEnd(view, task)
-    const mayReturn =
-      presence.nodes.get(task.member)?.state === 'down' && waitedMs < frameworkTimes.unreachableMs
+    const mayReturn = standing === 'down' && waitedMs < frameworkTimes.unreachableMs
     if (end === undefined && mayReturn && framework.capabilities.includes('PARTITION_AWARE')) {
       if (progress.isUnreachable) return undefined
       progress.isUnreachable = true

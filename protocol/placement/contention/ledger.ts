@@ -185,7 +185,7 @@ function hasEnded({ endedAt, scheduled }: Job): boolean {
 
 /** `placed` is the newest allocation of its slot, and has ended or is lost. */
 function keepsPlace(job: Job | undefined, { body }: Placed): boolean {
-  if (job === undefined || body.slot >= job.count || hasEnded(job)) return false
+  if (job === undefined || body.slot >= job.count || hasEnded(job) || job.isCancelled) return false
   if (body.createdStamp < job.born || body.preemptedFor || wasScaledAway(body)) return false
   return job.spec.type === 'service' || !isEnded(body.state)
 }

@@ -108,15 +108,25 @@ tasks('a task that is not admitted is dropped with the reason, and never starts 
 
 tasks('the task of a member that stays away is gone, and is stopped when that comes back', () => {
   const { cluster, client, isRunning } = running()
+  const quota = { limit: { cpu: 500 } }
+  cluster.must('a', { type: 'set-quota', folder: 'shop', quota, copies: 3 })
   cluster.agents.kill('b')
   cluster.advance(frameworkTimes.agentGraceMs - 2000)
   assert.equal(client.updates(), [])
   cluster.advance(8000)
   assert.equal(client.updates(), ['one GONE'])
   assert.equal(client.take('member-lost'), [{ type: 'member-lost', member: 'b' }])
+  assert.is(cluster.view().quotas().quotas[0]!.used.cpu, 0)
   cluster.start('b')
   cluster.advance(8000)
   assert.equal([client.updates(), isRunning()], [[], false])
+})
+
+tasks('the task of a member that has left is gone within seconds', () => {
+  const { cluster, client } = running({ checkpoints: true })
+  cluster.agents.tell('b', { type: 'leave-requested', keepTasks: false })
+  cluster.advance(frameworkTimes.catchUpMs + 7000)
+  assert.equal(client.updates(), ['one GONE'])
 })
 
 tasks('a framework that knows of partitions keeps such a task', () => {
