@@ -5,6 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
+import { commandOf } from '../../../../protocol/frameworks/changes.ts'
+import { rewriting } from '../../../../protocol/frameworks/keeper.ts'
 import { frameworkLimits, frameworkTimes } from '../../../../protocol/frameworks/limits.ts'
 import {
   type Framework,
@@ -13,6 +15,7 @@ import {
 } from '../../../../protocol/frameworks/records.ts'
 import { callerOf, covers, grantHeader, grantOf, requireCovered } from '../../../access/caller.ts'
 import { noteSubjects } from '../../../access/gate.ts'
+import type { Backend } from '../../../api/backend.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import type { Agent } from '../../dcos/http/call.ts'
 import {
@@ -36,7 +39,7 @@ import { type Driver, driverOf } from './driver.ts'
 
 const streamHeader = 'mesos-stream-id'
 /** A call can be faster than the news of its subscription at another agent. */
-const arrivalMs = 2000
+const arrivalMs = 4000
 const forwarding = { connectMs: 2000, answerMs: 15_000 }
 /** These calls have an entry in the audit log. */
 const audited = ['ACCEPT', 'KILL', 'SHUTDOWN', 'TEARDOWN', 'UPDATE_FRAMEWORK']
@@ -63,7 +66,7 @@ export class Scheduler {
     if (audited.includes(body.type!)) noteSubjects(request, [`${framework.folder}/`])
     const connection = this.#driver.connectionOf(framework.key)
     if (connection?.holder.framework.stream.id !== framework.stream.id)
-      return await this.#passOn(framework, request, reply)
+      return await this.#passOn(framework, body, request, reply)
     const handler = calls[body.type!]
     if (handler === undefined) throw new Refusal(501, `Starling has no call ${body.type}`)
     const around = { agent: this.#agent, driver: this.#driver, digests: this.#digests }
@@ -158,32 +161,50 @@ export class Scheduler {
     )
   }
 
+  /**
+   * A master that dies loses the calls that it has just accepted, and frameworks are made for that. They are not made
+   * for a refusal, which ends some. So a call for a holder that has died is accepted, and only a teardown has an effect.
+   */
   async #passOn(
-    { stream: { member, id } }: Framework,
+    framework: Framework,
+    { type }: SchedulerCall,
     request: FastifyRequest,
     reply: FastifyReply,
   ) {
     const { backend } = this.#agent
-    const isThere = member !== backend.self && isPresent(backend.view().memberState(member))
-    if (!isThere || wasForwarded(request)) throw notSubscribed()
-    const headers = {
-      ...{ 'content-type': request.headers['content-type'], [streamHeader]: id },
-      [grantHeader]: JSON.stringify(grantOf(callerOf(request))),
+    if (framework.stream.member === backend.self || wasForwarded(request)) throw notSubscribed()
+    const answer = await askHolder(backend, framework, request)
+    if (answer !== undefined) {
+      for (const name of ['content-type', 'warning'])
+        if (answer.headers[name] !== undefined) reply.header(name, answer.headers[name])
+      const text = await buffer(answer)
+      return reply.code(answer.statusCode!).send(text.length > 0 ? text : undefined)
     }
-    const sent = {
-      method: 'POST',
-      path: '/api/v1/scheduler',
-      headers,
-      body: request.body as Buffer,
-    }
-    const answer = await askIfThere(backend, member, sent, forwarding).catch(() => undefined)
-    if (answer === undefined)
-      throw new Refusal(503, 'The agent that holds the stream does not answer. Subscribe again.')
-    for (const name of ['content-type', 'warning'])
-      if (answer.headers[name] !== undefined) reply.header(name, answer.headers[name])
-    const text = await buffer(answer)
-    return reply.code(answer.statusCode!).send(text.length > 0 ? text : undefined)
+    if (type === 'UPDATE_FRAMEWORK') throw notSubscribed()
+    const removal = commandOf([rewriting(framework, { removedAt: backend.view().time() })])
+    const problem = type === 'TEARDOWN' ? await write(this.#agent, removal) : undefined
+    if (problem !== undefined) throw new Refusal(503, problem.detail)
+    return reply.code(202).send()
   }
+}
+
+/** Resolves with undefined once the holder is known to be dead. A call that may have arrived is not sent again. */
+async function askHolder(backend: Backend, { stream }: Framework, request: FastifyRequest) {
+  const headers = {
+    ...{ 'content-type': request.headers['content-type'], [streamHeader]: stream.id },
+    [grantHeader]: JSON.stringify(grantOf(callerOf(request))),
+  }
+  const sent = { method: 'POST', path: '/api/v1/scheduler', headers, body: request.body as Buffer }
+  const endsAt = performance.now() + forwarding.answerMs
+  for (let isSent = false; isPresent(backend.view().memberState(stream.member)); await sleep(100)) {
+    if (performance.now() > endsAt)
+      throw new Refusal(503, 'The agent that holds the stream does not answer. Subscribe again.')
+    if (isSent) continue
+    const answer = await askIfThere(backend, stream.member, sent, forwarding).catch(() => null)
+    if (answer) return answer
+    isSent = answer === null
+  }
+  return undefined
 }
 
 function notSubscribed(): Refusal {
