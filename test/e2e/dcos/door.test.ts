@@ -2,8 +2,10 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Bed } from './bed.ts'
+import { testExecutors } from './executors.ts'
 import { testApps, testOthers } from './marathon.ts'
 import { testOperator } from './operator.ts'
+import { testReservations } from './reservations.ts'
 import { testSchedulers } from './schedulers.ts'
 import { testVersions } from './versions.ts'
 
@@ -16,7 +18,15 @@ door.before(async () => {
 
 door.after(() => bed.cluster.stop())
 
-for (const add of [testApps, testOthers, testSchedulers, testVersions, testOperator])
+for (const add of [
+  testApps,
+  testOthers,
+  testSchedulers,
+  testVersions,
+  testOperator,
+  testExecutors,
+  testReservations,
+])
   add(door, () => bed)
 
 door('the agent has logged no failure of a request', () => {

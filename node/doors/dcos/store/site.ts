@@ -30,6 +30,7 @@ export interface Entry<T> {
 
 export function isOfKind(kind: Kind, spec: JobSpec): boolean {
   if (kind === 'metronome' || kind === 'chronos') return hasOnlyRuns(spec) && spec.run === undefined
+  if (spec.reservation !== undefined) return false
   return spec.type === 'service' && (spec.labels[markLabel] === 'pod') === (kind === 'pod')
 }
 

@@ -1,0 +1,98 @@
+/** Reservations and persistent volumes of Mesos. */
+import type { Test } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { Any, Bed } from './bed.ts'
+import { launching, taskOf } from './executors.ts'
+import { Framework, scalar } from './framework.ts'
+
+const mine = { role: 'db', reservation: { labels: { labels: [{ key: 'for', value: 'one' }] } } }
+const cpus = (value: number) => scalar('cpus', value, mine)
+const [memory, disk] = [scalar('mem', 64, mine), scalar('disk', 10, mine)]
+const volume = {
+  ...disk,
+  disk: { persistence: { id: 'one' }, volume: { container_path: 'data', mode: 'RW' } },
+}
+
+function operation(id: string, type: string, resources: object[]) {
+  const field = type.endsWith('RESERVE') ? 'resources' : 'volumes'
+  return { id: { value: id }, type, [type.toLowerCase()]: { [field]: resources } }
+}
+
+function outcomeOf(framework: Framework, id: string): Promise<Any> {
+  return framework.gets(
+    ({ update_operation_status: update }) =>
+      update?.status.operation_id.value === id && update.status,
+  )
+}
+
+function reservedIn({ resources }: Any, name: string): Any {
+  return resources.find((each: Any) => each.name === name && each.role === 'db')
+}
+
+export function testReservations(door: Test, bedOf: () => Bed): void {
+  door(
+    'a reservation and its volume outlive tasks and frameworks, until they are given back',
+    async () => {
+      const bed = bedOf()
+      const first = await new Framework(bed.api).subscribe({ name: 'first', role: 'db' })
+      const offer = await first.offer()
+      const { begin } = offer.resources.find(({ ranges }: Any) => ranges).ranges.range[0]
+      const ports = {
+        name: 'ports',
+        type: 'RANGES',
+        ranges: { range: [{ begin, end: begin }] },
+        ...mine,
+      }
+      const resources = [cpus(0.5), memory, volume, ports]
+      const warning = await first.accept(
+        offer,
+        operation('reserve', 'RESERVE', [cpus(0.5), memory, disk, ports]),
+        operation('create', 'CREATE', [volume]),
+        operation('greedy', 'RESERVE', [cpus(1000)]),
+        launching(
+          taskOf(offer, 'write', 'write', { resources, command: { value: 'echo 5 > data/code' } }),
+        ),
+      )
+      assert.match(warning!, 'does not contain cpus:1000')
+      assert.is((await outcomeOf(first, 'greedy')).state, 'OPERATION_ERROR')
+      const { state, uuid, agent_id, operation_id, converted_resources } = await outcomeOf(
+        first,
+        'create',
+      )
+      assert.equal([state, converted_resources[0].disk], ['OPERATION_FINISHED', volume.disk])
+      await first.call('ACKNOWLEDGE_OPERATION_STATUS', { agent_id, operation_id, uuid: uuid.value })
+      await first.call('RECONCILE_OPERATIONS', { operations: [{ operation_id }] })
+      await first.gets((each) => each.update_operation_status?.status.state === 'OPERATION_UNKNOWN')
+      await first.status('write', 'TASK_FINISHED')
+      await first.call('TEARDOWN')
+
+      const next = await new Framework(bed.api).subscribe({ name: 'next', role: 'db' })
+      const again = await next.offer((each) => reservedIn(each, 'disk'))
+      assert.equal(reservedIn(again, 'ports').ranges, ports.ranges)
+      const command = { value: 'exit $(cat data/code)' }
+      await next.accept(
+        again,
+        launching(
+          taskOf(again, 'read', 'read', { resources: [cpus(0.1), memory, volume], command }),
+        ),
+        operation('early', 'DESTROY', [volume]),
+        operation('part', 'UNRESERVE', [cpus(0.3)]),
+      )
+      assert.is((await outcomeOf(next, 'early')).message, 'Persistent volumes in use')
+      assert.match((await next.status('read', 'TASK_FAILED')).message, 'status 5')
+      const last = await next.offer(
+        (each) => reservedIn(each, 'disk') && reservedIn(each, 'cpus')?.scalar.value === 0.2,
+      )
+      await next.accept(
+        last,
+        operation('destroy', 'DESTROY', [volume]),
+        operation('rest', 'UNRESERVE', [cpus(0.2), memory, disk, ports]),
+      )
+      assert.is((await outcomeOf(next, 'rest')).state, 'OPERATION_FINISHED')
+      const isOfRole = ({ id, job = id }: Any) => /^db\/(volume|reservation)-/.test(job)
+      await bed.until('GET /v1/volumes', ({ items }) => !items.some(isOfRole))
+      await bed.until('GET /v1/jobs', ({ items }) => !items.some(isOfRole))
+      await next.call('TEARDOWN')
+    },
+  )
+}
