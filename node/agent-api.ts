@@ -213,6 +213,7 @@ function createBackend(
     copyFrom: (ref, from) => runtimes.copyFrom(ref, from),
     copyTo: (ref, to) => runtimes.copyTo(ref, to),
     stats: (ref) => runtimes.stats(ref),
+    resize: runtimes.resize,
     samples: (ref, since) => parts.usage.samples(ref, since),
     course: (since) => parts.usage.course(since),
     peaks: (since) => parts.usage.peaks(since),

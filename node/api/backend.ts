@@ -14,6 +14,7 @@ import type {
   ContainerEngine,
   LogLine,
   LogOptions,
+  Runtime,
   TaskRef,
   TaskStats,
 } from '../runtime/runtime.ts'
@@ -42,6 +43,8 @@ export interface Backend extends TokenSources {
   copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array>
   copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport>
   stats(ref: TaskRef): Promise<TaskStats | undefined>
+  /** Gives a task of this node the weight and the limits of this request. */
+  resize?: Runtime['resize']
   /** What was noted of a task of this node since then. */
   samples(ref: TaskRef, since: number): readonly Sample[]
   /** The most that each task of this node has used since then, by its `taskKey`. */

@@ -135,6 +135,8 @@ export interface Runtime {
   signal(ref: TaskRef, signal: NodeJS.Signals): Promise<void>
   /** Moves each running task to its cores. One that cannot be moved now is tried again at the next call. */
   pin(coresOf: (ref: TaskRef) => string): Promise<void>
+  /** Gives a running task the weight and the limits of this request. Its hard limit of memory is never lowered. */
+  resize(ref: TaskRef, resources: TaskSpec['resources']): Promise<void>
   /** Replaces files of a running task, with the rights of its user. */
   writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void>
   /** Finds all tasks of this node, running or ended, and from then on watches those that run. */

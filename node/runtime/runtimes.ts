@@ -253,6 +253,8 @@ export class Runtimes {
     return this.#runtimeOf(ref).logs(ref, options)
   }
 
+  readonly resize: Runtime['resize'] = async (ref, to) => await this.#runtimeOf(ref).resize(ref, to)
+
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     return await this.#runtimeOf(ref).stats(ref)
   }

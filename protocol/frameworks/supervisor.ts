@@ -41,6 +41,8 @@ export interface Look {
   readonly changes: Change[]
   /** These are acknowledged once the changes are written. */
   readonly taken: Update[]
+  /** These have their room and have not ended, so the executor may use that. */
+  readonly admitted: Task[]
 }
 
 export class Supervisor {
@@ -105,7 +107,7 @@ export class Supervisor {
 
   /** `tasks` are all that were launched on this executor. The next look has to wait for the writes of this one. */
   look(view: ExecutorView, tasks: readonly Task[]): Look {
-    const look: Look = { orders: [], changes: [], taken: [] }
+    const look: Look = { orders: [], changes: [], taken: [], admitted: [] }
     const own = allocationOf(view, this.#job)
     const open = tasks.filter((task) => !hasReportedItsEnd(view, task))
     look.taken.push(...this.#waiting.filter(({ task }) => !open.some(({ id }) => id === task)))
@@ -142,6 +144,7 @@ export class Supervisor {
     const isNew = group.every((task) => !this.#has(view, task))
     // The member's reporter drops what is never admitted.
     if (room === undefined && isNew) return
+    if (room?.state === 'running') look.admitted.push(...group)
     const end = this.#endOf(view, group, { own, room, isNew })
     for (const task of group) this.#report(view, task, end, look)
     if (end !== undefined || this.#silentSince !== undefined) return

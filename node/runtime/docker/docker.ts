@@ -244,6 +244,7 @@ class DockerRuntime implements Runtime {
   }
 
   readonly pin: Runtime['pin'] = (coresOf) => this.#known.pin(coresOf)
+  readonly resize: Runtime['resize'] = (ref, resources) => this.#known.resize(ref, resources)
 
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const container = this.#docker.getContainer(await this.#runningId(ref))
@@ -301,8 +302,7 @@ class DockerRuntime implements Runtime {
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     const known = await this.#known.find(ref)
-    if (known === undefined || known.exit !== undefined) return undefined
-    return await known.usage.measure(this.#docker)
+    return known?.exit === undefined ? await known?.usage.measure(this.#docker) : undefined
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {

@@ -4,8 +4,11 @@
  * Only what `inspect` says about a container counts. An event, a new connection and the end of a stop merely cause a
  * question, so late, repeated and missing events do no harm. Each end is told once.
  */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import type { Request } from '../../../protocol/records/job/resources.ts'
+import { boundsOf } from '../limits/bounds.ts'
 import { isRunning, type ProcessIdentity } from '../process-identity.ts'
 import { type ExitListener, type TaskExit, type TaskRef, taskKey } from '../runtime.ts'
 import { ask, exitOf, inspect, inspectEnding, isRunningState, listOurs } from './engine/engine.ts'
@@ -97,6 +100,16 @@ export class KnownContainers {
       known.cores = cores
     })
     await Promise.allSettled(moves)
+  }
+
+  async resize(ref: TaskRef, resources: Request): Promise<void> {
+    const known = await this.find(ref)
+    const found = known && (await inspect(this.#docker, known.id))
+    if (!found?.State.Running) return
+    const { cpuShares: CpuShares, hardMemoryBytes: Memory } = boundsOf({ resources })
+    const { Memory: limit = 0 } = found.HostConfig
+    const more = limit > 0 && Memory > limit && { Memory, MemorySwap: Memory }
+    await ask('limits-failed', this.#docker.getContainer(found.Id).update({ CpuShares, ...more }))
   }
 
   /** The engine said that this container has ended. */

@@ -14,8 +14,9 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import type { Request } from '../../../protocol/records/job/resources.ts'
 import { Cgroup, readText, removeGroup } from '../cgroup.ts'
-import { type Bounds, cpuPeriodUs } from './bounds.ts'
+import { type Bounds, boundsOf, cpuPeriodUs } from './bounds.ts'
 
 /** A machine has 32,768 process ids by default, so eight fork bombs fit. */
 export const processesMax = 4096
@@ -78,6 +79,19 @@ export class Cgroups {
       for (const [file, value] of controllers.flatMap((each) => settings[each] ?? []))
         writeSetting(join(directories[i]!, file), value)
     if (this.limits === 'cgroup2') protectSum(dirname(directories[0]!))
+  }
+
+  /** A lower hard limit could kill the group at once, so that stays. In version 1 the one with swap has to rise first. */
+  resize(group: Cgroup, resources: Request): void {
+    const bounds = boundsOf({ resources })
+    const at = this.#hierarchies.findIndex(({ controllers }) => controllers.includes('memory'))
+    const directory = group.directories[at]
+    if (directory === undefined) return
+    const limit = readText(directory, 'memory.max') ?? readText(directory, 'memory.limit_in_bytes')
+    const hardMemoryBytes = bounds.hardMemoryBytes > Number(limit) ? bounds.hardMemoryBytes : 0
+    if (hardMemoryBytes > 0)
+      writeSetting(join(directory, 'memory.memsw.limit_in_bytes'), hardMemoryBytes)
+    this.limit(group, { ...bounds, hardMemoryBytes })
   }
 
   async #makeDirectory(directory: string, group: Cgroup): Promise<void> {

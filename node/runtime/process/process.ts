@@ -233,6 +233,9 @@ class LocalProcesses implements ProcessRuntime {
     for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
   }
 
+  readonly resize: Runtime['resize'] = async (ref, resources) =>
+    this.#cgroups.resize((await this.#running(ref)).cgroup, resources)
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)
     const own = { record: { ...record, directory: paths.work }, exit }

@@ -1,9 +1,10 @@
 /** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
 import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
-import type { Executor } from '../../../../protocol/frameworks/executors.ts'
+import { allocationOf, type Executor } from '../../../../protocol/frameworks/executors.ts'
 import { stored, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
 import { type Order, Supervisor } from '../../../../protocol/frameworks/supervisor.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { totalOf } from '../translate/resources.ts'
 import type { EventStream } from '../wire/event-stream.ts'
 import type { ExecutorEvent, TaskInfo } from '../wire/messages.ts'
 
@@ -17,6 +18,8 @@ export class Session {
   tasks: readonly Task[] = []
   readonly #backend: Backend
   #stream: EventStream<ExecutorEvent> | undefined
+  /** It has the keys of the tasks for which the executor was last resized. */
+  #size: string | undefined
   #last: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
 
@@ -58,12 +61,28 @@ export class Session {
     return this.#next
   }
 
+  /** An executor that cannot be resized now goes on with what it has, and the next look tries again. */
+  async #resize(tasks: readonly Task[]): Promise<void> {
+    const own = this.executor && allocationOf(this.#backend.view(), this.executor.job)
+    const size = tasks.map(({ key }) => key).join()
+    if (own?.state !== 'running' || size === this.#size) return
+    const total = totalOf([this.executor!, ...tasks].map(({ info }) => info))
+    const ref = { allocation: own.id, task: own.tasks[0]!.name }
+    this.#size = size
+    await this.#backend.resize?.(ref, total).catch(() => {
+      this.#size = undefined
+    })
+  }
+
   /** What could not be written is found again by the next look. */
   async #look(): Promise<void> {
     const view = this.#backend.view()
     const tasks = this.tasks.flatMap((task) => stored<Task>(view, taskName(task)) ?? [])
     const look = this.supervisor.look(view, tasks)
-    for (const order of look.orders) this.send(eventOf(order))
+    // Its limit has to rise before it gets the tasks. It may have subscribed anew by then, and gets them again.
+    const stream = this.#stream
+    await this.#resize(look.admitted)
+    for (const order of look.orders) stream?.send(eventOf(order))
     // A job may end by itself before it is cancelled, and that refusal must not hold back a report.
     const reports = look.changes.filter(({ documents }) => documents.length > 0)
     for (const batch of batchesOf(reports))

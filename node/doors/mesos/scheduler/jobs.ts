@@ -48,12 +48,8 @@ export function roomJobOf(call: Call, launched: Launch): object {
   return jobOf(call, placingOf(launched), programs, share, { hostAccess: true })
 }
 
-export function executorJobOf(
-  call: Call,
-  executor: Executor,
-  share: Share,
-  digests: Digests,
-): object {
+export function executorJobOf(call: Call, launched: Launch, digests: Digests): object {
+  const [executor, share] = [launched.executor!.record, launched.executor!.share!]
   const [{ job: id, member }, info] = [executor, executor.info as ExecutorInfo]
   const around = {
     name: 'executor',
@@ -61,7 +57,7 @@ export function executorJobOf(
     persistent: persistentOf(share, [info]),
   }
   const programs = programsOf(call, [[info, around]], digests).map(({ task, volumes }) => {
-    return { task: { ...task, ...fieldsOfExecutor(info) }, volumes }
+    return { task: { ...task, ...fieldsOfExecutor(info, launched.infos) }, volumes }
   })
   return jobOf(call, { id, member, labels: { 'mesos.executor': executor.id } }, programs, share)
 }

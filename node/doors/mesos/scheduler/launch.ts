@@ -75,8 +75,8 @@ function changesOf(call: Call, launched: Launch, digests: Map<string, string>): 
     ),
   ]
   if (executor?.share) {
-    const { record, share } = executor
-    const { steps } = launching(executorJobOf(call, record, share, digests), [])
+    const { record } = executor
+    const { steps } = launching(executorJobOf(call, launched, digests), [])
     changes.push({ documents: [put(executorName(record), { ...record, launchedAt })], steps })
   }
   const most = limits.documentLength - growthBytes

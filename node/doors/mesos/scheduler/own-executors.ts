@@ -12,9 +12,9 @@ import { toDuration, toName } from '../../values.ts'
 import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
 import { splitOf } from '../translate/lots.ts'
-import { roomText } from '../translate/resources.ts'
+import { roomText, totalOf } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
-import type { ExecutorInfo, Id } from '../wire/messages.ts'
+import type { ExecutorInfo, Id, TaskInfo } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { type Call, write } from './call.ts'
 
@@ -78,11 +78,15 @@ export function environmentOf({ id, member, info }: Executor): { [variable: stri
 }
 
 /**
- * Returns what the task of an executor has beyond that of a command. It hears SHUTDOWN when its job stops, and gets its
- * signal only after its time. Its tasks run within it, so its own memory is no limit for it.
+ * Returns what the task of an executor has beyond that of a command. It hears SHUTDOWN when its job stops. The hook
+ * holds back the signal for its time, and ends with it. Its first tasks run within it, so their memory counts, too.
  */
-export function fieldsOfExecutor(info: ExecutorInfo) {
-  return { stopDelay: toDuration(graceMsOf(info)), stopGrace: '1s', limits: { memory: 0 } }
+export function fieldsOfExecutor(info: ExecutorInfo, tasks: readonly TaskInfo[]) {
+  const seconds = Math.ceil(graceMsOf(info) / 1000)
+  return {
+    ...{ beforeStop: ['sleep', String(seconds)], stopGrace: toDuration(1000 * (seconds + 1)) },
+    limits: { memory: totalOf([info, ...tasks]).memory },
+  }
 }
 
 export async function message(call: Call): Promise<void> {

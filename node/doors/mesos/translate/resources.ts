@@ -1,5 +1,6 @@
 /** Resources as Mesos writes them, and as offers and jobs have them. */
 import type { Room } from '../../../../protocol/frameworks/room.ts'
+import { sumOf } from '../../../../protocol/records/job/reservation.ts'
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { resourcesOf } from '../wire/cluster.ts'
 import type { Ranges, Resource } from '../wire/messages.ts'
@@ -54,6 +55,10 @@ export function roomOf(given: readonly Resource[] = []): Room {
     resources: { ...resources, cpu, memory, disk: whole(resources.disk) },
     ports: [...ports].sort((a, b) => a - b),
   }
+}
+
+export function totalOf(users: readonly { readonly resources?: Resource[] }[]): Resources {
+  return sumOf(users.map(({ resources }) => roomOf(resources).resources))
 }
 
 /** No port is added twice, so this ends after 65,535 steps whatever the ranges are. */
