@@ -15,9 +15,11 @@ import {
   union,
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
 import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
 import { quotaSchema } from '../../protocol/records/quota.ts'
+import { rebalancePolicySchema, theRebalance } from '../../protocol/records/rebalance.ts'
 import { sealedSchema } from '../../protocol/records/secret.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
 import { anyText } from '../api/shapes.ts'
@@ -32,6 +34,12 @@ export const itemSchema = union('kind', {
   quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
   /** Preemption is on. */
   preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
+  /** The cluster rebalances by itself. */
+  rebalancePolicy: object({
+    kind: literal('rebalancePolicy'),
+    name: literal(theRebalance),
+    policy: rebalancePolicySchema,
+  }),
   document: object({ kind: literal('document'), name: documentName, body: documentSchema }),
   job: object({
     kind: literal('job'),
@@ -51,15 +59,20 @@ export type Item = Infer<typeof itemSchema>
 
 /** Jobs come last, so that what they name is there when they are restored. */
 export function itemsOf(view: ClusterView): Item[] {
-  const documents = view.documents()
+  // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
+  const documents = view.documents().filter(({ name }) => !name.startsWith('mesos:'))
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
-  const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
+  const jobs = view
+    .jobs()
+    .filter(({ spec }) => spec.run === undefined && spec.labels[frameworkLabel] === undefined)
   const { quotas, isPreempting } = view.quotas()
+  const policy = view.rebalancePolicy()
   return [
     ...quotas.map(
       ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
     ),
     ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
+    ...(policy ? [{ kind: 'rebalancePolicy', name: theRebalance, policy } as const] : []),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
     ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
     ...documents
