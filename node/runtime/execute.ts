@@ -21,10 +21,12 @@ export interface Invocation {
 export interface Execution extends Invocation {
   readonly cgroup: Cgroup
   readonly timeoutMs: number
+  /** The command ends with its task, also if it has not joined the group by then. */
+  readonly taskEnd?: AbortSignal
 }
 
 export function execute(execution: Execution): Promise<ExecResult> {
-  const { command, env, directory, user, cgroup, timeoutMs } = execution
+  const { command, env, directory, user, cgroup, timeoutMs, taskEnd } = execution
   const [program, ...rest] = withoutOurFiles(command)
   const child = spawn(program, rest, {
     cwd: directory,
@@ -41,14 +43,19 @@ export function execute(execution: Execution): Promise<ExecResult> {
   return new Promise((resolve, reject) => {
     const finish = (exitCode: number | null, note = ''): void => {
       clearTimeout(timer)
+      taskEnd?.removeEventListener('abort', endWithTask)
       if (child.pid !== undefined) kill(-child.pid, 'SIGKILL')
       child.stdout.destroy()
       child.stderr.destroy()
       resolve({ exitCode, output: output.text() + note })
     }
     const timer = setTimeout(() => finish(null, `no end within ${timeoutMs} ms`), timeoutMs)
+    const endWithTask = () => finish(null, 'its task has ended')
+    taskEnd?.addEventListener('abort', endWithTask)
+    if (taskEnd?.aborted) endWithTask()
     child.once('error', (error) => {
       clearTimeout(timer)
+      taskEnd?.removeEventListener('abort', endWithTask)
       reject(new RuntimeFailure('exec-failed', `could not be run: ${error.message}`, true, error))
     })
     child.once('exit', (code) => {

@@ -20,7 +20,8 @@ export interface Executor extends Room {
   readonly info: object
 }
 
-export type ExecutorView = Documents & Pick<ClusterView, 'job' | 'allocations' | 'time' | 'self'>
+export type ExecutorView = Documents &
+  Pick<ClusterView, 'job' | 'allocations' | 'time' | 'self' | 'why'>
 
 export function executorName({ framework, key }: Pick<Executor, 'framework' | 'key'>): string {
   return `mesos:executor:${framework}:${key}`

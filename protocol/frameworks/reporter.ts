@@ -83,7 +83,7 @@ function isGone(view: ClusterView, task: Task, now: Millis): boolean {
   return isDeleted || now > task.launchedAt + frameworkTimes.cutOffMs
 }
 
-function whyNot(view: ClusterView, job: JobId): string {
+export function whyNot(view: Pick<ClusterView, 'why' | 'self'>, job: JobId): string {
   const slot = view.why(job)?.slots[0]
   const own = slot?.candidates.find(({ member }) => member === view.self)
   return slot?.reason ?? own?.refusal ?? 'it was not placed in time'

@@ -12,6 +12,7 @@ import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { begunAllocation } from './observe.ts'
 import { reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
+import { whyNot } from './reporter.ts'
 import { isTerminal, type Status } from './status.ts'
 
 export const executorLimits = {
@@ -131,7 +132,8 @@ export class Supervisor {
       this.#cause ??= this.#hasSubscribed || this.#ranBefore(own) ? cameNotBack : neverCame
     const roomless = open.flatMap(({ key }) => this.#roomless.get(key) ?? [])
     if (roomless.some((since) => now > since + executorLimits.shutdownMs)) this.#cause ??= keptTask
-    if (own === undefined && tasks.some((task) => isLate(task, now))) this.#cause ??= noRoom
+    if (own === undefined && tasks.some((task) => isLate(task, now)))
+      this.#cause ??= notAdmitted(whyNot(view, this.#job))
     const hasWorked = this.#wasGivenWork || this.#ranBefore(own)
     if (!hasWorked && tasks.length > 0 && open.length === 0) this.#cause ??= noWork
     const steps = this.#cause && !(own && isEnded(own.state)) ? cancelling(view, this.#job) : []
@@ -273,10 +275,10 @@ const keptTask = {
   reason: 'REASON_EXECUTOR_TERMINATED',
   message: 'Executor terminated: it did not end a task whose job was stopped',
 }
-const noRoom = {
+const notAdmitted = (why: string) => ({
   reason: 'REASON_CONTAINER_LAUNCH_FAILED',
-  message: 'The agent has not admitted the executor',
-}
+  message: `The agent has not admitted the executor: ${why}`,
+})
 const noWork = {
   reason: 'REASON_EXECUTOR_TERMINATED',
   message: 'Executor terminated: its first tasks have ended before it got them',

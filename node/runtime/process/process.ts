@@ -318,10 +318,10 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    const { record, cgroup } = await this.#running(ref)
+    const { record, cgroup, end: taskEnd } = await this.#running(ref)
     const { env, directory } = record
     await requireProgram(command[0] ?? '', env.PATH ?? defaultPath, directory)
-    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs })
+    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

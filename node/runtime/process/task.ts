@@ -28,6 +28,7 @@ export class ProcessTask {
   readonly #processes: TaskProcesses
   readonly #origin: TaskOrigin
   readonly #onExit: (task: ProcessTask, exit: TaskExit) => void
+  readonly #end = new AbortController()
   readonly #ended = Promise.withResolvers<void>()
   #exit: TaskExit | undefined
   #removal: Promise<void> | undefined
@@ -62,6 +63,10 @@ export class ProcessTask {
   /** Undefined while it runs. */
   get exit(): TaskExit | undefined {
     return this.#exit
+  }
+
+  get end(): AbortSignal {
+    return this.#end.signal
   }
 
   get cgroup(): Cgroup {
@@ -127,6 +132,7 @@ export class ProcessTask {
       await writeFile(this.paths.exit, `${code}\n`).catch(() => undefined)
     const exit = this.#conclude(code)
     this.#ended.resolve()
+    this.#end.abort()
     if (!this.#isClosed) this.#onExit(this, exit)
   }
 

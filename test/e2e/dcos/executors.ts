@@ -21,6 +21,10 @@ export function launching(...task_infos: object[]) {
   return { type: 'LAUNCH', launch: { task_infos } }
 }
 
+function isLarge({ resources }: Any): boolean {
+  return resources.some(({ name, scalar }: Any) => name === 'cpus' && scalar.value > 1)
+}
+
 export function testExecutors(door: Test, bedOf: () => Bed): void {
   door('an executor gets tasks, kills and messages, and ends when it is told to', async () => {
     const bed = bedOf()
@@ -51,7 +55,7 @@ export function testExecutors(door: Test, bedOf: () => Bed): void {
     assert.is((await framework.status('b', 'TASK_KILLED')).source, 'SOURCE_EXECUTOR')
     await framework.call('SHUTDOWN', to)
     assert.equal(await framework.gets(({ failure }) => failure), { ...to, status: 0 })
-    const last = await framework.offer(({ executor_ids }) => executor_ids?.length === 1)
+    const last = await framework.offer((each) => each.executor_ids?.length === 1 && isLarge(each))
     await framework.accept(last, launching(taskOf(last, 'e', 'crash', { executor: whole })))
     for (const task of ['d', 'e'])
       assert.is((await framework.status(task, 'TASK_FAILED')).reason, 'REASON_EXECUTOR_TERMINATED')
