@@ -16,6 +16,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
+import { roleLabel } from '../../protocol/frameworks/reservation-jobs.ts'
 import { belongsToJob, documentName, documentSchema } from '../../protocol/records/document.ts'
 import { hasOnlyRuns } from '../../protocol/records/job/job.ts'
 import { quotaSchema } from '../../protocol/records/quota.ts'
@@ -64,7 +65,8 @@ export function itemsOf(view: ClusterView): Item[] {
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view
     .jobs()
-    .filter(({ spec }) => spec.run === undefined && spec.labels[frameworkLabel] === undefined)
+    .filter(({ spec }) => spec.run === undefined)
+    .filter(({ spec }) => (spec.labels[frameworkLabel] ?? spec.labels[roleLabel]) === undefined)
   const { quotas, isPreempting } = view.quotas()
   const policy = view.rebalancePolicy()
   return [

@@ -7,6 +7,9 @@ import { put } from './records.ts'
 import { type ReservationView, removing, reservationName, volumeNameOf } from './reservations.ts'
 import { noRoom } from './room.ts'
 
+/** The label of such a job. Its value is the role. */
+export const roleLabel = 'mesos.role'
+
 /** Returns the fields of a job that has this share. */
 export function fieldsOf({ reserved, needs, volumes }: Share) {
   return {
@@ -35,7 +38,7 @@ function jobOf({ reservation, kept: { resources, ports }, share }: Entry) {
   const volumes = volume && [
     { name: volumeNameOf(reservation), size: volume.size, isReserved: true },
   ]
-  const labels = { 'mesos.role': owner.role, ...(volume && { 'mesos.volume': volume.id }) }
+  const labels = { [roleLabel]: owner.role, ...(volume && { 'mesos.volume': volume.id }) }
   return {
     ...{ id, ...pinnedTo(member), labels, tasks: [idleTask('room', noRoom)] },
     ...(share && { ...fieldsOf(share), volumes }),

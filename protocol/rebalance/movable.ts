@@ -16,6 +16,7 @@ export function whyItStays(job: Job, { stopFirst, moveVolumes }: Consent): strin
   if (spec.type !== 'service') return 'a batch would lose its work'
   if (spec.update.rebalance === false) return 'the job says `update.rebalance: false`'
   if (hasVolumesOf('node', spec)) return 'the job has volumes that belong to their nodes'
+  if (spec.reservation ?? spec.reserved) return 'a reservation belongs to its node'
   if (!stopsFirst(job)) return undefined
   if (minHealthyOf(spec, count) >= count) return '`update.minHealthy` lets no instance stop'
   if (hasVolumesOf('slot', spec))

@@ -58,6 +58,8 @@ const sizeFields = {
   stopGrace: optional(duration),
   /** The slots of the jobs are strict: see `singleton` in a job. */
   singleton: optional(boolean()),
+  /** The slots only keep their CPU and memory from others: see `reservation` in a job. */
+  reserves: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */
   onLost: optional(literal('wait', 'copy', 'new')),
 }

@@ -21,6 +21,7 @@ export type Sizes = Pick<
   | 'runs'
   | 'lifetimes'
   | 'singleton'
+  | 'reserves'
   | 'onLost'
   | 'priority'
   | 'minHealthy'
@@ -62,7 +63,10 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     name: 'main',
     process: { command: sleepCommand(runsUs) },
     env: { EDITION: String(random.below(1_000_000)) },
-    resources: { cpu, memory, ...drawDevices(sizes, random) },
+    resources: {
+      ...(sizes.reserves ? { cpu: 0, memory: 0 } : { cpu, memory }),
+      ...drawDevices(sizes, random),
+    },
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
@@ -75,6 +79,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.priority !== undefined && { priority: sizes.priority }),
     ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
     ...(sizes.singleton && { singleton: true }),
+    ...(sizes.reserves && { reservation: { cpu, memory } }),
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }

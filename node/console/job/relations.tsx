@@ -12,10 +12,12 @@ const shownMax = 20
 export function Relations({ job }: { job: Job }) {
   const all = jobs.value.value ?? []
   const later = all.filter(({ awaits }) => awaits?.includes(job.id)).map(({ id }) => id)
+  const keepers = job.spec.reserved?.map((each) => each.job) ?? []
   const known = new Map(all.map((each) => [each.id, each]))
   return (
     <>
       <Related title="Begins after" ids={job.awaits ?? []} known={known} />
+      <Related title="Runs in room that these keep" ids={keepers} known={known} />
       <Related title="Others begin after it" ids={later} known={known} />
     </>
   )

@@ -53,7 +53,8 @@ export const reservationFields = {
   ),
   reserved: described(
     'So much of what the tasks ask for comes from the reservations of other jobs, and counts for no quota again. An ' +
-      'instance runs only beside an instance of each of these, and ends with it. It may also have their ports.',
+      'instance runs only beside an instance of each of these, and ends with it. It may also have their ports. Name ' +
+      'the node in `constraints`, or each one is asked in turn.',
     optional(reservedSchema),
     [{ job: 'shop/room', cpu: 100, memory: 64 }],
   ),

@@ -1,5 +1,6 @@
 /** The executors of this node. Each has a session for as long as it runs, or has tasks whose ends are not written. */
 import type { JobId } from '../../../../protocol/base/id.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { allocationOf, type Executor, hasEnded } from '../../../../protocol/frameworks/executors.ts'
 import type { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
@@ -13,14 +14,16 @@ const idleMs = 1000
 
 export class Executors {
   readonly #agent: Agent
+  readonly #view: () => ClusterView
   readonly #startedAt: number
   readonly #sessions = new Map<JobId, Session>()
   #digest = ''
   #lookedAt = 0
 
-  constructor(agent: Agent) {
+  constructor(agent: Agent, view: () => ClusterView) {
     this.#agent = agent
-    this.#startedAt = agent.backend.view().time()
+    this.#view = view
+    this.#startedAt = view().time()
   }
 
   /** Returns the session of the newest executor with this id. It outlasts the documents of a removed framework. */
@@ -32,7 +35,7 @@ export class Executors {
   }
 
   look({ tasks, executors }: Pick<Frameworks, 'tasks' | 'executors'>): void {
-    const view = this.#agent.backend.view()
+    const view = this.#view()
     if (view.digest() === this.#digest && performance.now() < this.#lookedAt + idleMs) return
     ;[this.#digest, this.#lookedAt] = [view.digest(), performance.now()]
     for (const executor of executors)
@@ -61,7 +64,7 @@ export class Executors {
 
   #sessionOf(job: JobId): Session {
     if (!this.#sessions.has(job))
-      this.#sessions.set(job, new Session(this.#agent.backend, job, this.#startedAt))
+      this.#sessions.set(job, new Session(this.#agent.backend, this.#view, job, this.#startedAt))
     return this.#sessions.get(job)!
   }
 }

@@ -1,4 +1,5 @@
 /** One executor of this node: its stream, and the writes that its supervisor asks for, one after the other. */
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { batchesOf, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { allocationOf, type Executor } from '../../../../protocol/frameworks/executors.ts'
 import { stored, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
@@ -17,14 +18,16 @@ export class Session {
   /** They were launched on it, as of the last look at all tasks. */
   tasks: readonly Task[] = []
   readonly #backend: Backend
+  readonly #view: () => ClusterView
   #stream: EventStream<ExecutorEvent> | undefined
   /** It has the keys of the tasks for which the executor was last resized. */
   #size: string | undefined
   #last: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
 
-  constructor(backend: Backend, job: string, startedAt: number) {
+  constructor(backend: Backend, view: () => ClusterView, job: string, startedAt: number) {
     this.#backend = backend
+    this.#view = view
     this.supervisor = new Supervisor(job, startedAt)
   }
 
@@ -38,7 +41,7 @@ export class Session {
       clearInterval(timer)
       if (this.#stream !== stream) return
       this.#stream = undefined
-      this.supervisor.disconnect(this.#backend.view().time())
+      this.supervisor.disconnect(this.#view().time())
     })
   }
 
@@ -63,7 +66,7 @@ export class Session {
 
   /** An executor that cannot be resized now goes on with what it has, and the next look tries again. */
   async #resize(tasks: readonly Task[]): Promise<void> {
-    const own = this.executor && allocationOf(this.#backend.view(), this.executor.job)
+    const own = this.executor && allocationOf(this.#view(), this.executor.job)
     const size = tasks.map(({ key }) => key).join()
     if (own?.state !== 'running' || size === this.#size) return
     const total = totalOf([this.executor!, ...tasks].map(({ info }) => info))
@@ -76,7 +79,7 @@ export class Session {
 
   /** What could not be written is found again by the next look. */
   async #look(): Promise<void> {
-    const view = this.#backend.view()
+    const view = this.#view()
     const tasks = this.tasks.flatMap((task) => stored<Task>(view, taskName(task)) ?? [])
     const look = this.supervisor.look(view, tasks)
     // Its limit has to rise before it gets the tasks. It may have subscribed anew by then, and gets them again.

@@ -44,7 +44,7 @@ export class Driver {
   constructor(agent: Agent) {
     this.#agent = agent
     this.frameworks = new Frameworks(this.view())
-    this.executors = new Executors(agent)
+    this.executors = new Executors(agent, () => this.view())
     this.#unsubscribe = agent.backend.subscribe(({ notification: news }) => {
       if (news.type === 'allocation-changed' && news.member === agent.backend.self) this.wake()
     })

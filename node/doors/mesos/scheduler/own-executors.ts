@@ -40,7 +40,7 @@ export function executorFor(call: Call, { member, role }: Offer, given: Executor
   }
   const [key, id] = [fingerprint(randomUUID()), executor_id.value]
   const job = `${folder}/${toName(id.slice(0, 30))}-${key.slice(0, 8)}`
-  const launchedAt = call.agent.backend.view().time()
+  const launchedAt = call.driver.view().time()
   return {
     executor: { framework, key, id, member, role, job, launchedAt, info, ...room },
     isNew: true,

@@ -65,7 +65,7 @@ export class Reserving {
   constructor(call: Call, offer: Offer, rooms: Rooms) {
     this.#call = call
     this.#offer = offer
-    this.#view = call.agent.backend.view()
+    this.#view = call.driver.view()
     this.#known = reservationsIn(this.#view).filter(({ member }) => member === offer.member)
     const awaited = rooms.comingTo(offer.member).map(({ job }) => job)
     this.ledger = new Ledger(holdingsOf(this.#view, offer.member, this.#known, awaited))

@@ -1,3 +1,4 @@
+import * as fc from 'fast-check'
 import { test } from 'uvu'
 import * as assert from 'uvu/assert'
 import { check } from '../../../../protocol/base/schema.ts'
@@ -86,6 +87,38 @@ test('a volume takes its size from a reservation without being counted twice', (
   assert.is(place(user('a', 0, {}, more)), null)
   assert.is(machine.host.availability(machine.now).committed.disk, 900)
   assert.is(place(user('b', 0, {}, more)), 'reservation: room has too little disk left')
+})
+
+test('in any order of events, tasks never get more than the node or the reservation has', () => {
+  const acts = fc.constantFrom('user', 'plain', 'resize', 'delete', 'delete room', 'stopped')
+  const steps = fc.array(fc.tuple(acts, fc.integer({ min: 1, max: 8 })), {
+    minLength: 8,
+    maxLength: 24,
+  })
+  const holds = (all: [string, number][]) => {
+    const { machine } = withRoom({ cpu: 600 })
+    const running = new Map<string, { act: string; cpu: number }>()
+    for (const [i, [act, n]] of all.entries()) {
+      const [id, cpu] = [`j${i}`, 100 * n]
+      if (act === 'resize') machine.putJob(room({ cpu }), i + 2)
+      else if (act.startsWith('delete')) machine.deleteJob(act === 'delete' ? `j${n}` : 'room')
+      else if (act === 'stopped') {
+        const stop = [...machine.unanswered.values()].find((each) => each.type === 'stop-task')
+        if (stop) machine.stopped(stop.allocation)
+        if (stop) running.delete(stop.allocation)
+      } else {
+        machine.putJob(user(id, cpu, {}, act === 'plain' ? { reserved: [] } : {}))
+        const { allocation } = machine.place({ job: id })
+        if (allocation) machine.started(allocation)
+        if (allocation) running.set(allocation, { act, cpu })
+      }
+      const sum = (of: string) =>
+        [...running.values()].reduce((all, each) => all + (each.act === of ? each.cpu : 0), 0)
+      assert.ok(sum('user') <= 600 && sum('user') + sum('plain') <= machine.committedCpu())
+      assert.ok(machine.committedCpu() <= 1000)
+    }
+  }
+  fc.assert(fc.property(steps, holds), { numRuns: 60, seed: 1 })
 })
 
 test('a job cannot take more from a reservation than its tasks ask for', () => {
