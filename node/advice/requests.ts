@@ -1,4 +1,5 @@
 /** Tasks that ask for much more, or for less, than they use. */
+import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Use } from '../api/usage.ts'
@@ -74,7 +75,9 @@ function watch({ id, spec }: Asking, task: TaskSpec, uses: readonly Use[], now: 
  * An autoscaler keeps the use at a part of the request, so each change of that would call for the next. A task with
  * cores of its own has no use for `cpu`, and a tolerant one is meant to take what is idle.
  */
-function adjustable({ autoscale }: Job['spec'], { resources }: TaskSpec): Resource[] {
+function adjustable({ autoscale, labels }: Job['spec'], { resources }: TaskSpec): Resource[] {
+  // A framework of Mesos sizes its own tasks, and those on its executors use nothing in their own jobs.
+  if (labels[frameworkLabel] !== undefined) return []
   const hasCpu = resources.cores === undefined && resources.latency !== 'tolerant'
   const all: Resource[] = hasCpu ? ['memory', 'cpu'] : ['memory']
   return all.filter((each) => autoscale?.[each] === undefined)

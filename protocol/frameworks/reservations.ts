@@ -80,10 +80,17 @@ export function givingUp(view: ReservationView, all: readonly Reservation[]): Ch
   const now = view.time()
   return all.flatMap((each) => {
     if (each.member !== view.self || now < each.madeAt + frameworkTimes.admissionMs) return []
-    if (view.job(each.job) !== undefined)
-      return isHeld(view, each.job) || wasHeld(view, each.job) ? [] : [removing(view, each)]
+    if (view.job(each.job) !== undefined) return hasBegun(view, each) ? [] : [removing(view, each)]
     const stoppedAt = millisOf(view.record(kinds.spec.key(each.job))?.stamp ?? 0)
     if (now < Math.max(stoppedAt, each.madeAt) + frameworkTimes.completedMs) return []
     return [{ documents: [put(reservationName(each.key), null)], steps: [] }]
   })
+}
+
+/** A job that somebody has stopped and started again has no past, but it was born later. */
+function hasBegun(view: ReservationView, { job, madeAt }: Reservation): boolean {
+  if (isHeld(view, job) || wasHeld(view, job)) return true
+  const born = kinds.spec.read(view.record(kinds.spec.key(job))?.body ?? null)?.born ?? 0
+  const hasData = view.volumes().some((volume) => volume.job === job)
+  return hasData || millisOf(born) > madeAt + frameworkTimes.admissionMs
 }

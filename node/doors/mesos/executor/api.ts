@@ -12,7 +12,7 @@ import { EventStream } from '../wire/event-stream.ts'
 import type { ExecutorCall, ExecutorInfo, FrameworkInfo } from '../wire/messages.ts'
 import { readCall } from '../wire/negotiate.ts'
 import { Refusal } from '../wire/refusal.ts'
-import { authenticate } from './authentication.ts'
+import { admit, authenticate } from './authentication.ts'
 import { updateOf, validate } from './calls.ts'
 import type { Executors } from './executors.ts'
 import { toScheduler } from './messages.ts'
@@ -36,13 +36,14 @@ export class ExecutorApi {
   }
 
   async answer(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+    const { backend } = this.#agent
+    const job = admit(backend, request)
     const call = readCall(request, executorCalls)
     validate(call)
     // The library of Mesos sends it without real ids, only to keep its connection open.
     if (call.type === 'HEARTBEAT') return reply.code(202).send()
-    const { backend } = this.#agent
     const session = await this.#sessionOf(call)
-    authenticate(backend, request, session?.executor)
+    authenticate(backend, request, job, session?.executor)
     if (!frameworkOf(backend.view(), fingerprint(call.framework_id.value)))
       throw new Refusal(400, 'Framework cannot be found')
     if (session === undefined) throw new Refusal(400, 'Executor cannot be found')

@@ -32,13 +32,17 @@ export function updateOf(call: ExecutorCall, status: TaskStatus, now: number): U
   if (source !== 'SOURCE_EXECUTOR')
     throw invalid(`Received Call ${from} with invalid source, expecting 'SOURCE_EXECUTOR'`)
   if (state === 'TASK_STAGING') throw invalid(`Received TASK_STAGING ${from} which is not allowed`)
-  // A report is ASCII, in which each other character takes six bytes.
-  if (JSON.stringify(status).replace(/[^ -~]/g, '\\u0000').length > executorLimits.updateBytes)
-    throw new Refusal(
-      413,
-      `A status may have ${executorLimits.updateBytes} bytes in JSON. Send more in a MESSAGE.`,
-    )
   const at = Number.isFinite(timestamp) ? 1000 * timestamp! : Math.floor(now)
   const told = { state, source, at, uuid: bytes.toString('hex'), reason, message, healthy, more }
-  return { task: task_id.value, status: told }
+  // A report is ASCII, in which each other character takes six bytes.
+  const bytesInReport = JSON.stringify(told).replace(/[^ -~]/g, '\\u0000').length
+  if (bytesInReport <= executorLimits.updateBytes) return { task: task_id.value, status: told }
+  // A refusal would leave the task in its old state for good.
+  const note = `[Starling keeps ${executorLimits.updateBytes} bytes of a status, so its data and labels are left out.]`
+  const shortened = {
+    ...told,
+    message: `${note} ${message?.slice(0, 1024) ?? ''}`,
+    more: undefined,
+  }
+  return { task: task_id.value, status: shortened }
 }

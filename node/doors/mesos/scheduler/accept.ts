@@ -26,7 +26,7 @@ import { type Call, tellEnd } from './call.ts'
 import type { Launch } from './jobs.ts'
 import { launch } from './launch.ts'
 import { tellRefusal } from './operations.ts'
-import { executorFor } from './own-executors.ts'
+import { checkWithinExecutor, executorFor } from './own-executors.ts'
 import { Reserving } from './reserving.ts'
 
 /** A call is answered when its tasks are written. One whose files have to be read first is answered after this time. */
@@ -64,10 +64,8 @@ export async function accept(call: Call): Promise<void> {
   for (const operation of operations) acceptance.apply(operation)
   refuse(call, offers[0]!, without(acceptance.left, acceptance.converted), filters)
   const { launches } = acceptance
-  noteSubjects(
-    call.request,
-    launches.slice(0, 16).map(({ tasks }) => tasks[0]!.job),
-  )
+  const jobs = [...acceptance.reserving.jobs, ...launches.map(({ tasks }) => tasks[0]!.job)]
+  noteSubjects(call.request, jobs.slice(0, 16))
   await acceptance.reserving.write()
   await atMost(Promise.all(launches.map((each) => launch(call, each))), answerMs, () => {})
 }
@@ -202,10 +200,7 @@ class Acceptance {
         ? found.executor
         : noRoom
       : within('Executor uses invalid resources', () => splitOf(group?.resources))
-    demand(
-      !found || !rooms.some(({ reserved }) => reserved?.some(({ volume }) => volume)),
-      "Starling cannot add a volume to an executor that runs. Put it among the executor's own resources.",
-    )
+    if (found) rooms.forEach(checkWithinExecutor)
     const own = found ? asked : { ...noRoom, reserved: asked.reserved?.filter((lot) => lot.volume) }
     const total = rooms.reduce(joined, asked)
     if (contains(this.left, total)) return { rooms, own, ...found }

@@ -5,6 +5,7 @@ import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { cancelling, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
+import type { Room } from '../../../../protocol/frameworks/room.ts'
 import { executorLimits } from '../../../../protocol/frameworks/supervisor.ts'
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
 import { executorMark } from '../../../access/executor-variables.ts'
@@ -60,6 +61,17 @@ function check(info: ExecutorInfo & { framework_id: Id }, type: string, framewor
   demand(
     (grace?.nanoseconds ?? 0) >= 0,
     "ExecutorInfo's 'shutdown_grace_period' must be non-negative",
+  )
+}
+
+/** A process gets its volumes and devices when it starts, so a task cannot bring any to its executor. */
+export function checkWithinExecutor(room: Room): void {
+  const { reserved = [] } = room
+  const instead = "to an executor that runs. Put it among the executor's own resources."
+  demand(!reserved.some(({ volume }) => volume), `Starling cannot add a volume ${instead}`)
+  demand(
+    [room, ...reserved].every(({ resources }) => resources.gpu === 0),
+    `Starling cannot add a GPU ${instead}`,
   )
 }
 

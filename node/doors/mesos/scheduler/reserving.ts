@@ -90,6 +90,14 @@ export class Reserving {
     }
   }
 
+  /** These are the jobs that the operations make, change or end. */
+  get jobs(): string[] {
+    const written = this.ledger.entries.filter(
+      (each) => each.isNew || each.isChanged || each.isRemoved,
+    )
+    return written.map(({ reservation }) => reservation.job)
+  }
+
   async write(): Promise<void> {
     if (this.#applied.length === 0) return
     const { entries } = this.ledger
@@ -141,11 +149,21 @@ export class Reserving {
       !reserve?.source,
       'Starling cannot change a reservation. Unreserve it, and reserve anew.',
     )
-    if (type === 'RESERVE') return this.#reserve(lotsIn(reserve?.resources), require)
-    if (type === 'UNRESERVE') return this.#unreserve(lotsIn(unreserve?.resources), require)
-    if (type === 'CREATE') return this.#create(volumesIn(create?.volumes), require)
-    if (type === 'DESTROY') return this.#destroy(volumesIn(destroy?.volumes), require)
+    if (type === 'RESERVE') return this.#reserve(this.#ownOf(lotsIn(reserve?.resources)), require)
+    if (type === 'UNRESERVE')
+      return this.#unreserve(this.#ownOf(lotsIn(unreserve?.resources)), require)
+    if (type === 'CREATE') return this.#create(this.#ownOf(volumesIn(create?.volumes)), require)
+    if (type === 'DESTROY') return this.#destroy(this.#ownOf(volumesIn(destroy?.volumes)), require)
     throw new Invalid(`Starling has no operation ${type ?? 'of this type'}`)
+  }
+
+  #ownOf(lots: readonly Lot[]): readonly Lot[] {
+    for (const { role } of lots.map(({ owner }) => owner))
+      demand(
+        covers(callerOf(this.#call.request), `${folderOfRole(role)}/`),
+        `Not authorized for the resources of '${role}': that needs a token for the folder ${folderOfRole(role)}`,
+      )
+    return lots
   }
 
   #reserve(lots: readonly Lot[], require: Require): Conversion {
@@ -226,10 +244,6 @@ export class Reserving {
   #newReservation({ owner, volume }: Lot): Reservation {
     const [key, folder] = [fingerprint(randomUUID()), folderOfRole(owner.role)]
     const job = `${folder}/${volume ? 'volume' : 'reservation'}-${key.slice(0, 8)}`
-    demand(
-      covers(callerOf(this.#call.request), job),
-      `Not authorized to reserve resources as '${owner.role}': that needs a token for the folder ${folder}`,
-    )
     demand(
       this.#present().length < reservationsPerMember,
       `An agent may have ${reservationsPerMember} reservations and volumes`,
