@@ -98,7 +98,8 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
         'invalid',
         `the quota of ${folder} has a limit, which cannot hold for a system job: submit it in another folder`,
       )
-    const evasion = spec.tasks.map((task) => evasionBy(task, limit)).find(Boolean)
+    const working = spec.tasks.filter((task) => !onlyKeepsRoom(spec, task))
+    const evasion = working.map((task) => evasionBy(task, limit)).find(Boolean)
     if (evasion !== undefined) return refusal('invalid', `the quota of ${folder} limits ${evasion}`)
     const isEmpty = spec.count === 0 && !hasOnlyRuns(spec)
     const excess = isEmpty ? undefined : excessOf(useOf(slotResources(spec)), limit)
@@ -110,6 +111,10 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
       )
   }
   return undefined
+}
+
+function onlyKeepsRoom({ reservation }: JobSpec, { process }: TaskSpec): boolean {
+  return reservation !== undefined && process?.command[0] === 'sleep'
 }
 
 /** A limit counts what tasks ask for. This says how the task would take more than that from others. */

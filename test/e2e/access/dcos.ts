@@ -37,6 +37,12 @@ async function prepare(teams: Teams): Promise<string> {
   return json.deployments[0].id
 }
 
+const ofExecutor = {
+  type: 'MESSAGE',
+  framework_id: { value: 'f' },
+  executor_id: { value: 'e' },
+  message: { data: '' },
+}
 const elsewhere = 'is for shop/'
 
 /** They come after those of bindings.ts, which makes the account `spy`. */
@@ -63,6 +69,8 @@ export async function dcosAttacks(teams: Teams, { shop, plain, reader }: Tokens)
     ['no token for the events of Marathon', undefined, 'GET /v2/events', {}, 401, 'message'],
     ['a token as a password has its folder', undefined, 'GET /v2/apps/bank/web', basic, 403, elsewhere],
     ['the token of a task at Marathon', teams.shop.taskToken, 'GET /v2/apps', {}, 403, 'a task may only'],
+    ['no token for an executor', undefined, 'POST /api/v1/executor', { body: ofExecutor }, 401, 'own processes'],
+    ['a message past the framework', shop, 'POST /api/v1/executor/messages', { body: {} }, 403, 'role admin'],
     ['a reader at Marathon', reader, 'DELETE /v2/apps/shop/web', {}, 403, 'role submit'],
     ['a reader installs', reader, 'POST /package/install', { body: { packageName: 'redis' } }, 403, 'role submit'],
     ['an app of the team', plain, 'POST /v2/apps', { body: app('shop/app') }, 201, '/shop/app'],

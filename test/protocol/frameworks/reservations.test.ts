@@ -32,6 +32,8 @@ function reserve(cluster: Cluster, { view, holder }: Client, key: string, cpu: n
 
 reservations('reserved room is offered as one lot, and only to its role and those below it', () => {
   const cluster = new Cluster()
+  const quota = { limit: { cpu: 1500, memory: 1000 } }
+  cluster.must('a', { type: 'set-quota', folder: 'db', quota, copies: null })
   const maker = cluster.subscribe('a', { roles: ['db'] })
   reserve(cluster, maker, 'one', 1000)
   reserve(cluster, maker, 'two', 500)
@@ -44,6 +46,7 @@ reservations('reserved room is offered as one lot, and only to its role and thos
   })
   assert.equal(offered, [[2500, 1500], [2500, 1500], [2500]])
   const view = cluster.view()
+  assert.is(view.quotas().quotas[0]!.used.cpu, 1500)
   const ledger = new Ledger(holdingsOf(view, 'b', reservationsIn(view)))
   assert.is(ledger.take([lotOf(owner, roomOf(1600))]), undefined)
   assert.is(ledger.take([lotOf({ ...owner, principal: 'other' }, roomOf(100))]), undefined)
