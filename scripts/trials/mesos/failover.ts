@@ -3,18 +3,17 @@
  * holds their streams is killed.
  */
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { image } from '../../../test/node/runtime/docker/engine.ts'
+import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
 import { type StackBed, step } from '../compose/bed.ts'
 import type { Clients } from './clients.ts'
-import { Framework, type Language, languages, type Planned } from './frameworks.ts'
+import { Board, Framework, type Language, languages, type Planned } from './frameworks.ts'
 import { tryOperators } from './operators.ts'
 
 const hosts = ['10.66.0.1', '10.66.0.2', '10.66.0.3']
 const eventually = (what: string, holds: () => boolean | Promise<boolean>) =>
-  until(holds, what, 180_000, 200)
+  until(holds, what, 90_000, 200)
 const say = (text: string) => process.stdout.write(`     ${text}\n`)
 
 /** A task notes each of its starts. One called `during` ends while the agent is dead, and one called `after` later. */
@@ -54,8 +53,11 @@ function planOf(language: Language, work: string): Planned[] {
 
 export async function tryFailover(bed: StackBed, clients: Clients): Promise<void> {
   const token = await openApis(bed)
-  const frameworks = languages.map((name) => new Framework(bed, name, planOf(name, bed.directory)))
-  const story = new Story(bed, frameworks, token)
+  const board = new Board()
+  const frameworks = languages.map(
+    (name) => new Framework(board, name, planOf(name, board.directory)),
+  )
+  const story = new Story(bed, board, frameworks, token)
   try {
     await step('the frameworks launch their tasks, and the short ones end', async () => {
       for (const each of frameworks)
@@ -70,8 +72,14 @@ export async function tryFailover(bed: StackBed, clients: Clients): Promise<void
     await step('each task ran once, and no update was lost or invented', async () => story.check())
     await step('the frameworks tear down', () => story.tearDown())
   } catch (error) {
-    for (const { name } of frameworks)
-      say(`${name}.log ends with:\n${bed.read(`${name}.log`).slice(-3000)}`)
+    for (const { name } of frameworks) {
+      const { out, err } = await bed.run([program, 'logs', `schedulers/${name}`, '--tail', '20'], {
+        env: { STARLING_TOKEN: token },
+      })
+      say(
+        `${name} has noted:\n${board.read(`${name}.log`).slice(-3000)}and has printed:\n${out}${err}`,
+      )
+    }
     throw error
   }
 }
@@ -109,11 +117,13 @@ interface Listed {
 
 class Story {
   readonly #bed: StackBed
+  readonly #board: Board
   readonly #frameworks: readonly Framework[]
   readonly #token: string
 
-  constructor(bed: StackBed, frameworks: readonly Framework[], token: string) {
+  constructor(bed: StackBed, board: Board, frameworks: readonly Framework[], token: string) {
     this.#bed = bed
+    this.#board = board
     this.#frameworks = frameworks
     this.#token = token
   }
@@ -129,7 +139,7 @@ class Story {
     const holder = this.#bed.cluster.agents[0]!
     const endsElsewhere = (task: Planned) => gateOf(task) === 'dead' && task.host !== hosts[0]
     holder.child!.kill('SIGSTOP')
-    this.#bed.write({ dead: '' })
+    this.#board.write('dead')
     await eventually('the second agent knows that the tasks have ended', async () => {
       const { frameworks } = await this.#listed()
       return this.#frameworks.every(({ name, plan }) => {
@@ -161,7 +171,7 @@ class Story {
           !each.hasGot(name, 'TASK_FINISHED'),
           `${name} of ${each.name} has ended too early`,
         )
-    this.#bed.write({ back: '' })
+    this.#board.write('back')
     await this.#allGet(({ end }) => end)
   }
 
@@ -172,14 +182,13 @@ class Story {
       assert.deepEqual(framework.noted('error'), [])
       for (const task of plan) {
         checkUpdates(framework, task)
-        const starts = `${name}.${task.name}.starts`
-        // The victim may be killed before its shell has got that far.
-        if (
-          task.image ||
-          (task.end === 'TASK_KILLED' && !existsSync(join(this.#bed.directory, starts)))
+        const starts = this.#board.read(`${name}.${task.name}.starts`).length
+        // The victim may be killed before its shell has got that far, and a container cannot write there.
+        const least = task.image || task.end === 'TASK_KILLED' ? 0 : 1
+        assert.ok(
+          starts >= least && starts <= 1,
+          `${task.name} of ${name} has started ${starts} times`,
         )
-          continue
-        assert.equal(this.#bed.read(starts), '\n', `${starts}: it has to start once`)
       }
       const all = framework.updatesOf()
       const uuids = all.flatMap(({ uuid }) => uuid ?? [])
@@ -192,7 +201,7 @@ class Story {
   }
 
   async tearDown(): Promise<void> {
-    this.#bed.write({ teardown: '' })
+    this.#board.write('teardown')
     await eventually(
       'all three are completed',
       async () => (await this.#listed()).completed_frameworks.length === 3,

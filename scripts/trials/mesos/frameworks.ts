@@ -3,8 +3,8 @@
  * subscribes again when its stream breaks, and tears down when the file `teardown` is there. Each writes lines into
  * `NAME.log`: `subscribed ID`, `update TASK STATE UUID MESSAGE`, `message TEXT`, `refused WHY` and `error WHY`.
  */
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { StackBed } from '../compose/bed.ts'
 import type { Clients } from './clients.ts'
 
 export interface Planned {
@@ -34,19 +34,39 @@ export interface Update {
   readonly uuid: string | undefined
 }
 
+/** The files that the trial shares with tasks. Those have a `/tmp` of their own, so it is not there. */
+export class Board {
+  readonly directory = mkdtempSync(join(import.meta.dirname, '../../../.starling/mesos-'))
+
+  constructor() {
+    // Tasks run as users of their own.
+    chmodSync(this.directory, 0o777)
+    process.once('exit', () => rmSync(this.directory, { recursive: true, force: true }))
+  }
+
+  write(name: string, text = ''): string {
+    writeFileSync(join(this.directory, name), text)
+    return join(this.directory, name)
+  }
+
+  read(name: string): string {
+    const path = join(this.directory, name)
+    return existsSync(path) ? readFileSync(path, 'utf8') : ''
+  }
+}
+
 export class Framework {
   readonly name: Language
   readonly plan: readonly Planned[]
-  readonly #bed: StackBed
+  readonly #board: Board
 
-  constructor(bed: StackBed, name: Language, plan: readonly Planned[]) {
-    this.#bed = bed
+  constructor(board: Board, name: Language, plan: readonly Planned[]) {
+    this.#board = board
     this.name = name
     this.plan = plan
-    bed.write({ [`${name}.log`]: '' })
   }
 
-  /** Writes the file of its job, and returns its name. `master` is a host and a port. */
+  /** Writes the file of its job, and returns its path. `master` is a host and a port. */
   writeJob({ python, modules, classPath }: Clients, master: string, secret = 'none'): string {
     const commands = {
       python: [join(python, 'python'), '-B', join(import.meta.dirname, 'scheduler.py')],
@@ -57,7 +77,7 @@ export class Framework {
       [name, host, cpus, end, isWithheld, command].join(' '),
     )
     const env = {
-      ...{ NAME: this.name, WORK: this.#bed.directory, MASTER: master, SECRET: secret },
+      ...{ NAME: this.name, WORK: this.#board.directory, MASTER: master, SECRET: secret },
       ...{ PLAN: JSON.stringify(this.plan), LINES: lines.join('\n'), NODE_PATH: modules },
     }
     const job = {
@@ -72,13 +92,12 @@ export class Framework {
         },
       ],
     }
-    this.#bed.write({ [`${this.name}.json`]: JSON.stringify(job) })
-    return `${this.name}.json`
+    return this.#board.write(`${this.name}.json`, JSON.stringify(job))
   }
 
   /** Returns the rest of each line that begins with the word. */
   noted(word: string): string[] {
-    const lines = this.#bed.read(`${this.name}.log`).split('\n')
+    const lines = this.#board.read(`${this.name}.log`).split('\n')
     return lines.flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length + 1) : []))
   }
 

@@ -6,7 +6,7 @@ import { until } from '../../cluster/cluster.ts'
 import { type StackBed, step } from '../compose/bed.ts'
 import { areShown, kubectl, sharesOf, startThree } from '../compose/together.ts'
 import type { Clients } from './clients.ts'
-import { Framework, type Planned } from './frameworks.ts'
+import { Board, Framework, type Planned } from './frameworks.ts'
 
 const patienceMs = 300_000
 /** With 2 × 550 of Kubernetes, 12 × 100 of the native job and 50 of the scheduler, these are all 6,000 millicores. */
@@ -35,7 +35,7 @@ export async function tryMixed(bed: StackBed, clients: Clients): Promise<void> {
     const answer = await agent.request('POST', path, body)
     assert.ok(answer.ok, await answer.text())
   }
-  const framework = new Framework(bed, 'python', plan)
+  const framework = new Framework(new Board(), 'python', plan)
   await step('six doors start their work', async () => {
     for (const [folder, cpu] of Object.entries(limits))
       await bed.starling(`quotas set ${folder} --limit cpu=${cpu}`)
