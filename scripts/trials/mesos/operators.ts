@@ -24,6 +24,7 @@ export async function tryOperators(bed: StackBed, clients: Clients, token: strin
   const env = {
     MESOS_CLI_CONFIG: join(bed.directory, 'cli.toml'),
     HOME: bed.directory,
+    PATH: `${clients.operators}:${process.env.PATH}`,
     NODE_PATH: clients.modules,
   }
   const cli = (words: string) =>

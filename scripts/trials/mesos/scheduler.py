@@ -31,7 +31,7 @@ def operation_of(task, offer):
     else:
         info['command'] = {'value': task['command']}
     if 'image' in task:
-        info['container'] = {'type': 'DOCKER', 'docker': {'image': task['image']}}
+        info['container'] = {'type': 'DOCKER', 'docker': {'image': task['image'], 'network': 'BRIDGE'}}
     if task.get('kind') != 'group':
         return {'type': 'LAUNCH', 'launch': {'task_infos': [info]}}
     group = {'executor': {**executor, 'type': 'DEFAULT'}, 'task_group': {'tasks': [info]}}

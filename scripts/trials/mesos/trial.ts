@@ -19,6 +19,10 @@ export async function tryMesos(): Promise<boolean> {
       await run(bed, clients)
       const logs = bed.cluster.agents.map((agent) => agent.log()).join('\n')
       assert.equal(logs.match(/.*a request failed.*/)?.[0], undefined)
+    } catch (error) {
+      for (const agent of bed.cluster.agents)
+        process.stdout.write(`     ${agent.name} ends with:\n${agent.log().slice(-1500)}\n`)
+      throw error
     } finally {
       await bed.stop()
     }
