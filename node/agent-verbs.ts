@@ -27,7 +27,9 @@ export function agentVerbs(program: Command): void {
 }
 
 /** Rejects with an AgentError if a file or a program that the settings name would keep the agent from starting. */
-async function checkNamedThings({ outlets, oidc, certificate, ingress }: Settings): Promise<void> {
+async function checkNamedThings(settings: Settings): Promise<void> {
+  const { outlets, pools, oidc, certificate, ingress } = settings
+  if (pools !== undefined) (await import('./autoscale/pools/config.ts')).readPoolsFile(pools)
   if (outlets !== undefined) (await import('./outlets/config.ts')).readOutlets(outlets)
   if (oidc !== undefined) (await import('./access/login/rules.ts')).readLoginSettings(oidc)
   if (certificate !== undefined)

@@ -5,6 +5,7 @@
  */
 import type { JobId } from '../../protocol/base/id.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
+import { measures } from '../../protocol/placement/contention/use.ts'
 import { isLive } from '../../protocol/records/allocation.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import type { Figure, Labels } from './family.ts'
@@ -54,6 +55,11 @@ export const jobFigures: readonly Figure<JobFigures>[] = [
     name: 'job_min_healthy',
     help: 'Instances that are to be healthy at any time: update.minHealthy',
     read: onlyOf(['service', 'system'], sum('minHealthy')),
+  },
+  {
+    name: 'job_max_wanted',
+    help: 'The most instances that autoscaling gives it: autoscale.max',
+    read: ({ jobs }) => jobs[0]?.spec.autoscale?.max,
   },
   {
     name: 'job_complete',
@@ -108,6 +114,16 @@ function withInstances(view: ClusterView, job: JobView): JobView[] {
     .filter(({ scheduledAt }) => scheduledAt !== undefined)
     .filter(({ id, endedAt }) => endedAt === undefined || id === last?.id)
     .flatMap(({ id }) => view.job(id) ?? [])
+}
+
+/** One member tells of each folder, as of each job. A limit of 0 counts as full. */
+export function quotaRatios(view: ClusterView): { [folder: string]: number } {
+  const ratios = view.quotas().quotas.flatMap(({ folder, limit, used }) => {
+    if (limit === undefined || view.stewardOf(folder) !== view.self) return []
+    const named = measures.filter((each) => limit[each] !== undefined)
+    return [[folder, Math.max(0, ...named.map((of) => (limit[of] ? used[of] / limit[of] : 1)))]]
+  })
+  return Object.fromEntries(ratios)
 }
 
 const ended: ReadonlySet<JobView['state']> = new Set(['complete', 'cancelled', 'skipped'])

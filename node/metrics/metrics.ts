@@ -2,6 +2,7 @@
  * The metrics for Prometheus. Most are read only when they are asked for, from counters that other parts keep and
  * from the view of the cluster. Only notifications are counted here.
  */
+
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
@@ -15,6 +16,7 @@ import type { JournalCounters } from '../storage/journal.ts'
 import { type ReadStats, readUsage, runningTasks, type TaskUse } from '../usage/own-usage.ts'
 import { EventLoopLag } from './event-loop.ts'
 import { Families } from './families.ts'
+import { quotaRatios } from './job-figures.ts'
 
 export interface MetricSources {
   readonly driver: Driver
@@ -139,6 +141,8 @@ export class Metrics {
     this.#gauge('tombstones', 'Tombstones among the records', () => counts().tombstones)
     this.#gauge('jobs', 'Jobs in the cluster', () => counts().jobs)
     this.#gauge('allocations', 'On this node', () => allocationsByState(view()), 'state')
+    const quotas = () => quotaRatios(view())
+    this.#gauge('quota_used_ratio', 'How full the fullest limit of a folder is', quotas, 'folder')
     this.#total('rejections', 'Messages refused', () => counts().rejections, 'reason')
     this.#gauge('storage_failed', '1 while the disk refuses writes', () =>
       counts().storageFailed ? 1 : 0,

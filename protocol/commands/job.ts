@@ -8,6 +8,7 @@ import type { Notification } from '../contract/effect.ts'
 import type { Problem } from '../contract/request.ts'
 import { addressesToKeep } from '../discovery/service-addresses.ts'
 import { periodIssues } from '../placement/autoscale/bounds.ts'
+import { aimlessIssues } from '../placement/autoscale/needs.ts'
 import { interrupts, isComplete } from '../placement/job/batch.ts'
 import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
@@ -48,7 +49,7 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
     return { problem: { ...refusal('invalid', 'the job is not valid'), issues: checked.issues } }
   const job = facts.job(checked.value.id)
   const spec = keepsCount(command.spec, job)
-    ? { ...checked.value, count: countOf(job) }
+    ? { ...checked.value, count: countFor(checked.value, job) }
     : checked.value
   const problem =
     modeProblem(command.mode, spec, job) ??
@@ -91,6 +92,7 @@ function presentProblem(spec: JobSpec, facts: Facts): Problem | undefined {
   const issues = [
     ...found.map(({ path, message }) => ({ path: `schedule.${path}`, message })),
     ...periodIssues(spec.autoscale, clocks),
+    ...aimlessIssues(spec),
     ...relationIssues(spec, (id) => specOf(facts.job(id))),
     ...takenRoutes(spec, facts),
   ]
@@ -106,6 +108,12 @@ export function keepsCount(submitted: unknown, job: Job | undefined): job is Job
   const { count, autoscale } = submitted as Partial<JobSpec>
   if (job?.scaling !== undefined && autoscale !== undefined) return true
   return job !== undefined && count === undefined
+}
+
+/** Nothing would wake a job that sleeps when its `autoscale` ends. */
+function countFor({ autoscale }: JobSpec, job: Job): number {
+  const endsScaling = job.scaling !== undefined && autoscale === undefined
+  return Math.max(countOf(job), endsScaling ? 1 : 0)
 }
 
 function specOf(job: Job | undefined): JobSpec | undefined {

@@ -110,8 +110,8 @@ function itemsIn(list: unknown): readonly Item[] {
 }
 
 function choose(items: readonly Item[], { names }: Choice): Item[] {
-  const covers = (given: string, { name }: Item) =>
-    given.endsWith('/') ? name.startsWith(given) : name === given
+  const covers = (given: string, { kind, name }: Item) =>
+    given.endsWith('/') ? `${name}${kind === 'quota' ? '/' : ''}`.startsWith(given) : name === given
   const unknown = names.filter((given) => !items.some((item) => covers(given, item)))
   if (unknown.length > 0)
     throw new CommandFailure(

@@ -21,6 +21,10 @@ interface SetOptions extends CommonOptions {
 const none = 'none'
 const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
 
+const borrowing =
+  'what a folder has beyond its share (0 with only a weight) is stopped for any job that does not borrow, ' +
+  'also for one without a quota\n'
+
 const examples = `
   starling quotas                                       all of them, with what is used
   starling quotas set shop --limit cpu=8000,memory=16384    never more; millicores and MiB
@@ -120,15 +124,16 @@ async function show(client: Client, within: string | undefined, { json }: Common
   if (json) return printJson({ preemption, items })
   const heads = ['FOLDER', 'OF', 'USED', 'SHARE', 'LIMIT', 'NOTE']
   print(items.length === 0 ? 'no quotas\n' : table(heads, items.flatMap(rowsOf)))
+  if (items.some(({ share, weight }) => (share ?? weight) !== undefined)) print(borrowing)
   print(preemptionIs(preemption))
 }
 
 function rowsOf(quota: ShownQuota): string[][] {
-  const { folder, used, limit = {}, weight, maxPriority, borrowing } = quota
+  const { folder, used, limit = {}, weight, maxPriority } = quota
   const share: Amounts = quota.share ?? {}
   const named = measures.filter((each) => (limit[each] ?? share[each]) !== undefined)
   const notes = [
-    borrowing && 'borrows',
+    quota.borrowing && 'borrows',
     weight !== undefined && `weight ${weight}`,
     maxPriority !== undefined && `priority at most ${maxPriority}`,
   ].filter(Boolean)

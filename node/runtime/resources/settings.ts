@@ -107,9 +107,11 @@ function readDevices({ text, from }: Given): Offer {
   let kind = ''
   for (const item of text.split(',').filter((each) => !['', 'none'].includes(each.trim()))) {
     const [, named = kind, value = ''] = /^(?:([^=/][^=]*)=)?(.*)$/s.exec(item.trim())!
-    kind = named
-    if (!deviceKind.test(kind) || kind === ownCores)
-      throw invalid(`${from}: KIND=FILE is expected, as in fpga=/dev/fpga0, not ${item}`)
+    kind = named === 'nvidia.com/gpu' ? 'gpu' : named
+    if (!deviceKind.test(kind) || [ownCores, 'cpu', 'memory', 'disk'].includes(kind))
+      throw invalid(
+        `${from}: KIND=FILE is expected, with a kind of device in lower case, as in fpga=/dev/fpga0, not ${item}`,
+      )
     const before = offer.get(kind) ?? []
     offer.set(kind, [...before, ...unitsOf(value, before.length, from)])
   }

@@ -13,7 +13,7 @@ import { fallbackOf } from '../job/proven-version.ts'
 import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
-import { stopsFirst } from '../job/update-policy.ts'
+import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { givesWay, hasToLeave, isSucceededBy, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import {
@@ -283,8 +283,10 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   if (fallback === undefined) return job
   if (input.missing !== undefined || job.deployment?.failure !== undefined) return fallback
   const latest = placed.at(-1)
+  // Canaries are never all that runs, as they would be when a job wakes up.
+  const isAlone = hasCanaries(job) && job.count <= canariesOf(job.spec, job.count)
   if (latest === undefined || wasRetired(latest.body))
-    return trialSlot === slot && mayTry(job, slot) ? job : fallback
+    return trialSlot === slot && mayTry(job, slot) && !isAlone ? job : fallback
   const hasFailedToo = latest.body.state === 'failed' && isCurrent(fallback, latest.body)
   return trialSlot === slot && (hasFailedToo || isFallbackHopeless) ? job : fallback
 }

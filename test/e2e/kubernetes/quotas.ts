@@ -25,6 +25,12 @@ export async function limitsItsFolder(a: LocalAgent, b: LocalAgent): Promise<voi
   assert.match((await done(a, 'GET', '/v1/jobs/team%2Fweb/why')).note, /limit of instances 2/)
   const { status } = await done(a, 'GET', `${path}/q`)
   assert.equal(status.used, { pods: '2', 'requests.memory': '128Mi' })
+  const metrics = await Promise.all(
+    [a, b].map(({ api }) => fetch(`${api}/metrics`).then((it) => it.text())),
+  )
+  assert.equal(metrics.join().match(/^starling_quota_used.*/gm), [
+    'starling_quota_used_ratio{folder="team"} 1',
+  ])
   const table = await said(a, 'quotas set team --limit memory=2Gi --limit cpu=500m,disk=none')
   assert.match(table, /cpu +2m +- +500m.*memory +128Mi +- +2.0Gi/s)
   assert.is((await done(a, 'GET', `${path}/q`)).status.hard['requests.memory'], '2Gi')

@@ -89,6 +89,29 @@ scaling('count is only the first value, and stays as it is when autoscale ends',
   assert.is(view().job('web')!.count, 2, 'what was found earlier is over')
 })
 
+scaling('a job wakes up with the version that is promoted, and when autoscale ends', () => {
+  const policy = { ...usual, min: 0, cooldown: '2s' }
+  const canary = { update: { minHealthyTime: '1s', canary: 1 } }
+  const { agents, view, load } = cluster(web(policy, canary))
+  load(6, rate(50))
+  agents.submit('a', web(policy, canary, '2000'))
+  load(6, rate(50))
+  assert.is(load(30, undefined).at(-1), 0)
+  load(10, rate(50))
+  assert.is(agents.running('web').length, 2, 'the canary is not alone')
+  assert.is(load(30, undefined).at(-1), 0)
+  agents.submit('a', web(undefined))
+  agents.advance(second)
+  assert.is(view().job('web')!.count, 1)
+})
+
+scaling('a policy without a target is refused', () => {
+  const { agents } = cluster(web(undefined))
+  agents.submit('a', web({ min: 1, max: 8 }))
+  agents.advance(second)
+  assert.match(JSON.stringify(agents.replies.at(-1)), 'needs a target')
+})
+
 scaling('a new steward keeps the count, even while it hears nothing for a moment', () => {
   const { agents, steward, load } = cluster(web(usual))
   load(30, rate(600))
@@ -121,7 +144,7 @@ scaling('the idle side of a partition does not stop the instances of the busy on
 })
 
 scaling('a job sleeps without any timer, and the first request wakes it at once', () => {
-  const { agents, other, view, load } = cluster(web({ min: 0, max: 3, cooldown: '10s' }))
+  const { agents, other, view, load } = cluster(web({ min: 0, max: 1, cooldown: '10s' }))
   assert.equal(load(30, { open: 1 }), [1], 'an open connection keeps it awake')
   assert.equal(load(20, {}), [1, 0])
   assert.equal(view().service('web')!.scaled, { web: 60_000 })
