@@ -147,7 +147,7 @@ export class Runtimes {
       if (!(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
-    const open = this.kinds().includes('process') ? (this.#lender?.troubles() ?? []) : []
+    const open = this.#lender?.troubles(this.kinds().includes('process')) ?? []
     return [...missing, ...open, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
   }
 

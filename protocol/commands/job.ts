@@ -1,14 +1,17 @@
 /** Commands about a job: submitting, scaling and deleting it. */
+
 import { canonicalLength } from '../base/bytes.ts'
 import { type JobId, millisOf, type Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
+import type { Issue } from '../base/schema.ts'
 import { check } from '../base/schema.ts'
 import { isSameContent, type Value } from '../base/value.ts'
+import { autoscalerLabel } from '../contract/autoscale.ts'
 import type { Notification } from '../contract/effect.ts'
 import type { Problem } from '../contract/request.ts'
 import { addressesToKeep } from '../discovery/service-addresses.ts'
 import { periodIssues } from '../placement/autoscale/bounds.ts'
-import { aimlessIssues } from '../placement/autoscale/needs.ts'
+import { metrics } from '../placement/autoscale/needs.ts'
 import { interrupts, isComplete } from '../placement/job/batch.ts'
 import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
@@ -108,6 +111,14 @@ export function keepsCount(submitted: unknown, job: Job | undefined): job is Job
   const { count, autoscale } = submitted as Partial<JobSpec>
   if (job?.scaling !== undefined && autoscale !== undefined) return true
   return job !== undefined && count === undefined
+}
+
+/** A job without a target would fall to its `min` and stay there. One of Kubernetes has been warned of instead. */
+function aimlessIssues({ autoscale: policy, labels }: JobSpec): Issue[] {
+  if (policy === undefined || labels[autoscalerLabel] !== undefined) return []
+  const isSettled = policy.schedules?.length || policy.max === Math.max(1, policy.min)
+  if (isSettled || metrics.some((metric) => policy[metric] !== undefined)) return []
+  return [{ path: 'autoscale', message: `needs a target: one of ${metrics.join(', ')}` }]
 }
 
 /** Nothing would wake a job that sleeps when its `autoscale` ends. */

@@ -69,20 +69,28 @@ export class Lender {
   /** Gives the cores of tasks that have ended back to all others. An engine that hangs lets no reviews pile up. */
   review(): void {
     const cores = this.#tables.get(ownCores)
-    if (cores === undefined || this.#isReviewDue) return
+    const reduced = [...this.#tables.values()].filter((table) => table.withdrawn().length > 0)
+    if ((cores === undefined && reduced.length === 0) || this.#isReviewDue) return
     this.#isReviewDue = true
     void this.#inTurn(async () => {
       this.#isReviewDue = false
+      for (const table of reduced) await table.forgetEnded(this.#mayRun, table.withdrawn())
+      if (cores === undefined) return
       await cores.forgetEnded(this.#mayRun)
       await this.#pin()
     })
   }
 
-  troubles(): string[] {
-    if (this.#canFence) return []
-    return [
-      'a process can open devices that it was not given: run the agent as root, or with --processes none',
+  troubles(hasProcesses = true): string[] {
+    const [first] = [...this.#tables.values()].flatMap((table) => table.withdrawn())
+    const all = [
+      first &&
+        `a task still has ${first.unit}, which is no longer offered: \`stop --allocation ${first.holder.allocation}\``,
+      hasProcesses &&
+        !this.#canFence &&
+        'a process can open devices that it was not given: run the agent as root, or with --processes none',
     ]
+    return all.filter((each) => typeof each === 'string')
   }
 
   forget(allocation: string): void {

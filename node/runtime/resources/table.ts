@@ -70,9 +70,13 @@ export class LoanTable {
     return this.#loans()
   }
 
-  async forgetEnded(mayRun: MayRun): Promise<void> {
-    for (const { key, holder } of this.#loans())
-      if (!(await mayRun(holder))) this.#holders.delete(key)
+  /** The loans of units that the node no longer offers. */
+  withdrawn(): Loan[] {
+    return this.#allLoans().filter(({ unit }) => !this.#units.includes(unit))
+  }
+
+  async forgetEnded(mayRun: MayRun, loans = this.#loans()): Promise<void> {
+    for (const { key, holder } of loans) if (!(await mayRun(holder))) this.#holders.delete(key)
   }
 
   /** The allocation is over, even if its engine never comes back to say so. */
@@ -96,11 +100,14 @@ export class LoanTable {
   }
 
   #loans(): Loan[] {
-    const all = [...this.#holders].map(([key, holder]) => {
+    return this.#allLoans().filter(({ unit }) => this.#units.includes(unit))
+  }
+
+  #allLoans(): Loan[] {
+    return [...this.#holders].map(([key, holder]) => {
       const [unit = '', shared] = key.split('\n')
       return { key, unit, shared, holder }
     })
-    return all.filter(({ unit }) => this.#units.includes(unit))
   }
 
   #drop(isOver: (loan: Loan) => boolean): void {

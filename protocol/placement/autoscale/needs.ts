@@ -2,10 +2,7 @@
  * How many instances each metric of a job needs, by what the members have reported. A reading may be incomplete, so a
  * need is a range. Instances are added only for what is surely needed, and stopped only if they are surely not.
  */
-import type { Issue } from '../../base/schema.ts'
-import { autoscalerLabel } from '../../contract/autoscale.ts'
 import type { AutoscaleSpec } from '../../records/job/autoscale.ts'
-import type { JobSpec } from '../../records/job/job.ts'
 import type { Resources } from '../../records/job/resources.ts'
 import type { JobLoad } from '../state/message.ts'
 
@@ -54,14 +51,6 @@ export function needsOf({ policy, count, resources }: Scaled, loads: readonly Jo
       loads.find((load) => load[metric] !== undefined)?.[metric] ?? {}
     return value === undefined ? unknown(trouble) : ofTotal(aim, value, count)
   })
-}
-
-/** A job without a target would fall to its `min` and stay there. One of Kubernetes has been warned of instead. */
-export function aimlessIssues({ autoscale: policy, labels }: JobSpec): Issue[] {
-  if (policy === undefined || labels[autoscalerLabel] !== undefined) return []
-  const isSettled = policy.schedules?.length || policy.max === Math.max(1, policy.min)
-  if (isSettled || metrics.some((metric) => policy[metric] !== undefined)) return []
-  return [{ path: 'autoscale', message: `needs a target: one of ${metrics.join(', ')}` }]
 }
 
 /** Whether somebody calls the job, or is connected to it. */

@@ -12,8 +12,9 @@ import type { SlotSearch } from '../search/slot-search.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
 import { beyondLimit, growthBy, type SlotUse } from './permits.ts'
 import { findPreemption, type Preemption } from './preemption.ts'
+import { firmSlotsOf } from './promise.ts'
 import { type Asked, type Sources, Standing } from './standing.ts'
-import { noUse, plus, type Use, useOf } from './use.ts'
+import { excessOf, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface ContestInit {
   readonly job: Job
@@ -62,14 +63,31 @@ export class Contest {
     if (this.#coming !== undefined) this.#coming = plus(this.#coming, this.#growthBy(asked.slot))
   }
 
-  /** Says which limit the slot would break, or returns undefined. */
+  /** Says which limit or share the slot would break, or returns undefined. */
   beyondLimit(slot: number): string | undefined {
     const { job, asked } = this.#init
-    if (this.#sources.rules.limitsOf(job.id).length === 0) return undefined
+    if (this.#sources.rules.quotasOf(job.id).length === 0) return undefined
     this.#coming ??= [...asked()]
       .filter((each) => each.job === job.id)
       .reduce((sum, each) => plus(sum, this.#growthBy(each.slot)), noUse)
-    return beyondLimit(this.#useBy(slot), () => this.#coming!, this.#sources)
+    const limit = beyondLimit(this.#useBy(slot), () => this.#coming!, this.#sources)
+    return limit ?? this.#beyondShare(slot, this.#coming)
+  }
+
+  /** A folder borrows only what it can give back. Otherwise a promise of its jobs would void the shares of others. */
+  #beyondShare(slot: number, coming: Use): string | undefined {
+    const { job } = this.#init
+    const { rules, ledger } = this.#sources
+    const growth = this.#growthBy(slot)
+    const before = ledger.ofJob(job.id).held.instances + coming.instances
+    if (growth.instances === 0 || before >= firmSlotsOf(job)) return undefined
+    for (const { folder, quota } of rules.quotasOf(job.id)) {
+      const excess = excessOf(growth, quota.share ?? {}, plus(ledger.of(folder).firm, coming))
+      if (excess === undefined) continue
+      const cure = job.spec.type === 'batch' ? 'allow `restart.attempts`, or lower' : 'lower'
+      return `quota: ${folder} would borrow ${excess} that it could not give back: ${cure} \`update.minHealthy\``
+    }
+    return undefined
   }
 
   /** Returns the folder whose keeper has to permit the slot, and what the slot takes. */

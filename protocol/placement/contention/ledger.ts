@@ -19,6 +19,7 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
+import { firmSlotsOf } from './promise.ts'
 import { most, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface FolderUse {
@@ -26,6 +27,8 @@ export interface FolderUse {
   readonly held: Use
   /** What counts against a share: what runs and is not stopping, and what is being stopped for the folder. */
   readonly live: Use
+  /** The part of `held` that its jobs could not give back: see `firmSlotsOf`. */
+  readonly firm: Use
 }
 
 interface Entry {
@@ -35,7 +38,7 @@ interface Entry {
   readonly group: string | undefined
 }
 
-const unused: FolderUse = { held: noUse, live: noUse }
+const unused: FolderUse = { held: noUse, live: noUse, firm: noUse }
 
 export class Ledger {
   readonly #context: PlacementContext
@@ -101,6 +104,12 @@ export class Ledger {
     return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
   }
 
+  /** What the job alone takes. */
+  ofJob(id: JobId): FolderUse {
+    this.#refresh()
+    return this.#entries.get(id)?.uses.findLast(({ job }) => job === id) ?? unused
+  }
+
   #takesRoom({ member, body }: Placed): boolean {
     return !isEnded(body.state) && isPresent(this.#context.stateOf(member))
   }
@@ -144,10 +153,14 @@ export class Ledger {
   }
 
   #count(uses: Entry['uses'], sign: 1 | -1): void {
-    for (const { job, held, live } of uses)
+    for (const { job, held, live, firm } of uses)
       for (const folder of foldersOf(job)) {
         const sum = this.#folders.get(folder) ?? unused
-        const after = { held: plus(sum.held, held, sign), live: plus(sum.live, live, sign) }
+        const after = {
+          held: plus(sum.held, held, sign),
+          live: plus(sum.live, live, sign),
+          firm: plus(sum.firm, firm, sign),
+        }
         if (after.held.instances + after.live.instances === 0) this.#folders.delete(folder)
         else this.#folders.set(folder, after)
       }
@@ -158,15 +171,17 @@ export class Ledger {
     const here = all.filter((placed) => this.#takesRoom(placed))
     const sumOf = (uses: readonly Use[]) => uses.reduce((sum, use) => plus(sum, use), noUse)
     const given = here.flatMap(({ body: { preemptedFor, resources } }) =>
-      preemptedFor ? [{ job: preemptedFor.job, held: noUse, live: useOf(resources) }] : [],
+      preemptedFor ? [{ job: preemptedFor.job, ...unused, live: useOf(resources) }] : [],
     )
     if (!id.includes('/') || all.length === 0) return given
     const running = here.filter(({ body }) => isLive(body.state))
     const live = sumOf(running.map(({ body }) => useOf(body.resources)))
     const slots = [...new Set(all.map(({ body }) => body.slot))]
     // A system job has the same slot on each node.
-    const held = job?.spec.type === 'system' ? live : sumOf(slots.map((n) => this.heldBy(id, n)))
-    return [...given, { job: id, held, live }]
+    if (job?.spec.type === 'system') return [...given, { job: id, held: live, live, firm: live }]
+    const held = slots.map((n) => this.heldBy(id, n)).filter(({ instances }) => instances > 0)
+    const firm = sumOf(held.slice(0, job === undefined ? 0 : firmSlotsOf(job)))
+    return [...given, { job: id, held: sumOf(held), live, firm }]
   }
 
   #isUnfilled(job: Job): boolean {

@@ -17,6 +17,15 @@ export function promiseOf({ spec, count }: Job): number {
   return isSilent ? 0 : minHealthyOf(spec, count)
 }
 
+/** So many of its slots are never stopped for others. */
+export function firmSlotsOf(job: Job): number {
+  return isNeverStopped(job) ? Infinity : promiseOf(job)
+}
+
+function isNeverStopped({ spec: { type, restart } }: Job): boolean {
+  return type === 'system' || (type === 'batch' && restart.attempts === 0)
+}
+
 interface Sources {
   readonly context: Pick<PlacementContext, 'stateOf'>
   readonly inventory: Pick<Inventory, 'allocationsOf'>
@@ -43,8 +52,7 @@ export class Spare {
 
   /** An instance that is not healthy yet stays, too, while the job needs it to keep its promise. */
   allows(victims: readonly Placed[]): boolean {
-    const { type, restart } = this.#job.spec
-    if (type === 'system' || (type === 'batch' && restart.attempts === 0)) return false
+    if (isNeverStopped(this.#job)) return false
     const lost = new Set(victims.map(({ body }) => body.slot).filter((n) => this.#healthy.has(n)))
     return this.#healthy.size + this.#complete - lost.size >= promiseOf(this.#job)
   }

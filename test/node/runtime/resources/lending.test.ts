@@ -95,6 +95,20 @@ async function openNode(offer: Offer, processes: string) {
   return node
 }
 
+test('a node warns of a task that has a unit which is no longer offered, until that has ended', () => {
+  const offer = new Map(nvidia())
+  return withNode(offer, 'plain', async (node) => {
+    const warning = () =>
+      node.runtimes.troubles().find((each) => each.includes('no longer offered'))
+    await node.start('a', { gpu: 1 })
+    offer.set('gpu', offer.get('gpu')!.slice(1))
+    await node.restart()
+    assert.match(warning()!, 'stop --allocation a')
+    await node.runtimes.stop(main('a'), 0)
+    await until(() => warning() === undefined, 'the warning has gone')
+  })
+})
+
 test('no two running tasks have the same GPU unless they share it, whatever restarts', () =>
   withNode(nvidia(), 'plain', async (node) => {
     const start = async (allocation: string, gpu: number, sharedGpu?: number) => {

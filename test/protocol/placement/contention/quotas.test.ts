@@ -50,6 +50,18 @@ quotas('only what a node lacks counts as borrowed: idle memory keeps nobody from
   assert.equal(counts(agents, 'shop/', 'data/'), [3, 1])
 })
 
+quotas('a service borrows only as far as its promise lets it give back', () => {
+  const agents = start('a')
+  setQuota(agents, 'data', { share: { cpu: 1000 } })
+  submit(agents, job('data/web', 4))
+  assert.equal(counts(agents, 'data/'), [1])
+  assert.match(agents.core('a').view().why('data/web')!.note!, /could not give back: lower/)
+  submit(agents, job('data/web', 4, { update: { minHealthy: 1 } }), stopMs)
+  assert.equal(counts(agents, 'data/'), [4])
+  submit(agents, job('shop/web', 4), 3 * stopMs)
+  assert.equal(counts(agents, 'data/', 'shop/'), [1, 3])
+})
+
 quotas('a task cannot get around a limit by asking for nothing, or for the first place', () => {
   const agents = start('a')
   setQuota(agents, 'shop', { limit: { cpu: 1000, memory: 512 } })
