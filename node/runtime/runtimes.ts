@@ -147,7 +147,7 @@ export class Runtimes {
       if (!(isObserved || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
-    const open = this.kinds().includes('process') ? (this.#lender?.troubles() ?? []) : []
+    const open = this.#lender?.troubles(this.kinds().includes('process')) ?? []
     return [...missing, ...open, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
   }
 
@@ -253,6 +253,8 @@ export class Runtimes {
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]> {
     return this.#runtimeOf(ref).logs(ref, options)
   }
+
+  readonly resize: Runtime['resize'] = async (ref, to) => await this.#runtimeOf(ref).resize(ref, to)
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     return await this.#runtimeOf(ref).stats(ref)

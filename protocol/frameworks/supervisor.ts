@@ -12,6 +12,7 @@ import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { begunAllocation } from './observe.ts'
 import { reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
+import { whyNot } from './reporter.ts'
 import { isTerminal, type Status } from './status.ts'
 
 export const executorLimits = {
@@ -41,6 +42,8 @@ export interface Look {
   readonly changes: Change[]
   /** These are acknowledged once the changes are written. */
   readonly taken: Update[]
+  /** These have their room and have not ended, so the executor may use that. */
+  readonly admitted: Task[]
 }
 
 export class Supervisor {
@@ -105,7 +108,7 @@ export class Supervisor {
 
   /** `tasks` are all that were launched on this executor. The next look has to wait for the writes of this one. */
   look(view: ExecutorView, tasks: readonly Task[]): Look {
-    const look: Look = { orders: [], changes: [], taken: [] }
+    const look: Look = { orders: [], changes: [], taken: [], admitted: [] }
     const own = allocationOf(view, this.#job)
     const open = tasks.filter((task) => !hasReportedItsEnd(view, task))
     look.taken.push(...this.#waiting.filter(({ task }) => !open.some(({ id }) => id === task)))
@@ -129,7 +132,8 @@ export class Supervisor {
       this.#cause ??= this.#hasSubscribed || this.#ranBefore(own) ? cameNotBack : neverCame
     const roomless = open.flatMap(({ key }) => this.#roomless.get(key) ?? [])
     if (roomless.some((since) => now > since + executorLimits.shutdownMs)) this.#cause ??= keptTask
-    if (own === undefined && tasks.some((task) => isLate(task, now))) this.#cause ??= noRoom
+    if (own === undefined && tasks.some((task) => isLate(task, now)))
+      this.#cause ??= notAdmitted(whyNot(view, this.#job))
     const hasWorked = this.#wasGivenWork || this.#ranBefore(own)
     if (!hasWorked && tasks.length > 0 && open.length === 0) this.#cause ??= noWork
     const steps = this.#cause && !(own && isEnded(own.state)) ? cancelling(view, this.#job) : []
@@ -142,6 +146,7 @@ export class Supervisor {
     const isNew = group.every((task) => !this.#has(view, task))
     // The member's reporter drops what is never admitted.
     if (room === undefined && isNew) return
+    if (room?.state === 'running') look.admitted.push(...group)
     const end = this.#endOf(view, group, { own, room, isNew })
     for (const task of group) this.#report(view, task, end, look)
     if (end !== undefined || this.#silentSince !== undefined) return
@@ -270,10 +275,10 @@ const keptTask = {
   reason: 'REASON_EXECUTOR_TERMINATED',
   message: 'Executor terminated: it did not end a task whose job was stopped',
 }
-const noRoom = {
+const notAdmitted = (why: string) => ({
   reason: 'REASON_CONTAINER_LAUNCH_FAILED',
-  message: 'The agent has not admitted the executor',
-}
+  message: `The agent has not admitted the executor: ${why}`,
+})
 const noWork = {
   reason: 'REASON_EXECUTOR_TERMINATED',
   message: 'Executor terminated: its first tasks have ended before it got them',

@@ -5,6 +5,7 @@ import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { cancelling, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import type { Offer } from '../../../../protocol/frameworks/offers.ts'
+import type { Room } from '../../../../protocol/frameworks/room.ts'
 import { executorLimits } from '../../../../protocol/frameworks/supervisor.ts'
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
 import { executorMark } from '../../../access/executor-variables.ts'
@@ -12,9 +13,9 @@ import { toDuration, toName } from '../../values.ts'
 import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
 import { splitOf } from '../translate/lots.ts'
-import { roomText } from '../translate/resources.ts'
+import { roomText, totalOf } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
-import type { ExecutorInfo, Id } from '../wire/messages.ts'
+import type { ExecutorInfo, Id, TaskInfo } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
 import { type Call, write } from './call.ts'
 
@@ -40,7 +41,7 @@ export function executorFor(call: Call, { member, role }: Offer, given: Executor
   }
   const [key, id] = [fingerprint(randomUUID()), executor_id.value]
   const job = `${folder}/${toName(id.slice(0, 30))}-${key.slice(0, 8)}`
-  const launchedAt = call.agent.backend.view().time()
+  const launchedAt = call.driver.view().time()
   return {
     executor: { framework, key, id, member, role, job, launchedAt, info, ...room },
     isNew: true,
@@ -63,6 +64,17 @@ function check(info: ExecutorInfo & { framework_id: Id }, type: string, framewor
   )
 }
 
+/** A process gets its volumes and devices when it starts, so a task cannot bring any to its executor. */
+export function checkWithinExecutor(room: Room): void {
+  const { reserved = [] } = room
+  const instead = "to an executor that runs. Put it among the executor's own resources."
+  demand(!reserved.some(({ volume }) => volume), `Starling cannot add a volume ${instead}`)
+  demand(
+    [room, ...reserved].every(({ resources }) => resources.gpu === 0),
+    `Starling cannot add a GPU ${instead}`,
+  )
+}
+
 function graceMsOf({ shutdown_grace_period: grace }: ExecutorInfo): number {
   return grace ? Math.round(grace.nanoseconds / 1e6) : executorLimits.shutdownMs
 }
@@ -78,11 +90,15 @@ export function environmentOf({ id, member, info }: Executor): { [variable: stri
 }
 
 /**
- * Returns what the task of an executor has beyond that of a command. It hears SHUTDOWN when its job stops, and gets its
- * signal only after its time. Its tasks run within it, so its own memory is no limit for it.
+ * Returns what the task of an executor has beyond that of a command. It hears SHUTDOWN when its job stops. The hook
+ * holds back the signal for its time, and ends with it. Its first tasks run within it, so their memory counts, too.
  */
-export function fieldsOfExecutor(info: ExecutorInfo) {
-  return { stopDelay: toDuration(graceMsOf(info)), stopGrace: '1s', limits: { memory: 0 } }
+export function fieldsOfExecutor(info: ExecutorInfo, tasks: readonly TaskInfo[]) {
+  const seconds = Math.ceil(graceMsOf(info) / 1000)
+  return {
+    ...{ beforeStop: ['sleep', String(seconds)], stopGrace: toDuration(1000 * (seconds + 1)) },
+    limits: { memory: totalOf([info, ...tasks]).memory },
+  }
 }
 
 export async function message(call: Call): Promise<void> {
