@@ -13,6 +13,7 @@ import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
 import { bindingAttacks } from './bindings.ts'
 import { dcosAttacks, dcosLists } from './dcos.ts'
+import { tryFrameworks } from './mesos.ts'
 import { squat } from './squatter.ts'
 import { container, pod, Teams } from './teams.ts'
 
@@ -199,6 +200,8 @@ access('no list of DC/OS tells a team of the other', async () => {
     assert.equal([status, text.includes('bank')], [200, false], line)
   }
 })
+
+access('a framework of Mesos has what its token allows', () => tryFrameworks(teams, tokens))
 
 access("a page of the owner's list of Kubernetes is not given to a team", async () => {
   const { metadata } = (await teams.must('GET /api/v1/pods?limit=1')).json

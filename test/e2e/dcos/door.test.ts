@@ -7,6 +7,7 @@ import { testApps, testOthers } from './marathon.ts'
 import { testOperator } from './operator.ts'
 import { testReservations } from './reservations.ts'
 import { testSchedulers } from './schedulers.ts'
+import { testTasks } from './tasks.ts'
 import { testVersions } from './versions.ts'
 
 const door = suite('e2e/dcos')
@@ -24,6 +25,7 @@ for (const add of [
   testSchedulers,
   testVersions,
   testOperator,
+  testTasks,
   testExecutors,
   testReservations,
 ])

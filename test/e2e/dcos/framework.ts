@@ -19,6 +19,10 @@ export class Framework {
     this.#headers = { 'content-type': 'application/json', ...headers }
   }
 
+  get streamId(): string {
+    return this.#headers['mesos-stream-id']!
+  }
+
   async subscribe(info: Any): Promise<this> {
     const subscribe = { framework_info: { user: 'root', ...info } }
     const answer = await this.#post({ type: 'SUBSCRIBE', framework_id: info.id, subscribe })

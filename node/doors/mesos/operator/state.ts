@@ -1,5 +1,6 @@
 /** The answers of `/state` and its kin. They are older than the API v1: an agent is a slave, and an id is a text. */
 
+import { frameworksIn } from '../../../../protocol/frameworks/records.ts'
 import { masterInfoOf } from '../wire/cluster.ts'
 import type { Attribute, Resource, TaskStatus, TimeInfo } from '../wire/messages.ts'
 import { Refusal } from '../wire/refusal.ts'
@@ -179,6 +180,7 @@ export function stateSummary(call: Call) {
   const { agents, frameworks, tasks } = pictureOf(siteOf(call))
   const byAgent = Map.groupBy(tasks, ({ task }) => task.agent_id.value)
   const byFramework = Map.groupBy(tasks, ({ task }) => task.framework_id.value)
+  const folders = new Map(frameworksIn(call.backend.view()).map(({ id, folder }) => [id, folder]))
   const idsIn = (some: ListedTask[], field: 'agent_id' | 'framework_id') => [
     ...new Set(some.map(({ task }) => task[field].value)),
   ]
@@ -193,7 +195,9 @@ export function stateSummary(call: Call) {
       .map(summaryOf)
       .map((summary) => {
         const own = byFramework.get(summary.id) ?? []
-        return { ...summary, ...countsByState(own), slave_ids: idsIn(own, 'agent_id') }
+        // Only the console reads this.
+        const folder = folders.get(summary.id)
+        return { ...summary, folder, ...countsByState(own), slave_ids: idsIn(own, 'agent_id') }
       }),
   }
 }
