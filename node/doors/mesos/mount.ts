@@ -2,6 +2,7 @@
  * Puts the APIs of Mesos on the port of the agent's own, behind the same guards. Every agent loads this file and
  * that of the refusals. Each API is loaded with its first request.
  */
+import { Socket } from 'node:net'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../access/gate.ts'
@@ -88,6 +89,8 @@ function answerAsLeader({ routeOptions, host }: FastifyRequest, reply: FastifyRe
  * earns this, and the kernel notices a client that has died.
  */
 function keepConnection({ raw: { socket } }: FastifyRequest, { raw }: FastifyReply): void {
+  // What another agent passes on comes by a stream of the cluster's network.
+  if (!(socket instanceof Socket)) return
   raw.once('finish', () => {
     if (raw.statusCode === 202) socket.setTimeout(0).setKeepAlive(true, 60_000)
   })
