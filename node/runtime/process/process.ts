@@ -235,6 +235,9 @@ class LocalProcesses implements ProcessRuntime {
     for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
   }
 
+  readonly resize: Runtime['resize'] = async (ref, resources) =>
+    this.#cgroups.resize((await this.#running(ref)).cgroup, resources)
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)
     const own = { record: { ...record, directory: paths.work }, exit }
@@ -315,10 +318,10 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    const { record, cgroup } = await this.#running(ref)
+    const { record, cgroup, end: taskEnd } = await this.#running(ref)
     const { env, directory } = record
     await requireProgram(command[0] ?? '', env.PATH ?? defaultPath, directory)
-    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs })
+    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {
