@@ -53,6 +53,7 @@ function planOf(language: Language, work: string): Planned[] {
 
 export async function tryFailover(bed: StackBed, clients: Clients): Promise<void> {
   const token = await openApis(bed)
+  const env = { STARLING_TOKEN: token }
   const board = new Board()
   const frameworks = languages.map(
     (name) => new Framework(board, name, planOf(name, board.directory)),
@@ -60,11 +61,10 @@ export async function tryFailover(bed: StackBed, clients: Clients): Promise<void
   const story = new Story(bed, board, frameworks, token)
   try {
     await step('the frameworks launch their tasks, and the short ones end', async () => {
-      for (const each of frameworks)
-        await bed.starling(`run ${each.writeJob(clients, 'api.starling:80', token)}`, {
-          env: { STARLING_TOKEN: token },
-        })
-      await story.begin()
+      for (const each of frameworks) {
+        await bed.starling(`run ${each.writeJob(clients, 'api.starling:80', token)}`, { env })
+        await story.begin(each)
+      }
     })
     await tryOperators(bed, clients, token)
     await step('their agent dies, and they go on at another one', () => story.kill())
@@ -74,7 +74,7 @@ export async function tryFailover(bed: StackBed, clients: Clients): Promise<void
   } catch (error) {
     for (const { name } of frameworks) {
       const { out, err } = await bed.run([program, 'logs', `schedulers/${name}`, '--tail', '20'], {
-        env: { STARLING_TOKEN: token },
+        env,
       })
       say(
         `${name} has noted:\n${board.read(`${name}.log`).slice(-3000)}and has printed:\n${out}${err}`,
@@ -128,10 +128,14 @@ class Story {
     this.#token = token
   }
 
-  async begin(): Promise<void> {
-    await this.#allGet((task) => (gateOf(task) ? 'TASK_RUNNING' : task.end))
-    for (const each of this.#frameworks) assert.equal(each.noted('subscribed').length, 1)
-    assert.equal(this.#frameworks[0]!.noted('message').length, 2, 'the messages of both executors')
+  async begin(framework: Framework): Promise<void> {
+    await this.#allGet((task) => (gateOf(task) ? 'TASK_RUNNING' : task.end), [framework])
+    assert.equal(framework.noted('subscribed').length, 1)
+    const executors = framework.plan.filter(({ kind }) => kind === 'executor').length
+    await eventually(
+      'each executor has sent its message',
+      () => framework.noted('message').length === executors,
+    )
   }
 
   /** The agent is frozen first, so the ends of these tasks can reach the frameworks only from the next one. */
@@ -214,8 +218,11 @@ class Story {
     return (await answer.json()) as { frameworks: Listed[]; completed_frameworks: Listed[] }
   }
 
-  async #allGet(stateOf: (task: Planned) => string | undefined): Promise<void> {
-    for (const framework of this.#frameworks)
+  async #allGet(
+    stateOf: (task: Planned) => string | undefined,
+    frameworks = this.#frameworks,
+  ): Promise<void> {
+    for (const framework of frameworks)
       for (const task of framework.plan) {
         const state = stateOf(task)
         if (state !== undefined)
