@@ -303,8 +303,7 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
-    const task = await this.#find(ref)
-    return task?.usage.measure()
+    return (await this.#find(ref))?.usage.measure()
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {
@@ -319,8 +318,7 @@ class LocalProcesses implements ProcessRuntime {
 
   async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
     const { record, cgroup, end: taskEnd } = await this.#running(ref)
-    const { env, directory } = record
-    await requireProgram(command[0] ?? '', env.PATH ?? defaultPath, directory)
+    await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
     return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd })
   }
 

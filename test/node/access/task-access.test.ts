@@ -49,6 +49,18 @@ function accessWith({
   return new TaskAccess({ ...trust, view, api: () => api, apiAddress: () => apiAddress })
 }
 
+access(
+  'an executor of Mesos goes straight to its agent, unless it has a network of its own',
+  () => {
+    const given = (spec: object, env: object = { MESOS_SUBSCRIPTION_BACKOFF_MAX: '2secs' }) =>
+      accessWith({ apiAddress: '10.96.0.1' }).variablesOf(start({ ...spec, env }))
+    assert.is(given(process).MESOS_AGENT_ENDPOINT, '127.0.0.1:4600')
+    assert.is(given(bridge!).MESOS_AGENT_ENDPOINT, '10.96.0.1:80')
+    assert.match(given(process).MESOS_EXECUTOR_AUTHENTICATION_TOKEN!, /^task:web/)
+    assert.is(given(process, {}).MESOS_AGENT_ENDPOINT, undefined)
+  },
+)
+
 access('a task gets an address that it can reach, or none', () => {
   const local = 'http://127.0.0.1:4600'
   const open = 'http://10.0.0.1:4600'
