@@ -13,9 +13,9 @@ import { task } from '../../protocol/worlds/machine.ts'
 import { keyOf } from '../network/members.ts'
 
 const access = suite('access of tasks to the API')
-const process = task({})
+const process = task({ env: {} })
 const [bridge, host, none] = ['bridge', 'host', 'none'].map((network) =>
-  task({ process: undefined, docker: { image: 'web', network } }),
+  task({ process: undefined, env: {}, docker: { image: 'web', network } }),
 )
 
 function start(spec: object = process): TaskStart {

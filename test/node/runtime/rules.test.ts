@@ -86,6 +86,7 @@ test('stat of a process whose name is made to confuse', () => {
   assert.equal(parseStat(stat), {
     pid: 42,
     state: 'S',
+    parent: 1,
     group: 40,
     session: 41,
     cpuTicks: 15,
