@@ -29,6 +29,8 @@ export const frameworkLimits = {
 export const frameworkTimes = {
   /** A task that its member has not admitted by then is dropped. A steward that dies is replaced within 5 s. */
   admissionMs: 10_000,
+  /** One against which nothing speaks has this long, because busy agents can be slower. */
+  admissionMaxMs: 30_000,
   /** An update that is not acknowledged is sent again after this time, which doubles up to the next. */
   resendMs: 10_000,
   resendMaxMs: 600_000,

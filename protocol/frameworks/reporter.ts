@@ -52,7 +52,9 @@ export class Reporter {
     // A job that has failed by its deadline is cancelled, too, because only that keeps it from being admitted.
     if (job !== undefined && job.state !== 'cancelled') {
       if (now < task.launchedAt + frameworkTimes.admissionMs) return undefined
-      this.#refusals.set(task.job, whyNot(view, task.job))
+      const refusal = whyNot(view, task.job)
+      if (!refusal && now < task.launchedAt + frameworkTimes.admissionMaxMs) return undefined
+      this.#refusals.set(task.job, refusal ?? 'it was not placed in time')
       return { documents: [], steps: cancelling(view, task.job) }
     }
     const failure = tried.find(({ body }) => body.reason !== job?.reason)?.body.reason
@@ -83,8 +85,8 @@ function isGone(view: ClusterView, task: Task, now: Millis): boolean {
   return isDeleted || now > task.launchedAt + frameworkTimes.cutOffMs
 }
 
-export function whyNot(view: Pick<ClusterView, 'why' | 'self'>, job: JobId): string {
+export function whyNot(view: Pick<ClusterView, 'why' | 'self'>, job: JobId): string | undefined {
   const slot = view.why(job)?.slots[0]
   const own = slot?.candidates.find(({ member }) => member === view.self)
-  return slot?.reason ?? own?.refusal ?? 'it was not placed in time'
+  return slot?.reason ?? own?.refusal
 }

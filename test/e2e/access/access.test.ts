@@ -204,8 +204,7 @@ access('no list of DC/OS tells a team of the other', async () => {
 access('a framework of Mesos has what its token allows', () => tryFrameworks(teams, tokens))
 
 access("a page of the owner's list of Kubernetes is not given to a team", async () => {
-  const { metadata } = (await teams.must('GET /api/v1/pods?limit=1')).json
-  const rest = `GET /api/v1/pods?continue=${metadata.continue}`
+  const rest = `GET /api/v1/pods?continue=${(await teams.must('GET /api/v1/pods?limit=1')).json.metadata.continue}`
   assert.match((await teams.must(rest)).text, 'bank')
   assert.not.match((await teams.ask(tokens.shop, rest)).text, 'bank')
 })

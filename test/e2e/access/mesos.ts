@@ -11,9 +11,10 @@ export async function tryFrameworks(teams: Teams, { plain, reader }: Tokens): Pr
     const subscribe = { framework_info: { user: '', name: 'f', ...info } }
     return teams.ask(token, line, { body: { type: 'SUBSCRIBE', framework_id: info.id, subscribe } })
   }
-  const open = (token: string, info: object) =>
-    new Framework(teams.cluster.agents[0]!.api, { authorization: `Basic ${btoa(`f:${token}`)}` }).subscribe(info)
-  const [own, other] = [await open(plain, { name: 'f' }), await open(teams.owner, { name: 'f', role: 'bank' })]
+  const open = (authorization: string, info: object) =>
+    new Framework(teams.cluster.agents[0]!.api, { authorization }).subscribe(info)
+  const own = await open(`Basic ${btoa(`f:${plain}`)}`, { name: 'f' })
+  const other = await open(`Bearer ${teams.owner}`, { name: 'f', role: 'bank' })
   assert.match((await subscribing(reader, {})).text, 'needs the role submit')
   for (const info of [{ role: 'bank' }, { id: other.id }])
     assert.match((await subscribing(plain, info)).text, 'bank/f/ is not in there')
@@ -26,7 +27,14 @@ export async function tryFrameworks(teams: Teams, { plain, reader }: Tokens): Pr
   assert.is((await atSecond(other, { type: 'TEARDOWN' })).status, 403)
   const { id, agent_id } = await own.offer()
   const task = (name: string, command: object, more: object = {}) => ({
-    ...{ name, task_id: { value: name }, agent_id, command, resources: [scalar('cpus', 0.01)], ...more },
+    ...{
+      name,
+      task_id: { value: name },
+      agent_id,
+      command,
+      resources: [scalar('cpus', 0.01)],
+      ...more,
+    },
   })
   const container = { type: 'DOCKER', docker: { image: 'a', network: 'BRIDGE' } }
   const variables = [{ name: 'A', type: 'SECRET', secret: { reference: { name: 'bank/key' } } }]

@@ -26,9 +26,11 @@ export class Framework {
   async subscribe(info: Any): Promise<this> {
     const subscribe = { framework_info: { user: 'root', ...info } }
     const answer = await this.#post({ type: 'SUBSCRIBE', framework_id: info.id, subscribe })
+    if (!answer.ok) throw new Error(`SUBSCRIBE: ${answer.status} ${await answer.text()}`)
     this.#headers['mesos-stream-id'] = answer.headers.get('mesos-stream-id')!
     this.#read(answer).catch(() => {})
-    await this.gets(({ subscribed }) => subscribed)
+    const { error } = await this.gets((first) => first)
+    if (error) throw new Error(error.message)
     return this
   }
 

@@ -27,7 +27,10 @@ export function testTasks(door: Test, bed: () => Bed): void {
       { type: 'LAUNCH_GROUP', launch_group: { executor, task_group: { tasks } } },
     )
     assert.match(warning!, '/discovery')
-    await framework.accept(offer, { type: 'LAUNCH', launch: { task_infos: [task('late', 'true')] } })
+    await framework.accept(offer, {
+      type: 'LAUNCH',
+      launch: { task_infos: [task('late', 'true')] },
+    })
     await framework.status('victim', 'TASK_RUNNING')
     await framework.call('KILL', { task_id: { value: 'victim' } })
     for (const [name, state, message] of [
@@ -43,9 +46,8 @@ export function testTasks(door: Test, bed: () => Bed): void {
     await framework.call('TEARDOWN')
     const isOwn = ({ id }: Any) => id.startsWith('mesos/tasks/rest-')
     await bed().until('GET /v1/jobs', ({ items }) => items.find(isOwn).state === 'cancelled')
-    const subscribe = { framework_info: { id: framework.id, user: '', name: 'tasks' } }
-    const again = { type: 'SUBSCRIBE', framework_id: framework.id, subscribe }
-    assert.match((await bed().ask('POST /api/v1/scheduler', again, { accept: '*/*' })).text, 'has been removed')
+    const again = new Framework(bed().api).subscribe({ id: framework.id, name: 'tasks' })
+    assert.match(await again.then(() => '', String), 'Framework has been removed')
   })
 
   door('a wrong call of a scheduler gets the answer of Mesos', async () => {
