@@ -1,6 +1,7 @@
 /** Every page of the console, with a real cluster behind it that has some trouble. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { Framework } from '../dcos/framework.ts'
 import { isRunning, runningOf, sleeper } from '../shapes.ts'
 import { cluster, complaints, consoleSuite, page } from './bed.ts'
 import { barriersOf } from './browser.ts'
@@ -83,6 +84,18 @@ test('a line for new machines is made and revoked, and an upgrade says why it ca
   assert.equal(await barriersOf(page), [])
   // The browser complains of the refusal.
   complaints.length = 0
+})
+
+test('a framework of Mesos is listed, and is torn down', async () => {
+  const framework = await new Framework(cluster.agents[1]!.api).subscribe({ name: hostile })
+  await page.goto(`${cluster.agents[0]!.api}/#/frameworks`)
+  await page.getByRole('heading', { name: '1 framework runs 0 tasks.' }).waitFor()
+  assert.equal(await barriersOf(page), [])
+  await page.getByRole('button', { name: /^Tear down/ }).click()
+  await page.getByRole('button', { name: 'End it and all its tasks' }).click()
+  await framework.gets(({ error }) => error?.message === 'Framework has been removed')
+  await page.getByRole('heading', { name: /No framework/ }).waitFor()
+  assert.equal(complaints, [])
 })
 
 test.run()
