@@ -70,7 +70,7 @@ export async function dcosAttacks(teams: Teams, { shop, plain, reader }: Tokens)
     ['a token as a password has its folder', undefined, 'GET /v2/apps/bank/web', basic, 403, elsewhere],
     ['the token of a task at Marathon', teams.shop.taskToken, 'GET /v2/apps', {}, 403, 'a task may only'],
     ['no token for an executor', undefined, 'POST /api/v1/executor', { body: ofExecutor }, 401, 'own processes'],
-    ['a message past the framework', shop, 'POST /api/v1/executor/messages', { body: {} }, 403, 'role admin'],
+    ['a message past the framework', shop, 'POST /api/v1/executor/messages', { body: {} }, 403, 'whole cluster'],
     ['a reader at Marathon', reader, 'DELETE /v2/apps/shop/web', {}, 403, 'role submit'],
     ['a reader installs', reader, 'POST /package/install', { body: { packageName: 'redis' } }, 403, 'role submit'],
     ['an app of the team', plain, 'POST /v2/apps', { body: app('shop/app') }, 201, '/shop/app'],
