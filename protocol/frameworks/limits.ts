@@ -1,7 +1,7 @@
 /** The limits and the times of frameworks. Where Mesos has a default, it is the same here. */
 
 export const frameworkLimits = {
-  /** Each has a document of about 1 KiB, and every agent looks at all of them once a second. */
+  /** Each has a document of about 1 KiB, and every agent looks at all once a second. As many removed ones stay. */
   frameworks: 1000,
   /** A task takes four records: 10,000 × 4 are an eighth of all that a cluster may have. */
   tasksPerFramework: 10_000,
@@ -29,6 +29,8 @@ export const frameworkLimits = {
 export const frameworkTimes = {
   /** A task that its member has not admitted by then is dropped. A steward that dies is replaced within 5 s. */
   admissionMs: 10_000,
+  /** One against which nothing speaks has this long, because busy agents can be slower. */
+  admissionMaxMs: 30_000,
   /** An update that is not acknowledged is sent again after this time, which doubles up to the next. */
   resendMs: 10_000,
   resendMaxMs: 600_000,
