@@ -51,10 +51,9 @@ export class Reporter {
     if (job === undefined && !isGone(view, task, now)) return undefined
     // A job that has failed by its deadline is cancelled, too, because only that keeps it from being admitted.
     if (job !== undefined && job.state !== 'cancelled') {
-      if (now < task.launchedAt + frameworkTimes.admissionMs) return undefined
-      const refusal = whyNot(view, task.job)
-      if (!refusal && now < task.launchedAt + frameworkTimes.admissionMaxMs) return undefined
-      this.#refusals.set(task.job, refusal ?? 'it was not placed in time')
+      const refusal = whyGivenUp(view, task.job, task.launchedAt)
+      if (refusal === undefined) return undefined
+      this.#refusals.set(task.job, refusal)
       return { documents: [], steps: cancelling(view, task.job) }
     }
     const failure = tried.find(({ body }) => body.reason !== job?.reason)?.body.reason
@@ -85,8 +84,16 @@ function isGone(view: ClusterView, task: Task, now: Millis): boolean {
   return isDeleted || now > task.launchedAt + frameworkTimes.cutOffMs
 }
 
-export function whyNot(view: Pick<ClusterView, 'why' | 'self'>, job: JobId): string | undefined {
+/** Returns why this member waits no longer for a job that it has not admitted since then. */
+export function whyGivenUp(
+  view: Pick<ClusterView, 'why' | 'self' | 'time'>,
+  job: JobId,
+  since: Millis,
+): string | undefined {
+  const waitedMs = view.time() - since
+  if (waitedMs < frameworkTimes.admissionMs) return undefined
   const slot = view.why(job)?.slots[0]
   const own = slot?.candidates.find(({ member }) => member === view.self)
-  return slot?.reason ?? own?.refusal
+  const late = waitedMs < frameworkTimes.admissionMaxMs ? undefined : 'it was not placed in time'
+  return slot?.reason ?? own?.refusal ?? late
 }

@@ -9,6 +9,7 @@ import { kinds } from '../records/kinds.ts'
 import { type Change, deleting } from './changes.ts'
 import { frameworkTimes } from './limits.ts'
 import { type Documents, put, storedUnder } from './records.ts'
+import { whyGivenUp } from './reporter.ts'
 
 /** Mesos tells reserved resources apart by all of this. */
 export interface Owner {
@@ -36,7 +37,7 @@ export interface Reservation {
 }
 
 export type ReservationView = Documents &
-  Pick<ClusterView, 'job' | 'allocations' | 'time' | 'self' | 'volumes' | 'node'>
+  Pick<ClusterView, 'job' | 'allocations' | 'time' | 'self' | 'volumes' | 'node' | 'why'>
 
 export const reservationName = (key: string): string => `mesos:reservation:${key}`
 
@@ -80,7 +81,10 @@ export function givingUp(view: ReservationView, all: readonly Reservation[]): Ch
   const now = view.time()
   return all.flatMap((each) => {
     if (each.member !== view.self || now < each.madeAt + frameworkTimes.admissionMs) return []
-    if (view.job(each.job) !== undefined) return hasBegun(view, each) ? [] : [removing(view, each)]
+    if (view.job(each.job) !== undefined) {
+      const isGivenUp = !hasBegun(view, each) && whyGivenUp(view, each.job, each.madeAt)
+      return isGivenUp ? [removing(view, each)] : []
+    }
     const stoppedAt = millisOf(view.record(kinds.spec.key(each.job))?.stamp ?? 0)
     if (now < Math.max(stoppedAt, each.madeAt) + frameworkTimes.completedMs) return []
     return [{ documents: [put(reservationName(each.key), null)], steps: [] }]

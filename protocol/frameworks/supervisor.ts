@@ -8,11 +8,11 @@ import { limits } from '../base/limits.ts'
 import { type AllocationBody, isEnded } from '../records/allocation.ts'
 import { type Change, cancelling } from './changes.ts'
 import { allocationOf, type ExecutorView } from './executors.ts'
-import { frameworkLimits, frameworkTimes } from './limits.ts'
+import { frameworkLimits } from './limits.ts'
 import { begunAllocation } from './observe.ts'
 import { reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
-import { whyNot } from './reporter.ts'
+import { whyGivenUp } from './reporter.ts'
 import { isTerminal, type Status } from './status.ts'
 
 export const executorLimits = {
@@ -132,8 +132,9 @@ export class Supervisor {
       this.#cause ??= this.#hasSubscribed || this.#ranBefore(own) ? cameNotBack : neverCame
     const roomless = open.flatMap(({ key }) => this.#roomless.get(key) ?? [])
     if (roomless.some((since) => now > since + executorLimits.shutdownMs)) this.#cause ??= keptTask
-    if (own === undefined && tasks.some((task) => isLate(task, now)))
-      this.#cause ??= notAdmitted(whyNot(view, this.#job))
+    const since = Math.min(now, ...tasks.map(({ launchedAt }) => launchedAt))
+    const refusal = own || this.#cause ? undefined : whyGivenUp(view, this.#job, since)
+    if (refusal !== undefined) this.#cause = notAdmitted(refusal)
     const hasWorked = this.#wasGivenWork || this.#ranBefore(own)
     if (!hasWorked && tasks.length > 0 && open.length === 0) this.#cause ??= noWork
     const steps = this.#cause && !(own && isEnded(own.state)) ? cancelling(view, this.#job) : []
@@ -247,10 +248,6 @@ export function hasReportedItsEnd(view: ExecutorView, task: Task): boolean {
 /** The documents of a group may arrive one by one. */
 function isWhole(group: readonly Task[]): boolean {
   return group.length >= (group[0]!.executor?.group?.size ?? 1)
-}
-
-function isLate({ launchedAt }: Task, now: Millis): boolean {
-  return now > launchedAt + frameworkTimes.admissionMs
 }
 
 function terminationOf(own: Own): Pick<Status, 'reason' | 'message'> {
