@@ -51,7 +51,7 @@ export class Reporter {
     if (job === undefined && !isGone(view, task, now)) return undefined
     // A job that has failed by its deadline is cancelled, too, because only that keeps it from being admitted.
     if (job !== undefined && job.state !== 'cancelled') {
-      const refusal = whyGivenUp(view, task.job, task.launchedAt)
+      const refusal = whyTooLate(view, task.job, now - task.launchedAt)
       if (refusal === undefined) return undefined
       this.#refusals.set(task.job, refusal)
       return { documents: [], steps: cancelling(view, task.job) }
@@ -84,16 +84,11 @@ function isGone(view: ClusterView, task: Task, now: Millis): boolean {
   return isDeleted || now > task.launchedAt + frameworkTimes.cutOffMs
 }
 
-/** Returns why this member waits no longer for a job that it has not admitted since then. */
-export function whyGivenUp(
-  view: Pick<ClusterView, 'why' | 'self' | 'time'>,
-  job: JobId,
-  since: Millis,
-): string | undefined {
-  const waitedMs = view.time() - since
+/** Returns why the job is given up after it has waited so long for its admission, or undefined if it is not. */
+export function whyTooLate(view: Pick<ClusterView, 'why' | 'self'>, job: JobId, waitedMs: Millis) {
   if (waitedMs < frameworkTimes.admissionMs) return undefined
   const slot = view.why(job)?.slots[0]
   const own = slot?.candidates.find(({ member }) => member === view.self)
-  const late = waitedMs < frameworkTimes.admissionMaxMs ? undefined : 'it was not placed in time'
-  return slot?.reason ?? own?.refusal ?? late
+  const isOver = waitedMs >= frameworkTimes.admissionMaxMs
+  return slot?.reason ?? own?.refusal ?? (isOver ? 'it was not placed in time' : undefined)
 }

@@ -9,7 +9,7 @@ import { kinds } from '../records/kinds.ts'
 import { type Change, deleting } from './changes.ts'
 import { frameworkTimes } from './limits.ts'
 import { type Documents, put, storedUnder } from './records.ts'
-import { whyGivenUp } from './reporter.ts'
+import { whyTooLate } from './reporter.ts'
 
 /** Mesos tells reserved resources apart by all of this. */
 export interface Owner {
@@ -82,7 +82,7 @@ export function givingUp(view: ReservationView, all: readonly Reservation[]): Ch
   return all.flatMap((each) => {
     if (each.member !== view.self || now < each.madeAt + frameworkTimes.admissionMs) return []
     if (view.job(each.job) !== undefined) {
-      const isGivenUp = !hasBegun(view, each) && whyGivenUp(view, each.job, each.madeAt)
+      const isGivenUp = !hasBegun(view, each) && whyTooLate(view, each.job, now - each.madeAt)
       return isGivenUp ? [removing(view, each)] : []
     }
     const stoppedAt = millisOf(view.record(kinds.spec.key(each.job))?.stamp ?? 0)

@@ -12,7 +12,7 @@ import { frameworkLimits } from './limits.ts'
 import { begunAllocation } from './observe.ts'
 import { reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
-import { whyGivenUp } from './reporter.ts'
+import { whyTooLate } from './reporter.ts'
 import { isTerminal, type Status } from './status.ts'
 
 export const executorLimits = {
@@ -132,9 +132,9 @@ export class Supervisor {
       this.#cause ??= this.#hasSubscribed || this.#ranBefore(own) ? cameNotBack : neverCame
     const roomless = open.flatMap(({ key }) => this.#roomless.get(key) ?? [])
     if (roomless.some((since) => now > since + executorLimits.shutdownMs)) this.#cause ??= keptTask
-    const since = Math.min(now, ...tasks.map(({ launchedAt }) => launchedAt))
-    const refusal = own || this.#cause ? undefined : whyGivenUp(view, this.#job, since)
-    if (refusal !== undefined) this.#cause = notAdmitted(refusal)
+    const waitedMs = Math.max(0, ...tasks.map(({ launchedAt }) => now - launchedAt))
+    const refusal = own === undefined ? whyTooLate(view, this.#job, waitedMs) : undefined
+    if (refusal !== undefined) this.#cause ??= notAdmitted(refusal)
     const hasWorked = this.#wasGivenWork || this.#ranBefore(own)
     if (!hasWorked && tasks.length > 0 && open.length === 0) this.#cause ??= noWork
     const steps = this.#cause && !(own && isEnded(own.state)) ? cancelling(view, this.#job) : []
