@@ -1,5 +1,5 @@
 /** Tasks that ask for much more, or for less, than they use. */
-import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { limitsOf, type TaskSpec } from '../../protocol/records/job/task.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Use } from '../api/usage.ts'
 import type { Advice } from './advice.ts'
@@ -10,6 +10,8 @@ const watchedMs = 60 * 60_000
 const headroom = 1.3
 /** Less than this is not worth a person's time: MiB and millicores in the whole cluster. */
 const worth = { memory: 256, cpu: 500 }
+/** So much beyond its request an instance takes from its neighbours before that is told. */
+const harmful = { memory: 64, cpu: 500 }
 const steps = { memory: 16, cpu: 50 }
 const names = { memory: 'memory', cpu: 'CPU' }
 
@@ -38,7 +40,9 @@ export function adviseOnRequests(
   return jobs.flatMap((job) =>
     job.spec.tasks.flatMap((task) => {
       const watched = watch(job, task, byJob.get(job.id) ?? [], now)
-      return watched === undefined ? [] : [...tooMuch(watched), ...tooLittle(watched)]
+      return watched === undefined
+        ? []
+        : [...tooMuch(watched), ...tooLittle(watched), ...nearLimit(watched, task)]
     }),
   )
 }
@@ -101,7 +105,7 @@ function tooMuch(watched: Watched): Advice[] {
 function tooLittle(watched: Watched): Advice[] {
   const { asked, highest } = watched
   const which = watched.open.filter(
-    (each) => highest[each] > asked[each] * 1.5 && highest[each] - asked[each] >= worth[each],
+    (each) => highest[each] > asked[each] * 1.5 && highest[each] - asked[each] >= harmful[each],
   )
   if (which.length === 0) return []
   return [
@@ -110,6 +114,22 @@ function tooLittle(watched: Watched): Advice[] {
       say: `${subjectOf(watched)} uses more ${inWords(which)} than it asks for.`,
       evidence: `${watched.evidence} A full node gives it only what it asks for.`,
       ...toChange(watched, which, (of) => roundUp(highest[of], steps[of])),
+    },
+  ]
+}
+
+/** One that uses far more than it asks for has been told so already. */
+function nearLimit(watched: Watched, task: TaskSpec): Advice[] {
+  const { highest, open } = watched
+  const most = limitsOf(task).memory
+  const isTold = tooLittle(watched).some(({ change }) => change?.memory !== undefined)
+  if (isTold || most === 0 || highest.memory < 0.9 * most || !open.includes('memory')) return []
+  return [
+    {
+      kind: 'asks-too-little',
+      say: `${subjectOf(watched)} has nearly reached its limit of ${most} MiB.`,
+      evidence: `${watched.evidence} It is killed at the limit.`,
+      ...toChange(watched, ['memory'], (of) => roundUp(highest[of] * headroom, steps[of])),
     },
   ]
 }

@@ -28,8 +28,10 @@ export class InstanceUse {
   /** An instance counts from its second reading in good health, so the CPU of its start asks for no more instances. */
   async measure(view: ClusterView, jobs: ReadonlySet<JobId>): Promise<Map<JobId, JobUse>> {
     const running = jobs.size === 0 ? [] : runningTasks(view)
+    // One that fails its checks later may be overloaded, so it still counts.
     const healthy = running.filter(
-      ({ allocation: { job, state, healthy } }) => jobs.has(job) && healthy && state === 'running',
+      ({ allocation: { job, state, healthy, wasHealthy } }) =>
+        jobs.has(job) && (healthy || wasHealthy) && state === 'running',
     )
     const uses = await readUsage(healthy, this.#read)
     const at = performance.now()

@@ -56,11 +56,14 @@ export const itemSchema = union('kind', {
 
 export type Item = Infer<typeof itemSchema>
 
-/** Jobs come last, so that what they name is there when they are restored. */
+/** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
 export function itemsOf(view: ClusterView): Item[] {
   const documents = view.documents()
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
-  const jobs = view.jobs().filter(({ spec }) => spec.run === undefined)
+  const jobs = view
+    .jobs()
+    .filter(({ spec }) => spec.run === undefined)
+    .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
   const { quotas, isPreempting } = view.quotas()
   const policy = view.rebalancePolicy()
   return [

@@ -8,7 +8,7 @@ import { hasOnlyRuns, type JobSpec, slotResources } from '../records/job/job.ts'
 import { foldersOf, idProblem, isWithin, newIdProblem } from '../records/job/job-id.ts'
 import { limitsOf, type TaskSpec } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
-import { type Quota, submittedQuotaSchema } from '../records/quota.ts'
+import { defaultQuota, type Quota, submittedQuotaSchema } from '../records/quota.ts'
 import { wholeCluster } from '../records/trust.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 
@@ -20,15 +20,9 @@ export const quotaRules: Rules<'set-quota' | 'set-preemption'> = {
 }
 
 function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outcome {
-  if (folder === 'default')
-    return {
-      problem: refusal(
-        'invalid',
-        'jobs in no folder have no quota: give them ids such as shop/web',
-      ),
-    }
   const wrongName = idProblem(folder, 'folder') ?? newIdProblem(`${folder}/a`)
-  if (wrongName !== undefined) return { problem: refusal('invalid', wrongName) }
+  if (wrongName !== undefined && folder !== defaultQuota)
+    return { problem: refusal('invalid', wrongName) }
   const key = kinds.quota.key(folder)
   const isNew = quotaOf(folder, facts) === undefined
   if (quota === null)
@@ -45,6 +39,11 @@ function setQuota({ folder, quota }: CommandOf<'set-quota'>, facts: Facts): Outc
 function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts) {
   if (Object.keys(quota).length === 0)
     return refusal('invalid', 'a quota needs one of limit, share, weight and maxPriority')
+  if (folder === defaultQuota && quota.limit !== undefined)
+    return refusal(
+      'invalid',
+      'default is for each folder without a quota, and can have no limit: name a folder',
+    )
   const { share = {}, limit = {} } = quota
   const above = measures.find((each) => (share[each as 'cpu'] ?? 0) > (limit[each] ?? Infinity))
   if (above !== undefined)

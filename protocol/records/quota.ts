@@ -40,6 +40,9 @@ export const submittedQuotaSchema = quotaOf(false)
 export const quotaSchema = quotaOf(true)
 export type Quota = Infer<typeof quotaSchema>
 
+/** No folder can have this name. Its quota holds for the outermost folder of each job that is under no other. */
+export const defaultQuota = 'default'
+
 export function mayBorrow({ share, weight }: Quota): boolean {
   return share !== undefined || weight !== undefined
 }

@@ -110,13 +110,13 @@ function run(command: readonly string[]): Promise<string | undefined> {
       program,
       rest,
       { timeout: hookMs, killSignal: 'SIGKILL' },
-      (error, _, said) => {
+      (error, printed, said) => {
         if (error === null) return resolve(undefined)
         const end = error.killed
           ? `has not ended in ${hookMs / 1000} s`
           : `has ended with ${error.code ?? error.signal}`
         resolve(
-          [`the hook ${end}`, said.trim().split('\n').at(-1)!.slice(0, 300)]
+          [`the hook ${end}`, (said.trim() || printed.trim()).split('\n').at(-1)!.slice(0, 300)]
             .filter(Boolean)
             .join(': '),
         )

@@ -19,11 +19,18 @@ export function addAdvice(program: Command): void {
     .action(async (job: string | undefined, options: AdviceOptions, command: Command) => {
       const client = clientOf(options, command)
       if (options.apply) return await apply(client, job, options)
-      if (job !== undefined) await client.get(jobPath(job))
+      if (job !== undefined && !job.endsWith('/')) await client.get(jobPath(job))
       const all = await client.get<{ items: Advice[] }>('/v1/advice')
-      const items = all.items.filter((each) => job === undefined || each.job === job)
+      const items = all.items.filter(
+        (each) =>
+          job === undefined || (job.endsWith('/') ? each.job?.startsWith(job) : each.job === job),
+      )
       if (options.json) printJson({ items })
-      else print(items.map(show).join('\n') || 'nothing to advise\n')
+      else
+        print(
+          items.map(show).join('\n') ||
+            'nothing to advise; what an instance uses counts after its first hour\n',
+        )
     })
 }
 

@@ -1,5 +1,6 @@
 /** `quotas` and `preemption`: who gets the room when it is scarce. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { defaultQuota } from '../../../protocol/records/quota.ts'
 import type { Written } from '../../api/shapes.ts'
 import type { Quotas, ShownQuota } from '../../quotas/routes.ts'
 import type { Client } from '../client.ts'
@@ -23,7 +24,7 @@ const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
 
 const borrowing =
   'what a folder has beyond its share (0 with only a weight) is stopped for any job that does not borrow, ' +
-  'also for one without a quota\n'
+  'also for one without a quota; `quotas set default --weight 1` makes all other folders borrow\n'
 
 const examples = `
   starling quotas                                       all of them, with what is used
@@ -31,6 +32,7 @@ const examples = `
   starling quotas set data --share gpu=8                more is borrowed, and stopped when others need it
   starling quotas set lab --weight 2 --max-priority 40
   starling quotas set shop --limit memory=32Gi,cpu=none what you leave out stays as it is
+  starling quotas set default --weight 1                for each folder that has no quota
   starling quotas rm shop
 `
 
@@ -133,6 +135,7 @@ function rowsOf(quota: ShownQuota): string[][] {
   const share: Amounts = quota.share ?? {}
   const named = measures.filter((each) => (limit[each] ?? share[each]) !== undefined)
   const notes = [
+    folder === defaultQuota && 'for each folder without a quota',
     quota.borrowing && 'borrows',
     weight !== undefined && `weight ${weight}`,
     maxPriority !== undefined && `priority at most ${maxPriority}`,

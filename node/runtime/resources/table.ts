@@ -95,7 +95,11 @@ export class LoanTable {
       if (!running.includes(true)) chosen.push(unit)
       if (chosen.length === count) return chosen
     }
-    const message = `${this.#kind}: it needs ${count}, and other tasks of the node have left ${chosen.length}: stop one`
+    const why =
+      this.#units.length < count
+        ? `the node offers only ${this.#units.length} by now`
+        : `other tasks of the node have left ${chosen.length}: stop one`
+    const message = `${this.#kind}: it needs ${count}, and ${why}`
     throw new RuntimeFailure('devices-taken', message, true)
   }
 

@@ -59,7 +59,9 @@ export class ScaledJob {
     const unsure = loads.length < this.#reports.size ? count : 0
     const needs = needsOf(job, loads)
     const bounds = this.#boundsAt(policy, time)
-    const awake = isCalled(loads) ? 1 : 0
+    // The cooldown begins when an instance has come up, or one that starts slowly would never get there.
+    const isStarting = bounds.min === 0 && count > 0 && job.healthySlots().length === 0
+    const awake = isStarting || isCalled(loads) ? 1 : 0
     const least = Math.max(awake, ...needs.map((need) => need.least))
     const most = Math.max(awake, unsure, ...needs.map((need) => need.most))
     const steady = this.#steadied({ min: least, max: most }, policy, count, now)

@@ -4,7 +4,7 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { foldersOf } from '../../records/job/job-id.ts'
 import { kinds } from '../../records/kinds.ts'
-import { mayBorrow, type Quota } from '../../records/quota.ts'
+import { defaultQuota, mayBorrow, type Quota } from '../../records/quota.ts'
 import type { PlacementContext } from '../state/context.ts'
 
 export interface FolderQuota {
@@ -51,7 +51,11 @@ export class Rules {
   /** The quotas of the job's folder and of the folders around that, the outermost first. */
   quotasOf(job: JobId): readonly FolderQuota[] {
     if (this.#quotas.size === 0) return none
-    return foldersOf(job).flatMap((folder) => this.#quotas.get(folder) ?? [])
+    const folders = foldersOf(job)
+    const own = folders.flatMap((folder) => this.#quotas.get(folder) ?? [])
+    const quota = this.#quotas.get(defaultQuota)?.quota
+    const isCovered = own.length > 0 || folders.length === 0
+    return isCovered || quota === undefined ? own : [{ folder: folders[0]!, quota }]
   }
 
   limitsOf(job: JobId): readonly FolderQuota[] {

@@ -7,7 +7,7 @@ import type { MemberId } from '../../base/id.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { changedReason, reasonOf, scaledReason } from '../job/stop-reasons.ts'
-import { givesWay, isSucceededBy } from '../state/duplicate.ts'
+import { endOfMove, givesWay } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 
 export interface SlotFacts {
@@ -48,8 +48,8 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): string | und
   if (begun !== undefined)
     return `its work was begun by ${begun.body.id} on ${facts.nameOf(begun.member)}`
   if (winner === undefined || !hasLostTo(job, body, winner, facts)) return undefined
-  if (isSucceededBy(body, winner.body)) return reasonOf('rebalance')
-  return `its slot is run by ${winner.body.id} on ${facts.nameOf(winner.member)}`
+  const other = `its slot is run by ${winner.body.id} on ${facts.nameOf(winner.member)}`
+  return endOfMove(body, winner.body) ?? other
 }
 
 function hasLostTo(

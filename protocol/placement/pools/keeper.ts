@@ -64,7 +64,7 @@ class KeptPool {
   }
 
   /** A machine that has just come has no slots yet, so for a moment the plan asks for one too many. */
-  grow({ pool, nodes, size: wanted, jobs }: PoolPlan, now: Millis): PoolStep[] {
+  grow({ pool, nodes, down, size: wanted, jobs }: PoolPlan, now: Millis): PoolStep[] {
     // Nothing is known of the time before the first look, or of that in which a slow hook ran.
     if (now - this.#lookedAt > gapMs) this.#sizes.note(nodes, now, 0)
     this.#lookedAt = now
@@ -74,7 +74,9 @@ class KeptPool {
       this.#asked = undefined
     if (size <= Math.max(nodes, this.#asked?.size ?? 0)) return []
     this.#asked = { size, at: now }
-    return [{ type: 'grow', pool: pool.name, size, jobs }]
+    // Nothing has come in time, so the hook may count the machines whose agents have died.
+    const dead = asked !== undefined && nodes < asked.size && size <= asked.size ? down : 0
+    return [{ type: 'grow', pool: pool.name, size: Math.min(pool.max, size + dead), jobs }]
   }
 
   shrink({ pool, nodes, size, empty }: PoolPlan, now: Millis): PoolStep[] {

@@ -6,9 +6,12 @@ import type { JobId, MemberId } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
 import type { ClusterView, JobView, NodeView } from '../../contract/view.ts'
 import { isEnded } from '../../records/allocation.ts'
+import { wholeGpu } from '../../records/devices/amounts.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
+import { isWithin } from '../../records/job/job-id.ts'
 import { type Resources, subtract } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import { excessOf, plus, useOf } from '../contention/use.ts'
 import { describeRefusal, refusalOf, requirementsOf } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import { isMeantFor } from '../host/admission.ts'
@@ -29,6 +32,8 @@ export interface PoolPlan {
   /** How many nodes it has, and how many it should have. */
   readonly nodes: number
   readonly size: number
+  /** How many of its nodes are down. Their machines may still be there. */
+  readonly down: number
   /** The jobs whose slots would run on the new ones. */
   readonly jobs: readonly JobId[]
   /** These run nothing but system jobs, and have no volume. */
@@ -61,11 +66,14 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
     activeSpec.type === 'system' ? activeSpec : [],
   )
   const present = view.nodes().filter(({ state }) => isPresent(state))
+  const down = view.nodes().filter(({ state }) => state === 'down')
   const growths = pools.map((pool): Growth => {
     const nodes = present.filter(({ body }) => body?.labels[poolLabel] === pool.name)
     return { pool, nodes, machines: [], jobs: new Set() }
   })
-  const stuck = waitingIn(view, jobs).flatMap((job) => pack(job, growths, systemJobs, view))
+  const stuck = withinLimits(waitingIn(view, jobs), view).flatMap((job) =>
+    pack(job, growths, systemJobs, view),
+  )
   const withVolumes = new Set(view.volumes().map(({ member }) => member))
   const isEmpty = ({ id: member }: NodeView) =>
     !withVolumes.has(member) &&
@@ -77,6 +85,7 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
     pools: growths.map(({ pool, nodes, machines, jobs }) => ({
       ...{ pool, nodes: nodes.length, jobs: [...jobs] },
       size: Math.max(pool.min, nodes.length + machines.length),
+      down: down.filter(({ body }) => body?.labels[poolLabel] === pool.name).length,
       empty: nodes.filter(isEmpty),
     })),
   }
@@ -108,6 +117,21 @@ function waitingIn(view: ClusterView, jobs: readonly JobView[]): Waiting[] {
   return waiting.sort(
     ({ need: a }, { need: b }) => b.gpu - a.gpu || b.cpu - a.cpu || b.memory - a.memory,
   )
+}
+
+/** No machine is bought for slots that the limit of their folder would keep from it. */
+function withinLimits(waiting: readonly Waiting[], view: ClusterView): Waiting[] {
+  const folders = view.quotas().quotas.map(({ folder, limit = {}, used }) => {
+    return { folder, limit, held: { ...used, gpu: Math.round(used.gpu * wholeGpu) } }
+  })
+  return waiting.flatMap((job) => {
+    const own = folders.filter(({ folder }) => isWithin(folder, job.id))
+    const use = useOf(slotResources(job.spec))
+    let slots = 0
+    for (; slots < job.slots && !own.some(({ limit, held }) => excessOf(use, limit, held)); slots++)
+      for (const each of own) each.held = plus(each.held, use)
+    return slots === 0 ? [] : [{ ...job, slots }]
+  })
 }
 
 /** Gives the slots of the job to new machines. Returns those that are left. */
@@ -144,7 +168,7 @@ function pack(
     for (const machine of machines) fill(machine)
     let reason = `it may have only ${pool.max} machines`
     while (left > 0 && nodes.length + machines.length < pool.max) {
-      const [machine, without] = [newMachine(pool, machines.length, systemJobs), left]
+      const [machine, without] = [newMachine(growth, systemJobs), left]
       const refusal = fill(machine)
       if (left < without) machines.push(machine)
       else {
@@ -158,10 +182,14 @@ function pack(
   return left === 0 ? [] : [{ job: id, slots: left, reason: reasons.join('; ') }]
 }
 
-/** The system jobs come first on it. */
-function newMachine(pool: Pool, number: number, systemJobs: readonly JobSpec[]): NewMachine {
-  const { name, cpu, memory, disk, gpu, devices, runtimes } = pool
-  const member = `a new node ${number + 1} of ${name}`
+/** The system jobs come first on it. The file may promise more than the real machines offer, and then those count. */
+function newMachine({ pool, nodes, machines }: Growth, systemJobs: readonly JobSpec[]): NewMachine {
+  const { name, disk, devices, runtimes } = pool
+  const real = (of: 'cpu' | 'memory' | 'gpu') => nodes.map(({ body }) => body!.capacity[of])
+  const [cpu, memory, gpu] = (['cpu', 'memory', 'gpu'] as const).map((of) =>
+    nodes.length === 0 ? pool[of] : Math.min(pool[of], Math.max(...real(of))),
+  ) as [number, number, number]
+  const member = `a new node ${machines.length + 1} of ${name}`
   const node: NodeBody = {
     ...{ name: member, addresses: [], host: '', version: '', awayUntil: null, runtimes, devices },
     labels: { ...pool.labels, [poolLabel]: name },

@@ -4,6 +4,7 @@
  * alone, so all members that explain a placement see the same.
  */
 import type { MemberId } from '../../base/id.ts'
+import { type AllocationBody, isLive } from '../../records/allocation.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import type { Placed } from '../state/placed.ts'
 
@@ -13,8 +14,14 @@ export type FailureCounts = (slot: number, member: MemberId) => number
 const none: FailureCounts = () => 0
 
 export function failureCountsOf(job: Job, allocations: readonly Placed[]): FailureCounts {
+  // One that a rebalance has begun is stopped before it fails for good, and the one that it was to succeed goes on.
+  const isGivenUp = ({ succeeds, state }: AllocationBody) =>
+    succeeds !== undefined &&
+    !isLive(state) &&
+    allocations.some(({ body }) => body.id === succeeds.allocation && isLive(body.state))
   const failed = allocations.filter(
-    ({ body }) => body.state === 'failed' && !body.preemptedFor && isCurrent(job, body),
+    ({ body }) =>
+      (body.state === 'failed' || isGivenUp(body)) && !body.preemptedFor && isCurrent(job, body),
   )
   if (failed.length === 0) return none
   return (slot, member) =>

@@ -15,7 +15,7 @@
  */
 import { compareText, type MemberId } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
-import { type AllocationBody, isProven } from '../../records/allocation.ts'
+import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
 import type { Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { isMisplaced } from '../fit/feasibility.ts'
@@ -23,6 +23,7 @@ import { balancedFit } from '../fit/score.ts'
 import { hasCanaries } from '../job/deployment.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { isHashOf } from '../job/spec-hash.ts'
+import { reasonOf } from '../job/stop-reasons.ts'
 import { isStrict } from '../job/strict.ts'
 import type { Placed } from './placed.ts'
 import { clockwiseDistance, keyOfSlot, pointsOf } from './placement-ring.ts'
@@ -82,7 +83,14 @@ export function givesWay(
   return mustBeProven || isSucceededBy(body, winner) ? isProven(winner) : winner.healthy
 }
 
-export function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): boolean {
+/** Returns why an allocation gives way to the winner of its slot, if a rebalance has begun one of the two. */
+export function endOfMove(body: AllocationBody, winner: AllocationBody): string | undefined {
+  if (isSucceededBy(body, winner)) return reasonOf('rebalance')
+  const trouble = isSucceededBy(winner, body) ? troubleOf(body) : undefined
+  return trouble && `its move has failed (${trouble.slice(0, 200)})`
+}
+
+function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): boolean {
   return succeeds?.allocation === id
 }
 

@@ -14,7 +14,7 @@ import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import { madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
-import { givesWay, hasToLeave, isSucceededBy, needsProof, winnerOf } from '../state/duplicate.ts'
+import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import {
   type AllocationToStop,
@@ -235,9 +235,7 @@ function losersOf(
     )
     .map((placed) => ({
       placed,
-      reason: isSucceededBy(placed.body, winner.body)
-        ? reasonOf('rebalance')
-        : `replaced by ${winner.body.id}`,
+      reason: endOfMove(placed.body, winner.body) ?? `replaced by ${winner.body.id}`,
       winner: winner.body.id,
     }))
 }

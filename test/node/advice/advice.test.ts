@@ -82,6 +82,7 @@ const cases: [string, Partial<Observed>][] = [
   ['asks-too-much', { uses: usesOf({ cpu: 900, memory: 100 }) }],
   ['asks-too-little', { uses: usesOf({ cpu: 2000, memory: 900 }) }],
   ['asks-too-little', { uses: usesOf({ cpu: 900, memory: 2000 }) }],
+  ['asks-too-little', { uses: usesOf({ cpu: 900, memory: 1000 }) }],
   ['no-check', { jobs: [jobWith({ tasks: withoutChecks() })] }],
   ['one-instance', { jobs: [jobWith({ count: 1 })], allocations: runningOn('n1') }],
   ['uneven-spread', { allocations: runningOn('n1', 'n1') }],

@@ -100,6 +100,13 @@ moves('new instances that crash cost nothing, and their node gets no more after 
     before,
   )
   assertWhole(cluster)
+  const failed = cluster.view.allocations({ member: 'b' }).map(({ body }) => body)
+  assert.ok(failed.length === 3 && failed.every(({ reason }) => /move has failed.*7/.test(reason!)))
+  const again = cluster.plan().moves.map(({ slot }) => slot)
+  assert.not(
+    failed.some(({ slot }) => again.includes(slot)),
+    'no move is tried twice',
+  )
 })
 
 moves('a new instance that is never healthy is stopped, also if its job has no deadline', () => {

@@ -41,6 +41,8 @@ export const resourceQuotas: Resource = {
     steps: stepsFor(state, object, held?.object),
     warnings: warningsAbout(object),
   }),
+  // An admin may have deleted the limit with `starling quotas`.
+  isOutOfForce: (object) => namesIn(object).some((name) => !object.status?.hard?.[name]),
   // Whoever may submit may delete a namespace and make it again, which must not lift its limit.
   remove: (state, held, { isWithNamespace }) => ({
     ...stored.remove(state, held),

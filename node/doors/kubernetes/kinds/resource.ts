@@ -48,6 +48,8 @@ export interface Resource extends Naming {
   list(state: State, scope: Scope): readonly Held[]
   /** It is left out if clients cannot write the kind. The object is valid and complete. Throws a StatusError. */
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
+  /** Whether a write that changes nothing has something to do all the same. */
+  isOutOfForce?(object: KubeObject): boolean
   remove?(state: State, held: Held, how: Deletion): Plan
   /**
    * All objects that may have been deleted since then, and perhaps more. Left out, or undefined, if the records do not

@@ -95,7 +95,10 @@ function save(call: Call, wanted: Change): Promise<KubeObject> {
     if (held === undefined && namespace !== undefined && !hasNamespace(state, namespace))
       throw notFound(namespaces, namespace)
     const { object, warnings } = admit(call, state, wanted(held && shown(held), state), held)
-    const isSame = held !== undefined && isSameButForTimes(object, without(held.object, 'status'))
+    const isSame =
+      held !== undefined &&
+      !resource.isOutOfForce?.(held.object) &&
+      isSameButForTimes(object, without(held.object, 'status'))
     const plan = isSame
       ? {}
       : isFinalized(object, held)

@@ -49,6 +49,7 @@ const cases: [string, { [field: string]: unknown }[], number[], RegExp?][] = [
     [job('a', 50, 4000, { type: 'batch', batch: { parallelism: 2 } })],
     [2, 0],
   ],
+  ['a limit leaves room for some', [job('shop/a', 30, 2000)], [2, 0]],
   ['too large', [job('a', 1, 20_000)], [0, 0], /small: cpu: needs 20000.*large: cpu/],
   ['too many', [job('a', 3, 16_000)], [0, 2], /large: it may have only 2/],
 ]
@@ -57,6 +58,12 @@ for (const [name, jobs, sizes, stuck] of cases)
   pooling(`a plan: ${name}`, () => {
     const agents = new Agents()
     agents.start('a', { cpu: 1000 })
+    agents.ask('a', {
+      type: 'set-quota',
+      folder: 'shop',
+      quota: { limit: { cpu: 7000 } },
+      copies: null,
+    })
     for (const each of jobs) agents.submit('a', each)
     agents.advance(4000)
     const plan = planPools(agents.core('a').view(), configOf(small, large).pools)
@@ -67,7 +74,17 @@ for (const [name, jobs, sizes, stuck] of cases)
     assert.match(plan.stuck.map(({ reason }) => reason).join(), stuck ?? /^$/)
   })
 
-function keeperOf(pool: object) {
+pooling('new machines are taken to be no larger than those that the pool has', () => {
+  const agents = new Agents()
+  agents.start('a', { cpu: 1000 })
+  agents.ask('a', { type: 'label-node', member: 'a', labels: { pool: 'small' }, copies: null })
+  agents.submit('a', job('a', 1, 2000))
+  agents.advance(4000)
+  const { pools, stuck } = planPools(agents.core('a').view(), configOf(small).pools)
+  assert.equal([pools[0]!.size, stuck[0]!.reason], [1, 'small: cpu: needs 2000, 1000 free'])
+})
+
+function keeperOf(pool: object, down = 0) {
   const config = configOf(pool)
   const keeper = new PoolKeeper(config, 'self')
   let now = 0
@@ -82,7 +99,7 @@ function keeperOf(pool: object) {
     const views = empty.map((id) => ({ id, cordoned: id === 'cordoned' }) as NodeView)
     const plan = {
       stuck: [],
-      pools: [{ pool: config.pools[0]!, nodes, size, jobs: [], empty: views }],
+      pools: [{ pool: config.pools[0]!, nodes, down, size, jobs: [], empty: views }],
     }
     const steps: string[] = []
     for (let i = 0; i < seconds; i += 5, now += 5000)
@@ -96,6 +113,10 @@ function keeperOf(pool: object) {
   }
   return look
 }
+
+pooling('a machine whose agent has died does not keep its pool from growing', () => {
+  assert.equal(keeperOf(small, 1)(325, 0, 1), ['20 grow 1', '320 grow 2'])
+})
 
 pooling('machines are asked for once, and again if they do not come or the hook fails', () => {
   const look = keeperOf(small)

@@ -46,6 +46,7 @@ rules('no healthy instance is stopped while one that stays is not healthy', () =
     [[0, 3], 2, 4],
     [[2], 2, 3],
     [[], 1, 1],
+    [[], 0, 1],
     [[1, 2, 3], 0, 0],
   ]
   for (const [healthy, min, count] of table) {

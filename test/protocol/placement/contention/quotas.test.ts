@@ -62,6 +62,18 @@ quotas('a service borrows only as far as its promise lets it give back', () => {
   assert.equal(counts(agents, 'data/', 'shop/'), [1, 3])
 })
 
+quotas('with a default, a folder without a quota borrows, too', () => {
+  const agents = start('a')
+  setQuota(agents, 'shop', { share: { cpu: 3000 } })
+  submit(agents, batch('new/train', 4))
+  submit(agents, batch('shop/report', 3), 2 * stopMs)
+  assert.equal(counts(agents, 'shop/', 'new/'), [0, 4])
+  assert.not(setQuota(agents, 'default', { limit: { cpu: 1 } }).ok)
+  setQuota(agents, 'default', { weight: 1 })
+  agents.advance(2 * stopMs)
+  assert.equal(counts(agents, 'shop/', 'new/'), [3, 1])
+})
+
 quotas('a task cannot get around a limit by asking for nothing, or for the first place', () => {
   const agents = start('a')
   setQuota(agents, 'shop', { limit: { cpu: 1000, memory: 512 } })
