@@ -58,7 +58,7 @@ export const itemSchema = union('kind', {
 
 export type Item = Infer<typeof itemSchema>
 
-/** Jobs come last, so that what they name is there when they are restored. */
+/** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
 export function itemsOf(view: ClusterView): Item[] {
   // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
   const documents = view.documents().filter(({ name }) => !name.startsWith('mesos:'))
@@ -67,6 +67,7 @@ export function itemsOf(view: ClusterView): Item[] {
     .jobs()
     .filter(({ spec }) => spec.run === undefined)
     .filter(({ spec }) => (spec.labels[frameworkLabel] ?? spec.labels[roleLabel]) === undefined)
+    .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
   const { quotas, isPreempting } = view.quotas()
   const policy = view.rebalancePolicy()
   return [
