@@ -51,5 +51,7 @@ function hasSocket(pid: number, inode: string): boolean {
     }
   }
   const files = tried(() => readdirSync(`/proc/${pid}/fd`)) ?? []
-  return files.some((fd) => tried(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === `socket:[${inode}]`)
+  return files.some(
+    (fd) => tried(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === `socket:[${inode}]`,
+  )
 }
