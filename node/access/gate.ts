@@ -124,7 +124,10 @@ export class Gate {
     const isAudited = access.isAudited ?? !isRead(request.method, request.headers)
     if (caller.kind !== 'owner') this.#limit(caller, request, reply, isAudited)
     // A write is left out, since it may be the very rotation that ends the token.
-    else if (caller.mark !== undefined && (request.method === 'GET' || wantsUpgrade(request)))
+    else if (
+      caller.mark !== undefined &&
+      (request.method === 'GET' || wantsUpgrade(request) || !isAudited)
+    )
       this.#open.add(caller, reply.raw)
     this.#audit(caller, request, reply, isAudited)
     this.#requireTls(caller, request.raw.socket)

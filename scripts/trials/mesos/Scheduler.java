@@ -85,16 +85,19 @@ public class Scheduler {
     log = new PrintStream(new FileOutputStream(work + "/" + name + ".log", true), true);
     for (var line : System.getenv("LINES").split("\n")) {
       var words = line.split(" ", 6);
-      var task = new Planned(words[0], words[1], Double.parseDouble(words[2]), words[3], words[4].equals("true"), words[5]);
+      var cpus = Double.parseDouble(words[2]);
+      var task = new Planned(words[0], words[1], cpus, words[3], words[4].equals("true"), words[5]);
       plan.put(task.name, task);
       waiting.add(task);
     }
-    var uri = URI.create("http://" + name + ":" + System.getenv("SECRET") + "@" + System.getenv("MASTER") + "/api/v1/scheduler");
+    var credential = name + ":" + System.getenv("SECRET");
+    var uri = URI.create("http://" + credential + "@" + System.getenv("MASTER") + "/api/v1/scheduler");
+    var info = FrameworkInfo.newBuilder().setId(id).setUser("root").setName(name).setCheckpoint(true);
     for (; !isTornDown; Thread.sleep(1000))
       try {
         ProtobufMesosClientBuilder.schedulerUsingProtos().mesosUri(uri)
             .applicationUserAgentEntry(UserAgentEntries.literal(name, "1"))
-            .subscribe(SchedulerCalls.subscribe(id, "root", name, 600))
+            .subscribe(SchedulerCalls.subscribe(id, info.setFailoverTimeout(600).build()))
             .processStream(events -> events.concatMap(event -> Observable.from(answer(event)))
                 .map(each -> Optional.of(SinkOperations.create(each, error -> log.println("refused " + error)))))
             .build().openStream().await();

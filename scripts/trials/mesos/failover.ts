@@ -41,7 +41,10 @@ function planOf(language: Language, work: string): Planned[] {
     ),
     ...hosts.map((_, i) => task(`after${i + 1}`, i, waits('back'))),
   ]
-  if (language !== 'python') return common
+  // Its library cannot ask for checkpoints, so its tasks on the first machine would be lost after 15 s.
+  if (language === 'javascript')
+    return common.filter((each) => !gateOf(each) || each.host !== hosts[0])
+  if (language === 'java') return common
   return [
     ...common,
     task('grouped', 1, waits('dead'), { kind: 'group' }),

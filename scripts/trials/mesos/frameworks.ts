@@ -1,7 +1,7 @@
 /**
- * The three frameworks run as jobs on the first machine. Each launches the tasks of its plan, acknowledges their updates,
- * subscribes again when its stream breaks, and tears down when the file `teardown` is there. Each writes lines into
- * `NAME.log`: `subscribed ID`, `update TASK STATE UUID MESSAGE`, `message TEXT`, `refused WHY` and `error WHY`.
+ * The three frameworks run as jobs on the first machine. Each launches the tasks of its plan, acknowledges their
+ * updates, subscribes again when its stream breaks, and tears down when the file `teardown` is there. Each writes
+ * into `NAME.log`: `subscribed ID`, `update TASK STATE UUID MESSAGE`, `message TEXT`, `refused WHY` and `error WHY`.
  */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ export interface Planned {
   readonly command: string
   /** The framework kills a task that is to end as `TASK_KILLED`, as soon as it runs. */
   readonly end: 'TASK_FINISHED' | 'TASK_FAILED' | 'TASK_KILLED'
-  /** Its `TASK_RUNNING` is not acknowledged on the first stream. The library for JavaScript acknowledges all by itself. */
+  /** Its `TASK_RUNNING` is not acknowledged on the first stream. The library for JavaScript cannot do that. */
   readonly isWithheld?: boolean
   /** Only the framework in Python knows the remaining fields. */
   readonly kind?: 'group' | 'executor'

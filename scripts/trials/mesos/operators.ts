@@ -46,7 +46,7 @@ export async function tryOperators(bed: StackBed, clients: Clients, token: strin
     const { get_tasks, get_executors } = JSON.parse(said).subscribed.get_state
     assert.equal(
       get_tasks.tasks.filter(({ name }: { name: string }) => /^after/.test(name)).length,
-      9,
+      8,
     )
     assert.equal(get_executors.executors.length, 2)
   })

@@ -1,4 +1,4 @@
-/** A framework on mesos-framework. It runs the tasks of $PLAN, and notes all that it hears. frameworks.ts has the rules. */
+/** A framework on mesos-framework. It runs the tasks of $PLAN, and notes what it hears. frameworks.ts has the rules. */
 const { appendFileSync, existsSync } = require('node:fs')
 const { Scheduler, Mesos } = require('mesos-framework')
 const usual = require('mesos-framework/lib/schedulerHandlers')

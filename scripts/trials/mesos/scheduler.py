@@ -17,7 +17,8 @@ def note(*words):
 
 
 def room(cpus, mem=32):
-    return [{'name': name, 'type': 'SCALAR', 'scalar': {'value': value}} for name, value in [('cpus', cpus), ('mem', mem)]]
+    amounts = {'cpus': cpus, 'mem': mem}
+    return [{'name': name, 'type': 'SCALAR', 'scalar': {'value': value}} for name, value in amounts.items()]
 
 
 def operation_of(task, offer):

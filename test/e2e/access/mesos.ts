@@ -48,10 +48,28 @@ export async function tryFrameworks(teams: Teams, { plain, reader }: Tokens): Pr
   for (const { name } of task_infos)
     assert.is((await own.status(name, 'TASK_ERROR')).reason, 'REASON_TASK_UNAUTHORIZED')
   assert.is((await atSecond(own, { type: 'TEARDOWN' })).status, 202)
-  await other.call('TEARDOWN')
+  await tryOperators(teams, { plain, reader }, other)
   const isNoted = async () =>
     (await teams.must('GET /v1/audit?who=alice&folder=shop/f')).json.items.some(
       ({ node, status }: { node: string; status: number }) => node === 'n2' && status === 202,
     )
   await until(isNoted, 'the audit log has the calls', 60_000)
+}
+
+async function tryOperators(
+  teams: Teams,
+  { plain, reader }: Pick<Tokens, 'plain' | 'reader'>,
+  other: Framework,
+) {
+  const ask = (token: string, body: object) => teams.ask(token, 'POST /api/v1', { body })
+  for (const type of ['GET_STATE', 'GET_ROLES']) {
+    assert.match((await ask(teams.owner, { type })).text, 'bank')
+    const { status, text } = await ask(reader, { type })
+    assert.equal([status, text.includes('bank')], [200, false], type)
+  }
+  const teardown = { type: 'TEARDOWN', teardown: { framework_id: other.id } }
+  assert.match((await ask(reader, teardown)).text, 'needs the role submit')
+  assert.match((await ask(plain, teardown)).text, 'No framework found')
+  assert.is((await ask(teams.owner, teardown)).status, 200)
+  await other.gets(({ error }) => error?.message === 'Framework has been removed')
 }

@@ -13,6 +13,8 @@ export class EventStream<Event> {
   readonly #response: ServerResponse
   readonly #codec: Codec<Event>
   readonly #type: MediaType
+  /** One event can be above the limit by itself, as the state of a large cluster is. */
+  #largestBytes = 0
 
   /** Sends the head of the answer, or throws a refusal with 406. The handler then returns `reply`. */
   constructor(reply: FastifyReply, codec: Codec<Event>, headers: { [name: string]: string } = {}) {
@@ -29,8 +31,13 @@ export class EventStream<Event> {
   /** Each event is one chunk of HTTP, since some clients take a chunk for a record. A closed stream drops it. */
   send(event: Event): void {
     if (!this.isOpen) return
-    if (this.#response.writableLength > unsentBytesMax) this.#response.destroy()
-    else this.#response.write(recordOf(this.#codec.encode(event, this.#type)))
+    if (this.#response.writableLength > unsentBytesMax + this.#largestBytes) {
+      this.#response.destroy()
+      return
+    }
+    const record = recordOf(this.#codec.encode(event, this.#type))
+    this.#largestBytes = Math.max(this.#largestBytes, record.length)
+    this.#response.write(record)
   }
 
   /** Ends the stream behind the events that were sent. */

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import fc from 'fast-check'
+import { fastify } from 'fastify'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
@@ -8,6 +9,7 @@ import {
   schedulerCalls,
   schedulerEvents,
 } from '../../../../node/doors/mesos/wire/codec.ts'
+import { EventStream } from '../../../../node/doors/mesos/wire/event-stream.ts'
 import type { SchedulerCall } from '../../../../node/doors/mesos/wire/messages.ts'
 import { acceptedBy, readCall } from '../../../../node/doors/mesos/wire/negotiate.ts'
 import { recordOf, recordsIn } from '../../../../node/doors/mesos/wire/recordio.ts'
@@ -128,6 +130,23 @@ wire('records are found wherever the stream is cut', async () => {
       assert.equal(found, records)
     }),
   )
+})
+
+wire('a stream takes one event of any size, and is cut when its client is far behind', async () => {
+  const app = fastify()
+  const areOpen: boolean[] = []
+  app.post('/', (_, reply) => {
+    const stream = new EventStream(reply, schedulerEvents)
+    for (const mebibytes of [9, 0, 5, 5, 0]) {
+      stream.send({ type: 'ERROR', error: { message: 'a'.repeat(mebibytes * 2 ** 20) } })
+      areOpen.push(stream.isOpen)
+    }
+    return reply
+  })
+  const url = await app.listen({ host: '127.0.0.1', port: 0 })
+  await fetch(url, { method: 'POST' }).catch(() => {})
+  await app.close()
+  assert.equal(areOpen, [true, true, true, true, false])
 })
 
 wire.run()
