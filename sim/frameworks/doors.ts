@@ -1,4 +1,4 @@
-/** Plays the door for Mesos in every agent. Each runs `protocol/frameworks/`, as `node/doors/mesos/` lets it. */
+/** Plays the door for Mesos in every agent. Each runs `protocol/frameworks/`, as the real door does. */
 import type { Command } from '../../protocol/contract/request.ts'
 import { Frameworks } from '../../protocol/frameworks/frameworks.ts'
 import type { Holder, StreamEvent } from '../../protocol/frameworks/holder.ts'

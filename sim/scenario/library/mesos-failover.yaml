@@ -5,7 +5,16 @@ members:
 start: warm
 workload:
   - { load: jobs, jobs: 3, count: 1..2, cpu: 200..500 }
-  - { load: framework, at: 1s, tasks: 40, atOnce: 10, cpu: 500, runs: 1s..20s, kills: 15%, checkpoint: true }
+  - {
+      load: framework,
+      at: 1s,
+      tasks: 40,
+      atOnce: 10,
+      cpu: 500,
+      runs: 1s..20s,
+      kills: 15%,
+      checkpoint: true,
+    }
 faults:
   - { fault: kill-agent, at: 6s, every: 14s, times: 3, target: { holders: true }, for: 2s..10s }
 durations: { safety: 45s, liveness: 120s }

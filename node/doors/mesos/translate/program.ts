@@ -49,7 +49,11 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
     limits: limits && Object.fromEntries(Object.entries(limits).map(limitOf)),
     user: command.user ?? userOf(around.user, container),
-    env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...around.env, ...envOf(command, secrets) },
+    env: {
+      ...(hasSandbox && { MESOS_SANDBOX: sandbox }),
+      ...around.env,
+      ...envOf(command, secrets),
+    },
     fetch: (command.uris ?? []).map(
       ({ value, extract = true, executable = false, output_file }) => ({
         ...{ uri: value, extract, executable, cache: false },

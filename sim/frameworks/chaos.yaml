@@ -10,7 +10,15 @@ clocks: { skew: 50ms }
 start: warm
 workload:
   - { load: framework, name: plain, tasks: 80, atOnce: 12, cpu: 700, runs: 1s..30s, kills: 15% }
-  - { load: framework, name: aware, tasks: 80, atOnce: 12, cpu: 700, runs: 1s..30s, partitionAware: true }
+  - {
+      load: framework,
+      name: aware,
+      tasks: 80,
+      atOnce: 12,
+      cpu: 700,
+      runs: 1s..30s,
+      partitionAware: true,
+    }
 faults:
   - { fault: kill-agent, at: 5s, mean: 30s, target: { holders: true }, for: 1s..10s }
   - { fault: cut, at: 20s, mean: 60s, target: { holders: true }, for: 3s..40s }
