@@ -79,9 +79,8 @@ export async function tryFailover(bed: StackBed, clients: Clients): Promise<void
       const { out, err } = await bed.run([program, 'logs', `schedulers/${name}`, '--tail', '20'], {
         env,
       })
-      say(
-        `${name} has noted:\n${board.read(`${name}.log`).slice(-3000)}and has printed:\n${out}${err}`,
-      )
+      say(`${name} has noted:\n${board.read(`${name}.log`).slice(-3000)}`)
+      say(`${name} has printed:\n${out}${err}`)
     }
     throw error
   }
@@ -200,10 +199,9 @@ class Story {
       const all = framework.updatesOf()
       const uuids = all.flatMap(({ uuid }) => uuid ?? [])
       const distinct = new Set(uuids).size
-      say(
-        `${name}: ${plan.length} tasks, ${distinct} updates, ${uuids.length - distinct} sent again, ` +
-          `${all.length - uuids.length} without a uuid`,
-      )
+      const [again, plain] = [uuids.length - distinct, all.length - uuids.length]
+      const updates = `${distinct} updates, ${again} sent again, ${plain} without a uuid`
+      say(`${name}: ${plan.length} tasks, ${updates}`)
     }
   }
 
