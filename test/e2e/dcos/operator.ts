@@ -24,7 +24,7 @@ function post({ api }: Bed, call: object, type: MediaType): Promise<Response> {
 }
 
 /** The answer has to have all that the schema requires. */
-async function ask(
+export async function ask(
   bed: Bed,
   type: string,
   part?: object,

@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert'
 import type { Any, Bed } from './bed.ts'
 import { launching, taskOf } from './executors.ts'
 import { Framework, scalar } from './framework.ts'
+import { ask } from './operator.ts'
 
 const mine = { role: 'db', reservation: { labels: { labels: [{ key: 'for', value: 'one' }] } } }
 const cpus = (value: number) => scalar('cpus', value, mine)
@@ -60,6 +61,16 @@ export function testReservations(door: Test, bedOf: () => Bed): void {
         'create',
       )
       assert.equal([state, converted_resources[0].disk], ['OPERATION_FINISHED', volume.disk])
+      const { operations } = await ask(bed, 'GET_OPERATIONS')
+      const listed = operations.find(({ info }: Any) => info.id.value === 'create')
+      assert.equal([listed.framework_id, listed.latest_status.state], [first.id, state])
+      const [slave] = (await bed.must('GET /slaves')).slaves
+      const kept = { cpus: 0.5, mem: 64, disk: 10, gpus: 0, ports: `[${begin}-${begin}]` }
+      assert.equal(
+        [slave.reserved_resources, slave.unreserved_resources.cpus, slave.resources.cpus],
+        [{ db: kept }, 3.5, 4],
+      )
+      assert.ok(await ask(bed, 'GET_STATE'))
       await first.call('ACKNOWLEDGE_OPERATION_STATUS', { agent_id, operation_id, uuid: uuid.value })
       await first.call('RECONCILE_OPERATIONS', { operations: [{ operation_id }] })
       await first.gets((each) => each.update_operation_status?.status.state === 'OPERATION_UNKNOWN')
