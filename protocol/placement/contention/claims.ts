@@ -94,7 +94,8 @@ export class Claims {
     const spec = versionOf(inventory.job(job), request.specHash)?.spec
     const mayClaim = spec !== undefined && this.#claims.size < limits.claimsPerMember
     const fitsNow = this.#refusal(request, this.#init.host.ownState().free, now) === undefined
-    const found = mayClaim && !fitsNow ? this.#choose(request, spec, preempt, now) : undefined
+    const found =
+      mayClaim && !fitsNow ? this.#chooseOrOvertake(request, spec, preempt, now, out) : undefined
     // The usual rules take the slot, or say why not.
     if (spec === undefined || found === undefined) return this.#place({ from, request }, now, out)
     const promising = found.chosen
@@ -136,6 +137,7 @@ export class Claims {
       const free = subtract(add(this.#init.host.ownState().free, this.held), this.#heldBy(waiting))
       const refusal = this.#refusal(claim.request, free, now)
       if (this.#isPlacedElsewhere(claim)) this.#drop(claim, 'the slot runs elsewhere', now, out)
+      else if (!this.#isWanted(claim)) this.#drop(claim, 'the slot is no longer wanted', now, out)
       else if (refusal === undefined) hasAdmitted = this.#admit(claim, now, out)
       else if (this.#leavingFor(claim).length === 0) this.#drop(claim, refusal, now, out)
       else waiting.push(claim)
@@ -154,6 +156,23 @@ export class Claims {
       else
         this.#drop(claim, 'the steward of a job that would have to stop does not answer', now, out)
     }
+  }
+
+  /** Claims of a lower priority are given up if the slot has no room beside them. Their stewards ask again. */
+  #chooseOrOvertake(
+    request: PlaceRequest,
+    spec: JobSpec,
+    asked: PreemptRequest,
+    now: Millis,
+    out: EffectSink,
+  ) {
+    const found = this.#choose(request, spec, asked, now)
+    const lower = [...this.#claims.values()].filter((each) =>
+      this.#init.rules.overtakes(spec, each.spec),
+    )
+    if (found !== undefined || lower.length === 0) return found
+    for (const each of lower) this.#drop(each, `${request.job} comes first`, now, out)
+    return this.#choose(request, spec, asked, now)
   }
 
   /** Takes the victims that the steward has named. If they will not do, it takes others whose rank is no higher. */
@@ -254,6 +273,11 @@ export class Claims {
 
   #find(id: AllocationId): Claim | undefined {
     return [...this.#claims.values()].find(({ request }) => request.allocation === id)
+  }
+
+  #isWanted({ job: id, slot, request }: Claim): boolean {
+    const job = this.#init.inventory.job(id)
+    return job !== undefined && slot < job.count && versionOf(job, request.specHash) !== undefined
   }
 
   #isPlacedElsewhere(claim: Claim): boolean {

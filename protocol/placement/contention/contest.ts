@@ -43,7 +43,10 @@ export class Contest {
 
   get standing(): Standing {
     const { job, asked, now } = this.#init
-    this.#standing ??= new Standing(job.spec, asked(), this.#sources, now)
+    const { rules, inventory } = this.#sources
+    const counts = (each: Asked) =>
+      each.victims === undefined || !rules.overtakes(job.spec, inventory.job(each.job)?.spec)
+    this.#standing ??= new Standing(job.spec, [...asked()].filter(counts), this.#sources, now)
     return this.#standing
   }
 

@@ -49,6 +49,7 @@ export class Ledger {
   readonly #stale = new SparseSet<JobId>()
   readonly #entries = new SparseMap<JobId, Entry>()
   readonly #folders = new SparseMap<string, FolderUse>()
+  readonly #systemJobs = new SparseMap<JobId, Job>()
   readonly #unfilled = new SparseMap<string, Job[]>()
 
   constructor(context: PlacementContext, inventory: Inventory) {
@@ -60,7 +61,8 @@ export class Ledger {
     if (this.#present === undefined) return
     if (members.length > 0) this.#capacity = undefined
     for (const id of [...jobs, ...placedJobs]) {
-      const isKnown = this.#entries.has(id) || this.#inventory.job(id) !== undefined
+      const isKnown =
+        this.#entries.has(id) || this.#systemJobs.has(id) || this.#inventory.job(id) !== undefined
       if (isKnown || this.#inventory.allocationsOf(id).length > 0) this.#stale.add(id)
       else this.#stale.delete(id)
     }
@@ -79,6 +81,11 @@ export class Ledger {
     return groups.sort(
       ([a], [b]) => b!.spec.priority - a!.spec.priority || compareText(a!.id, b!.id),
     )
+  }
+
+  systemJobs(): Job[] {
+    this.#refresh()
+    return [...this.#systemJobs.values()].sort((a, b) => compareText(a.id, b.id))
   }
 
   /** What the present nodes have together. */
@@ -132,6 +139,8 @@ export class Ledger {
   #recount(id: JobId): void {
     const before = this.#entries.get(id)
     const job = this.#inventory.job(id)
+    if (job?.spec.type === 'system' && job.count > 0) this.#systemJobs.set(id, job)
+    else this.#systemJobs.delete(id)
     const uses = this.#usesOf(id, job)
     const group = job && this.#isUnfilled(job) ? `${job.spec.priority} ${folderOf(id)}` : undefined
     this.#count(before?.uses ?? [], -1)

@@ -28,6 +28,9 @@ export interface Rivalry {
 }
 
 const yieldMs = 1000
+/** A system job that has not begun by then waits for something else. */
+const newNodeMs = 10_000
+const newNodesMax = 4096
 /** To find out whether a job would be placed now takes as long as to evaluate it. */
 const jobsEvaluatedMax = 8
 
@@ -37,6 +40,8 @@ export class Precedence {
   readonly #sources: Sources
   /** By member, or by folder with a `/` behind it: until when its room is left to others. */
   readonly #leftUntil = new SparseMap<string, Millis>()
+  /** By member: until when its room is left to its system jobs. */
+  readonly #newUntil = new SparseMap<MemberId, Millis>()
 
   constructor(sources: Sources) {
     this.#sources = sources
@@ -51,6 +56,8 @@ export class Precedence {
 
   /** Returns the job that comes first, and until when this one waits for it. */
   yieldOf(rivalry: Rivalry, now: Millis): { to: JobId; until: Millis } | undefined {
+    const toSystemJob = this.#yieldToSystemJob(rivalry, now)
+    if (toSystemJob !== undefined) return toSystemJob
     let evaluated = 0
     for (const job of this.#moreUrgent(rivalry.standing)) {
       const room = this.#contested(job, rivalry)
@@ -63,6 +70,22 @@ export class Precedence {
       return { to: job.id, until }
     }
     return undefined
+  }
+
+  /** A new node hears of the slots that wait before it has all records, and so before it knows its system jobs. */
+  #yieldToSystemJob({ standing, member, fits }: Rivalry, now: Millis) {
+    const { ledger, inventory } = this.#sources
+    const until = this.#newUntil.get(member) ?? now + newNodeMs
+    if (now >= until) return undefined
+    const isMissing = ({ id, spec }: Job) =>
+      spec.priority >= standing.spec.priority &&
+      !inventory.allocationsOn(member).some(({ body }) => body.job === id) &&
+      fits(requirements(spec))
+    const job = ledger.systemJobs().find(isMissing)
+    if (job === undefined) return undefined
+    if (this.#newUntil.size >= newNodesMax) this.#newUntil.clear()
+    this.#newUntil.set(member, until)
+    return { to: job.id, until: Math.min(until, now + yieldMs) }
   }
 
   *#moreUrgent(standing: Standing): Iterable<Job> {

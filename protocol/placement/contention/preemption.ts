@@ -94,7 +94,7 @@ function isWorthWaiting({ body }: Placed, standing: Standing, sources: Sources):
 function claimedByOthers(
   leaving: readonly Placed[],
   { standing, slot: own }: Wanted,
-  { inventory }: Sources,
+  { inventory, rules }: Sources,
 ): Iterable<Resources> {
   const needs = new Map<string, Resources>()
   for (const { member, body } of leaving) {
@@ -107,7 +107,8 @@ function claimedByOthers(
         (each) => each.member === member && each.body.createdStamp > body.createdStamp,
       )
     const spec = isCounted ? undefined : inventory.job(job)?.spec
-    if (spec !== undefined) needs.set(`${job} ${slot}`, slotResources(spec))
+    if (spec !== undefined && !rules.overtakes(standing.spec, spec))
+      needs.set(`${job} ${slot}`, slotResources(spec))
   }
   return needs.values()
 }

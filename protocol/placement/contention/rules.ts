@@ -68,6 +68,12 @@ export class Rules {
     return least
   }
 
+  /** Whether the job gets room before another one for which a node is making it. Shares have their own order. */
+  overtakes(spec: JobSpec, other: JobSpec | undefined): boolean {
+    const isHigher = other !== undefined && this.priorityOf(spec) > this.priorityOf(other)
+    return isHigher && this.isPreempting && !this.isLending && this.mayStopOthers(spec)
+  }
+
   /** Whether it is worth looking for instances that the job could stop. */
   mayStopOthers({ preempt = true }: Pick<JobSpec, 'preempt'>): boolean {
     return preempt && (this.isPreempting || this.isLending)

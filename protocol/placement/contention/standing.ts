@@ -92,6 +92,8 @@ export class Standing {
     const { body } = placed
     const job = this.#sources.inventory.job(body.job)
     if (job === undefined || !isLive(body.state) || this.going.has(body.id)) return undefined
+    // A plan may be about the same job with a higher priority.
+    if (job.id === this.spec.id) return undefined
     const rank = this.#rankOf(job, placed, lacking, [])
     if (rank === undefined) return undefined
     if (!this.#spareOf(job).allows([placed])) {

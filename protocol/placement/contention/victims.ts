@@ -7,7 +7,7 @@
  */
 import { compareText, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
-import { amountOf, sharesIn } from '../../records/devices/amounts.ts'
+import { amountOf, isKind, sharesIn } from '../../records/devices/amounts.ts'
 import { add, gpuMilliOf, type Resources, subtract } from '../../records/job/resources.ts'
 import type { Placed } from '../state/placed.ts'
 import { growthOf, useOf } from './use.ts'
@@ -35,7 +35,9 @@ export function chooseVictims(pool: readonly Victim[], short: Shortfall): Victim
   const sorted = [...pool].sort(compareVictims)
   for (const rank of new Set(sorted.map((each) => each.rank))) {
     const open = sorted.filter((each) => each.rank <= rank)
-    const chosen = short.fits(freeWithout(open, short)) ? gather(open, short) : undefined
+    const chosen = short.fits(freeWithout(open, short))
+      ? (gather(open, short) ?? gatherOnOneGpu(open, short))
+      : undefined
     if (chosen !== undefined) return spareNeedless(chosen, short)
   }
   return undefined
@@ -53,6 +55,20 @@ function gather(pool: readonly Victim[], short: Shortfall): Victim[] | undefined
     const next = mostUseful(open, short.need, free)
     chosen.push(next)
     free = add(free, next.placed.body.resources)
+  }
+  return undefined
+}
+
+/** A job may be able to spare the shares of one GPU, and not those that the search has picked from several. */
+function gatherOnOneGpu(pool: readonly Victim[], short: Shortfall): Victim[] | undefined {
+  const gpuOf = ({ placed }: Victim) =>
+    Object.keys(placed.body.resources.devices ?? {}).find((key) => !isKind(key))
+  for (const gpu of new Set(pool.flatMap((each) => gpuOf(each) ?? []))) {
+    const chosen = gather(
+      pool.filter((each) => (gpuOf(each) ?? gpu) === gpu),
+      short,
+    )
+    if (chosen !== undefined) return chosen
   }
   return undefined
 }

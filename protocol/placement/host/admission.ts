@@ -12,7 +12,7 @@ import { remembered } from '../../base/remembered.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
-import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import { add, noResources, type Resources, shortage } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Succession } from '../../records/rebalance.ts'
 import { withChosenGpu } from '../fit/devices.ts'
@@ -172,6 +172,11 @@ export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): string
   const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'], policy: undefined }
   const free = own.node.capacity
   return refusalOfSpec(spec, { ...own, node, free, hostPorts: () => noPorts }, now)
+}
+
+/** A healthy instance of a system job is not stopped for a version that would find no room. */
+export function fitsInstead(spec: JobSpec, old: AllocationBody, { free }: OwnState): boolean {
+  return !old.healthy || shortage(slotResources(spec), add(free, old.resources)) === undefined
 }
 
 /** Whether a system job is meant to run on the node. The node need not have room for it now. */

@@ -25,7 +25,7 @@ import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
 import type { Step } from '../tasks/step.ts'
-import { ineligibility, type OwnState } from './admission.ts'
+import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs } from './local-jobs.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
@@ -81,6 +81,7 @@ export class Host {
         capacity: () => this.#node.capacity,
         leavesAt: () => this.#leavesAt,
         ineligible: (spec, now) => ineligibility(spec, ownState(), now),
+        fitsInstead: (spec, body) => fitsInstead(spec, body, ownState()),
         ended: (body, now) => this.#jobs.onEnded(body, now),
       },
     })
@@ -122,11 +123,7 @@ export class Host {
       allocation && this.#recordOf(kinds.allocation.key(this.#context.self, allocation))
     return {
       type: 'place-response',
-      job,
-      slot,
-      requested,
-      allocation,
-      reason,
+      ...{ job, slot, requested, allocation, reason },
       availability: this.availability(now),
       records: record ? [record] : [],
     }

@@ -6,7 +6,7 @@
 import type { MemberId } from '../../base/id.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { isCurrent, type Job } from '../job/job.ts'
-import { changedReason, reasonOf, scaledReason } from '../job/stop-reasons.ts'
+import { changedReason, goneReason, reasonOf, scaledReason } from '../job/stop-reasons.ts'
 import { endOfMove, givesWay } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 
@@ -38,7 +38,7 @@ export interface SlotFacts {
 export function stopReason(body: AllocationBody, facts: SlotFacts): string | undefined {
   const { job } = facts
   if (facts.endsWithAgent) return reasonOf('leave')
-  if (facts.isJobGone) return 'its job is gone'
+  if (facts.isJobGone) return goneReason
   if (job === undefined) return undefined
   if (job.spec.type === 'system') return systemStopReason(body, job, facts)
   if (body.slot >= job.count) return scaledReason(job.count)

@@ -27,6 +27,8 @@ export interface SlotClaimsInit extends RivalSources {
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */
     ineligible(spec: JobSpec, now: Millis): string | undefined
+    /** Whether the node would have room for this version once the allocation has ended. */
+    fitsInstead(spec: JobSpec, body: AllocationBody): boolean
     /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
     leavesAt(): Millis | undefined
   }
@@ -81,7 +83,7 @@ export class SlotClaims {
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
       winner: hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined,
-      isTurn: isSystem && isSystemTurn(job, this.#init),
+      isTurn: isSystem && isSystemTurn(job, this.#init) && hooks.fitsInstead(job.spec, body),
       begunElsewhere: job && begunElsewhere(job, body, this.#init),
       drainedFrom: this.#drainedFrom(judgement),
       batchEnd: job && this.#batchEnd(job, judgement),

@@ -11,6 +11,8 @@ const scaled = 'the job was scaled to '
 /** An allocation of a system job is stopped for this reason when its node changes to the new version. */
 export const changedReason = 'the job was changed'
 
+export const goneReason = 'its job is gone'
+
 const reasons = {
   update: madeWay,
   drain: 'its node is draining',

@@ -92,6 +92,65 @@ preemption('a victim keeps its room for minutes at most, and not at all if it is
   assert.equal(counts(agents, 'low', 'urgent'), [0, 2])
 })
 
+preemption('the room that is being made for a job goes to a more urgent one', () => {
+  for (const members of ['a', 'abc']) {
+    const agents = start(members)
+    const onA = { constraints: [{ attribute: 'node.name', operator: '=', value: 'a' }] }
+    turnOn(agents)
+    submit(agents, { ...batch('low', 1, 10, 2000), ...onA })
+    submit(agents, job('middle', 1, { priority: 60, ...onA }, 3000))
+    submit(agents, job('high', 1, { ...urgent, ...onA }, 1600), 2 * stopMs)
+    assert.equal(counts(agents, 'high', 'middle'), [1, 0], members)
+  }
+})
+
+preemption('no room is kept for a job that is deleted, and no plan stops its own job', () => {
+  const agents = start('a')
+  turnOn(agents)
+  submit(agents, batch('low', 1, 10, 2000))
+  submit(agents, job('web', 1, urgent, 3900), second)
+  ask(agents, { type: 'delete-job', job: 'web', ifMatch: null, copies: null })
+  submit(agents, batch('next', 5, 20, 500), 6 * second)
+  assert.equal(counts(agents, 'low', 'next'), [1, 4])
+  const { slots } = agents
+    .core('a')
+    .view()
+    .plan(batch('next', 9, 99, 500), null) as PlanView
+  assert.not(slots.some(({ preempts }) => preempts?.some((each) => each.job === 'next')))
+})
+
+preemption('a whole GPU is made of the shares that lie on one', () => {
+  const agents = new Agents()
+  agents.start('a', { gpu: 2 })
+  agents.advance(8 * second)
+  turnOn(agents)
+  const wanting = (spec: ReturnType<typeof job>, resources: object) => ({
+    ...spec,
+    tasks: [{ ...spec.tasks[0], resources }],
+  })
+  const low = job('low', 8, { priority: 10, update: { minHealthy: 4 } })
+  submit(agents, wanting(low, { gpuShare: 250 }))
+  // The youngest instances lie on both GPUs then.
+  for (const slot of [0, 7]) {
+    const allocation = running(agents, 'low').find(({ id }) => id.startsWith(`low.${slot}.`))!.id
+    ask(agents, { type: 'stop-allocation', allocation })
+    agents.advance(stopMs + second)
+  }
+  submit(agents, wanting(job('web', 1, urgent), { gpu: 1 }), 2 * stopMs)
+  assert.equal(counts(agents, 'web', 'low'), [1, 4])
+})
+
+preemption('a system job gets its room on a new node, and keeps it if it cannot grow', () => {
+  const agents = start('ab')
+  submit(agents, job('logs', 1, { type: 'system' }))
+  submit(agents, batch('low', 20, 10))
+  agents.start('c')
+  agents.advance(15 * second)
+  assert.equal(counts(agents, 'logs', 'low'), [3, 9])
+  submit(agents, job('logs', 1, { type: 'system' }, 1500), 3 * stopMs)
+  assert.equal(counts(agents, 'logs', 'low'), [3, 9])
+})
+
 preemption('one large victim makes room for several slots, also of several jobs', () => {
   const agents = start()
   turnOn(agents)
