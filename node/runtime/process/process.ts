@@ -235,6 +235,9 @@ class LocalProcesses implements ProcessRuntime {
     for (const { record, cgroup } of this.#tasks.values()) cgroup.pin(coresOf(record))
   }
 
+  readonly resize: Runtime['resize'] = async (ref, resources) =>
+    this.#cgroups.resize((await this.#running(ref)).cgroup, resources)
+
   async writeTexts(ref: TaskRef, texts: readonly TextFile[]): Promise<void> {
     const { record, paths, exit } = await this.#running(ref)
     const own = { record: { ...record, directory: paths.work }, exit }
@@ -300,8 +303,7 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
-    const task = await this.#find(ref)
-    return task?.usage.measure()
+    return (await this.#find(ref))?.usage.measure()
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {
@@ -315,10 +317,9 @@ class LocalProcesses implements ProcessRuntime {
   }
 
   async exec(ref: TaskRef, command: readonly string[], timeoutMs: number): Promise<ExecResult> {
-    const { record, cgroup } = await this.#running(ref)
-    const { env, directory } = record
-    await requireProgram(command[0] ?? '', env.PATH ?? defaultPath, directory)
-    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs })
+    const { record, cgroup, end: taskEnd } = await this.#running(ref)
+    await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
+    return await execute({ ...invocationOf(command, record), cgroup, timeoutMs, taskEnd })
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

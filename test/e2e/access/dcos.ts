@@ -37,6 +37,12 @@ async function prepare(teams: Teams): Promise<string> {
   return json.deployments[0].id
 }
 
+const ofExecutor = {
+  type: 'MESSAGE',
+  framework_id: { value: 'f' },
+  executor_id: { value: 'e' },
+  message: { data: '' },
+}
 const elsewhere = 'is for shop/'
 
 /** They come after those of bindings.ts, which makes the account `spy`. */
@@ -63,6 +69,8 @@ export async function dcosAttacks(teams: Teams, { shop, plain, reader }: Tokens)
     ['no token for the events of Marathon', undefined, 'GET /v2/events', {}, 401, 'message'],
     ['a token as a password has its folder', undefined, 'GET /v2/apps/bank/web', basic, 403, elsewhere],
     ['the token of a task at Marathon', teams.shop.taskToken, 'GET /v2/apps', {}, 403, 'a task may only'],
+    ['no token for an executor', undefined, 'POST /api/v1/executor', { body: ofExecutor }, 401, 'own processes'],
+    ['a message past the framework', shop, 'POST /api/v1/executor/messages', { body: {} }, 403, 'whole cluster'],
     ['a reader at Marathon', reader, 'DELETE /v2/apps/shop/web', {}, 403, 'role submit'],
     ['a reader installs', reader, 'POST /package/install', { body: { packageName: 'redis' } }, 403, 'role submit'],
     ['an app of the team', plain, 'POST /v2/apps', { body: app('shop/app') }, 201, '/shop/app'],
@@ -86,6 +94,9 @@ export async function dcosAttacks(teams: Teams, { shop, plain, reader }: Tokens)
     ["another's task, at one's own app", shop, `DELETE /v2/apps/shop/web/tasks/${task}`, {}, 404, 'does not exist'],
     ["the team's log, from another node", reader, log(teams.shop.allocations[1]), {}, 200, 'key of shop'],
     ["another's log", shop, log(task), {}, 404, 'no such task'],
+    ["another's log, by a call of Mesos", shop, 'POST /api/v1',
+      { body: { type: 'LIST_FILES', list_files: { path: `/${task}/server` } } }, 404, 'no such task'],
+    ['no token for the calls of Mesos', undefined, 'POST /api/v1', { body: { type: 'GET_STATE' } }, 401, 'Bearer'],
     ["another's name in Mesos-DNS", shop, 'GET /mesos_dns/v1/hosts/web-bank.marathon.mesos', {}, 200, '"ip":""'],
     ['a job of Metronome elsewhere', shop, `POST ${metronome}`, { body: runOf('bank.new') }, 403, elsewhere],
     ["a job after another's", shop, 'POST /scheduler/dependency',
@@ -105,6 +116,7 @@ export function dcosLists(node: string): string[] {
     ...['/v2/queue?embed=lastUnusedOffers', '/v2/pods', '/v2/pods/::status', metronome],
     ...['/service/metronome/v1/queue', '/v1/scheduler/jobs', '/v1/scheduler/graph/csv'],
     ...['/mesos/master/state.json', `/slave/${node}/state.json`, '/mesos_dns/v1/enumerate'],
+    ...['/tasks?limit=-1', '/master/frameworks'],
   ]
   return [...paths.map((path) => `GET ${path}`), 'POST /package/list']
 }

@@ -2,8 +2,12 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Bed } from './bed.ts'
+import { testExecutors } from './executors.ts'
 import { testApps, testOthers } from './marathon.ts'
+import { testOperator } from './operator.ts'
+import { testReservations } from './reservations.ts'
 import { testSchedulers } from './schedulers.ts'
+import { testTasks } from './tasks.ts'
 import { testVersions } from './versions.ts'
 
 const door = suite('e2e/dcos')
@@ -15,7 +19,17 @@ door.before(async () => {
 
 door.after(() => bed.cluster.stop())
 
-for (const add of [testApps, testOthers, testSchedulers, testVersions]) add(door, () => bed)
+for (const add of [
+  testApps,
+  testOthers,
+  testSchedulers,
+  testVersions,
+  testOperator,
+  testTasks,
+  testExecutors,
+  testReservations,
+])
+  add(door, () => bed)
 
 door('the agent has logged no failure of a request', () => {
   assert.not.match(bed.cluster.agents[0]!.log(), 'a request failed')
