@@ -18,7 +18,7 @@ import { viewDocuments } from './document-view.ts'
 import { viewHistory } from './history-view.ts'
 import type { Membership } from './membership/membership.ts'
 import { viewAutoscale } from './placement/autoscale/view.ts'
-import { viewQuotas } from './placement/contention/quota-view.ts'
+import { firmBoundsOf, viewQuotas } from './placement/contention/quota-view.ts'
 import { isMisplaced } from './placement/fit/feasibility.ts'
 import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
@@ -118,6 +118,7 @@ export function createView(sources: Sources): ClusterView {
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
     volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
     services: () => viewServices(inventory, isLost, range),
     service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),

@@ -97,7 +97,7 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
         'invalid',
         `the quota of ${folder} has a limit, which cannot hold for a system job: submit it in another folder`,
       )
-    const working = spec.tasks.filter((task) => !onlyKeepsRoom(spec, task))
+    const working = spec.tasks.filter((task) => !onlyKeepsRoom(task))
     const evasion = working.map((task) => evasionBy(task, limit)).find(Boolean)
     if (evasion !== undefined) return refusal('invalid', `the quota of ${folder} limits ${evasion}`)
     const isEmpty = spec.count === 0 && !hasOnlyRuns(spec)
@@ -112,8 +112,10 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
   return undefined
 }
 
-function onlyKeepsRoom({ reservation }: JobSpec, { process }: TaskSpec): boolean {
-  return reservation !== undefined && process?.command[0] === 'sleep'
+/** Variables or files could make another program of `sleep`. */
+function onlyKeepsRoom({ process, env, artifacts = [], files = [] }: TaskSpec): boolean {
+  const brings = Object.keys(env).length + artifacts.length + files.length
+  return process?.command[0] === 'sleep' && process.command[1] === `${2 ** 31 - 1}` && brings === 0
 }
 
 /** A limit counts what tasks ask for. This says how the task would take more than that from others. */

@@ -1,4 +1,5 @@
 /** What can be read of quotas and of preemption. */
+import type { JobId } from '../base/id.ts'
 import type { Use } from '../placement/contention/use.ts'
 import type { Quota } from '../records/quota.ts'
 
@@ -17,6 +18,14 @@ export interface QuotasView {
   quotas: QuotaView[]
 }
 
+export interface FirmBound {
+  folder: string
+  most: NonNullable<Quota['limit']>
+  used: Use
+}
+
 export interface QuotaViews {
   quotas(): QuotasView
+  /** Returns what bounds a job of this name whose instances are never stopped for others: limits, and shares. */
+  firmBounds(job: JobId): FirmBound[]
 }

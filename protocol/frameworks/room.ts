@@ -151,13 +151,12 @@ export class Rooms {
     return this.#comingTo.get(member) ?? []
   }
 
-  /** Returns what the quotas around the folder still allow. Without a limit that is Infinity. */
+  /** Returns what the quotas around the folder still allow, or Infinity. A task is never preempted, so it cannot borrow. */
   leftTo(folder: string): Resources {
     const left: { [measure in Measure]: number } = {
       ...{ cpu: Infinity, memory: Infinity, disk: Infinity, gpu: Infinity, instances: Infinity },
     }
-    for (const { folder: around, limit, used } of this.#view.quotas().quotas) {
-      if (limit === undefined || !isWithin(around, `${folder}/`)) continue
+    for (const { folder: around, most: limit, used } of this.#view.firmBounds(`${folder}/task`)) {
       const coming = this.#coming.filter(({ job }) => isWithin(around, job))
       const sum = coming.map(({ resources }) => resources).reduce(add, noResources)
       const more = { ...sum, instances: new Set(coming.map(({ job }) => job)).size }

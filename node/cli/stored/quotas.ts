@@ -96,8 +96,12 @@ function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeo
   return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }
 }
 
-/** Returns the quota that the folder has, with what the options change. */
-async function changed(client: Client, folder: string, options: SetOptions): Promise<object> {
+/** Returns the quota that the folder has, with what the options change. It is undefined if nothing is left. */
+async function changed(
+  client: Client,
+  folder: string,
+  options: SetOptions,
+): Promise<object | undefined> {
   const { items } = await client.get<Quotas>('/v1/quotas')
   const held = items.find((each) => each.folder === folder)
   const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
@@ -106,7 +110,8 @@ async function changed(client: Client, folder: string, options: SetOptions): Pro
     const all = { ...(before as Amounts), ...given }
     return [name, Object.values(all).some((amount) => amount !== undefined) ? all : undefined]
   })
-  return Object.fromEntries(fields)
+  const isEmptied = held !== undefined && fields.every(([, value]) => value === undefined)
+  return isEmptied ? undefined : Object.fromEntries(fields)
 }
 
 function tell(written: Written, what: string, { json }: CommonOptions): void {

@@ -1,6 +1,6 @@
 /** Shows the quotas, and what their folders take of them. */
-import { compareText } from '../../base/id.ts'
-import type { QuotasView, QuotaView } from '../../contract/quota.ts'
+import { compareText, type JobId } from '../../base/id.ts'
+import type { FirmBound, QuotasView, QuotaView } from '../../contract/quota.ts'
 import { mayBorrow } from '../../records/quota.ts'
 import type { Sources } from './standing.ts'
 import { borrowedOf, shownUse } from './use.ts'
@@ -13,4 +13,14 @@ export function viewQuotas({ rules, ledger }: Sources): QuotasView {
   })
   quotas.sort((a, b) => compareText(a.folder, b.folder))
   return { isPreempting: rules.isPreempting, quotas }
+}
+
+export function firmBoundsOf(job: JobId, { rules, ledger }: Sources): FirmBound[] {
+  return rules.quotasOf(job).flatMap(({ folder, quota: { limit = {}, share = {} } }) => {
+    const { held, firm } = ledger.of(folder)
+    return [
+      { folder, most: limit, used: shownUse(held) },
+      { folder, most: share, used: shownUse(firm) },
+    ]
+  })
 }

@@ -81,6 +81,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
         ),
     allocation: (id) => cluster.allocations.get(id),
     secrets: () => [...cluster.secrets.values()],
+    firmBounds: () => [],
     quotas: () => ({ isPreempting: false, quotas: [] }),
     volumes: () => (volumesIn.get(cluster) ?? [{}]).map((each) => ({ ...volumeOf(self), ...each })),
     secret: (name) => cluster.secrets.get(name),

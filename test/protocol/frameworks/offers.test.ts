@@ -77,6 +77,10 @@ offers(
     limit(1000)
     cluster.advance(3000)
     assert.is(offered(), 0)
+    const quota = { share: { cpu: 2600 } }
+    cluster.must('a', { type: 'set-quota', folder: 'shop', quota, copies: 3 })
+    cluster.advance(3000)
+    assert.is(offered(), 600, 'a task cannot give room back, so it borrows none')
   },
 )
 
