@@ -163,7 +163,7 @@ export class Scheduler {
 
   /**
    * A master that dies loses the calls that it has just accepted, and frameworks are made for that. They are not made
-   * for a refusal, which ends some. So a call for a holder that has died is accepted, and only a teardown has an effect.
+   * for a refusal, which ends some. So a call for a dead holder is accepted, and only a teardown has an effect.
    */
   async #passOn(
     framework: Framework,
