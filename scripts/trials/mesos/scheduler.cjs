@@ -18,7 +18,10 @@ const scheduler = new Scheduler({
   tasks: Object.fromEntries(
     plan.map(({ name, command, cpus }) => {
       const commandInfo = new CommandInfo(null, null, true, command)
-      return [name, { priority: 1, instances: 1, commandInfo, resources: { cpus, mem: 32, disk: 0, ports: 1 } }]
+      return [
+        name,
+        { priority: 1, instances: 1, commandInfo, resources: { cpus, mem: 32, disk: 0, ports: 1 } },
+      ]
     }),
   ),
   handlers: {
@@ -51,7 +54,8 @@ scheduler.on('error', (error) => note('refused', error.message ?? error))
 scheduler.on('update', ({ status: { task_id, agent_id, state, uuid = '-', message = '' } }) => {
   const { name, end } = planned(task_id.value)
   note('update', name, state, uuid, message)
-  if (state === 'TASK_RUNNING' && end === 'TASK_KILLED') scheduler.kill(task_id.value, agent_id.value)
+  if (state === 'TASK_RUNNING' && end === 'TASK_KILLED')
+    scheduler.kill(task_id.value, agent_id.value)
 })
 scheduler.on('sent_teardown', () => process.exit(0))
 const timer = setInterval(() => {
