@@ -115,7 +115,8 @@ export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Probl
 /** Variables or files could make another program of `sleep`. */
 function onlyKeepsRoom({ process, env, artifacts = [], files = [] }: TaskSpec): boolean {
   const brings = Object.keys(env).length + artifacts.length + files.length
-  return process?.command[0] === 'sleep' && process.command[1] === `${2 ** 31 - 1}` && brings === 0
+  const [program, seconds] = process?.command ?? []
+  return program === 'sleep' && seconds === `${2 ** 31 - 1}` && brings === 0
 }
 
 /** A limit counts what tasks ask for. This says how the task would take more than that from others. */
