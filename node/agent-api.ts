@@ -129,7 +129,8 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const credentials = () => credentialsOf(backend, keyring)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
   const authority = () => authorityCertificate(keyring.keys[0])
-  const agent = { backend, cluster: keyring.cluster, authority, admitJob, onError }
+  const keepFile = (sha256: string, bytes: Buffer) => parts.artifacts.artifacts.put(sha256, bytes)
+  const agent = { backend, cluster: keyring.cluster, authority, admitJob, keepFile, onError }
   const doors = [serve, dcosDoor(agent), mesosDoor(agent)]
   const onListening = (url: string) => {
     const note = () => noteToken(parts, localToken, url, logger)

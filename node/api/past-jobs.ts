@@ -2,6 +2,7 @@
 
 import { anything, boolean, literal, object } from '../../protocol/base/schema.ts'
 import type { HistoryEntry, StoppedJobView } from '../../protocol/contract/past-jobs.ts'
+import { frameworkLabel } from '../../protocol/frameworks/launch.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import { viewFor } from '../access/visible.ts'
 import { httpLimits } from '../base/limits.ts'
@@ -109,6 +110,11 @@ export function pastJobRoutes(backend: Backend): Route[] {
         if (job === undefined && view.job(params.id!) !== undefined)
           throw new RequestProblem('not-found', `job ${params.id} was not stopped`)
         if (job === undefined) throw noJob(view, params.id!)
+        if (job.spec.labels[frameworkLabel] !== undefined)
+          throw new RequestProblem(
+            'not-found',
+            `${params.id} was a task of Mesos, which only its framework starts again`,
+          )
         return { ...toStoppedJob(job, nodeNames(view)), spec: job.spec }
       },
     }),

@@ -116,6 +116,16 @@ export class Artifacts {
     }
   }
 
+  /** Takes a file that is in memory, and gives it to the member that others ask for it. */
+  async put(sha256: string, bytes: Buffer): Promise<void> {
+    await this.accept(sha256, {
+      size: bytes.length,
+      content: Readable.from([bytes]),
+      from: 'this node',
+    })
+    await this.spread(sha256, 2)
+  }
+
   /** The files that this node has. */
   kept(): Promise<KeptFile[]> {
     return this.#store.list()

@@ -80,7 +80,12 @@ async function showFolder(
   const showOne = (id: string) =>
     show(client, id, slot, options, paint(`${id.padEnd(width)} | `, 'grey'))
   if (options.follow) await Promise.all(ids.map(showOne))
-  else for (const id of ids) await showOne(id)
+  else for (const id of ids) await showOne(id).catch(unlessNeverRun)
+}
+
+/** Such a job has no output, and must not hide that of the others. */
+function unlessNeverRun(error: Error): void {
+  if (!(error instanceof CommandFailure && error.message.endsWith('has run yet'))) throw error
 }
 
 async function show(

@@ -8,6 +8,7 @@ import {
   chmod,
   chown,
   mkdir,
+  opendir,
   readdir,
   readFile,
   realpath,
@@ -163,13 +164,15 @@ export class VolumeDirectories {
   async #make(
     directory: string,
     { id, name, isUsed, beginsWith, inMemory }: TaskVolume,
-    { docker, process }: TaskSpec,
+    spec: TaskSpec,
   ): Promise<void> {
     if (inMemory !== undefined) await mountMemory(directory, inMemory)
     else if (await isThere(directory)) {
       if (id !== null)
         for (const mark of [unclaimed, join(copying, atRest), atRest])
           await rm(join(dirname(directory), mark), { force: true })
+      // A reservation makes a volume before anybody knows who will use it.
+      if (await isEmptyAndRoots(directory)) await openTo(spec, directory)
       return
     }
     if (isUsed)
@@ -181,12 +184,23 @@ export class VolumeDirectories {
       )
     if (beginsWith !== undefined)
       return await this.#makeFrom(beginsWith, basename(dirname(directory)))
-    const user = process?.user === undefined ? undefined : await requireUser(process.user)
+    if (spec.process?.user !== undefined) await requireUser(spec.process.user)
     if (inMemory === undefined) await mkdir(directory, { recursive: true, mode: 0o700 })
-    // Nobody knows as which user the image runs its program.
-    if (docker !== undefined) await chmod(directory, 0o777)
-    if (user !== undefined) await chown(directory, user.uid, user.gid)
+    await openTo(spec, directory)
   }
+}
+
+async function openTo({ docker, process }: TaskSpec, directory: string): Promise<void> {
+  // Nobody knows as which user the image runs its program.
+  if (docker !== undefined) await chmod(directory, 0o777)
+  const user = process?.user === undefined ? undefined : await requireUser(process.user)
+  if (user !== undefined) await chown(directory, user.uid, user.gid)
+}
+
+async function isEmptyAndRoots(directory: string): Promise<boolean> {
+  if ((await stat(directory)).uid !== 0) return false
+  for await (const _ of await opendir(directory)) return false
+  return true
 }
 
 async function isThere(path: string): Promise<boolean> {

@@ -11,16 +11,15 @@ export interface Placing {
   readonly id: JobId
   readonly member: MemberId
   readonly labels?: { readonly [name: string]: string } | undefined
-  readonly deadline?: string | undefined
 }
 
 export function pinnedJob(framework: Framework, placing: Placing, tasks: readonly object[]) {
-  const { id, member, labels, deadline } = placing
+  const { id, member, labels } = placing
   return {
     ...{ id, type: 'batch', tasks, restart: { attempts: 0 } },
     labels: { ...labels, [frameworkLabel]: framework.key },
     ...pinnedTo(member),
-    batch: { keep: '1h', ...(deadline !== undefined && { deadline }) },
+    batch: { keep: '1h' },
   }
 }
 
@@ -31,6 +30,7 @@ export function pinnedTo(member: MemberId) {
     lostAfter: '336h',
     // The room was offered as free, so nothing is stopped for it.
     preempt: false,
+    fixedCount: 'it belongs to a framework of Mesos, which decides what runs',
   }
 }
 

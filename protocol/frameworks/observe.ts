@@ -33,7 +33,7 @@ export function newsOf(
   const isEnding = body.state === 'stopping' || part.state === 'exited'
   if (isEnding && tellsKilling && task.kill && state() === 'TASK_RUNNING')
     news.push({ state: 'TASK_KILLING' })
-  if (part.state === 'exited') news.push(endOf(task, part, body))
+  if (part.state === 'exited') news.push(endOf(task, part, body, now))
   else if (state() === 'TASK_RUNNING' && task.hasHealthCheck && !isEnding) {
     const healthy = body.healthy || (last?.healthy === true && part.failingCheck === undefined)
     if (healthy !== (last?.healthy ?? false))
@@ -42,16 +42,22 @@ export function newsOf(
   return news.map((told) => ({ source: 'SOURCE_EXECUTOR', ...told, at: now }))
 }
 
+export function isOverdue({ deadlineMs }: Task, { startedAt }: TaskStatus, now: Millis): boolean {
+  return deadlineMs !== undefined && startedAt !== null && now >= startedAt + deadlineMs
+}
+
 const healthReason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
 const byAgent = { source: 'SOURCE_AGENT' } as const
 
-function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
+function endOf(task: Task, part: TaskStatus, body: AllocationBody, now: Millis): Told {
   const { reason, exitCode } = part
   if (reason === null)
     return {
       state: task.kill ? 'TASK_KILLED' : 'TASK_FINISHED',
       message: 'Command exited with status 0',
     }
+  if (reason === body.reason && !task.kill && isOverdue(task, part, now))
+    return { state: 'TASK_FAILED', reason: 'REASON_MAX_COMPLETION_TIME_REACHED' }
   // A task that was stopped has the reason of its allocation. One that has failed has given its own to that.
   if (reason === body.reason) return stoppedEnd(task, part, reason)
   const told = { state: 'TASK_FAILED', message: reason } as const
@@ -73,8 +79,6 @@ function stoppedEnd({ kill }: Task, { startedAt }: TaskStatus, message: string):
   const killed = { state: 'TASK_KILLED', message } as const
   if (kill && startedAt === null) return { ...killed, reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
   if (kill) return { ...killed, message: 'Command terminated, as the framework has asked' }
-  if (message.includes('took longer than its deadline'))
-    return { ...killed, state: 'TASK_FAILED', reason: 'REASON_MAX_COMPLETION_TIME_REACHED' }
   if (message === reasonOf('leave'))
     return { ...killed, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_REMOVED' }
   if (message.startsWith('drained from') || message === reasonOf('drain'))

@@ -55,6 +55,8 @@ export interface Task {
   readonly ports: readonly number[]
   readonly reserved?: readonly Lot[] | undefined
   readonly hasHealthCheck: boolean
+  /** Its `max_completion_time`, which counts from its start. */
+  readonly deadlineMs?: Millis | undefined
   /** An executor without a job is the default one. One with a job says itself when the task runs and ends. */
   readonly executor?: TaskExecutor | undefined
   /** Its TaskInfo. Only the door reads it. */

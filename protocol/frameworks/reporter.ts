@@ -5,11 +5,12 @@
  */
 import type { JobId, Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
+import { policyWord } from '../placement/fit/policy/rules.ts'
 import { isEnded } from '../records/allocation.ts'
 import { kinds } from '../records/kinds.ts'
 import { type Change, cancelling } from './changes.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
-import { begunAllocation, newsOf } from './observe.ts'
+import { begunAllocation, isOverdue, newsOf } from './observe.ts'
 import { frameworkOf, reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
 import { isTerminal, type Status } from './status.ts'
@@ -36,6 +37,10 @@ export class Reporter {
     const body = begunAllocation(view, task)
     if (body === undefined) return this.#unbegun(view, task, last)
     if (task.executor?.job !== undefined) return undefined
+    const part = body.tasks.find(({ name }) => name === task.part)
+    const isLate = part?.state === 'running' && isOverdue(task, part, view.time())
+    const steps = isLate ? cancelling(view, task.job) : []
+    if (steps.length > 0) return { documents: [], steps }
     const { capabilities = [] } = frameworkOf(view, task.framework) ?? {}
     const tellsKilling = capabilities.includes('TASK_KILLING_STATE')
     const news = newsOf(task, body, last, { now: view.time(), tellsKilling })
@@ -49,7 +54,6 @@ export class Reporter {
     const tried = view.allocations({ job: task.job, member: view.self })
     if (tried.some(({ body }) => !isEnded(body.state))) return undefined
     if (job === undefined && !isGone(view, task, now)) return undefined
-    // A job that has failed by its deadline is cancelled, too, because only that keeps it from being admitted.
     if (job !== undefined && job.state !== 'cancelled') {
       const refusal = whyTooLate(view, task.job, now - task.launchedAt)
       if (refusal === undefined) return undefined
@@ -69,7 +73,11 @@ export class Reporter {
       return { state: 'TASK_FAILED', reason, message: failure } as const
     }
     if (hasBegun) return { state: 'TASK_GONE', message: 'Its job is gone' } as const
-    const message = `The agent has not admitted it: ${this.#refusals.get(task.job) ?? 'its job was ended'}`
+    const refusal = this.#refusals.get(task.job)
+    const message = `The agent has not admitted it: ${refusal ?? 'its job was ended'}`
+    // Frameworks try a dropped task again without end, and a policy stays.
+    if (refusal?.startsWith(`${policyWord} `))
+      return { state: 'TASK_FAILED', reason: 'REASON_CONTAINER_LAUNCH_FAILED', message } as const
     return { state: 'TASK_DROPPED', reason: 'REASON_INVALID_OFFERS', message } as const
   }
 }

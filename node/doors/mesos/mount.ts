@@ -72,11 +72,22 @@ const apis: readonly Mounted[] = [
   },
   {
     method: 'GET',
+    paths: ['/api/v1/scheduler', '/api/v1/executor'],
+    access: reads,
+    load: async () => ({ answer: expectPost }),
+  },
+  {
+    method: 'GET',
     paths: ofMaster('/health', '/redirect'),
     access: { open: true },
     load: async () => ({ answer: answerAsLeader }),
   },
 ]
+
+function expectPost(_: FastifyRequest, reply: FastifyReply): never {
+  reply.header('allow', 'POST')
+  throw new Refusal(405, "Expecting one of { 'POST' }, but received 'GET'")
+}
 
 /** Every agent is the leader, so a client is led to the very address that it has asked. */
 function answerAsLeader({ routeOptions, host }: FastifyRequest, reply: FastifyReply) {

@@ -1,6 +1,8 @@
 /** The scheduler API of Mesos at a real agent: its refusals, and tasks from their offer to their ends. */
+import { createServer } from 'node:http'
 import type { Test } from 'uvu'
 import * as assert from 'uvu/assert'
+import { listening } from '../../node/ingress/instances.ts'
 import type { Any, Bed } from './bed.ts'
 import { Framework, scalar } from './framework.ts'
 
@@ -19,12 +21,20 @@ export function testTasks(door: Test, bed: () => Bed): void {
     const task_infos = [
       ...[task('good', 'test -d "$MESOS_SANDBOX"'), task('good', 'true'), task('rest', 'sleep 60')],
       task('large', 'true', { resources: [scalar('cpus', 999)] }),
+      task('slow', 'sleep 60', { max_completion_time: { nanoseconds: 1e9 } }),
       task('victim', 'sleep 60', { discovery: { visibility: 'CLUSTER' } }),
     ]
     const warning = await framework.accept(
       offer,
       { type: 'LAUNCH', launch: { task_infos } },
       { type: 'LAUNCH_GROUP', launch_group: { executor, task_group: { tasks } } },
+      {
+        type: 'LAUNCH_GROUP',
+        launch_group: {
+          executor: { ...executor, executor_id: { value: 'other' } },
+          task_group: { tasks: [task('quick', 'true'), task('server', 'sleep 60')] },
+        },
+      },
     )
     assert.match(warning!, '/discovery')
     await framework.accept(offer, {
@@ -43,12 +53,53 @@ export function testTasks(door: Test, bed: () => Bed): void {
       ['second', 'TASK_KILLED', 'first: exited with 3'],
     ] as const)
       assert.match((await framework.status(name, state)).message, message)
+    assert.is(
+      (await framework.status('slow', 'TASK_FAILED')).reason,
+      'REASON_MAX_COMPLETION_TIME_REACHED',
+    )
+    await framework.status('quick', 'TASK_FINISHED')
+    await framework.status('server', 'TASK_RUNNING')
+    await framework.call('SHUTDOWN', { agent_id: offer.agent_id, executor_id: { value: 'other' } })
+    assert.match((await framework.status('server', 'TASK_KILLED')).message, 'framework has asked')
     await framework.call('TEARDOWN')
     const isOwn = ({ id }: Any) => id.startsWith('mesos/tasks/rest-')
     await bed().until('GET /v1/jobs', ({ items }) => items.find(isOwn).state === 'cancelled')
     const again = new Framework(bed().api).subscribe({ id: framework.id, name: 'tasks' })
     assert.match(await again.then(() => '', String), 'Framework has been removed')
   })
+
+  door(
+    'a file may differ at each read, and a task whose file hangs can be killed or dropped',
+    async () => {
+      let reads = 0
+      const server = createServer(
+        ({ url }, answer) => url === '/hangs' || answer.end(`exit ${++reads}`),
+      )
+      const { port } = await listening(server)
+      const info = { name: 'files', failover_timeout: 60 }
+      const framework = await new Framework(bed().api).subscribe(info)
+      const offer = await framework.offer()
+      const task_infos = ['run', 'hangs', 'hangs'].map((file, i) => {
+        const uri = { value: `http://127.0.0.1:${port}/${file}`, executable: true }
+        const command = { value: './run', uris: [uri, uri] }
+        return {
+          name: file,
+          task_id: { value: `t${i}` },
+          agent_id: offer.agent_id,
+          resources,
+          command,
+        }
+      })
+      await framework.accept(offer, { type: 'LAUNCH', launch: { task_infos } })
+      assert.match((await framework.status('t0', 'TASK_FAILED')).message, /status 1$/)
+      await framework.call('KILL', { task_id: { value: 't1' } })
+      await framework.status('t1', 'TASK_KILLED')
+      const next = await new Framework(bed().api).subscribe({ ...info, id: framework.id })
+      assert.match((await next.status('t2', 'TASK_LOST')).message, 'while its files were read')
+      await next.call('TEARDOWN')
+      server.closeAllConnections()
+    },
+  )
 
   door('a wrong call of a scheduler gets the answer of Mesos', async () => {
     const framework_id = { value: 'chosen' }

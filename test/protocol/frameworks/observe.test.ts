@@ -42,7 +42,6 @@ const ends: [exitCode: number | null, reason: string, by: 'itself' | 'allocation
   [143, 'other: exited with 1', 'allocation', 'TASK_KILLED'],
   [143, 'drained from n1', 'allocation', 'TASK_KILLED REASON_AGENT_DRAINING'],
   [143, 'the node is leaving', 'allocation', 'TASK_GONE REASON_AGENT_REMOVED'],
-  [143, 'the job took longer than its deadline of 1s', 'allocation', 'TASK_FAILED REASON_MAX_COMPLETION_TIME_REACHED'],
 ]
 
 for (const [exitCode, reason, by, told] of ends)

@@ -17,6 +17,8 @@ export interface Agent {
   authority(): string
   /** Rejects unless Kubernetes lets the caller have the service accounts and the ports that the job names. */
   admitJob(caller: Caller, job: JobSpec): Promise<void>
+  /** Gives a small file to the cluster, so that no node has to ask its source. */
+  keepFile(sha256: string, bytes: Buffer): Promise<void>
   onError(error: unknown, request: string): void
 }
 

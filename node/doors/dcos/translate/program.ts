@@ -195,7 +195,7 @@ function envOf({ env, secrets, paths }: Program, notes: Notes) {
 export function fetchedOf({ uri, extract, executable, destPath }: Fetched) {
   const name = destPath ?? posix.basename(uri.replace(/[?#].*/, ''))
   const isWanted = extract && !executable
-  const unpack = isWanted && /\.(tar|tar\.gz|tgz|tar\.xz|zip)$/.test(name)
+  const unpack = isWanted && /\.(tar|tar\.gz|tgz|tar\.xz|txz|zip)$/.test(name)
   return { name, unpack, staysPacked: isWanted && !unpack && /\.(gz|bz2|tbz2|txz)$/.test(name) }
 }
 

@@ -126,8 +126,14 @@ const readers: { readonly [type: string]: (call: Call, sent: OperatorCall) => ob
 /** The calls that would change something, by a word of their names, and what does the same here. */
 const otherWays: readonly (readonly [RegExp, string])[] = [
   [/QUOTA|WEIGHTS/, 'Use `starling quotas set`: a role is a folder.'],
-  [/MAINTENANCE|AGENT/, 'Use `starling drain` or `starling cordon`.'],
-  [/RESOURCES|VOLUME/, 'A framework can reserve resources and create volumes from an offer.'],
+  [
+    /MAINTENANCE|AGENT/,
+    'Use `starling drain` or `cordon`, and for a dead node `starling nodes forget`.',
+  ],
+  [
+    /RESOURCES|VOLUME/,
+    'A framework makes these from an offer. `starling stop ROLE/reservation-…` and `starling volume delete` free them.',
+  ],
 ]
 
 export class Operator {

@@ -245,6 +245,8 @@ class Acceptance {
             : `${names[i]}.${i}`,
         ...{ launchedAt: agent.backend.view().time(), acknowledged: 0 },
         info: executor ? info : keptOf(info),
+        deadlineMs:
+          info.max_completion_time && Math.ceil(info.max_completion_time.nanoseconds / 1e6),
         hasHealthCheck: info.health_check !== undefined,
         executor: executor
           ? { id: executor.id, job: executor.job, group: group && { size: infos.length, place: i } }

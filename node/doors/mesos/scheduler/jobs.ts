@@ -11,7 +11,6 @@ import { callerOf } from '../../../access/caller.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { warn } from '../../dcos/http/call.ts'
 import { asJson, Notes } from '../../dcos/translate/dialect.ts'
-import { toDuration } from '../../values.ts'
 import { type Around, type Persistent, programOf, type Runnable } from '../translate/program.ts'
 import { Invalid, roomOf } from '../translate/resources.ts'
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from '../wire/messages.ts'
@@ -35,8 +34,7 @@ export function tasksJobOf(call: Call, launched: Launch, digests: Digests): obje
   const { tasks, infos, group, share } = launched
   const around = { persistent: persistentOf(share, group ? [group, ...infos] : infos) }
   const given = infos.map((info, i) => [info, { ...around, name: tasks[i]!.part }] as const)
-  const placing = { ...placingOf(launched), deadline: deadlineOf(infos) }
-  return jobOf(call, placing, programsOf(call, given, digests), share)
+  return jobOf(call, placingOf(launched), programsOf(call, given, digests), share)
 }
 
 /** The tasks run within their executor. Their job only takes their room, so its process needs no host access. */
@@ -116,12 +114,6 @@ function jobOf(
   if (!checked.ok) throw new Invalid(issuesText(checked.issues))
   requireJobAllowed({ ...callerOf(call.request), ...rights }, checked.value)
   return spec
-}
-
-/** A task that takes too long ends its group, so the shortest time counts. */
-function deadlineOf(infos: readonly TaskInfo[]): string | undefined {
-  const times = infos.flatMap(({ max_completion_time: time }) => time?.nanoseconds ?? [])
-  return times.length === 0 ? undefined : toDuration(1000 * Math.ceil(Math.min(...times) / 1e9))
 }
 
 export function issuesText([first]: readonly Issue[] = []): string | undefined {

@@ -3,8 +3,9 @@ import { limits } from '../../../../protocol/base/limits.ts'
 import { type Change, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { type Executor, executorName } from '../../../../protocol/frameworks/executors.ts'
 import { launching } from '../../../../protocol/frameworks/launch.ts'
-import { put } from '../../../../protocol/frameworks/records.ts'
-import type { Status } from '../../../../protocol/frameworks/status.ts'
+import { put, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
+import { type Status, uuidOf } from '../../../../protocol/frameworks/status.ts'
+import { byMaster } from '../../../../protocol/frameworks/updates.ts'
 import { callerOf, forbidden } from '../../../access/caller.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { Invalid } from '../translate/resources.ts'
@@ -24,10 +25,9 @@ export async function launch(call: Call, launched: Launch): Promise<void> {
   call.driver.wake()
   if (end === undefined) return
   if (launched.executor?.share) call.holder.executors.unstage(launched.executor.record)
-  for (const task of launched.tasks) {
-    call.holder.unstage(task)
-    tellEnd(call, task, end)
-  }
+  for (const task of launched.tasks) call.holder.unstage(task)
+  if (call.holder.closedAt !== undefined) await endingLater(call, launched.tasks, end)
+  else for (const task of launched.tasks) tellEnd(call, task, end)
 }
 
 /** The first launch on an executor writes that, too. Those that come meanwhile wait for it. */
@@ -50,18 +50,37 @@ async function attempt(call: Call, launched: Launch): Promise<End | undefined> {
   const { agent, holder } = call
   const { infos, executor } = launched
   const run = executor ? (executor.share ? [executor.record.info as ExecutorInfo] : []) : infos
-  const uris = run.flatMap(({ command }) => command?.uris ?? []).map(({ value }) => value)
+  const uris = run.flatMap(({ command }) => command?.uris ?? [])
   // The agent reads with the rights of its machine, and the digest lets a task have what it has read.
   if (uris.length > 0 && !callerOf(call.request).hostAccess)
     throw forbidden('the agent would fetch a file, which needs a token with --host-access')
-  const digests = uris.length > 0 ? await call.digests.of(uris) : new Map<string, string>()
-  if (launched.tasks.some((task) => holder.isKilled(task)))
-    return { state: 'TASK_KILLED', reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
+  const isKilled = () => launched.tasks.some((task) => holder.isKilled(task))
+  const isOver = () => isKilled() || holder.closedAt !== undefined
+  const digests = await unless(isOver, call.digests.of(uris))
+  if (isKilled()) return { state: 'TASK_KILLED', reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
   // Another holder may have told the framework by now that there is no such task.
-  if (holder.closedAt !== undefined) return { state: 'TASK_DROPPED' }
+  if (digests === undefined || isOver())
+    return { state: 'TASK_DROPPED', message: 'The stream has ended while its files were read' }
   const problem = await write(agent, commandOf(changesOf(call, launched, digests)))
   if (problem?.code === 'invalid') throw new Invalid(issuesText(problem.issues) ?? problem.detail)
   return problem && { state: 'TASK_DROPPED', message: problem.detail }
+}
+
+/** Resolves with undefined as soon as the work is no longer needed. A download may take minutes. */
+async function unless<T>(isOver: () => boolean, work: Promise<T>): Promise<T | undefined> {
+  const { promise, resolve } = Promise.withResolvers<undefined>()
+  const timer = setInterval(() => isOver() && resolve(undefined), 100)
+  return await Promise.race([work, promise]).finally(() => clearInterval(timer))
+}
+
+/** The next stream of the framework gets these ends, as it gets those of tasks whose members are gone. */
+function endingLater({ agent, driver }: Call, tasks: readonly Task[], end: End) {
+  const documents = tasks.map((task) => {
+    const uuid = uuidOf(`${task.key} verdict`)
+    const verdict = { ...end, ...byMaster(driver.view().time()), uuid }
+    return put(taskName(task), { ...task, verdict })
+  })
+  return write(agent, commandOf([{ documents, steps: [] }]))
 }
 
 function changesOf(call: Call, launched: Launch, digests: Map<string, string>): Change[] {

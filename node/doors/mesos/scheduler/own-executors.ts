@@ -110,6 +110,11 @@ export async function message(call: Call): Promise<void> {
 export async function shutdown(call: Call): Promise<void> {
   const { agent_id, executor_id } = call.body.shutdown!
   const executor = find(call, agent_id.value, executor_id)
+  const at = call.agent.backend.view().time()
+  // No process plays the default executor or that of a command, so their tasks are killed.
+  for (const { id, member, executor: its } of executor ? [] : call.holder.liveTasks)
+    if (member === agent_id.value && (its?.id ?? id) === executor_id.value)
+      call.holder.kill({ id }, { at })
   const steps = executor ? cancelling(call.agent.backend.view(), executor.job) : []
   if (steps.length === 0) return
   const problem = await write(call.agent, commandOf([{ documents: [], steps }]))

@@ -47,11 +47,12 @@ const audited = ['ACCEPT', 'KILL', 'SHUTDOWN', 'TEARDOWN', 'UPDATE_FRAMEWORK']
 export class Scheduler {
   readonly #agent: Agent
   readonly #driver: Driver
-  readonly #digests = new Digests()
+  readonly #digests: Digests
 
   constructor(agent: Agent) {
     this.#agent = agent
     this.#driver = driverOf(agent)
+    this.#digests = new Digests(agent)
   }
 
   close(): void {

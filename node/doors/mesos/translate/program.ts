@@ -3,7 +3,7 @@ import { withoutPlaceholders as plain } from '../../../../protocol/records/job/p
 import type { Environment } from '../../dcos/schema/parts.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
 import { ephemeralVolume, type Mount, sandbox } from '../../dcos/translate/mounts.ts'
-import { type Image, type Program, shell, taskOf } from '../../dcos/translate/program.ts'
+import { fetchedOf, type Image, type Program, shell, taskOf } from '../../dcos/translate/program.ts'
 import { toName } from '../../values.ts'
 import type { CommandInfo, ContainerInfo, Scalar, Secret, TaskInfo } from '../wire/messages.ts'
 import { checksOf, portsOf } from './ports.ts'
@@ -54,12 +54,7 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
       ...around.env,
       ...envOf(command, secrets),
     },
-    fetch: (command.uris ?? []).map(
-      ({ value, extract = true, executable = false, output_file }) => ({
-        ...{ uri: value, extract, executable, cache: false },
-        ...(output_file !== undefined && { destPath: output_file }),
-      }),
-    ),
+    fetch: fetchOf(command),
     ...{ secrets: secrets.named, mounts: [...mounts, ...persistentOf(given, around)] },
     graceSeconds: grace === undefined ? usualGraceSeconds : grace / 1e9,
     tty: container?.tty_info && true,
@@ -83,6 +78,15 @@ function userOf(user: string, container: ContainerInfo | undefined): string | un
   return user === 'root' || container?.type === 'DOCKER' ? undefined : user
 }
 
+/** A file that is named twice for the same place is fetched once. */
+function fetchOf({ uris = [] }: CommandInfo) {
+  const all = uris.map(({ value, extract = true, executable = false, output_file }) => ({
+    ...{ uri: value.trim(), extract, executable, cache: false },
+    ...(output_file !== undefined && { destPath: output_file }),
+  }))
+  return [...new Map(all.map((each) => [`${each.uri} ${each.destPath}`, each])).values()]
+}
+
 function limitOf([name, { value }]: [string, Scalar]) {
   return [name, value === Infinity ? 'unlimited' : value] as const
 }
@@ -99,7 +103,16 @@ function lineOf(command: CommandInfo, container: ContainerInfo | undefined, imag
     return inShell ? { cmd: value && plain(value) } : { args, overridesEntrypoint: Boolean(value) }
   if (!value) return {}
   const rest = inShell ? [sandboxLine + plain(value)] : [`${sandboxLine}exec "$@"`, 'sh', ...args]
-  return { args: [...shell, ...rest] }
+  return { args: [...makingExecutable(command), ...shell, ...rest] }
+}
+
+/** A node knows a program only by its first bytes. This is a shell that marks the others, and then becomes the task. */
+function makingExecutable(command: CommandInfo): string[] {
+  const files = fetchOf(command).flatMap((each) =>
+    each.executable ? plain(fetchedOf(each).name) : [],
+  )
+  const script = `${'chmod a+x -- "$1" || exit; shift; '.repeat(files.length)}exec "$@"`
+  return files.length === 0 ? [] : [...shell, script, 'sh', ...files]
 }
 
 /** Collects the secrets that a task refers to. */
