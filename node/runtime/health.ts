@@ -203,7 +203,8 @@ export class CheckMonitor {
   }
 
   async #run(check: Watched): Promise<void> {
-    const target = { ref: check.ref, host: this.#host, port: check.port, engine: this.#engine }
+    const host = check.spec.loopback ? '127.0.0.1' : this.#host
+    const target = { ref: check.ref, host, port: check.port, engine: this.#engine }
     const result = await runCheck(check.spec, target, this.#exec)
     if (!check.isWatched) return
     check.runs++

@@ -2,7 +2,7 @@
  * A reservation or a persistent volume of Mesos is a job that keeps room on one member. The job says how much that is,
  * and a document says for whom. Both outlive the framework that has made them.
  */
-import { type JobId, type MemberId, type Millis, millisOf } from '../base/id.ts'
+import { compareText, type JobId, type MemberId, type Millis, millisOf } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
 import { isLive } from '../records/allocation.ts'
 import { kinds } from '../records/kinds.ts'
@@ -80,7 +80,9 @@ export function removing(view: ReservationView, { key, job, volume }: Reservatio
 export function givingUp(view: ReservationView, all: readonly Reservation[]): Change[] {
   const now = view.time()
   return all.flatMap((each) => {
-    if (each.member !== view.self || now < each.madeAt + frameworkTimes.admissionMs) return []
+    if (each.member !== view.self) return []
+    if (isNeedlessTwin(view, each, all)) return [removing(view, each)]
+    if (now < each.madeAt + frameworkTimes.admissionMs) return []
     if (view.job(each.job) !== undefined) {
       const isGivenUp = !hasBegun(view, each) && whyTooLate(view, each.job, now - each.madeAt)
       return isGivenUp ? [removing(view, each)] : []
@@ -89,6 +91,26 @@ export function givingUp(view: ReservationView, all: readonly Reservation[]): Ch
     if (now < Math.max(stoppedAt, each.madeAt) + frameworkTimes.completedMs) return []
     return [{ documents: [put(reservationName(each.key), null)], steps: [] }]
   })
+}
+
+/**
+ * Two frameworks of a role can create the same volume at once, at two agents. The later one goes, unless only that has
+ * been used. A volume that a task has had is never given up here.
+ */
+function isNeedlessTwin(view: ReservationView, own: Reservation, all: readonly Reservation[]) {
+  const isUsed = ({ job, member }: Reservation) =>
+    view.allocations({ member }).some(({ body }) => body.reserved?.some((each) => each.job === job))
+  const isTwin = (other: Reservation) =>
+    other !== own &&
+    other.member === own.member &&
+    other.owner.role === own.owner.role &&
+    other.volume?.id === own.volume!.id &&
+    view.job(other.job) !== undefined
+  const isNew = view.time() < own.madeAt + frameworkTimes.sweepMs
+  const twins = own.volume && isNew ? all.filter(isTwin) : []
+  const comesFirst = (other: Reservation) =>
+    isUsed(other) || (other.madeAt - own.madeAt || compareText(other.key, own.key)) < 0
+  return twins.some(comesFirst) && !isUsed(own)
 }
 
 /** A job that somebody has stopped and started again has no past, but it was born later. */

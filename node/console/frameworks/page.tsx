@@ -74,6 +74,7 @@ function Row({ framework }: { framework: Framework }) {
     <tr>
       <td class="cut" title={id}>
         <StateShape state={connected ? 'healthy' : 'waiting'} /> {name}
+        <small class="quiet"> {id.slice(0, 8)}</small>
         {!connected && <small> not connected</small>}
       </td>
       <td>{counted(framework.TASK_RUNNING, 'task')}</td>

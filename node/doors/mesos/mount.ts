@@ -32,6 +32,9 @@ export function ofMaster(...paths: string[]): string[] {
 /** The gate asks for the role. Each answer has only what is in the folders of the token. */
 const reads: Access = { need: { role: 'read', subject: 'own' }, isAudited: false }
 
+const credentialHint =
+  'A framework takes a token of `starling token --role submit --host-access` as the secret of its credential.'
+
 const apis: readonly Mounted[] = [
   {
     method: 'POST',
@@ -56,7 +59,7 @@ const apis: readonly Mounted[] = [
   },
   {
     method: 'POST',
-    paths: ofMaster('/api/v1', '/teardown'),
+    paths: ofMaster('/api/v1', '/api/v1/operator', '/teardown'),
     access: { ...reads, auditsNamed: true },
     load: async (agent) => new (await import('./operator/operator.ts')).Operator(agent),
   },
@@ -119,7 +122,11 @@ export function mesosDoor(agent: Agent) {
       const { status, message } = refusal ?? new Refusal(500, 'The agent failed. Its log says why.')
       if (error instanceof RequestProblem) reply.headers(headersOf(error))
       if (status === 401) reply.header('www-authenticate', 'Basic realm="starling"')
-      reply.code(status).type('text/plain; charset=utf-8').send(message)
+      const needsHint = status === 401 && error instanceof RequestProblem
+      reply
+        .code(status)
+        .type('text/plain; charset=utf-8')
+        .send(needsHint ? `${message}. ${credentialHint}` : message)
     })
     for (const { method, paths, access, load } of apis) {
       let api: Promise<Api> | undefined

@@ -78,6 +78,10 @@ export const checkSchema = refine(
       optional(shortName),
       'http',
     ),
+    loopback: described(
+      "Whether it connects to 127.0.0.1, and not to the node's address. That is for a task in the network of its node.",
+      optional(boolean()),
+    ),
     path: described(
       'The path that `http` asks for.',
       withDefault(text({ min: 1, max: 2048 }), '/'),

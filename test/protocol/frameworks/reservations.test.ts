@@ -54,6 +54,28 @@ reservations('reserved room is offered as one lot, and only to its role and thos
   assert.equal([parts.length, parts[0]!.cpu + parts[1]!.cpu], [2, 1200])
 })
 
+reservations('of two volumes that are created at once with one id, one stays', () => {
+  const cluster = new Cluster()
+  reserve(cluster, cluster.subscribe('a', { roles: ['db'] }), 'room', 100)
+  cluster.advance(15_000)
+  const [volume, madeAt] = [{ id: 'data', size: 0, info: {} }, cluster.view().time()]
+  for (const [at, key] of [
+    ['a', 'one'],
+    ['c', 'two'],
+  ] as const) {
+    const ledger = new Ledger([])
+    ledger.add({ key, job: `db/${key}`, member: 'b', owner, madeAt, volume }, roomOf(0))
+    cluster.must(at, commandOf([changeOf(cluster.view(), ledger.entries[0]!)!]))
+  }
+  cluster.advance(3000)
+  assert.equal(
+    reservationsIn(cluster.view())
+      .map(({ key }) => key)
+      .sort(),
+    ['one', 'room'],
+  )
+})
+
 reservations(
   'a reservation that is not admitted fails for good, and the next holder says so again',
   () => {

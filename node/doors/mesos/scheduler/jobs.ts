@@ -15,7 +15,7 @@ import { type Around, type Persistent, programOf, type Runnable } from '../trans
 import { Invalid, roomOf } from '../translate/resources.ts'
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from '../wire/messages.ts'
 import type { Call } from './call.ts'
-import { environmentOf, fieldsOfExecutor } from './own-executors.ts'
+import { environmentOf, fieldsOfExecutor, requireMayCommand } from './own-executors.ts'
 
 /** The tasks are staged, and have one job. */
 export interface Launch {
@@ -39,7 +39,8 @@ export function tasksJobOf(call: Call, launched: Launch, digests: Digests): obje
 
 /** The tasks run within their executor. Their job only takes their room, so its process needs no host access. */
 export function roomJobOf(call: Call, launched: Launch): object {
-  const { tasks, infos, share } = launched
+  const { tasks, infos, share, executor } = launched
+  requireMayCommand(call, executor!.record)
   const programs = infos.map(({ resources }, i) => {
     return { task: idleTask(tasks[i]!.part, roomOf(resources)), volumes: [] }
   })

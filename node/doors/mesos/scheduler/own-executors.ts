@@ -1,4 +1,5 @@
 /** What the holder of a stream does for executors: it checks them, describes their jobs, and takes two calls. */
+
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
@@ -8,7 +9,9 @@ import type { Offer } from '../../../../protocol/frameworks/offers.ts'
 import type { Room } from '../../../../protocol/frameworks/room.ts'
 import { executorLimits } from '../../../../protocol/frameworks/supervisor.ts'
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
+import { callerOf } from '../../../access/caller.ts'
 import { executorMark } from '../../../access/executor-variables.ts'
+import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { toDuration, toName } from '../../values.ts'
 import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
@@ -101,10 +104,18 @@ export function fieldsOfExecutor(info: ExecutorInfo, tasks: readonly TaskInfo[])
   }
 }
 
+/** An executor runs what it is told, so the token has to allow all that its job has. Throws 403. */
+export function requireMayCommand({ agent, request }: Call, { job }: Executor): void {
+  const spec = agent.backend.view().job(job)?.spec
+  if (spec !== undefined) requireJobAllowed(callerOf(request), spec)
+}
+
 export async function message(call: Call): Promise<void> {
   const { agent_id, executor_id, data } = call.body.message!
   const executor = find(call, agent_id.value, executor_id)
-  if (executor !== undefined) await toExecutor(call.agent, call.driver, executor, data)
+  if (executor === undefined) return
+  requireMayCommand(call, executor)
+  await toExecutor(call.agent, call.driver, executor, data)
 }
 
 export async function shutdown(call: Call): Promise<void> {

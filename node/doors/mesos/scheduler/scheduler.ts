@@ -44,6 +44,9 @@ const forwarding = { connectMs: 2000, answerMs: 15_000 }
 /** These calls have an entry in the audit log. */
 const audited = ['ACCEPT', 'KILL', 'SHUTDOWN', 'TEARDOWN', 'UPDATE_FRAMEWORK']
 
+/** The last call of each connection, which resolves when that is answered. */
+const lastCalls = new WeakMap<object, Promise<unknown>>()
+
 export class Scheduler {
   readonly #agent: Agent
   readonly #driver: Driver
@@ -63,6 +66,19 @@ export class Scheduler {
     const body = readCall(request, schedulerCalls)
     checkCall(body)
     if (body.type === 'SUBSCRIBE') return await this.#subscribe(body.subscribe!, request, reply)
+    // A client may send a KILL behind its ACCEPT on one connection, without waiting for the answer.
+    const { socket } = request.raw
+    const answered = Promise.resolve(lastCalls.get(socket)).then(() =>
+      this.#call(body, request, reply),
+    )
+    lastCalls.set(
+      socket,
+      answered.catch(() => undefined),
+    )
+    return await answered
+  }
+
+  async #call(body: SchedulerCall, request: FastifyRequest, reply: FastifyReply) {
     const framework = await this.#subscribed(body, request)
     if (audited.includes(body.type!)) noteSubjects(request, [`${framework.folder}/`])
     const connection = this.#driver.connectionOf(framework.key)

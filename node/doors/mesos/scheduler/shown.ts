@@ -29,7 +29,9 @@ export function shownStatus(
   task: Update['task'],
   { state, source, at, uuid, reason, message, healthy, more }: Status,
 ): TaskStatus {
-  const isOnAgent = 'key' in task && source !== 'SOURCE_MASTER'
+  // A scheduler that has failed over learns the addresses of its tasks from a reconciliation.
+  const isOnAgent =
+    'key' in task && (source !== 'SOURCE_MASTER' || reason === 'REASON_RECONCILIATION')
   const ip_address = isOnAgent ? view.node(task.member)?.body?.host : undefined
   const container_status = isOnAgent && {
     container_id: { value: task.key },

@@ -49,8 +49,22 @@ function portAt(ports: readonly Port[], number: number | undefined): string | un
     ?.name
 }
 
+interface Place {
+  readonly network: string
+  /** This comes before the line of a shell. */
+  readonly prefix: string
+}
+
+/** A job can count so many. Whoever names more means that the task is never killed. */
+const failuresMax = 100
+
 /** The defaults are those of Mesos. */
-export function checksOf(given: Given, ports: readonly Port[], notes: Notes): object[] {
+export function checksOf(
+  given: Given,
+  ports: readonly Port[],
+  { network, prefix }: Place,
+  notes: Notes,
+): object[] {
   const { health_check: check } = given
   if (check === undefined) return []
   const { command, http, tcp, consecutive_failures: failures = 3 } = check
@@ -61,7 +75,7 @@ export function checksOf(given: Given, ports: readonly Port[], notes: Notes): ob
   if (command?.environment)
     notes.warn('health_check.command.environment', 'A check has the environment of its task.')
   const asks = {
-    COMMAND: command?.value !== undefined && { type: 'command', command: lineOf(command) },
+    COMMAND: command?.value !== undefined && { type: 'command', command: lineOf(command, prefix) },
     HTTP: http && { type: 'http', port, path: http.path || '/', tls: http.scheme === 'https' },
     TCP: tcp && { type: 'tcp', port },
     UNKNOWN: undefined,
@@ -75,9 +89,16 @@ export function checksOf(given: Given, ports: readonly Port[], notes: Notes): ob
     timeout: durationOfSeconds(check.timeout_seconds || 20),
     ...{ delay: durationOfSeconds(delay), grace: durationOfSeconds(Math.max(grace, delay)) },
   }
-  return [{ ...asks, ...times, ...(failures === 0 ? { for: 'readiness' } : { failures }) }]
+  const loopback = network === 'host' && type !== 'COMMAND' && { loopback: true }
+  const kills = failures > 0 && failures <= failuresMax
+  return [{ ...asks, ...loopback, ...times, ...(kills ? { failures } : { for: 'readiness' }) }]
 }
 
-function lineOf({ shell: inShell = true, value = '', arguments: given = [] }: CommandInfo) {
-  return (inShell ? [...shell, value] : [value, ...given.slice(1)]).map(withoutPlaceholders)
+function lineOf(
+  { shell: inShell = true, value = '', arguments: given = [] }: CommandInfo,
+  prefix: string,
+) {
+  return (inShell ? [...shell, prefix + value] : [value, ...given.slice(1)]).map(
+    withoutPlaceholders,
+  )
 }

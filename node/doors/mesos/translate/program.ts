@@ -63,7 +63,11 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
   const ports = portsOf(room.ports, given, network, notes)
   const surroundings = { id: '', needs: [], digestOf: around.digestOf, nameOfHost: String }
   return {
-    task: { ...taskOf(program, surroundings, notes), ports, checks: checksOf(given, ports, notes) },
+    task: {
+      ...taskOf(program, surroundings, notes),
+      ports,
+      checks: checksOf(given, ports, { network, prefix: image ? '' : sandboxLine }, notes),
+    },
     volumes: mounts.flatMap(({ volume }) => (volume === undefined ? [] : ephemeralVolume(volume))),
   }
 }

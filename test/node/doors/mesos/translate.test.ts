@@ -81,6 +81,12 @@ translate('a text of a framework names no secret of the cluster', () => {
   )
 })
 
+translate('a check in the network of the node asks the loopback, as in Mesos', () => {
+  const health_check = { type: 'TCP', tcp: { port: 31_000 }, consecutive_failures: 1000 } as const
+  const [asked] = made({ resources: [ports(31_000, 31_000)], health_check }).checks
+  assert.equal([asked!.loopback, asked!.for], [true, 'readiness'])
+})
+
 translate('a check finds its port behind a mapping', () => {
   const port_mappings = [{ host_port: 31_000, container_port: 80 }]
   const task = made({
