@@ -160,6 +160,10 @@ export class Holder {
     }
     if (!this.#hasCaughtUp(view)) return events
     const live = [...tasks.filter(({ completedAt }) => completedAt === undefined), ...this.staged]
+    // A holder that has just met the others again may not have heard yet that it is replaced.
+    for (const task of presence.isSure ? tasks : [])
+      if (task.completedAt === undefined && this.#tasks.get(task.id) !== task)
+        this.#updates.dismiss(task, now)
     events.push(...this.#updates.look(view, this.framework, live, presence), ...this.#answers(view))
     events.push(...this.executors.look(view, around.executors))
     events.push(...this.#operations.look(view, around.operations))
@@ -178,9 +182,16 @@ export class Holder {
     for (const task of tasks) {
       if (this.#staged.get(task.id)?.key === task.key) this.#staged.delete(task.id)
       const other = this.#tasks.get(task.id)
-      const endOf = ({ completedAt = Infinity }: Task) => completedAt
-      if (other === undefined || endOf(task) > endOf(other)) this.#tasks.set(task.id, task)
+      if (other === undefined || this.#supersedes(task, other)) this.#tasks.set(task.id, task)
     }
+  }
+
+  /** Schedulers on both sides of a partition can launch the same id. Then the task of this stream counts. */
+  #supersedes(task: Task, other: Task): boolean {
+    const [end, otherEnd] = [task.completedAt ?? Infinity, other.completedAt ?? Infinity]
+    if (end !== otherEnd) return end > otherEnd
+    const isOwn = ({ stream }: Task) => Number(stream === this.framework.stream.id)
+    return (isOwn(task) - isOwn(other) || task.launchedAt - other.launchedAt) > 0
   }
 
   #endOf({ removedAt, stream }: Framework): string | undefined {

@@ -33,36 +33,63 @@ export function newsOf(
   const isEnding = body.state === 'stopping' || part.state === 'exited'
   if (isEnding && tellsKilling && task.kill && state() === 'TASK_RUNNING')
     news.push({ state: 'TASK_KILLING' })
-  if (part.state === 'exited') news.push(endOf(task, part, body, now))
-  else if (state() === 'TASK_RUNNING' && task.hasHealthCheck && !isEnding) {
-    const healthy = body.healthy || (last?.healthy === true && part.failingCheck === undefined)
-    if (healthy !== (last?.healthy ?? false))
-      news.push({ state: 'TASK_RUNNING', healthy, reason: healthReason })
+  if (part.state === 'exited') {
+    const isStopped = part.reason !== null && part.reason === body.reason && !task.kill
+    news.push((isStopped && overdueEnd(task, part, last, now)) || endOf(task, part, body))
+  } else if (state() === 'TASK_RUNNING' && !isEnding) {
+    const healthy = healthOf(task, part, body, last, now)
+    if (healthy !== undefined && healthy !== last?.healthy)
+      news.push({
+        state: 'TASK_RUNNING',
+        healthy,
+        reason: healthReason,
+        message: part.failingCheck,
+      })
   }
   return news.map((told) => ({ source: 'SOURCE_EXECUTOR', ...told, at: now }))
 }
 
-export function isOverdue({ deadlineMs }: Task, { startedAt }: TaskStatus, now: Millis): boolean {
-  return deadlineMs !== undefined && startedAt !== null && now >= startedAt + deadlineMs
+/** Returns undefined while the task has time to come up. A group first turns healthy as a whole. */
+function healthOf(
+  { health }: Task,
+  part: TaskStatus,
+  body: AllocationBody,
+  last: Status | undefined,
+  now: Millis,
+) {
+  if (health === undefined) return undefined
+  const isKnown = last?.healthy !== undefined
+  if (part.failingCheck === undefined) return body.healthy || isKnown || undefined
+  return isKnown || now >= (part.startedAt ?? now) + health.graceMs ? false : undefined
+}
+
+/** Returns the end of a task that has run for too long, or has not been healthy for too long. */
+export function overdueEnd(
+  { deadlineMs = Infinity, health }: Task,
+  { startedAt }: TaskStatus,
+  last: Status | undefined,
+  now: Millis,
+): Told | undefined {
+  if (now >= (startedAt ?? Infinity) + deadlineMs)
+    return { state: 'TASK_FAILED', reason: 'REASON_MAX_COMPLETION_TIME_REACHED' }
+  const isIll = last?.healthy === false && now >= last.at + (health?.killAfterMs ?? Infinity)
+  const message = 'Its health check has failed'
+  return isIll ? { state: 'TASK_KILLED', healthy: false, reason: healthReason, message } : undefined
 }
 
 const healthReason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
 const byAgent = { source: 'SOURCE_AGENT' } as const
 
-function endOf(task: Task, part: TaskStatus, body: AllocationBody, now: Millis): Told {
+function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
   const { reason, exitCode } = part
   if (reason === null)
     return {
       state: task.kill ? 'TASK_KILLED' : 'TASK_FINISHED',
       message: 'Command exited with status 0',
     }
-  if (reason === body.reason && !task.kill && isOverdue(task, part, now))
-    return { state: 'TASK_FAILED', reason: 'REASON_MAX_COMPLETION_TIME_REACHED' }
   // A task that was stopped has the reason of its allocation. One that has failed has given its own to that.
   if (reason === body.reason) return stoppedEnd(task, part, reason)
   const told = { state: 'TASK_FAILED', message: reason } as const
-  if (/^its .*check.* failed/.test(reason))
-    return { ...told, state: 'TASK_KILLED', healthy: false, reason: healthReason }
   if (reason.includes(': out of memory'))
     return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
   // Nobody knows how a process has ended that no agent was watching.

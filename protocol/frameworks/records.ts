@@ -54,7 +54,12 @@ export interface Task {
   readonly resources: Resources
   readonly ports: readonly number[]
   readonly reserved?: readonly Lot[] | undefined
-  readonly hasHealthCheck: boolean
+  /** It has a health check. Failures count after `graceMs`, and it is killed when they have lasted `killAfterMs`. */
+  readonly health?:
+    | { readonly graceMs: Millis; readonly killAfterMs?: Millis | undefined }
+    | undefined
+  /** The stream in which it was launched. */
+  readonly stream?: string | undefined
   /** Its `max_completion_time`, which counts from its start. */
   readonly deadlineMs?: Millis | undefined
   /** An executor without a job is the default one. One with a job says itself when the task runs and ends. */

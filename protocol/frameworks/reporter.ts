@@ -10,10 +10,12 @@ import { isEnded } from '../records/allocation.ts'
 import { kinds } from '../records/kinds.ts'
 import { type Change, cancelling } from './changes.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
-import { begunAllocation, isOverdue, newsOf } from './observe.ts'
+import { begunAllocation, newsOf, overdueEnd } from './observe.ts'
 import { frameworkOf, reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
 import { isTerminal, type Status } from './status.ts'
+
+const lasting = new RegExp(`^(${policyWord} |runtime:)| is not set`)
 
 export class Reporter {
   /** Why jobs were not admitted. Nobody can tell that any more once they are cancelled. */
@@ -38,7 +40,7 @@ export class Reporter {
     if (body === undefined) return this.#unbegun(view, task, last)
     if (task.executor?.job !== undefined) return undefined
     const part = body.tasks.find(({ name }) => name === task.part)
-    const isLate = part?.state === 'running' && isOverdue(task, part, view.time())
+    const isLate = part?.state === 'running' && overdueEnd(task, part, last, view.time())
     const steps = isLate ? cancelling(view, task.job) : []
     if (steps.length > 0) return { documents: [], steps }
     const { capabilities = [] } = frameworkOf(view, task.framework) ?? {}
@@ -75,8 +77,11 @@ export class Reporter {
     if (hasBegun) return { state: 'TASK_GONE', message: 'Its job is gone' } as const
     const refusal = this.#refusals.get(task.job)
     const message = `The agent has not admitted it: ${refusal ?? 'its job was ended'}`
-    // Frameworks try a dropped task again without end, and a policy stays.
-    if (refusal?.startsWith(`${policyWord} `))
+    // Another task of its group has been killed.
+    if (refusal === undefined && task.executor !== undefined)
+      return { state: 'TASK_KILLED', reason: 'REASON_TASK_KILLED_DURING_LAUNCH' } as const
+    // Frameworks try a dropped task again without end, and these do not get better by themselves.
+    if (lasting.test(refusal ?? ''))
       return { state: 'TASK_FAILED', reason: 'REASON_CONTAINER_LAUNCH_FAILED', message } as const
     return { state: 'TASK_DROPPED', reason: 'REASON_INVALID_OFFERS', message } as const
   }

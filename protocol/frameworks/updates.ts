@@ -2,8 +2,9 @@
  * The updates of one stream. Each task has one update under way, which is sent again until it is acknowledged. The
  * next one follows when that acknowledgement is on two disks, so another holder goes on where this one has stopped.
  */
-import type { MemberId, Millis } from '../base/id.ts'
+import { type MemberId, type Millis, millisOf } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
+import { kinds } from '../records/kinds.ts'
 import { type Change, cancelling } from './changes.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { begunAllocation, newsOf } from './observe.ts'
@@ -60,6 +61,19 @@ export class Updates {
 
   kill(task: Task, kill: NonNullable<Task['kill']>): void {
     if (task.kill === undefined || kill.graceMs !== undefined) this.#note(task, { kill })
+  }
+
+  /** Ends a task whose id another one has. The framework would take any update of it for one of that other. */
+  dismiss(task: Task, now: Millis): void {
+    if (this.isCompleted(task)) return
+    const message = 'Another task with its id was launched in a partition'
+    const verdict = {
+      state: 'TASK_KILLED',
+      ...byMaster(now),
+      message,
+      uuid: uuidOf(`${task.key} verdict`),
+    } as const
+    this.#note(task, { verdict, completedAt: now })
   }
 
   isKilled({ key }: Pick<Task, 'key'>): boolean {
@@ -152,7 +166,9 @@ export class Updates {
     const patienceMs = standing === 'left' ? frameworkTimes.catchUpMs : patienceOf(framework)
     if (waitedMs < (presence.isSure ? patienceMs : frameworkTimes.agentTimeoutMs)) return undefined
     const end = unreportedEnd(view, task)
-    const mayReturn = standing === 'down' && waitedMs < frameworkTimes.unreachableMs
+    const isForgotten =
+      millisOf(view.record(kinds.forgotten.key(task.member))?.stamp ?? 0) > task.launchedAt
+    const mayReturn = standing === 'down' && !isForgotten && waitedMs < frameworkTimes.unreachableMs
     if (end === undefined && mayReturn && framework.capabilities.includes('PARTITION_AWARE')) {
       if (progress.isUnreachable) return undefined
       progress.isUnreachable = true

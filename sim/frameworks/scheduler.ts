@@ -138,7 +138,7 @@ export class Scheduler {
     const task: Task = {
       ...{ framework: framework.key, key: fingerprint(`${framework.id} ${id}`), id, member, role },
       ...{ job: `${framework.folder}/${id}`, part: 'main', resources, ports: [], info: {} },
-      ...{ launchedAt: 0, hasHealthCheck: false, acknowledged: 0 },
+      ...{ launchedAt: 0, acknowledged: 0 },
     }
     const launched = {
       ...{ task, atUs: this.#simulator.nowUs, updates: [], isKillAsked: false, isAccepted: false },

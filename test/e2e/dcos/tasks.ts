@@ -8,6 +8,8 @@ import { Framework, scalar } from './framework.ts'
 
 const resources = [scalar('cpus', 0.01), scalar('mem', 32)]
 
+const often = { type: 'COMMAND', delay_seconds: 0, grace_period_seconds: 0, interval_seconds: 0.5 }
+
 export function testTasks(door: Test, bed: () => Bed): void {
   door('tasks of a framework end as their commands do, and a teardown ends the rest', async () => {
     const framework = await new Framework(bed().api).subscribe({ name: 'tasks' })
@@ -22,6 +24,9 @@ export function testTasks(door: Test, bed: () => Bed): void {
       ...[task('good', 'test -d "$MESOS_SANDBOX"'), task('good', 'true'), task('rest', 'sleep 60')],
       task('large', 'true', { resources: [scalar('cpus', 999)] }),
       task('slow', 'sleep 60', { max_completion_time: { nanoseconds: 1e9 } }),
+      task('ill', 'sleep 60', {
+        health_check: { ...often, command: { value: 'test ! -d "$MESOS_SANDBOX"' } },
+      }),
       task('victim', 'sleep 60', { discovery: { visibility: 'CLUSTER' } }),
     ]
     const warning = await framework.accept(
@@ -49,6 +54,7 @@ export function testTasks(door: Test, bed: () => Bed): void {
       ['large', 'TASK_ERROR', 'Total resources cpus:999 required by task'],
       ['late', 'TASK_LOST', 'is no longer valid'],
       ['victim', 'TASK_KILLED', 'as the framework has asked'],
+      ['ill', 'TASK_KILLED', 'Its health check has failed'],
       ['first', 'TASK_FAILED', 'Command exited with status 3'],
       ['second', 'TASK_KILLED', 'first: exited with 3'],
     ] as const)
@@ -56,6 +62,9 @@ export function testTasks(door: Test, bed: () => Bed): void {
     assert.is(
       (await framework.status('slow', 'TASK_FAILED')).reason,
       'REASON_MAX_COMPLETION_TIME_REACHED',
+    )
+    await framework.gets(
+      ({ update }) => update?.status.healthy === false && update.status.state === 'TASK_RUNNING',
     )
     await framework.status('quick', 'TASK_FINISHED')
     await framework.status('server', 'TASK_RUNNING')

@@ -59,7 +59,7 @@ export class Client {
     const task: Task = {
       ...{ framework: framework.key, key, id, member, role: '*', launchedAt, resources },
       ...{ job: `${framework.folder}/${id}-${key.slice(0, 4)}`, part: 'main', ports: [], info: {} },
-      ...{ hasHealthCheck: false, acknowledged: 0 },
+      ...{ stream: this.holder.framework.stream.id, acknowledged: 0 },
     }
     const tasks = [{ name: 'main', process: { command }, resources }]
     const spec = pinnedJob(framework, { id: task.job, member }, tasks)

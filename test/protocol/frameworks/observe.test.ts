@@ -4,9 +4,7 @@ import * as assert from 'uvu/assert'
 import { newsOf } from '../../../protocol/frameworks/observe.ts'
 import type { Task } from '../../../protocol/frameworks/records.ts'
 import type { Status } from '../../../protocol/frameworks/status.ts'
-import { describeCheck, unreported } from '../../../protocol/placement/tasks/health.ts'
 import type { AllocationBody, TaskStatus } from '../../../protocol/records/allocation.ts'
-import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 
 const observe = suite('protocol/frameworks/observe')
 
@@ -18,7 +16,7 @@ function news(
 ) {
   const tasks = [{ name: 'main', startedAt: 1, exitCode: null, reason: null, ...part }]
   const told = newsOf(
-    { part: 'main', hasHealthCheck: true, ...task } as Task,
+    { part: 'main', health: { graceMs: 1000, killAfterMs: 2000 }, ...task } as Task,
     { state: 'running', healthy: false, reason: null, ...body, tasks } as AllocationBody,
     { state: 'TASK_RUNNING', ...last } as Status,
     { now: 0, tellsKilling: false },
@@ -26,14 +24,12 @@ function news(
   return told.map(({ state, reason, healthy }) => [state, reason, healthy].join(' ').trim())
 }
 
-const failedCheck = describeCheck([{ type: 'http' } as CheckSpec], 0, 'failed', unreported)
 const health = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
 
 // biome-ignore format: a table
 const ends: [exitCode: number | null, reason: string, by: 'itself' | 'allocation', told: string][] = [
   [3, 'exited with 3', 'itself', 'TASK_FAILED'],
   [137, 'killed by SIGKILL: out of memory (64 MiB)', 'itself', 'TASK_FAILED REASON_CONTAINER_LIMITATION_MEMORY'],
-  [143, failedCheck, 'itself', `TASK_KILLED ${health} false`],
   [null, 'no such image', 'itself', 'TASK_FAILED REASON_CONTAINER_LAUNCH_FAILED'],
   [143, 'the engine does not answer', 'itself', 'TASK_FAILED REASON_CONTAINER_LAUNCH_FAILED'],
   [null, 'ended while no agent was watching', 'itself', 'TASK_GONE REASON_AGENT_RESTARTED'],
@@ -61,6 +57,7 @@ observe('health is told when it changes', () => {
   assert.equal(news(ill, {}, {}), [], 'a task has time to come up')
   assert.equal(news(well, { healthy: true }, {}), [`TASK_RUNNING ${health} true`])
   assert.equal(news(well, { healthy: true }, { healthy: true }), [])
+  assert.equal(news({ ...ill, startedAt: -1000 }, {}, {}), [`TASK_RUNNING ${health} false`])
   assert.equal(news(well, {}, { healthy: true }), [], 'another task of its group is not healthy')
   assert.equal(news(ill, {}, { healthy: true }), [`TASK_RUNNING ${health} false`])
 })

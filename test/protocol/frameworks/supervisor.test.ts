@@ -35,7 +35,7 @@ class Bed {
       ])
     const task: Task = {
       ...{ framework: 'f', key: 'k', id: 't', member: 'a', role: '*', job: 't', part: 'main' },
-      ...{ ...noRoom, launchedAt: this.view.time(), hasHealthCheck: false, acknowledged: 0 },
+      ...{ ...noRoom, launchedAt: this.view.time(), acknowledged: 0 },
       ...{ info: {}, executor: { id: 'e', job: 'e' } },
     }
     this.write(launching(jobOf('e', executorCpu), []), launching(jobOf('t', 100), [task]))

@@ -45,6 +45,30 @@ tasks('an update comes again until it is acknowledged, and the next holder goes 
   assert.equal(second.updates(), ['one RUNNING', 'one FINISHED'])
 })
 
+tasks(
+  'of two tasks with one id from both sides of a partition, that of the newer stream stays',
+  () => {
+    const cluster = new Cluster()
+    const old = cluster.subscribe('a')
+    cluster.advance(2000)
+    cluster.agents.network.partition(['a'], ['b', 'c'])
+    cluster.advance(15_000)
+    const next = cluster.subscribe('b')
+    next.launch('one', 'c')
+    cluster.advance(1000)
+    old.launch('one', 'a')
+    cluster.advance(8000)
+    assert.is(cluster.agents.tasks().length, 2)
+    cluster.agents.network.healAll()
+    cluster.advance(30_000)
+    assert.equal(
+      cluster.agents.tasks(() => 'one'),
+      ['one@c'],
+    )
+    assert.equal(next.updates(), ['one STARTING', 'one RUNNING'])
+  },
+)
+
 tasks('a task ends as its program does, and its id is free once that is acknowledged', () => {
   const cluster = new Cluster()
   const client = cluster.subscribe('a')
@@ -139,6 +163,11 @@ tasks('a framework that knows of partitions keeps such a task', () => {
   cluster.advance(8000)
   assert.equal(client.updates(), ['(one UNREACHABLE)', '(one UNREACHABLE)', '(one RUNNING)'])
   assert.ok(isRunning())
+  cluster.agents.powerOff('b')
+  cluster.advance(frameworkTimes.agentGraceMs + 6000)
+  cluster.must('a', { type: 'forget-node', member: 'b', copies: null })
+  cluster.advance(3000)
+  assert.equal(client.updates(), ['(one UNREACHABLE)', 'one GONE'])
 })
 
 tasks('a new subscription ends the older stream, and failover_timeout ends the framework', () => {

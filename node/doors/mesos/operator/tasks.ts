@@ -64,7 +64,10 @@ function builtInFrameworkOf({ view }: Site, job: string): string | undefined {
 function launchedTask({ view }: Site, framework: Framework, launch: Launch): ListedTask {
   const info = launch.info as TaskInfo
   const { name, labels, discovery, kill_policy, limits } = info
-  const state = stateFor(framework.capabilities, latestStatus(view, launch).state)
+  const latest = stateFor(framework.capabilities, latestStatus(view, launch).state)
+  // A member that is down reports nothing, and load balancers read this list.
+  const isAway = !isTerminal(latest) && view.memberState(launch.member) === 'down'
+  const state = isAway ? 'TASK_UNREACHABLE' : latest
   const statuses = [...reportOf(view, launch).statuses, launch.verdict ?? []].flat()
   const task = {
     ...{ name, labels, discovery, kill_policy, limits, state, ...withoutSecrets(info) },
@@ -77,7 +80,6 @@ function launchedTask({ view }: Site, framework: Framework, launch: Launch): Lis
       .map((each) => shownStatus(view, framework, launch, each))
       .map(({ data: _, ...rest }) => rest),
   } as Task
-  const isAway = state === 'TASK_UNREACHABLE'
   const list = isAway ? 'unreachable_tasks' : isTerminal(state) ? 'completed_tasks' : 'tasks'
   const sandbox = () => {
     const own = launch.executor?.job

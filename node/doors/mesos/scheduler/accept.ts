@@ -19,6 +19,7 @@ import { noteSubjects } from '../../../access/gate.ts'
 import { within as atMost } from '../../../base/within.ts'
 import { toName } from '../../values.ts'
 import { splitOf } from '../translate/lots.ts'
+import { healthOf } from '../translate/ports.ts'
 import { Invalid, roomText } from '../translate/resources.ts'
 import { checkAlone, checkGroup, checkTask, demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Filters, Id, OfferOperation, TaskInfo } from '../wire/messages.ts'
@@ -247,7 +248,7 @@ class Acceptance {
         info: executor ? info : keptOf(info),
         deadlineMs:
           info.max_completion_time && Math.ceil(info.max_completion_time.nanoseconds / 1e6),
-        hasHealthCheck: info.health_check !== undefined,
+        ...{ health: healthOf(info), stream: holder.framework.stream.id },
         executor: executor
           ? { id: executor.id, job: executor.job, group: group && { size: infos.length, place: i } }
           : group && { id: group.executor_id.value },

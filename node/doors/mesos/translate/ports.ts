@@ -1,4 +1,5 @@
 /** The ports of a task, and the health check that may ask one of them. */
+import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
 import { durationOfSeconds, shell } from '../../dcos/translate/program.ts'
@@ -55,8 +56,14 @@ interface Place {
   readonly prefix: string
 }
 
-/** A job can count so many. Whoever names more means that the task is never killed. */
-const failuresMax = 100
+/** Mesos tells of the first failure and kills after several, so the job's check only says whether it passes. */
+export function healthOf({ health_check: check }: Given): Task['health'] {
+  if (check === undefined) return undefined
+  const { delay_seconds: delay = 15, grace_period_seconds: grace = 10 } = check
+  const { interval_seconds: interval = 10, consecutive_failures: failures = 3 } = check
+  const killAfterMs = failures === 0 ? undefined : Math.round(1000 * interval * (failures - 1))
+  return { graceMs: Math.round(1000 * Math.max(grace, delay)), killAfterMs }
+}
 
 /** The defaults are those of Mesos. */
 export function checksOf(
@@ -67,7 +74,7 @@ export function checksOf(
 ): object[] {
   const { health_check: check } = given
   if (check === undefined) return []
-  const { command, http, tcp, consecutive_failures: failures = 3 } = check
+  const { command, http, tcp } = check
   const { delay_seconds: delay = 15, grace_period_seconds: grace = 10 } = check
   // Mesos still takes checks from the time before they had a type.
   const type = check.type ?? (command ? 'COMMAND' : 'HTTP')
@@ -90,8 +97,7 @@ export function checksOf(
     ...{ delay: durationOfSeconds(delay), grace: durationOfSeconds(Math.max(grace, delay)) },
   }
   const loopback = network === 'host' && type !== 'COMMAND' && { loopback: true }
-  const kills = failures > 0 && failures <= failuresMax
-  return [{ ...asks, ...loopback, ...times, ...(kills ? { failures } : { for: 'readiness' }) }]
+  return [{ ...asks, ...loopback, ...times, for: 'readiness', failures: 1 }]
 }
 
 function lineOf(
