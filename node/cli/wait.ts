@@ -78,7 +78,9 @@ export async function waitUntilDrained(
     const of = jobs.length === 0 ? '' : `, of ${named(jobs)}`
     const volumes = await client.list<Volume>('/v1/volumes')
     const moving = volumes.filter((each) => each.node === name && each.state === 'moving')
-    if (left.length + moving.length === 0) return { text: `${node}: empty`, isDone: true }
+    const kept = volumes.filter((each) => each.node === name && each.state === 'free').length
+    const data = kept === 0 ? '' : `, except for ${kept} of \`starling volumes\`, with their data`
+    if (left.length + moving.length === 0) return { text: `${node}: empty${data}`, isDone: true }
     const copied = moving.length === 0 ? '' : `; volumes that are being copied: ${moving.length}`
     return { text: `${node}: ${left.length} still there${of}${copied}`, isDone: false }
   }

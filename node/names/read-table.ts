@@ -57,6 +57,9 @@ export function readNodes(view: Pick<View, 'nodes' | 'time'>): NameTable['nodes'
   return nodes
 }
 
+/** Libraries for Mesos add 5050 to a master without a port. */
+const apiPorts = [80, 443, 5050]
+
 /** An API that listens on all addresses also does so on this one. */
 function apiAt({ hostname, port }: URL, node: string, address: string): NamedService {
   const host = ['0.0.0.0', '[::]'].includes(hostname) ? '127.0.0.1' : hostname
@@ -65,7 +68,7 @@ function apiAt({ hostname, port }: URL, node: string, address: string): NamedSer
   return {
     name: 'api',
     address,
-    ports: { 80: [instance], 443: [instance], [instance.port]: [instance] },
+    ports: Object.fromEntries([...apiPorts, instance.port].map((each) => [each, [instance]])),
   }
 }
 

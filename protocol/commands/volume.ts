@@ -109,6 +109,7 @@ function whyNotMoved(
 ): string | undefined {
   if (held.isOfNode || facts.job(held.job)?.spec.type === 'system')
     return 'belongs to its node: instances on other nodes have their own'
+  if (held.isReserved) return 'belongs to a reservation on its node'
   if (isHandedOver(held)) return 'is an old copy: its slot has gone on elsewhere'
   if (member === to) return 'is on that node already'
   if (!facts.isPresent(member)) return 'cannot be copied, since its node is gone'

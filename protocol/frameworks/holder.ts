@@ -164,7 +164,10 @@ export class Holder {
     for (const task of presence.isSure ? tasks : [])
       if (task.completedAt === undefined && this.#tasks.get(task.id) !== task)
         this.#updates.dismiss(task, now)
-    events.push(...this.#updates.look(view, this.framework, live, presence), ...this.#answers(view))
+    events.push(
+      ...this.#updates.look(view, this.framework, live, presence),
+      ...this.#answers(view, presence),
+    )
     events.push(...this.executors.look(view, around.executors))
     events.push(...this.#operations.look(view, around.operations))
     if (!this.offers.isDue(now)) return events
@@ -209,7 +212,7 @@ export class Holder {
     return true
   }
 
-  #answers(view: ClusterView): Update[] {
+  #answers(view: ClusterView, { isSure }: Presence): Update[] {
     const now = view.time()
     if (now < this.#answersAt) return []
     if (this.#isAskedForAll)
@@ -219,7 +222,11 @@ export class Holder {
     if (asked.length > 0) this.#answersAt = now + frameworkTimes.reconcileMs
     return asked.flatMap((each) => {
       this.#asked.delete(each.id)
-      return this.#answer(view, each) ?? []
+      if (isSure || this.#staged.has(each.id) || this.#tasks.has(each.id))
+        return this.#answer(view, each) ?? []
+      // The task may run beyond a partition, so the question waits.
+      this.#asked.set(each.id, each)
+      return []
     })
   }
 
@@ -242,6 +249,7 @@ export class Holder {
 
   #losses(presence: Presence): StreamEvent[] {
     for (const { id, state } of presence.nodes.values()) if (state === 'alive') this.#met.add(id)
+    if (!presence.isSure) return []
     const patienceMs = patienceOf(this.framework)
     const lost = [...this.#met].filter((member) => (presence.awayMs(member) ?? -1) >= patienceMs)
     for (const member of lost) this.#met.delete(member)

@@ -21,6 +21,7 @@ interface Mounted {
   readonly method: 'GET' | 'POST'
   readonly paths: readonly string[]
   readonly access: Access
+  readonly bodyLimit?: number
   load(agent: Agent): Promise<Api>
 }
 
@@ -39,6 +40,8 @@ const apis: readonly Mounted[] = [
   {
     method: 'POST',
     paths: ofMaster('/api/v1/scheduler'),
+    // A reconciliation names up to 10,000 tasks, with some 400 bytes for each.
+    bodyLimit: 8 * 1024 ** 2,
     access: { need: { role: 'submit', subject: 'own' }, isAudited: false, auditsNamed: true },
     load: async (agent) => new (await import('./scheduler/scheduler.ts')).Scheduler(agent),
   },
@@ -128,7 +131,7 @@ export function mesosDoor(agent: Agent) {
         .type('text/plain; charset=utf-8')
         .send(needsHint ? `${message}. ${credentialHint}` : message)
     })
-    for (const { method, paths, access, load } of apis) {
+    for (const { method, paths, access, load, bodyLimit } of apis) {
       let api: Promise<Api> | undefined
       const handler = async (request: FastifyRequest, reply: FastifyReply) => {
         // An agent that has not read its journal would say that everything is gone.
@@ -142,7 +145,13 @@ export function mesosDoor(agent: Agent) {
         return (await api).answer(request, reply)
       }
       for (const url of paths)
-        app.route({ method, url, handler, config: { ...access, endless: true } })
+        app.route({
+          method,
+          url,
+          handler,
+          ...(bodyLimit && { bodyLimit }),
+          config: { ...access, endless: true },
+        })
       app.addHook('onClose', async () => (await api)?.close?.())
     }
   }

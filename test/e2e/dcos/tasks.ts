@@ -105,6 +105,10 @@ export function testTasks(door: Test, bed: () => Bed): void {
       await framework.status('t1', 'TASK_KILLED')
       const next = await new Framework(bed().api).subscribe({ ...info, id: framework.id })
       assert.match((await next.status('t2', 'TASK_LOST')).message, 'while its files were read')
+      const many = Array.from({ length: 9000 }, (_, i) => ({
+        task_id: { value: `${i}`.padEnd(200, 'x') },
+      }))
+      await next.call('RECONCILE', { tasks: many })
       await next.call('TEARDOWN')
       server.closeAllConnections()
     },

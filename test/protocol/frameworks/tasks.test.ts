@@ -69,6 +69,22 @@ tasks(
   },
 )
 
+tasks('an agent that is cut off calls no task unknown, and answers after the cut', () => {
+  const cluster = new Cluster()
+  const first = cluster.subscribe('b')
+  cluster.advance(2000)
+  cluster.agents.network.partition(['a'], ['b', 'c'])
+  first.launch('one', 'c')
+  cluster.advance(20_000)
+  const second = cluster.subscribe('a')
+  second.holder.reconcile([{ id: 'one' }])
+  cluster.advance(8000)
+  assert.equal(second.updates(), [])
+  cluster.agents.network.healAll()
+  cluster.advance(20_000)
+  assert.ok(second.updates().includes('(one RUNNING)'))
+})
+
 tasks('a task ends as its program does, and its id is free once that is acknowledged', () => {
   const cluster = new Cluster()
   const client = cluster.subscribe('a')
