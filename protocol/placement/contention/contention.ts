@@ -5,6 +5,8 @@
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import { durationMs } from '../../records/job/duration.ts'
+import type { TaskSpec } from '../../records/job/task.ts'
 import type { Host } from '../host/host.ts'
 import type {
   ConsentRequest,
@@ -24,6 +26,9 @@ export interface ContentionInit {
   readonly recordOf: (key: string) => unknown
   readonly askSelf: (message: PlacementMessage) => void
 }
+
+/** A slot that gives up its claim may lose both places to others. So it waits out a stop this brief. */
+const briefStopMs = 15_000
 
 export class Contention {
   readonly claims: Claims
@@ -95,8 +100,21 @@ export class Contention {
     if (allocation === null || scarcity.inventory.allocation(allocation) !== undefined) return
     const { permit, victims } = placement
     if (permit !== undefined) this.#send(permit.keeper, permit.request, out)
-    if (victims && pending.isAccepted(placement) && this.#fitsElsewhere(placement, now))
+    const mayTakeLong = victims && pending.isAccepted(placement) && this.#stopsSlowly(from)
+    if (mayTakeLong && this.#fitsElsewhere(placement, now))
       this.#send(from, { type: 'withdraw-request', claim: requested }, out)
+  }
+
+  #stopsSlowly(member: MemberId): boolean {
+    const { inventory } = this.#steward.scarcity
+    const isSlow = ({ stopDelay = '0s', stopGrace }: TaskSpec) =>
+      durationMs(stopDelay) + durationMs(stopGrace) > briefStopMs
+    return inventory
+      .allocationsOn(member)
+      .some(
+        ({ body }) =>
+          body.state === 'stopping' && (inventory.job(body.job)?.spec.tasks.some(isSlow) ?? true),
+      )
   }
 
   #fitsElsewhere({ job: id, slot, member }: PendingPlacement, now: Millis): boolean {

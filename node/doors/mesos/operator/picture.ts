@@ -6,12 +6,13 @@ import { executorsIn, hasEnded } from '../../../../protocol/frameworks/executors
 import { type Framework, frameworksIn } from '../../../../protocol/frameworks/records.ts'
 import { reservationsIn } from '../../../../protocol/frameworks/reservations.ts'
 import type { Site } from '../../dcos/store/site.ts'
+import { builtInFrameworks } from '../translate/framework.ts'
 import { reservedOn, shownRoom } from '../translate/reserved.ts'
 import { agentInfoOf, resourcesOf } from '../wire/cluster.ts'
 import type { ExecutorInfo, Resource, TimeInfo } from '../wire/messages.ts'
 import { mesosVersion } from '../wire/version.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
-import { builtInFrameworks, type ListedTask, tasksAt } from './tasks.ts'
+import { type ListedTask, tasksAt } from './tasks.ts'
 
 export interface Picture {
   readonly agents: readonly ListedAgent[]

@@ -34,8 +34,6 @@ export interface ListedTask {
   sandbox(): string | undefined
 }
 
-export const builtInFrameworks = ['marathon', 'metronome']
-
 export function tasksAt(site: Site, frameworks: readonly Framework[]): ListedTask[] {
   const byKey = new Map(frameworks.map((each) => [each.key, each]))
   const launched = tasksIn(site.view).flatMap((task) => {

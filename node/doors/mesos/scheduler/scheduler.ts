@@ -19,6 +19,7 @@ import type { Backend } from '../../../api/backend.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import type { Agent } from '../../dcos/http/call.ts'
 import {
+  builtInFrameworks,
   describedBy,
   folderFor,
   folderOfRole,
@@ -145,6 +146,8 @@ export class Scheduler {
 
   #errorOf(asked: Subscribe, id: string, folder: string, before: Framework | undefined) {
     if (before?.removedAt !== undefined) return 'Framework has been removed'
+    if (builtInFrameworks.includes(id))
+      return `The id ${id} stands for the other jobs of the cluster`
     if (before !== undefined && before.id !== id)
       return 'Another framework has an id with the same hash'
     const others = before ? [] : frameworksIn(this.#agent.backend.view())

@@ -10,6 +10,9 @@ import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 
 export type Subscribe = NonNullable<SchedulerCall['subscribe']>
 
+/** The jobs that no framework has launched are listed under these ids. */
+export const builtInFrameworks = ['marathon', 'metronome']
+
 /** The label of a FrameworkInfo that names its folder. */
 const folderLabel = 'starling.folder'
 /** The id of a job has 128 characters and 8 parts, and its last part takes up to 40 characters here. */
