@@ -8,7 +8,7 @@
  *   state.json               what a later agent needs to adopt the task
  *   resolv.conf              its /etc/resolv.conf, if it has one of its own
  *   tmp/ passwd group        its /tmp and its files of users, if it is isolated
- *   exit                     its exit code in a line, written by the wrapper once it has ended
+ *   exit                     its exit code in a line, written by the wrapper once it has ended (process/launch.ts)
  * ```
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
  * belongs to a task that never ran. After a crash of the machine no task runs anyway.
@@ -137,10 +137,13 @@ async function list(directory: string): Promise<string[]> {
 }
 
 /** Returns undefined while the task runs. A line without its end is still being written. */
-export function readExitCode(paths: TaskPaths): number | undefined {
+export function readExit(paths: TaskPaths): { code: number; isInterrupted: boolean } | undefined {
   try {
-    const [, code] = /^(\d{1,3})\n$/.exec(readFileSync(paths.exit, 'latin1')) ?? []
-    return code === undefined ? undefined : Number(code)
+    const [, code, note] =
+      /^(\d{1,3})( interrupted)?\n$/.exec(readFileSync(paths.exit, 'latin1')) ?? []
+    return code === undefined
+      ? undefined
+      : { code: Number(code), isInterrupted: note !== undefined }
   } catch {
     return undefined
   }

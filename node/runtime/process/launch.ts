@@ -6,7 +6,8 @@
  * Signals: with `stopSignalTo: all` the wrapper gets the stop signal too, and it must go on until the command
  * has ended. It must not ignore the signal, because the command would inherit that. So it has handlers that do
  * nothing: exec resets them, and the command gets the default. The command runs in the foreground, because a shell
- * starts background commands with SIGINT ignored.
+ * starts background commands with SIGINT ignored. A machine that shuts down sends SIGTERM to every process. The wrapper
+ * notes that beside the exit code, because a program that then ends with 0 has not done its work.
  *
  * The gate: before it becomes the command, the process sends its pid through a socket (fd 3) and waits there for an
  * answer. Meanwhile the agent writes the state file and puts the process into its control groups. So no command
@@ -32,7 +33,8 @@ import { RuntimeFailure } from '../runtime.ts'
 import { invocationOf, type Surroundings } from './invocation.ts'
 import type { ReadyShell } from './spare-shell.ts'
 
-const wrapperScript = `trap : HUP INT QUIT PIPE ALRM TERM USR1 USR2
+const wrapperScript = `trap : HUP INT QUIT PIPE ALRM USR1 USR2
+trap 'starling_note=" interrupted"' TERM
 exec 5>&2 2>/dev/null
 (
   read -r starling_pid starling_rest </proc/self/stat
@@ -42,7 +44,7 @@ exec 5>&2 2>/dev/null
   exec "$@"
 )
 code=$?
-echo $code >&4
+echo $code$starling_note >&4
 exit $code`
 
 /** A shell starts within milliseconds, but not on a machine that swaps. */

@@ -15,7 +15,7 @@ import { Cgroup } from '../cgroup.ts'
 import { describeExit, killedCode } from '../exit.ts'
 import { isRunning } from '../process-identity.ts'
 import { RuntimeFailure, type TaskExit } from '../runtime.ts'
-import { readExitCode, type TaskPaths, type TaskRecord } from '../task-directory.ts'
+import { readExit, type TaskPaths, type TaskRecord } from '../task-directory.ts'
 import { awaitEnd, kill, killProcesses, markersIn, type TaskProcesses } from '../task-processes.ts'
 import { ProcessUsage } from './usage.ts'
 
@@ -90,12 +90,15 @@ export class ProcessTask {
     }
     this.#isSettling = true
     if (isOfThisBoot) await killProcesses(this.#processes)
-    this.#conclude(readExitCode(this.paths) ?? null)
+    const written = readExit(this.paths)
+    // What a shutdown of the machine has interrupted is lost, as after a loss of power, whatever its code says.
+    const isLost = written === undefined || (written.isInterrupted && !isOfThisBoot)
+    this.#conclude(isLost ? null : written.code)
   }
 
   #watch(): void {
     const look = (): void => {
-      if (readExitCode(this.paths) !== undefined) void this.#settle(null)
+      if (readExit(this.paths) !== undefined) void this.#settle(null)
     }
     try {
       this.#watcher = watch(this.paths.exit, { persistent: false }, look)
@@ -126,7 +129,7 @@ export class ProcessTask {
     this.#watcher?.close()
     await awaitEnd(this.#processes, this.#othersUntilMs - performance.now())
     await killProcesses(this.#processes)
-    const written = readExitCode(this.paths)
+    const written = readExit(this.paths)?.code
     const code = written ?? wrapperCode ?? (this.#isStopping ? killedCode : null)
     if (written === undefined && code !== null)
       await writeFile(this.paths.exit, `${code}\n`).catch(() => undefined)

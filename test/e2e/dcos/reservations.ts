@@ -106,4 +106,41 @@ export function testReservations(door: Test, bedOf: () => Bed): void {
       await next.call('TEARDOWN')
     },
   )
+
+  door('the id of a volume is free again once an operator has cleaned it up', async () => {
+    const bed = bedOf()
+    const framework = await new Framework(bed.api).subscribe({ name: 'again', role: 'db' })
+    const offer = await framework.offer()
+    const resources = [cpus(0.1), memory, volume]
+    await framework.accept(
+      offer,
+      operation('reserve', 'RESERVE', [cpus(0.1), memory, disk]),
+      operation('create', 'CREATE', [volume]),
+      launching(taskOf(offer, 'use', 'use', { resources, command: { value: 'touch data/x' } })),
+    )
+    await framework.status('use', 'TASK_FINISHED')
+    const isOfRole = ({ id, job = id }: Any) => /^db\/(volume|reservation)-/.test(job)
+    const stopAll = async () => {
+      for (const { id } of (await bed.must('GET /v1/jobs')).items.filter(isOfRole))
+        await bed.must(`DELETE /v1/jobs/${encodeURIComponent(id)}`)
+      await bed.until('GET /v1/jobs', ({ items }) => !items.some(isOfRole))
+    }
+    const create = async (id: string, ...before: object[]) => {
+      const fresh = await framework.offer((each) => !reservedIn(each, 'cpus'))
+      await framework.accept(fresh, ...before, operation(id, 'CREATE', [volume]))
+      return outcomeOf(framework, id)
+    }
+    await stopAll()
+    const refused = await create('early', operation('disk', 'RESERVE', [disk]))
+    assert.match(refused.message, 'has left its data')
+    for (const { id } of (await bed.must('GET /v1/volumes')).items.filter(isOfRole))
+      await bed.must(`DELETE /v1/volumes/${encodeURIComponent(id)}`)
+    await bed.until('GET /v1/volumes', ({ items }) => !items.some(isOfRole))
+    assert.is(
+      (await create('late', operation('more', 'RESERVE', [disk]))).state,
+      'OPERATION_FINISHED',
+    )
+    await stopAll()
+    await framework.call('TEARDOWN')
+  })
 }

@@ -210,14 +210,25 @@ export class Reserving {
       const [{ id, info }, wrongId] = [lot.volume!, idError(lot.volume!.id)]
       demand(wrongId === undefined, `Invalid persistence ID for persistent volume: ${wrongId}`)
       demand((info as DiskInfo).volume!.mode === 'RW', 'Read-only persistent volume not supported')
-      const isTwin = ({ owner, volume }: Reservation) =>
-        owner.role === lot.owner.role && volume?.id === id
-      demand(!this.#present().some(isTwin), `Persistence ID '${id}' is not unique`)
+      this.#checkUnique(lot.owner.role, id)
       const share = this.ledger.take([lotOf(lot.owner, lot)])
       demand(share, notFree)
       this.ledger.add(this.#newReservation(lot), noRoom, share)
     }
     return { consumed, converted: { ...noRoom, reserved: lots } }
+  }
+
+  /** An id is free again once an operator has stopped the job of its volume, and has deleted the data. */
+  #checkUnique(role: string, id: string): void {
+    const refusal = `Persistence ID '${id}' is not unique`
+    for (const twin of this.#present()) {
+      if (twin.owner.role !== role || twin.volume?.id !== id) continue
+      demand(this.#known.includes(twin) && this.#view.job(twin.job) === undefined, refusal)
+      demand(
+        !this.#view.volumes().some(({ job }) => job === twin.job),
+        `${refusal}: the stopped job ${twin.job} has left its data. \`starling volume delete\` frees the id`,
+      )
+    }
   }
 
   #destroy(lots: readonly Lot[], require: Require): Conversion {

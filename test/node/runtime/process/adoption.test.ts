@@ -1,7 +1,7 @@
 /** The agent dies, its tasks live on, and the next agent knows what became of each. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
@@ -169,6 +169,34 @@ test(
     const [pid] = await bed.run(tasks)
     await bed.killAgent()
     assert.equal(await bed.run(tasks), [pid])
+  }),
+)
+
+test(
+  'a task that ends with 0 because its machine shuts down has not succeeded, and one that ended before has',
+  withBed(async (bed) => {
+    const polite = ['sh', '-c', 'trap "exit 0" TERM; touch ready; sleep 60 & wait']
+    const pids = await bed.run([
+      { allocation: 'a', command: polite },
+      { allocation: 'b', command: ['true'] },
+    ])
+    await bed.killAgent()
+    const path = (name: string, file: string) =>
+      join(bed.dataDir, 'allocations', name, 'main', file)
+    const recordOf = (name: string) => JSON.parse(readFileSync(path(name, 'state.json'), 'utf8'))
+    await until(() => existsSync(path('a', 'work/ready')), 'its handler')
+    process.kill(-recordOf('a').wrapper.pid, 'SIGTERM')
+    for (const name of ['a', 'b']) {
+      await until(() => /^0.*\n/.test(readFileSync(path(name, 'exit'), 'utf8')), 'its end')
+      const record = { ...recordOf(name), bootId: 'another boot' }
+      writeFileSync(path(name, 'state.json'), JSON.stringify(record))
+    }
+    assert.not(pids.some(runs))
+    const observed = await bed.adopt().observe()
+    assert.equal(observed.map(({ allocation, exitCode }) => [allocation, exitCode]).sort(), [
+      ['a', null],
+      ['b', 0],
+    ])
   }),
 )
 
