@@ -221,7 +221,7 @@ export function connectAgent(
     const { Admissions } = await import('./join/admissions.ts')
     return new Admissions({ keyring, roster, identity, driver, logger, view: hooks.view })
   }
-  const network = createNetwork({
+  const network: Network = createNetwork({
     privateKey: identity.privateKey,
     clusterKey,
     otherKeys,
@@ -233,7 +233,7 @@ export function connectAgent(
     find: (address) => findAgents(address, seekerOf(settings, keyring.cluster)),
     ...journaledAddresses(entries, identity.self),
     handlers: {
-      ...receive(driver),
+      ...receive(driver, (member, bytes) => network.penalize(member, bytes)),
       onLinkOpened: (member) => {
         hooks.onChanged()
         driver.tell({ type: 'link-opened', member })

@@ -153,7 +153,13 @@ export class Agent {
     const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
     this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
     const api = { troubles: () => this.#api?.troubles?.() ?? [] }
-    this.#reporter = new NodeReporter({ ...shared, ...adapters, usage: this.#usage, api })
+    this.#reporter = new NodeReporter({
+      ...shared,
+      ...adapters,
+      usage: this.#usage,
+      api,
+      core: () => this.#core,
+    })
     this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
   }
 
@@ -239,6 +245,7 @@ export class Agent {
   /** Writes the flight record after a bug. */
   crash(error: unknown): void {
     this.#driver.stop()
+    this.#directory.setAside.noteCrash(error, Date.now())
     const file = recordFile(this.#init.settings.data)
     try {
       this.#recorder.close()

@@ -7,11 +7,13 @@
  * cluster nor a busy client starves the other.
  *
  * When the queue is full, messages are dropped first, because the protocol repairs their loss. Then requests are
- * refused.
+ * refused. What waits of each sender is limited by its weight, too, so that one cannot take the memory or the places.
  */
 import type { Millis } from '../protocol/base/id.ts'
+import { weightOf } from '../protocol/base/memory.ts'
 import type { Event } from '../protocol/contract/event.ts'
 import { Fifo } from './base/fifo.ts'
+import { agentLimits } from './base/limits.ts'
 
 type Lane = 'urgent' | 'remote' | 'request'
 
@@ -40,13 +42,31 @@ function laneOf(event: Event): Lane {
   return urgentMessages.has(event.message.type) ? 'urgent' : 'remote'
 }
 
+/** An event in the queue. Those of this machine have no sender. */
+interface Waiting extends Queued {
+  readonly sender: string | undefined
+  readonly weight: number
+}
+
+/** So one sender has 16 MiB / 2 KiB = 8,192 of the places at most. */
+const leastWeight = 2048
+
+function senderOf(event: Event): string | undefined {
+  if (event.type === 'broadcast-received') return 'gossip'
+  return event.type === 'message-received' || event.type === 'message-refused'
+    ? event.from
+    : undefined
+}
+
 export class EventQueue {
   readonly #lanes = {
-    urgent: new Fifo<Queued>(),
-    remote: new Fifo<Queued>(),
-    request: new Fifo<Queued>(),
+    urgent: new Fifo<Waiting>(),
+    remote: new Fifo<Waiting>(),
+    request: new Fifo<Waiting>(),
   }
   readonly #max: number
+  readonly #weights = new Map<string, number>()
+  #weight = 0
   #nextTurn: 'remote' | 'request' = 'remote'
   /** Messages that were dropped because the queue was full. */
   dropped = 0
@@ -64,26 +84,53 @@ export class EventQueue {
   push(event: Event, at: Millis, bytes = 0): boolean {
     const lane = laneOf(event)
     const isOwn = lane === 'urgent' && event.type !== 'message-received'
+    const sender = senderOf(event)
+    if (sender !== undefined && this.#isOverweight(sender, lane)) {
+      this.dropped++
+      return false
+    }
     if (!isOwn && this.length >= this.#max && !this.#makeRoom(lane)) return false
-    this.#lanes[lane].push({ event, bytes, at })
+    const weight = sender === undefined ? 0 : Math.max(leastWeight, weightOf(event))
+    this.#lanes[lane].push({ event, bytes, at, sender, weight })
+    this.#add(sender, weight)
     return true
   }
 
   shift(): Queued | undefined {
     const { urgent } = this.#lanes
-    if (urgent.length > 0) return urgent.shift()
+    if (urgent.length > 0) return this.#take('urgent')
     const first = this.#nextTurn
     const second = first === 'remote' ? 'request' : 'remote'
     const lane = this.#lanes[first].length > 0 ? first : second
     this.#nextTurn = lane === 'remote' ? 'request' : 'remote'
-    return this.#lanes[lane].shift()
+    return this.#take(lane)
+  }
+
+  #take(lane: Lane): Queued | undefined {
+    const waiting = this.#lanes[lane].shift()
+    if (waiting !== undefined) this.#add(waiting.sender, -waiting.weight)
+    return waiting
+  }
+
+  #add(sender: string | undefined, weight: number): void {
+    if (sender === undefined) return
+    this.#weight += weight
+    const own = (this.#weights.get(sender) ?? 0) + weight
+    if (own > 0) this.#weights.set(sender, own)
+    else this.#weights.delete(sender)
+  }
+
+  /** What others have sent never keeps the failure detector from hearing a member. */
+  #isOverweight(sender: string, lane: Lane): boolean {
+    if ((this.#weights.get(sender) ?? 0) >= agentLimits.queuedWeightOfOne) return true
+    return lane !== 'urgent' && this.#weight >= agentLimits.queuedWeight
   }
 
   /** Drops the oldest message to make room for an event of another lane. */
   #makeRoom(lane: Lane): boolean {
     const { remote } = this.#lanes
     const hasRoom = lane !== 'remote' && remote.length > 0
-    if (hasRoom) remote.shift()
+    if (hasRoom) this.#take('remote')
     if (hasRoom || lane !== 'request') this.dropped++
     return hasRoom
   }

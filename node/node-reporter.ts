@@ -2,10 +2,12 @@
  * Reports this node to the core: what it offers, whenever that changes, and every five seconds what tasks use of it.
  */
 
+import type { Core } from '../protocol/core.ts'
 import type { Resources } from '../protocol/records/job/resources.ts'
 import type { NodeBody } from '../protocol/records/node.ts'
 import type { Logger } from './base/logger.ts'
 import type { Driver } from './driver.ts'
+import type { DataDirectory } from './identity/data-directory.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { describeNode } from './node-description.ts'
@@ -24,6 +26,8 @@ export interface NodeReporterInit {
   readonly settings: Settings
   readonly logger: Logger
   readonly driver: Driver
+  readonly directory: Pick<DataDirectory, 'setAside'>
+  readonly core: () => Core | undefined
   readonly network: Network
   readonly runtimes: Runtimes
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -78,7 +82,12 @@ export class NodeReporter {
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
     const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs, api]
-    const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
+    const setAside = this.#init.directory.setAside.troubles(this.#init.core()?.view())
+    const troubles = [
+      ...setAside,
+      ...sources.flatMap((each) => each.troubles()),
+      ...deviceTroubles(settings),
+    ]
     return describeNode(settings, {
       addresses: network.addresses(),
       capacity: this.#capacity,

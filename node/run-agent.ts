@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
+import { suspectsOf } from '../protocol/replication/set-aside.ts'
 import { Agent, type AgentInit } from './agent.ts'
 import { AgentError, bugExitCode } from './base/errors.ts'
 import { collectWhenCalm } from './base/garbage.ts'
@@ -25,7 +26,11 @@ export async function runAgent(flags: Flags): Promise<void> {
   const settings = readSettings(flags, process.env)
   const logger = createLogger(settings)
   const onBug = (error: unknown, record?: string) => {
-    logger.fatal({ err: error, record }, 'a bug in Starling: the agent ends')
+    const keys = suspectsOf(error).map(({ key }) => key)
+    logger.fatal(
+      { err: error, record, ...(keys.length > 0 && { keys }) },
+      'a bug in Starling: the agent ends',
+    )
     const message = `it has met a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
     noteEnd(settings.data, { code: 'bug', message })
     process.exit(bugExitCode)

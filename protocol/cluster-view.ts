@@ -38,6 +38,7 @@ import { durationMs } from './records/job/duration.ts'
 import { noResources } from './records/job/resources.ts'
 import { kinds } from './records/kinds.ts'
 import type { Replica } from './replication/replica.ts'
+import { dotName } from './replication/store/record.ts'
 import { reservationsIn } from './routing/job-claims.ts'
 import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule-view.ts'
 import { viewAddresses, viewMovedAddresses, viewServices } from './service-view.ts'
@@ -95,6 +96,7 @@ export function createView(sources: Sources): ClusterView {
     reservations: () => reservationsIn(replica),
     stoppedJobIds: () => stoppedJobIds(replica),
     unreadableJobIds: () => unreadableJobIds(replica),
+    newestDot: (key) => replica.versions(key).map(dotName)[0],
     stoppedJob: (id) => viewStoppedJob(id, replica),
     stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
     deployments: (id) => {

@@ -23,6 +23,7 @@ import { OwnTime } from './own-time.ts'
 import { type CoreInit, createParts, type Parts, type SharedMemory } from './parts.ts'
 import { keyPrefixes } from './records/kinds.ts'
 import { Rejections } from './rejections.ts'
+import { nameSuspects } from './replication/set-aside.ts'
 import type { ReplicaRecord } from './replication/store/record.ts'
 import { Settlement } from './settlement.ts'
 
@@ -91,7 +92,12 @@ export class MemberCore implements Core {
 
   step(event: Event, now: Millis): Effect[] {
     const effects: Effect[] = []
-    this.stepInto(event, now, effects)
+    try {
+      this.stepInto(event, now, effects)
+    } catch (error) {
+      nameSuspects(error, this.parts.replica)
+      throw error
+    }
     return effects
   }
 

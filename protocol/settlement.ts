@@ -4,7 +4,7 @@
  */
 import { earlier, earliest, isDue } from './base/deadline.ts'
 import type { Millis } from './base/id.ts'
-import { invariant } from './base/invariant.ts'
+import { blame, invariant } from './base/invariant.ts'
 import { limits } from './base/limits.ts'
 import type { Effect } from './contract/effect.ts'
 import { ProvidedServices } from './discovery/provided-services.ts'
@@ -81,7 +81,11 @@ export class Settlement {
   passOnRecords(now: Millis, out: Effect[]): boolean {
     const keys = this.#parts.replica.takeChanges()
     if (keys.length === 0) return false
-    this.#parts.placement.onRecordsChanged(keys, now, out)
+    try {
+      this.#parts.placement.onRecordsChanged(keys, now, out)
+    } catch (error) {
+      throw blame(error, keys)
+    }
     return true
   }
 

@@ -18,6 +18,7 @@ import { tryKubectl } from './trials/kubectl/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
+import { tryPeers } from './trials/peers/trial.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
@@ -35,6 +36,7 @@ const trials = {
   signatures: trySignatures,
   join: tryJoin,
   keys: tryKeys,
+  peers: tryPeers,
   install: tryInstall,
   upgrade: tryUpgrade,
   disasters: tryDisasters,
@@ -72,6 +74,8 @@ join: thirty machines, or as many as $MACHINES says, join by a loop over the lin
   machine drains. It needs root, curl and nft.
 keys: the cluster's key is rotated and a node is revoked, while a service gets 1,000 requests a second and the APIs 50.
   It fails if one of them fails elsewhere than on that node. Then both sides of a partition rotate. It needs root.
+peers: a member that holds the key attacks an agent in many ways. It fails if the agent ends, takes 300 MiB, stops its
+  task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
   one of them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.

@@ -8,6 +8,14 @@ const mib = 1024 * kib
 export const agentLimits = {
   /** Events that wait for the core. When there are more, messages are dropped and local requests refused. */
   queuedEvents: 20_000,
+  /**
+   * What may wait of one sender, for which all gossip counts, and of all together, by `weightOf`. A member has two
+   * comparisons, two rounds of copies and 256 placements under way: 4 × 1 MiB + 256 × 16 KiB = 8 MiB, doubled.
+   */
+  queuedWeightOfOne: 16 * mib,
+  queuedWeight: 48 * mib,
+  /** Records that the core has crashed over and that are remembered: 256 × 400 B in a file. */
+  suspects: 256,
   /** Decoded public keys that are kept for verifying records: 4,096 × about 1 KiB, outside the heap. */
   publicKeys: 4096,
   /** Steps kept in memory for a crash: the last minutes of a quiet cluster, or seconds of a busy one. */
@@ -44,6 +52,46 @@ export const networkLimits = {
   /** Lookups in the DHT, and announcements to it, that run at the same time. Each asks about `dhtCopies` members. */
   dhtQueries: 8,
   dhtProvides: 2,
+} as const
+
+/** What one member may use of this agent. network/peers/README.md says what happens beyond it. */
+export const peerLimits = {
+  /**
+   * Direct messages. A steward places 800 slots a second, with a request and an answer each. The burst is twice what
+   * a sender queues for one member.
+   */
+  messages: { perSecond: 4000, burst: 4000 },
+  /** A replica takes in 10,000 records of 1 KiB a second, if it does nothing but check their signatures. */
+  bytes: { perSecond: 10 * mib, burst: 16 * mib },
+  /**
+   * Frames of gossip, and new broadcasts in them. A broadcast costs each member 1.6 ms, so one core passes on 600 a
+   * second, which are 1,200 items.
+   */
+  gossipItems: { perSecond: 1200, burst: 6000 },
+  /**
+   * An author sends 128 KiB in 100 ms at most, and less when others broadcast. Gossipsub keeps each frame for 15 s:
+   * 8 + 15 × 2 = 38 MiB.
+   */
+  gossipBytes: { perSecond: 2 * mib, burst: 8 * mib },
+  /** Each request has a stream of its own, of which 700 a second can be opened. The burst is 1,000 services × 4. */
+  dhtRequests: { perSecond: 1000, burst: 4000 },
+  /** A request has a key and the addresses of its sender: 64 × 300 B = 19 KiB. */
+  dhtStreamBytes: 64 * kib,
+  /** A member provides 1,000 services, which may all be replaced thrice before they expire. 50,000 × 400 B = 20 MB. */
+  dhtEntries: { each: 4000, all: 50_000 },
+  /** The record of a node has 64 addresses at most. */
+  dhtAddresses: { each: 64, all: 50_000 },
+  /** Streams to the API. A member uses one link for them, or two while one replaces the other. */
+  httpStreams: 2 * networkLimits.httpStreamsPerLink,
+  /**
+   * A message that cannot be decoded costs a point, and one more for each 4 KiB. A member with a bug in one kind of
+   * message stays far below 100 a second. It takes 16 of the largest at once to be shut out.
+   */
+  penalties: { perSecond: 100, burst: 2000 },
+  bytesPerPenalty: 4 * kib,
+  shutOutMs: 30_000,
+  /** Members whose use is remembered: five times as many as can be connected, of 400 B each. */
+  remembered: 1000,
 } as const
 
 export const metricLimits = {

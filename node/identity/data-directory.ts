@@ -8,6 +8,7 @@ import { journaledRecords } from '../../protocol/replication/journaled-records.t
 import { makeDirectory } from '../base/directory.ts'
 import { AgentError, type ErrorCode } from '../base/errors.ts'
 import { type Journal, openJournal } from '../storage/journal.ts'
+import { SetAside } from '../storage/set-aside.ts'
 import { StoreFailure } from '../storage/store.ts'
 import { detectCopy } from './copied-directory.ts'
 import type { Handover } from './handover.ts'
@@ -34,6 +35,7 @@ export interface DataDirectory {
   readonly identity: Identity
   readonly keyring: LiveKeyring
   readonly roster: Roster
+  readonly setAside: SetAside
   /** Name for the control groups of its tasks. */
   readonly groups: string
 }
@@ -63,7 +65,8 @@ export async function openDataDirectory(
     if (roster.isRevoked(identity.self)) throw revokedError(settings.data)
     roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
-    return { journal, entries, keyring, roster, identity, groups }
+    const setAside = new SetAside(settings.data)
+    return { journal, entries, keyring, roster, identity, groups, setAside }
   } catch (error) {
     await journal.close()
     throw agentError(settings.data, error)

@@ -13,6 +13,7 @@ import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { limits } from '../../protocol/base/limits.ts'
 import { isNotice, noticeBytes } from './duplicate-notice.ts'
+import type { Peer } from './peers/peers.ts'
 import { helloBytes, isHello } from './wire/cluster.ts'
 import type { Counters, DropReason } from './wire/counters.ts'
 import { encodeFrames, FrameDecoder } from './wire/frame.ts'
@@ -38,6 +39,8 @@ export interface DirectInit {
   /** What the other side may say first, one for each key that is accepted. */
   theirHellos: readonly Uint8Array[]
   counters: Counters
+  /** Without it, the member may send as fast as it can. */
+  peer?: Peer | undefined
   owner: DirectOwner
 }
 
@@ -61,9 +64,13 @@ export class DirectStream {
   readonly #theirHellos: readonly Uint8Array[]
   readonly #counters: Counters
   readonly #owner: DirectOwner
+  readonly #peer: Peer | undefined
   readonly #decoder: FrameDecoder
   readonly #queue = new SendQueue()
   #state: 'unproven' | 'held' | 'proven' | 'closed' = 'unproven'
+  /** Frames that have come since the allowance was last charged. */
+  #frames = 0
+  #pause: NodeJS.Timeout | undefined
   #flushing = false
   #blocked = false
   #onDrained: (() => void) | undefined
@@ -76,6 +83,7 @@ export class DirectStream {
     this.#theirHellos = init.theirHellos
     this.#counters = init.counters
     this.#owner = init.owner
+    this.#peer = init.peer
     // The side that was dialled may send a notice instead of its proof, which says why it refuses us.
     const isDialler = init.connection.direction === 'outbound'
     this.#decoder = new FrameDecoder(isDialler ? noticeBytes : helloBytes)
@@ -137,6 +145,7 @@ export class DirectStream {
 
   /** Must be called about once a second. Closes a connection whose other end does not answer any more. */
   checkSilence(now: number): void {
+    if (this.#pause !== undefined) return
     if (this.#pingedAt !== 0) {
       if (now - this.#pingedAt >= timing.pingTimeoutMs) this.abort('silent')
       return
@@ -192,9 +201,28 @@ export class DirectStream {
       if (this.#decoder.push(chunk, (message) => this.#onFrame(message))) continue
       this.abort(this.isProven ? 'too-large' : 'malformed')
     }
+    this.#charge(event.data.byteLength)
+  }
+
+  /** A member that has used up its allowance is not read until it has one again. So it has to wait, and loses nothing. */
+  #charge(bytes: number): void {
+    if (this.#peer === undefined) return
+    const now = this.receivedAt
+    const { messages, bytes: volume } = this.#peer
+    const waitMs = Math.max(messages.charge(this.#frames, now), volume.charge(bytes, now))
+    this.#frames = 0
+    if (waitMs === 0 || this.#state === 'closed' || this.#pause !== undefined) return
+    this.#counters.drop('slowed')
+    // `resume()` may have called this, and would undo a pause that is made before it returns.
+    queueMicrotask(() => this.#stream.readStatus === 'readable' && this.#stream.pause())
+    this.#pause = setTimeout(() => {
+      this.#pause = undefined
+      if (this.#stream.readStatus === 'paused') this.#stream.resume()
+    }, waitMs)
   }
 
   #onFrame(message: Uint8Array): boolean {
+    this.#frames++
     if (isNotice(message) && this.#owner.onNotice?.(message)) return true
     if (this.#state === 'proven') {
       if (message.length > 0) this.#onMessage(message)
@@ -244,6 +272,7 @@ export class DirectStream {
   #onClose(): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
+    clearTimeout(this.#pause)
     this.#counters.drop('unreachable', this.#queue.clear())
     this.#onDrained?.()
     this.#owner.onClosed(this)

@@ -5,6 +5,7 @@ import { limits } from '../../protocol/base/limits.ts'
 import type { GossipMesh } from '../../protocol/membership/gossip-mesh.ts'
 import { meshOptions } from './gossip-options.ts'
 import type { Node } from './libp2p.ts'
+import type { Peers } from './peers/peers.ts'
 import type { Counters } from './wire/counters.ts'
 import { reduceWindowUpdates } from './wire/window-updates.ts'
 
@@ -14,25 +15,35 @@ interface GossipsubInternals {
   readonly status?: { heartbeatTimeout?: NodeJS.Timeout }
   publish(topic: string, bytes: Uint8Array): Promise<{ readonly recipients: readonly unknown[] }>
   createInboundStream(peer: PeerId, stream: Stream): void
+  pipePeerReadStream(peer: PeerId, frames: AsyncIterable<Frame>): Promise<void>
+}
+
+interface Frame {
+  readonly byteLength: number
 }
 
 export class Gossip {
   readonly #node: Node
   readonly #topic: string
   readonly #counters: Counters
+  readonly #peers: Peers
+  /** The stream that each member has opened last. */
+  readonly #streams = new WeakMap<PeerId, Stream>()
 
   constructor(init: {
     node: Node
     topic: string
     counters: Counters
+    peers: Peers
     onGossip: (bytes: Uint8Array) => void
   }) {
     this.#node = init.node
     this.#topic = init.topic
     this.#counters = init.counters
+    this.#peers = init.peers
     const { pubsub } = init.node.services
-    this.#reduceWindowUpdates()
-    pubsub.topicValidators.set(init.topic, (_, message) => this.#validate(message))
+    this.#guardStreams()
+    pubsub.topicValidators.set(init.topic, (from, message) => this.#validate(from, message))
     pubsub.addEventListener('message', ({ detail }) => {
       this.#counters.gossipReceived++
       init.onGossip(detail.data)
@@ -67,13 +78,33 @@ export class Gossip {
     )
   }
 
-  /** Otherwise each copy of a broadcast would be answered by a frame of its own. */
-  #reduceWindowUpdates(): void {
+  #guardStreams(): void {
     const internals = this.#internals
     const create = internals.createInboundStream
     internals.createInboundStream = (peer, stream) => {
+      // Otherwise each copy of a broadcast would be answered by a frame of its own.
       reduceWindowUpdates(stream)
+      this.#streams.set(peer, stream)
       create.call(internals, peer, stream)
+    }
+    const read = internals.pipePeerReadStream
+    internals.pipePeerReadStream = (peer, frames) =>
+      read.call(internals, peer, this.#allowed(peer, this.#streams.get(peer)!, frames))
+  }
+
+  /** Leaves out the frames that are beyond the member's allowance, before they are decoded. */
+  async *#allowed(peer: PeerId, stream: Stream, frames: AsyncIterable<Frame>) {
+    const { gossipItems, gossipBytes } = this.#peers.of(peer.toString())
+    try {
+      for await (const frame of frames) {
+        const now = performance.now()
+        if (gossipItems.take(1, now) && gossipBytes.take(frame.byteLength, now)) yield frame
+        else this.#counters.drop('over-allowance')
+      }
+    } catch (error) {
+      // Gossipsub would only close its own half, and the member could go on sending.
+      stream.abort(error as Error)
+      throw error
     }
   }
 
@@ -81,9 +112,14 @@ export class Gossip {
     return this.#node.services.pubsub as unknown as GossipsubInternals
   }
 
-  #validate(message: Message): TopicValidatorResult {
-    if (message.data.length <= limits.broadcastBytes) return TopicValidatorResult.Accept
-    this.#counters.drop('too-large')
-    return TopicValidatorResult.Reject
+  #validate(from: PeerId, message: Message): TopicValidatorResult {
+    if (message.data.length > limits.broadcastBytes) {
+      this.#counters.drop('too-large')
+      return TopicValidatorResult.Reject
+    }
+    const { gossipItems } = this.#peers.of(from.toString())
+    if (gossipItems.take(1, performance.now())) return TopicValidatorResult.Accept
+    this.#counters.drop('over-allowance')
+    return TopicValidatorResult.Ignore
   }
 }

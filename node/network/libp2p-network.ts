@@ -6,7 +6,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { type GossipMesh, sparseMesh } from '../../protocol/membership/gossip-mesh.ts'
-import { networkLimits } from '../base/limits.ts'
+import { networkLimits, peerLimits } from '../base/limits.ts'
 import { ServiceIndex } from './dht.ts'
 import { DuplicateAgents } from './duplicate-agents.ts'
 import { Gossip } from './gossip.ts'
@@ -17,6 +17,8 @@ import { isListening } from './knock.ts'
 import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
 import type { Network, NetworkHandlers, NetworkInit } from './network.ts'
+import { guardDht } from './peers/dht-guard.ts'
+import { Peers } from './peers/peers.ts'
 import { Sweep } from './sweep.ts'
 import { toMultiaddr } from './wire/address.ts'
 import { networkKey, type ProtocolIds, protocolIds } from './wire/cluster.ts'
@@ -48,6 +50,7 @@ class Libp2pNetwork implements Network {
   readonly #privateKey: PrivateKey
   readonly #protocols: ProtocolIds
   readonly #counters = new Counters()
+  readonly #peers = new Peers((member) => this.#shutOut(member))
   readonly #joins: JoinReport
   readonly #strangers: StrangerReport
   readonly #duplicates: DuplicateAgents
@@ -176,6 +179,10 @@ class Libp2pNetwork implements Network {
       if (connection.remotePeer.toString() === member) connection.abort(cutOff)
   }
 
+  penalize(member: MemberId, bytes: number): void {
+    this.#peers.penalize(member, bytes, performance.now())
+  }
+
   takeRejections(): string[] {
     return this.#rejections.splice(0)
   }
@@ -222,11 +229,20 @@ class Libp2pNetwork implements Network {
   }
 
   #admits(member: MemberId, { remoteAddr, direction }: MultiaddrConnection): boolean {
+    if (this.#peers.isShutOut(member, performance.now())) return false
     const refusal = this.#init.handlers.refusalOf?.(member)
     if (refusal === undefined) return true
     if (direction === 'inbound') this.#strangers.onRefused(remoteAddr, refusal)
     else this.#noteRejection(remoteAddr)
     return false
+  }
+
+  #shutOut(member: MemberId): void {
+    this.#counters.drop('shut-out')
+    this.cut(member)
+    const refused = `is refused for ${peerLimits.shutOutMs / 1000} s`
+    const text = `member ${member} keeps sending what is no message, and ${refused}: restart or revoke it`
+    this.#init.handlers.onReport?.('warn', text)
   }
 
   #noteRejection(address: Multiaddr): void {
@@ -254,6 +270,7 @@ class Libp2pNetwork implements Network {
     const counters = this.#counters
     const { join, find, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
+    guardDht(node.services.dht, this.#peers, counters)
     const links: Links = new Links({
       node,
       self: this.self,
@@ -262,6 +279,7 @@ class Libp2pNetwork implements Network {
       protocols: this.#protocols,
       counters,
       handlers,
+      peers: this.#peers,
       duplicates: this.#duplicates,
     })
     return {
@@ -271,6 +289,7 @@ class Libp2pNetwork implements Network {
         node,
         topic: this.#protocols.gossip,
         counters,
+        peers: this.#peers,
         onGossip: (bytes) => handlers.onGossip(bytes),
       }),
       index: new ServiceIndex(node, counters),
@@ -302,11 +321,15 @@ class Libp2pNetwork implements Network {
   }
 
   #onStream = (stream: Stream, connection: Connection): void => {
-    if (this.#parts?.links.isProven(connection)) {
-      this.#init.handlers.onStream(connection.remotePeer.toString(), toDuplex(stream))
-      return
-    }
-    this.#counters.drop('not-linked')
-    stream.abort(new Error('members only'))
+    const { remotePeer } = connection
+    const all = this.#parts?.node.getConnections(remotePeer).flatMap(({ streams }) => streams) ?? []
+    const alike = all.filter(
+      (each) => each.protocol === stream.protocol && each.direction === 'inbound',
+    )
+    const isProven = this.#parts?.links.isProven(connection)
+    if (isProven && alike.length <= peerLimits.httpStreams)
+      return this.#init.handlers.onStream(remotePeer.toString(), toDuplex(stream))
+    this.#counters.drop(isProven ? 'stream-limit' : 'not-linked')
+    stream.abort(new Error(isProven ? 'too many streams' : 'members only'))
   }
 }

@@ -16,6 +16,7 @@ import { type DirectOwner, DirectStream } from './direct.ts'
 import type { DuplicateAgents } from './duplicate-agents.ts'
 import type { Node } from './libp2p.ts'
 import type { NetworkHandlers } from './network.ts'
+import type { Peers } from './peers/peers.ts'
 import { dialable } from './wire/address.ts'
 import { hello, type ProtocolIds } from './wire/cluster.ts'
 import type { Counters } from './wire/counters.ts'
@@ -30,6 +31,8 @@ export interface LinksInit {
   protocols: ProtocolIds
   counters: Counters
   handlers: NetworkHandlers
+  /** Without it, members have no limits. */
+  peers?: Peers
   /** Without it, everybody who proves to be a member is linked. */
   duplicates?: DuplicateAgents
   /** The agent that we have dialled there has hung up before it proved to be a member. */
@@ -241,6 +244,7 @@ export class Links implements DirectOwner {
       ourHello: hello(keys[0]!, self, member),
       theirHellos: keys.map((key) => hello(key, member, self)),
       counters,
+      peer: this.#init.peers?.of(member),
       owner: this,
     })
     this.#streams.set(connection.id, direct)

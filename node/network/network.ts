@@ -52,6 +52,8 @@ export interface Network {
   isLinked(member: MemberId): boolean
   /** New connections use these keys of the cluster, and prove the first. Links stay as they are. */
   setKeys(keys: readonly Uint8Array[]): void
+  /** The member has sent so many bytes that are no message. After too many of those it is refused for a while. */
+  penalize(member: MemberId, bytes: number): void
   /** Closes all connections to the member. */
   cut(member: MemberId): void
   /** Returns multiaddrs at which agents have turned this one away since the last call. */

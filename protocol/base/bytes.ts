@@ -9,6 +9,7 @@
 import { decode, type Token, Tokenizer } from 'cborg'
 import { canonicalBytesOf } from './canonical-writer.ts'
 import { limits } from './limits.ts'
+import { objectsPerByteString } from './memory.ts'
 import type { Value } from './value.ts'
 
 export const encodeCanonical = canonicalBytesOf
@@ -84,7 +85,7 @@ export function decodeCanonical(
   try {
     return decode(bytes, {
       ...decodeOptions,
-      tokenizer: new ShallowTokenizer(plain(bytes)),
+      tokenizer: new ShallowTokenizer(plain(bytes), bytesMax / limits.bytesPerObject),
     }) as Value
   } catch {
     return undefined
@@ -93,18 +94,22 @@ export function decodeCanonical(
 
 /**
  * Refuses what nests deeper than `limits.valueDepth`. The decoder recurses, so half a megabyte of opening brackets
- * would exhaust its stack.
+ * would exhaust its stack. It also refuses too many objects: as many empty byte strings would take 100 MB.
  */
 class ShallowTokenizer extends Tokenizer {
   /** For each list or map that is open, how many items are still to come. */
   readonly #open: number[] = []
+  #objectsLeft: number
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, objectsMax: number) {
     super(bytes, decodeOptions)
+    this.#objectsLeft = objectsMax
   }
 
   override next(): Token {
     const token = super.next()
+    this.#objectsLeft -= objectsOf(token)
+    if (this.#objectsLeft < 0) throw new RangeError('too many objects')
     const open = this.#open
     const top = open.length - 1
     if (top >= 0) open[top]! -= 1
@@ -118,6 +123,11 @@ class ShallowTokenizer extends Tokenizer {
 /** The same bytes without the subclass of the platform, which deep comparisons do not take for equal. */
 function plain(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+}
+
+function objectsOf({ type: { name } }: Token): number {
+  if (name === 'bytes') return objectsPerByteString
+  return name === 'array' || name === 'map' ? 1 : 0
 }
 
 function itemsOf(token: Token): number {

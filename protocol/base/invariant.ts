@@ -19,3 +19,18 @@ export function invariant(condition: unknown, message: string | (() => string)):
 export function unreachable(value: never): never {
   throw new InvariantError(`unreachable: no code handles ${JSON.stringify(value)}`)
 }
+
+const blamed = new WeakMap<object, readonly string[]>()
+
+/**
+ * Notes the keys of the records that were being worked on when the error was thrown, and returns the error. The
+ * innermost caller knows best, so its keys stay. See replication/set-aside.ts.
+ */
+export function blame(error: unknown, keys: readonly string[]): unknown {
+  if (error instanceof Error && !blamed.has(error)) blamed.set(error, keys)
+  return error
+}
+
+export function blamedKeys(error: unknown): readonly string[] {
+  return blamed.get(error as object) ?? []
+}

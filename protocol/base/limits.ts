@@ -20,12 +20,26 @@ export const limits = {
 
   /** 10,000 jobs × 3 keys + 100,000 allocations, doubled: about 300 MB at 1 KiB each. */
   records: 300_000,
+  /** What these may take of the memory, by `weightOf`: 300,000 × 3.5 KiB. The heap of Node.js ends at 2 or 4 GiB. */
+  replicaWeight: 1024 * mib,
+  /**
+   * The same for the records of one author that this version cannot read. All authors together have twice as much.
+   * That is 10,000 jobs of 3 KiB that a later version writes while this node waits for its upgrade.
+   */
+  unreadableWeight: 32 * mib,
+  /** A crash while more keys than these were worked on says too little about each of them. */
+  suspectsPerCrash: 4,
   /** A job of 64 tasks at 1 KiB each. */
   recordBodyBytes: 64 * kib,
   /** The body, and below 1 KiB for all else: key 256, two dots 2 × 80, stamp 9, signature 64, names of the fields. */
   recordBytes: 65 * kib,
   /** Lists and maps inside each other. A job is six deep, and a message with its records ten. */
   valueDepth: 64,
+  /**
+   * A record or message has so many bytes for each list or map in it, and thrice that for a byte string. The densest
+   * part of a job, its ports, has 8. An empty map takes 1 B on the wire and 64 B in memory.
+   */
+  bytesPerObject: 2,
   /** A secret of 16 KiB, with a nonce of 12 B and a tag of 16 B, in base64url: 4 / 3 × (16 KiB + 28), rounded up. */
   sealedLength: 22 * kib,
   /** Characters of a variable. They take up to 3 B each, so 48 of the 64 KiB of a record. */

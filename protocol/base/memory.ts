@@ -43,3 +43,29 @@ export function oneCopy(text: string): string {
   texts.set(text, text)
   return text
 }
+
+/** A byte string takes about as much memory as three empty lists or maps. */
+export const objectsPerByteString = 3
+const objectBytes = 64
+
+/** Counts the lists, maps and byte strings in a value. */
+export function objectsIn(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0
+  if (value instanceof Uint8Array) return objectsPerByteString
+  let count = 1
+  for (const item of Array.isArray(value) ? value : Object.values(value)) count += objectsIn(item)
+  return count
+}
+
+/** Estimates the bytes of memory that a decoded value takes. The same value has the same weight on every member. */
+export function weightOf(value: unknown): number {
+  if (typeof value === 'string') return 24 + value.length
+  if (typeof value !== 'object' || value === null) return 8
+  if (value instanceof Uint8Array) return objectsPerByteString * objectBytes + value.length
+  let weight = objectBytes
+  if (Array.isArray(value)) for (const item of value) weight += weightOf(item)
+  else for (const name in value) weight += name.length + weightOf((value as Fields)[name])
+  return weight
+}
+
+type Fields = { readonly [name: string]: unknown }

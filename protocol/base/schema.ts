@@ -333,7 +333,7 @@ function isSameObject(a: { [name: string]: unknown }, b: { [name: string]: unkno
   return true
 }
 
-function isPlainObject(value: unknown): value is { [key: string]: unknown } {
+export function isPlainObject(value: unknown): value is { [key: string]: unknown } {
   return (
     typeof value === 'object' &&
     value !== null &&

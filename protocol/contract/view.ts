@@ -60,6 +60,8 @@ export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews 
   reservations(): readonly Claim[]
   /** A later version has written fields into these jobs that this one does not know. It looks at all keys. */
   unreadableJobIds(): JobId[]
+  /** Names the write that is the value of the key. */
+  newestDot(key: string): string | undefined
   /** Undefined if nobody has stopped a job with this id, or if it is forgotten. */
   stoppedJob(id: JobId): StoppedJobView | undefined
   /** The member that decides about the job now. */

@@ -94,6 +94,11 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
     return read
   }
 
+  /** From now on this very object counts as malformed. */
+  refuseToRead(body: object): void {
+    this.#read.set(body, undefined)
+  }
+
   /**
    * Returns the body in the form in which it is read, if that says the same. Then only one of the two has to be kept.
    */

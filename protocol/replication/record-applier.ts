@@ -39,6 +39,8 @@ export interface RecordApplierInit {
   readonly log: DeltaLog
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
+  /** Returns the record as it is to be held: see set-aside.ts. */
+  readonly asHeld: (record: ReplicaRecord) => ReplicaRecord
   /**
    * For a sender that is back from a long outage: what others wrote up to this time may have been deleted here and
    * forgotten since. Undefined for all other senders.
@@ -74,7 +76,7 @@ export class RecordApplier {
         storage.delete(record)
         continue
       }
-      this.#dropPushedOut(map.join(record, nothingExpired))
+      this.#dropPushedOut(map.join(this.#init.asHeld(record), nothingExpired))
       tombstones.watch(map.get(record.key)!, undefined)
     }
   }
@@ -83,7 +85,7 @@ export class RecordApplier {
   apply(record: ReplicaRecord, now: Millis): void {
     const { map, writer, log, tombstones } = this.#init
     writer.observe(record)
-    this.#dropPushedOut(map.join(record, tombstones.expiredUpTo(now)))
+    this.#dropPushedOut(map.join(this.#init.asHeld(record), tombstones.expiredUpTo(now)))
     tombstones.watch(map.get(record.key)!, now)
     log.add(record.key)
     this.#changed.add(record.key)
@@ -192,8 +194,7 @@ export class RecordApplier {
   ): boolean {
     const { seal, config, map, time } = this.#init
     const { maxClockDriftMs } = config
-    const { records } = map.size()
-    const receiver = { seal, now: time.at(now), maxClockDriftMs, records, voucher }
+    const receiver = { seal, now: time.at(now), maxClockDriftMs, room: map.room, voucher }
     const reason = rejectionOf(record, receiver)
     if (reason === undefined) return true
     this.#rejections.push({ from, reason, detail: `${record.key} ${dotName(record)}` })

@@ -13,6 +13,7 @@ import { OutageLog } from './outage/outage-log.ts'
 import { RecordApplier } from './record-applier.ts'
 import { RecordStorage } from './record-storage.ts'
 import { RecordWriter } from './record-writer.ts'
+import { settingAside } from './set-aside.ts'
 import { RecordMap } from './store/record-map.ts'
 import { AntiEntropy } from './sync/anti-entropy.ts'
 import { DeltaLog } from './sync/delta-log.ts'
@@ -71,6 +72,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const common = { self, config, time, map, writer, storage, tombstones }
   const applier = new RecordApplier({
     ...{ ...common, seal, log },
+    asHeld: settingAside(init.journal),
     staleUpTo: (sender, now) => antiEntropy.staleUpTo(sender, now),
   })
   const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier })

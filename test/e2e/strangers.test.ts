@@ -20,6 +20,8 @@ import type { MemberUpdate } from '../../protocol/membership/member.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { Attacker } from '../../scripts/trials/peers/attacker.ts'
+import { attacks } from '../../scripts/trials/peers/attacks.ts'
 import { keyOf, member, type TestMember } from '../node/network/members.ts'
 import {
   getsThrough,
@@ -248,6 +250,13 @@ harmless('a member sends what is no message', async () => {
     (await rejected('unknown-type')) > already.unknown
   await until(isCounted, 'counted', 10_000)
 })
+
+for (const attack of attacks.filter(({ isHeavy, leavesTraces }) => !isHeavy && !leavesTraces))
+  harmless(`a member attacks: ${attack.name}`, async () => {
+    const attacker = await Attacker.create(victim(), cluster.keyFile)
+    others.push(attacker)
+    await attack.run(attacker)
+  })
 
 strangers('after all that, the cluster still takes jobs', async () => {
   const answer = await victim().request('POST', '/v1/jobs', sleeper('brief', 2))

@@ -238,7 +238,7 @@ driving('other work gets its turn while events come without end', async () => {
 
 driving('over its bound messages go first, then requests are refused', async () => {
   const { driver } = rig()
-  for (let i = 0; i < agentLimits.queuedEvents + 5; i++) driver.receive(remote('m'), 10)
+  for (let i = 0; i < agentLimits.queuedEvents + 5; i++) driver.receive(remote(`m${i % 10}`), 10)
   assert.is(driver.queued, agentLimits.queuedEvents)
   assert.is(driver.dropped, 5)
   void driver.request(command)
@@ -246,6 +246,21 @@ driving('over its bound messages go first, then requests are refused', async () 
   assert.is(driver.dropped, 6)
   driver.tell({ type: 'tick' })
   assert.is(driver.queued, agentLimits.queuedEvents + 1)
+})
+
+driving('one sender fills only its own part of the queue, and has it back as it is read', () => {
+  const queue = new EventQueue(agentLimits.queuedEvents)
+  const fill = (from: string) => {
+    const event: Event = { type: 'message-refused', from, reason: 'malformed', detail }
+    let taken = 0
+    while (queue.push(event, 0)) taken++
+    return taken
+  }
+  const detail = 'x'.repeat(2 ** 20)
+  assert.equal(['a', 'b', 'c', 'd'].map(fill), [16, 16, 16, 0])
+  assert.ok(queue.push(probe('d'), 0))
+  while (queue.shift() !== undefined);
+  assert.is(fill('a'), 16)
 })
 
 driving('a queue full of requests refuses the next, and nothing that is owed', () => {

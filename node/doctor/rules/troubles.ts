@@ -79,6 +79,12 @@ const table: readonly Row[] = [
     'See `starling keyring`. If no node has that key any more, set the secret again.',
   ],
   [
+    /^the agent has crashed twice over /,
+    problem,
+    'set-aside',
+    'This is a bug in Starling. Please report it, with the log and the newest file in flight/ of its data directory.',
+  ],
+  [
     /^only a later version can read/,
     problem,
     'unreadable-jobs',

@@ -20,6 +20,18 @@ export type DropReason =
   /** Too many queries or services for the DHT. */
   | 'dht-busy'
   | 'dht-failed'
+  /** A member has sent more than its allowance, and is not read for a moment. Nothing is lost. */
+  | 'slowed'
+  /** Gossip or a request to the DHT beyond the allowance of its sender. */
+  | 'over-allowance'
+  /** A member has too many streams to the API. */
+  | 'stream-limit'
+  /** A request to the DHT that no agent makes. */
+  | 'dht-refused'
+  /** A member has stored too many entries or addresses in the DHT. */
+  | 'dht-full'
+  /** A member has used up its score, and is refused for a while. */
+  | 'shut-out'
 
 export interface NetworkCounters {
   links: number

@@ -9,7 +9,7 @@
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
-import { invariant } from '../../base/invariant.ts'
+import { blame, invariant } from '../../base/invariant.ts'
 import { SparseMap, type SparseSet } from '../../base/sparse.ts'
 import {
   exchanged,
@@ -89,7 +89,13 @@ export class Inventory {
 
   refresh(keys: readonly string[]): InventoryChange {
     const touched = new Touched()
-    for (const key of keys) this.#refreshKey(key, touched)
+    for (const key of keys) {
+      try {
+        this.#refreshKey(key, touched)
+      } catch (error) {
+        throw blame(error, [key])
+      }
+    }
     return {
       jobs: idsOf(touched.jobs),
       members: idsOf(touched.members),

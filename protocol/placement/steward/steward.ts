@@ -16,12 +16,14 @@ import {
   type Millis,
   millisOf,
 } from '../../base/id.ts'
+import { blame } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PastUpdate } from '../../membership/member.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
+import { kinds } from '../../records/kinds.ts'
 import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
@@ -314,7 +316,11 @@ export class Steward {
     for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.pending.isFull; jobs++) {
       const id = this.#queue.take(inOrder)
       if (id === undefined) return
-      budget -= this.#evaluate(id, budget, now, out)
+      try {
+        budget -= this.#evaluate(id, budget, now, out)
+      } catch (error) {
+        throw blame(error, [kinds.spec.key(id), kinds.spec.key(jobOfRun(id))])
+      }
     }
   }
 

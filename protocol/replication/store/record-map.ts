@@ -18,6 +18,7 @@ import { type Entry, hasValue, isExpired, makeEntry, unexpiredVersions } from '.
 import { isListed, ListedKeys } from './listed-keys.ts'
 import { MerkleTree } from './merkle-tree.ts'
 import { compareRecords, isSameDot, type ReplicaRecord } from './record.ts'
+import { Room } from './room.ts'
 
 export interface Joined {
   /** Versions of the same key that newer ones have pushed out. */
@@ -31,6 +32,7 @@ export const nothingExpired: Stamp = -1
 const nothing: readonly ReplicaRecord[] = []
 
 export class RecordMap {
+  readonly room = new Room(() => this.#held())
   readonly #maps: BigMaps
   #tree = new MerkleTree<Entry>()
   #entries: BigMap<Entry>
@@ -58,6 +60,7 @@ export class RecordMap {
     this.#tree = other.#tree.copy()
     this.#entries = this.#maps.copy(other.#entries)
     this.#listed.adopt(other.#listed)
+    this.room.adopt(other.room)
     this.#records = other.#records
     this.#tombstones = other.#tombstones
   }
@@ -115,6 +118,7 @@ export class RecordMap {
   /** Takes in a record that is not covered. */
   join(record: ReplicaRecord, expiredUpTo: Stamp): Joined {
     const entry = this.#entries.get(record.key)
+    this.room.note(record, 1)
     if (entry === undefined) {
       this.#insert(record, expiredUpTo)
       return { superseded: nothing, unlisted: this.#removeUnlisted(record) }
@@ -123,6 +127,7 @@ export class RecordMap {
     const kept = insertedByAge(record, versions)
     const superseded = kept.length > versionsKept(record.key) ? [removeLeast(kept)] : nothing
     this.#records += 1 - superseded.length
+    for (const gone of superseded) this.room.note(gone, -1)
     this.#replace(entry, this.#entryOf(kept, expiredUpTo))
     return { superseded, unlisted: kept[0] === record ? this.#removeUnlisted(record) : nothing }
   }
@@ -183,6 +188,7 @@ export class RecordMap {
 
   #keepOnly(entry: Entry, kept: readonly ReplicaRecord[], expiredUpTo: Stamp): void {
     this.#records -= entry.versions.length - kept.length
+    for (const held of entry.versions) if (!kept.includes(held)) this.room.note(held, -1)
     if (kept.length > 0) return this.#replace(entry, this.#entryOf(kept, expiredUpTo))
     if (entry.unexpired > 0) this.#tree.remove(entry)
     if (!hasValue(entry)) this.#tombstones -= 1
@@ -221,6 +227,10 @@ export class RecordMap {
   #hidesOlder(record: ReplicaRecord, expiredUpTo: Stamp): boolean {
     if (expiredUpTo === nothingExpired) return false
     return isExpired(record, expiredUpTo + this.#deletedExpireSooner)
+  }
+
+  *#held(): Iterable<ReplicaRecord> {
+    for (const key of this.#entries.keys()) yield* this.#entries.get(key)!.versions
   }
 
   *#keys(prefix: string, withValue = true): Iterable<string> {

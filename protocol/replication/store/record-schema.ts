@@ -1,7 +1,7 @@
 /** What a record has to look like, wherever it comes from: another member, or the journal. */
 import { canonicalLength } from '../../base/bytes.ts'
 import { limits } from '../../base/limits.ts'
-import { oneCopy } from '../../base/memory.ts'
+import { objectsIn, oneCopy } from '../../base/memory.ts'
 import {
   anything,
   bytes,
@@ -36,7 +36,11 @@ const recordAsSent: Schema<ReplicaRecord> = refine(
     { keepUnknown: true },
   ),
   (record, path, complain) => {
-    if (recordSize(record) <= limits.recordBytes) return
+    const size = recordSize(record)
+    // Otherwise a member that passes on several such records would send a message that cannot be decoded.
+    if (objectsIn(record.body) * limits.bytesPerObject > size)
+      complain(path, 'must not consist of empty lists and maps')
+    if (size <= limits.recordBytes) return
     if (canonicalLength(record.body) > limits.recordBodyBytes)
       complain(path, `must have a body of at most ${limits.recordBodyBytes} bytes`)
     else complain(path, `must have at most ${limits.recordBytes} bytes`)

@@ -4,20 +4,19 @@
  */
 
 import type { MemberId, Millis } from '../../base/id.ts'
-import { limits } from '../../base/limits.ts'
 import type { Seal } from '../../base/seal.ts'
 import type { RejectionReason } from '../../contract/message.ts'
 import { ownerOf } from '../../records/kinds.ts'
 import { isTooFarAhead } from './hybrid-clock.ts'
 import type { ReplicaRecord } from './record.ts'
+import type { Room } from './room.ts'
 import { isSignedByAuthor } from './signature.ts'
 
 export interface Receiver {
   readonly seal: Seal
   readonly now: Millis
   readonly maxClockDriftMs: Millis
-  /** The number of records that it holds. */
-  readonly records: number
+  readonly room: Pick<Room, 'admits'>
   /**
    * The member that sent the record, if it has proved who it is. The signatures of its own records need not be checked
    * again.
@@ -30,11 +29,11 @@ export function rejectionOf(
   record: ReplicaRecord,
   receiver: Receiver,
 ): RejectionReason | undefined {
-  const { seal, now, maxClockDriftMs, records, voucher } = receiver
+  const { seal, now, maxClockDriftMs, room, voucher } = receiver
   const owner = ownerOf(record.key)
   if (owner !== undefined && owner !== record.author) return 'not-the-owner'
   if (isTooFarAhead(record.stamp, now, maxClockDriftMs)) return 'stamp-too-far-ahead'
-  if (records >= limits.records) return 'limit-reached'
+  if (!room.admits(record)) return 'limit-reached'
   if (record.author === voucher) return undefined
   return isSignedByAuthor(record, seal) ? undefined : 'wrong-signature'
 }

@@ -89,6 +89,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     joinTokens: () => [],
     certificates: () => [],
     unreadableJobIds: () => [],
+    newestDot: () => undefined,
     record: () => undefined,
     foresee: () => undefined,
     rollbackOf: () => undefined,

@@ -6,6 +6,7 @@ import { DirectStream } from '../../../node/network/direct.ts'
 import { Gossip } from '../../../node/network/gossip.ts'
 import { createNode, type Node } from '../../../node/network/libp2p.ts'
 import { Links } from '../../../node/network/links.ts'
+import { Peers } from '../../../node/network/peers/peers.ts'
 import { Sweep } from '../../../node/network/sweep.ts'
 import { hello, protocolIds } from '../../../node/network/wire/cluster.ts'
 import { Counters } from '../../../node/network/wire/counters.ts'
@@ -139,7 +140,13 @@ direct('a gossip stream that is lost is opened again', async () => {
   }
   const self = node.peerId.toString()
   const links = new Links({ node, self, keys: () => [clusterKey], protocols, counters, handlers })
-  const gossip = new Gossip({ node, topic: protocols.gossip, counters, onGossip() {} })
+  const gossip = new Gossip({
+    node,
+    topic: protocols.gossip,
+    counters,
+    peers: new Peers(),
+    onGossip() {},
+  })
   const sweep = new Sweep({ node, links, http: protocols.http, counters })
   await links.start()
   gossip.start()

@@ -1,0 +1,171 @@
+/** Attacks with direct messages, and with the records in them. */
+import { randomBytes } from 'node:crypto'
+import { encodeCanonical } from '../../../protocol/base/bytes.ts'
+import { stampAt } from '../../../protocol/base/id.ts'
+import { limits } from '../../../protocol/base/limits.ts'
+import type { Value } from '../../../protocol/base/value.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import { type Attack, type Attacker, framed, times, write } from './attacker.ts'
+
+const replicate = (...records: unknown[]) => ({ type: 'replicate', id: 1, records })
+const variable = (a: Attacker, value = 'x') => ({ value, setBy: a.self })
+const refused = (name: string, reason: string, make: (a: Attacker) => unknown): Attack => ({
+  name,
+  run: (a) => a.isCounted(reason, () => a.send(make(a))),
+})
+
+/** Returns a message with a field that is a list of so many one-byte items of CBOR. */
+function withList(count: number, item: number): Uint8Array {
+  const head = Buffer.from('a264747970656471756974657a7a7a7a7a9a00000000', 'hex')
+  head.writeUInt32BE(count, head.length - 4)
+  return Buffer.concat([head, Buffer.alloc(count, item)])
+}
+
+/** The victim has to take all of the flood, or to hang up. */
+async function floodOf(a: Attacker, message: unknown, atOnce = 1): Promise<void> {
+  const frames = framed(times(atOnce, () => message))
+  const { direct } = await a.link()
+  await a.flood(direct, () => frames)
+}
+
+function recordFlood(name: string, count: number, each: number, make: RecordMaker): Attack {
+  const batch = (a: Attacker, i: number) => [
+    replicate(...times(each, (k) => make(a, i * each + k))),
+  ]
+  const flood = (a: Attacker) =>
+    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 45_000)
+  return {
+    ...{ name, isHeavy: true, leavesTraces: true },
+    run: (a) => a.isCounted('limit-reached', () => flood(a)),
+  }
+}
+
+type RecordMaker = (a: Attacker, i: number) => unknown
+
+export const messageAttacks: readonly Attack[] = [
+  refused('a record from next year', 'stamp-too-far-ahead', (a) => {
+    const stamp = stampAt(Date.now() + 365 * 86_400_000)
+    return replicate(a.record(kinds.variable.key('late'), variable(a), { stamp }))
+  }),
+  refused('a deletion with the greatest stamp', 'stamp-too-far-ahead', (a) =>
+    replicate(a.record(kinds.spec.key('steady'), null, { stamp: Number.MAX_SAFE_INTEGER })),
+  ),
+  refused("a record in another's name", 'wrong-signature', (a) =>
+    replicate(a.record(kinds.spec.key('steady'), null, { author: 'somebody' })),
+  ),
+  refused("a record of another's node", 'not-the-owner', (a) =>
+    replicate(a.record(kinds.node.key('somebody'), {})),
+  ),
+  refused('a record of 400 KiB', 'malformed', (a) =>
+    replicate(a.record(kinds.variable.key('fat'), variable(a, 'x'.repeat(400 * 1024)))),
+  ),
+  refused('lists that are 400,000 deep', 'malformed', () => Buffer.alloc(400_000, 0x81)),
+  refused('a list that claims four billion items', 'malformed', () =>
+    Buffer.from('9affffffff00', 'hex'),
+  ),
+  refused('a message whose type is __proto__', 'unknown-type', () => ({ type: '__proto__' })),
+  {
+    name: 'a frame that claims 2 GiB',
+    run: (a) =>
+      a.isCounted('too-large', async () =>
+        write((await a.link()).direct, Uint8Array.of(0x7f, 0xff, 0xff, 0xff)),
+      ),
+  },
+  {
+    name: 'nonsense without end, and a new connection after it',
+    async run(a) {
+      await a.isCounted('shut-out', () => floodOf(a, randomBytes(20).fill(0xff, 0, 1), 500))
+      if (await a.connect().catch(() => undefined)) throw new Error('it is linked again')
+    },
+  },
+  {
+    name: 'prototype pollution in the keys and bodies of records of all kinds',
+    leavesTraces: true,
+    async run(a) {
+      const body = JSON.parse('{"__proto__":{"type":"x","body":1},"constructor":{"prototype":1}}')
+      const known = { ...body, ...variable(a), count: 1, draining: true, labels: body }
+      for (const id of ['__proto__', 'constructor', '', '%2F/..', a.self]) {
+        const keys = Object.values(kinds).map(({ prefix, suffix }) => prefix + id + suffix)
+        await a.send(replicate(...keys.map((key) => a.record(key, known))))
+      }
+      await a.isThrough()
+      for (const path of ['nodes', 'jobs', 'variables', 'secrets', 'volumes', 'quotas']) {
+        const { status } = await a.victim.request('GET', `/v1/${path}`)
+        if (status !== 200) throw new Error(`/v1/${path} answers ${status}`)
+      }
+    },
+  },
+  {
+    name: 'a flood of small messages',
+    isHeavy: true,
+    run: (a) => a.isCounted('slowed', () => floodOf(a, { type: 'replicated', id: 1 }, 1000)),
+  },
+  {
+    name: 'a flood of messages that jump the queue',
+    isHeavy: true,
+    run(a) {
+      const request = { type: 'probe-request', subject: a.self, incarnation: 1 }
+      return a.isCounted('slowed', () => floodOf(a, request, 1000))
+    },
+  },
+  {
+    name: 'a flood of the largest messages, with forged signatures',
+    isHeavy: true,
+    run(a) {
+      const forged = (i: number) =>
+        a.record(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(1600)), { author })
+      const author = '12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA'
+      const message = replicate(...times(limits.recordsPerMessage, forged))
+      return a.isCounted('wrong-signature', () => floodOf(a, message))
+    },
+  },
+  {
+    name: 'messages of 500,000 empty maps',
+    isHeavy: true,
+    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0xa0))),
+  },
+  {
+    name: 'messages of 500,000 empty byte strings',
+    isHeavy: true,
+    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0x40))),
+  },
+  {
+    name: 'questions for all records, whose answers nobody reads',
+    isHeavy: true,
+    async run(a) {
+      const wanted = { paths: [''], hashes: [new Uint8Array(0)] }
+      const ask = encodeCanonical({ type: 'sync-ask', id: 1, root: new Uint8Array(8), wanted })
+      const { direct } = await a.link()
+      direct.pause()
+      await a.isCounted('queue-full', () => floodOf(a, ask, 100))
+    },
+  },
+  recordFlood('a sync of a million keys of an unknown kind', 1e6, 256, (a, i) =>
+    a.unsigned(`later/${i}`, { i }),
+  ),
+  recordFlood('a gigabyte of jobs that are none', 16_000, 7, (a, i) =>
+    a.unsigned(kinds.spec.key(`j${i}`), { spec: 'x'.repeat(63_000) }),
+  ),
+  recordFlood('records that take thirty times their size in memory', 1000, 1, (a, i) =>
+    a.unsigned(
+      `later/${i}`,
+      times<Value>(30_000, () => [0]),
+    ),
+  ),
+  recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
+  ),
+  {
+    name: '200,000 members that do not exist',
+    ...{ isHeavy: true, leavesTraces: true },
+    async run(a) {
+      const made = (i: number) => ({ member: `ghost-${i}`, incarnation: 1, state: 'alive' })
+      const claim = (i: number) => ({
+        type: 'claim',
+        updates: times(1000, (k) => made(i * 1000 + k)),
+      })
+      await a.floodMessages((i) => (i < 200 ? [claim(i)] : undefined))
+      await a.isThrough()
+    },
+  },
+]
