@@ -121,7 +121,7 @@ function createPolicy(settings: Settings, logger: Logger): NodePolicy {
 }
 
 export function createDiskParts(
-  { settings, driver, logger }: AdapterInit,
+  { settings, directory, driver, logger }: AdapterInit,
   around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> &
     Pick<UpgraderInit, 'view' | 'isReady' | 'api' | 'onChanged'>,
 ): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'diskChores'> {
@@ -132,6 +132,7 @@ export function createDiskParts(
   const init = { ...around, ...directories, self: network.self, tell }
   const upgrader = new Upgrader({
     ...{ ...around, data: settings.data, isAllowed: settings.upgrades === 'auto', logger },
+    setAside: directory.setAside,
     fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })
   const diskChores = [

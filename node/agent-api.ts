@@ -64,7 +64,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly directory: Pick<DataDirectory, 'keyring' | 'roster'>
+  readonly directory: Pick<DataDirectory, 'keyring' | 'roster' | 'setAside'>
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
@@ -229,6 +229,7 @@ function createBackend(
         view.counts().storageFailed
           ? 'the disk refuses writes, so this agent refuses changes: make room, or ask another agent'
           : [],
+        ...parts.directory.setAside.troubles(view),
         ...runtimes.troubles(),
         ...parts.trust.troubles(),
         ...network.troubles(),

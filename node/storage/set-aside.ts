@@ -51,11 +51,15 @@ export class SetAside {
     }
   }
 
-  /** Names the records that no later write has replaced. */
-  troubles(view: Pick<ClusterView, 'newestDot'> | undefined): string[] {
-    const held = this.records.filter(({ key, dot }) => view?.newestDot(key) === dot)
+  /** Returns the keys of those that no later write has replaced. */
+  keysIn(view: ClusterView | undefined): string[] {
+    return this.records.flatMap(({ key, dot }) => (view?.newestDot(key) === dot ? key : []))
+  }
+
+  troubles(view: ClusterView | undefined): string[] {
+    const held = this.keysIn(view)
     if (held.length === 0) return []
-    const named = held.slice(0, namedMax).map(({ key }) => key)
+    const named = held.slice(0, namedMax)
     const records = `${named.join(', ')}${held.length > namedMax ? ' and others' : ''}`
     const advice = `change or delete that, or remove ${this.#file} and restart the agent to try again`
     return [`the agent has crashed twice over ${records}, and has set that aside: ${advice}`]

@@ -14,6 +14,7 @@ import type { Logger } from '../base/logger.ts'
 import { version } from '../base/version.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath } from '../runtime/command.ts'
+import type { SetAside } from '../storage/set-aside.ts'
 import { steadyAllocations } from './health.ts'
 import {
   canReplaceItself,
@@ -30,6 +31,7 @@ import { UnreadableJobs } from './unreadable-jobs.ts'
 import type { Brief } from './watchdog.ts'
 
 export interface UpgraderInit {
+  readonly setAside?: Pick<SetAside, 'keysIn'>
   readonly data: string
   /** This is false if the operator keeps the node out of upgrades. */
   readonly isAllowed: boolean
@@ -59,7 +61,8 @@ export class Upgrader extends Chore {
   constructor(init: UpgraderInit) {
     super(lookMs)
     this.#init = init
-    this.unreadableJobs = new UnreadableJobs(() => (init.isReady() ? init.view() : undefined))
+    const view = () => (init.isReady() ? init.view() : undefined)
+    this.unreadableJobs = new UnreadableJobs(view, () => init.setAside?.keysIn(view()) ?? [])
     this.#takesPart = init.isAllowed && canReplaceItself()
     this.#note = readUpgradeNote(init.data)
   }

@@ -29,7 +29,7 @@ export async function survivePoison(size: number): Promise<number[]> {
     return until(holdsForAll, what, patienceMs)
   }
   const submit = (spec: ReturnType<typeof job>) =>
-    agents[0]!.request('PUT', `/v1/jobs/${spec.id}`, spec).catch(() => undefined)
+    agents[0]!.request('POST', '/v1/jobs?upsert=true', spec).catch(() => undefined)
   const pids = () => agents.flatMap((agent) => agent.taskPids())
   try {
     for (let i = 0; i < size; i++) await cluster.add([], withBug)

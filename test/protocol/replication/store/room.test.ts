@@ -1,0 +1,93 @@
+/** For which records a replica has room. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { decodeCanonical, encodeCanonical } from '../../../../protocol/base/bytes.ts'
+import { check } from '../../../../protocol/base/schema.ts'
+import type { Value } from '../../../../protocol/base/value.ts'
+import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
+import { nothingExpired, RecordMap } from '../../../../protocol/replication/store/record-map.ts'
+import { recordSchema } from '../../../../protocol/replication/store/record-schema.ts'
+import { Room } from '../../../../protocol/replication/store/room.ts'
+
+const rooms = suite('protocol/replication/store/room')
+let counter = 0
+
+function record(author: string, key: string, body: Value): ReplicaRecord {
+  counter += 1
+  return {
+    author,
+    counter,
+    key,
+    body,
+    stamp: counter,
+    replaces: null,
+    signature: new Uint8Array(0),
+  }
+}
+
+const variable = (author: string, value = '') =>
+  record(author, `variable/v${counter}`, { value, setBy: author })
+const unknown = (author: string) => record(author, `later/${counter}`, 'x'.repeat(9700))
+
+function smallRoom() {
+  const held: ReplicaRecord[] = []
+  const room = new Room(() => held, { records: 100, replicaWeight: 1e6, unreadableWeight: 50_000 })
+  /** Returns how many were taken. */
+  const fill = (make: () => ReplicaRecord) => {
+    const before = held.length
+    for (let next = make(); room.admits(next) && held.length < 1000; next = make()) {
+      held.push(next)
+      room.note(next, 1)
+    }
+    return held.length - before
+  }
+  return { room, held, fill }
+}
+
+rooms('one author may fill it, and then the others have a reserve', () => {
+  const { room, held, fill } = smallRoom()
+  const taken = ['a', 'b', 'c'].map((author) => fill(() => variable(author)))
+  assert.equal(taken, [100, 10, 0])
+  for (const gone of held.splice(0, 20)) room.note(gone, -1)
+  assert.is(
+    fill(() => variable('a')),
+    10,
+  )
+})
+
+rooms('large records fill it sooner', () => {
+  const { room, fill } = smallRoom()
+  assert.ok(fill(() => variable('a', 'x'.repeat(16_000))) < 65)
+  assert.ok(room.admits(variable('b')))
+})
+
+rooms('what cannot be read has little room, also under many names', () => {
+  const { room, fill } = smallRoom()
+  const taken = ['a', 'b', 'c'].map((author) => fill(() => unknown(author)))
+  assert.equal(taken, [5, 5, 0])
+  assert.not(room.admits(record('c', 'variable/malformed', {})))
+  assert.ok(room.admits(variable('a')))
+})
+
+rooms('what a map has replaced or removed takes no room', () => {
+  const map = new RecordMap()
+  const text = 'x'.repeat(60_000)
+  const join = (key: string) => map.join(record('a', key, text), nothingExpired)
+  for (let i = 0; i < 1000; i++) join('later/same')
+  assert.ok(map.room.admits(unknown('a')))
+  for (let i = 0; i < 1000; i++) join(`later/${i}`)
+  assert.not(map.room.admits(unknown('a')))
+  map.removeWhere(() => true, nothingExpired)
+  assert.ok(map.room.admits(unknown('a')))
+})
+
+rooms('the densest records that are taken can be passed on, in a message of any size', () => {
+  const dense = (item: Value) => record('a', 'later/dense', Array(30_000).fill(item))
+  assert.not(check(recordSchema, dense([])).ok)
+  assert.ok(check(recordSchema, dense([0])).ok)
+  const decodes = (item: Value) =>
+    decodeCanonical(encodeCanonical({ records: Array(8).fill(dense(item)) } as Value)) !== undefined
+  assert.equal([decodes([0]), decodes([[]])], [true, false])
+})
+
+rooms.run()
