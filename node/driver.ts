@@ -104,7 +104,7 @@ export class Driver {
     if (aheadMs !== undefined) this.tell({ type: 'clock-set', aheadMs })
   }
 
-  /** Queues what another member has sent. `bytes` is its size. */
+  /** Queues what another member has sent. `bytes` is what it takes of the memory. */
   receive(event: Event, bytes: number): void {
     if (this.#queue.push(event, this.#init.clock.now(), bytes)) this.#schedule()
     else this.counters.overloaded++

@@ -10,7 +10,6 @@
  * refused. What waits of each sender is limited by its weight, too, so that one cannot take the memory or the places.
  */
 import type { Millis } from '../protocol/base/id.ts'
-import { weightOf } from '../protocol/base/memory.ts'
 import type { Event } from '../protocol/contract/event.ts'
 import { Fifo } from './base/fifo.ts'
 import { agentLimits } from './base/limits.ts'
@@ -19,7 +18,7 @@ type Lane = 'urgent' | 'remote' | 'request'
 
 export interface Queued {
   readonly event: Event
-  /** Size on the wire, or 0 for an event of this machine. */
+  /** What it takes of the memory, by `weightOf`, or 0 for an event of this machine. */
   readonly bytes: number
   /** When it arrived. The core gets this time, however long the event waits. */
   readonly at: Millis
@@ -90,7 +89,7 @@ export class EventQueue {
       return false
     }
     if (!isOwn && this.length >= this.#max && !this.#makeRoom(lane)) return false
-    const weight = sender === undefined ? 0 : Math.max(leastWeight, weightOf(event))
+    const weight = sender === undefined ? 0 : Math.max(leastWeight, bytes)
     this.#lanes[lane].push({ event, bytes, at, sender, weight })
     this.#add(sender, weight)
     return true

@@ -34,7 +34,7 @@ const noNotes: SealNotes = { signatures: [], forged: [] }
 /** What the core was created with. */
 type Start = Omit<InitFrame, 'type' | 'version' | 'complete'>
 
-/** Estimated size of an event of this machine. Messages count with their size on the wire. */
+/** Estimated size of an event of this machine. Messages count with their weight. */
 const ownEventBytes = 256
 
 export interface RecorderOptions {

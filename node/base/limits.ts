@@ -64,10 +64,10 @@ export const peerLimits = {
   /** A replica takes in 10,000 records of 1 KiB a second, if it does nothing but check their signatures. */
   bytes: { perSecond: 10 * mib, burst: 16 * mib },
   /**
-   * Frames of gossip, and new broadcasts in them. A broadcast costs each member 1.6 ms, so one core passes on 600 a
+   * Frames of gossip, and the broadcasts in them. A broadcast costs each member 1.6 ms, so one core passes on 600 a
    * second, which are 1,200 items.
    */
-  gossipItems: { perSecond: 1200, burst: 6000 },
+  gossipItems: { perSecond: 1200, burst: 3600 },
   /**
    * An author sends 128 KiB in 100 ms at most, and less when others broadcast. Gossipsub keeps each frame for 15 s:
    * 8 + 15 × 2 = 38 MiB.

@@ -16,6 +16,7 @@ interface GossipsubInternals {
   publish(topic: string, bytes: Uint8Array): Promise<{ readonly recipients: readonly unknown[] }>
   createInboundStream(peer: PeerId, stream: Stream): void
   pipePeerReadStream(peer: PeerId, frames: AsyncIterable<Frame>): Promise<void>
+  handleReceivedRpc(peer: PeerId, rpc: { readonly messages: readonly unknown[] }): Promise<void>
 }
 
 interface Frame {
@@ -43,7 +44,7 @@ export class Gossip {
     this.#peers = init.peers
     const { pubsub } = init.node.services
     this.#guardStreams()
-    pubsub.topicValidators.set(init.topic, (from, message) => this.#validate(from, message))
+    pubsub.topicValidators.set(init.topic, (_, message) => this.#validate(message))
     pubsub.addEventListener('message', ({ detail }) => {
       this.#counters.gossipReceived++
       init.onGossip(detail.data)
@@ -90,6 +91,12 @@ export class Gossip {
     const read = internals.pipePeerReadStream
     internals.pipePeerReadStream = (peer, frames) =>
       read.call(internals, peer, this.#allowed(peer, this.#streams.get(peer)!, frames))
+    const handle = internals.handleReceivedRpc
+    internals.handleReceivedRpc = (peer, rpc) => {
+      // A frame has up to 256 broadcasts. The next frames pay for those that were too many.
+      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, performance.now())
+      return handle.call(internals, peer, rpc)
+    }
   }
 
   /** Leaves out the frames that are beyond the member's allowance, before they are decoded. */
@@ -112,14 +119,9 @@ export class Gossip {
     return this.#node.services.pubsub as unknown as GossipsubInternals
   }
 
-  #validate(from: PeerId, message: Message): TopicValidatorResult {
-    if (message.data.length > limits.broadcastBytes) {
-      this.#counters.drop('too-large')
-      return TopicValidatorResult.Reject
-    }
-    const { gossipItems } = this.#peers.of(from.toString())
-    if (gossipItems.take(1, performance.now())) return TopicValidatorResult.Accept
-    this.#counters.drop('over-allowance')
-    return TopicValidatorResult.Ignore
+  #validate(message: Message): TopicValidatorResult {
+    if (message.data.length <= limits.broadcastBytes) return TopicValidatorResult.Accept
+    this.#counters.drop('too-large')
+    return TopicValidatorResult.Reject
   }
 }

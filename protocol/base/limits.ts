@@ -39,7 +39,7 @@ export const limits = {
    * A record or message has so many bytes for each list or map in it, and thrice that for a byte string. The densest
    * part of a job, its ports, has 8. An empty map takes 1 B on the wire and 64 B in memory.
    */
-  bytesPerObject: 2,
+  bytesPerObject: 4,
   /** A secret of 16 KiB, with a nonce of 12 B and a tag of 16 B, in base64url: 4 / 3 × (16 KiB + 28), rounded up. */
   sealedLength: 22 * kib,
   /** Characters of a variable. They take up to 3 B each, so 48 of the 64 KiB of a record. */

@@ -250,13 +250,12 @@ driving('over its bound messages go first, then requests are refused', async () 
 
 driving('one sender fills only its own part of the queue, and has it back as it is read', () => {
   const queue = new EventQueue(agentLimits.queuedEvents)
+  const remote = (from: string): Event => ({ type: 'message-refused', from, reason: 'malformed', detail: '' })
   const fill = (from: string) => {
-    const event: Event = { type: 'message-refused', from, reason: 'malformed', detail }
     let taken = 0
-    while (queue.push(event, 0)) taken++
+    while (queue.push(remote(from), 0, 2 ** 20)) taken++
     return taken
   }
-  const detail = 'x'.repeat(2 ** 20)
   assert.equal(['a', 'b', 'c', 'd'].map(fill), [16, 16, 16, 0])
   assert.ok(queue.push(probe('d'), 0))
   while (queue.shift() !== undefined);

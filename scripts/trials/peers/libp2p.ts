@@ -22,8 +22,14 @@ const subscription = (topic: string) => field(1, Buffer.of(8, 1), field(2, Buffe
 const published = (a: Attacker, data: Uint8Array) =>
   field(2, field(2, data), field(4, Buffer.from(a.ids.gossip)))
 
-function gossipFlood(name: string, frame: (a: Attacker, i: number) => Uint8Array): Attack {
-  const flood = async (a: Attacker) => a.flood(await a.open(gossipProtocol), (i) => frame(a, i))
+function gossipFlood(name: string, megabytes: number, frame: (a: Attacker, i: number) => Uint8Array): Attack {
+  const flood = async (a: Attacker) => {
+    // Made beforehand, the frames come faster than their allowance even on a busy machine.
+    const frames: Uint8Array[] = []
+    for (let bytes = 0; bytes < megabytes * 1e6; bytes += frames.at(-1)!.length)
+      frames.push(frame(a, frames.length))
+    await a.flood(await a.open(gossipProtocol), (i) => frames[i % frames.length], 10_000)
+  }
   return { name, isHeavy: true, run: (a) => a.isCounted('over-allowance', () => flood(a)) }
 }
 
@@ -79,21 +85,21 @@ export const libp2pAttacks: readonly Attack[] = [
         write(await a.open(gossipProtocol), prefixed(published(a, randomBytes(400 * 1024)))),
       ),
   },
-  gossipFlood('a flood of subscriptions', (a, i) => {
+  gossipFlood('a flood of subscriptions', 1, (a, i) => {
     const frame = (k: number) =>
       prefixed(subscription(a.ids.gossip), ...times(15, (n) => subscription(`${i}.${k}.${n}`)))
     return Buffer.concat(times(50, frame))
   }),
-  gossipFlood('a flood of the largest broadcasts', (a) =>
+  gossipFlood('a flood of the largest broadcasts', 200, (a) =>
     prefixed(published(a, randomBytes(120 * 1024))),
   ),
-  gossipFlood('a flood of tiny broadcasts', (a) =>
+  gossipFlood('a flood of tiny broadcasts', 2, (a) =>
     prefixed(...times(256, () => published(a, randomBytes(8)))),
   ),
-  gossipFlood('tiny broadcasts that keep large frames in memory', (a) =>
+  gossipFlood('tiny broadcasts that keep large frames in memory', 200, (a) =>
     prefixed(published(a, randomBytes(8)), field(15, Buffer.alloc(500_000))),
   ),
-  gossipFlood('a flood of offers of gossip that never comes', (a) => {
+  gossipFlood('a flood of offers of gossip that never comes', 1, (a) => {
     const ids = times(1000, () => field(2, Buffer.from(String(Math.random()))))
     return prefixed(field(3, field(1, field(1, Buffer.from(a.ids.gossip)), ...ids)))
   }),
@@ -146,9 +152,12 @@ export const libp2pAttacks: readonly Attack[] = [
     name: 'connections of 250 identities',
     isHeavy: true,
     async run(a) {
-      let linked = 0
-      for (let i = 0; i < 250 && !a.isCalledOff; i++)
-        if (await (await a.accomplice()).connect().catch(() => undefined)) linked++
+      const streams: Stream[] = []
+      for (let i = 0; i < 250 && !a.isCalledOff; i++) {
+        const link = await (await a.accomplice()).connect().catch(() => undefined)
+        if (link !== undefined) streams.push(link.direct)
+      }
+      const linked = countOpen(streams)
       if (linked === 0 || linked > networkLimits.connections)
         throw new Error(`${linked} are linked`)
     },

@@ -40,6 +40,8 @@ function recordFlood(name: string, count: number, each: number, make: RecordMake
   }
 }
 
+const dense = () => times<Value>(15_000, () => ({ a: 0 }))
+
 type RecordMaker = (a: Attacker, i: number) => unknown
 
 export const messageAttacks: readonly Attack[] = [
@@ -130,6 +132,14 @@ export const messageAttacks: readonly Attack[] = [
     run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0x40))),
   },
   {
+    name: 'a flood of the densest messages that are allowed',
+    isHeavy: true,
+    run(a) {
+      const record = (i: number) => a.unsigned(kinds.node.key(`other-${i}`), dense())
+      return a.isCounted('not-the-owner', () => floodOf(a, replicate(...times(8, record))))
+    },
+  },
+  {
     name: 'questions for all records, whose answers nobody reads',
     isHeavy: true,
     async run(a) {
@@ -146,10 +156,10 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('a gigabyte of jobs that are none', 16_000, 7, (a, i) =>
     a.unsigned(kinds.spec.key(`j${i}`), { spec: 'x'.repeat(63_000) }),
   ),
-  recordFlood('records that take thirty times their size in memory', 1000, 1, (a, i) =>
+  recordFlood('records that take twenty times their size in memory', 1000, 1, (a, i) =>
     a.unsigned(
       `later/${i}`,
-      times<Value>(30_000, () => [0]),
+      dense(),
     ),
   ),
   recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>

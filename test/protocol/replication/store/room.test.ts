@@ -82,12 +82,12 @@ rooms('what a map has replaced or removed takes no room', () => {
 })
 
 rooms('the densest records that are taken can be passed on, in a message of any size', () => {
-  const dense = (item: Value) => record('a', 'later/dense', Array(30_000).fill(item))
+  const dense = (item: Value) => record('a', 'later/dense', Array(15_000).fill(item))
   assert.not(check(recordSchema, dense([])).ok)
-  assert.ok(check(recordSchema, dense([0])).ok)
+  assert.ok(check(recordSchema, dense([0, 0, 0])).ok)
   const decodes = (item: Value) =>
     decodeCanonical(encodeCanonical({ records: Array(8).fill(dense(item)) } as Value)) !== undefined
-  assert.equal([decodes([0]), decodes([[]])], [true, false])
+  assert.equal([decodes([0, 0, 0]), decodes([[]])], [true, false])
 })
 
 rooms.run()
