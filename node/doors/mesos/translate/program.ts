@@ -3,7 +3,7 @@ import { withoutPlaceholders as plain } from '../../../../protocol/records/job/p
 import type { Environment } from '../../dcos/schema/parts.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
 import { ephemeralVolume, type Mount, sandbox } from '../../dcos/translate/mounts.ts'
-import { type Image, type Program, shell, taskOf } from '../../dcos/translate/program.ts'
+import { fetchedOf, type Image, type Program, shell, taskOf } from '../../dcos/translate/program.ts'
 import { toName } from '../../values.ts'
 import type { CommandInfo, ContainerInfo, Scalar, Secret, TaskInfo } from '../wire/messages.ts'
 import { checksOf, portsOf } from './ports.ts'
@@ -49,13 +49,12 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
     resources: { cpus: cpu / 1000, mem: memory, disk, gpus: gpu },
     limits: limits && Object.fromEntries(Object.entries(limits).map(limitOf)),
     user: command.user ?? userOf(around.user, container),
-    env: { ...(hasSandbox && { MESOS_SANDBOX: sandbox }), ...around.env, ...envOf(command, secrets) },
-    fetch: (command.uris ?? []).map(
-      ({ value, extract = true, executable = false, output_file }) => ({
-        ...{ uri: value, extract, executable, cache: false },
-        ...(output_file !== undefined && { destPath: output_file }),
-      }),
-    ),
+    env: {
+      ...(hasSandbox && { MESOS_SANDBOX: sandbox }),
+      ...around.env,
+      ...envOf(command, secrets),
+    },
+    fetch: fetchOf(command),
     ...{ secrets: secrets.named, mounts: [...mounts, ...persistentOf(given, around)] },
     graceSeconds: grace === undefined ? usualGraceSeconds : grace / 1e9,
     tty: container?.tty_info && true,
@@ -64,7 +63,11 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
   const ports = portsOf(room.ports, given, network, notes)
   const surroundings = { id: '', needs: [], digestOf: around.digestOf, nameOfHost: String }
   return {
-    task: { ...taskOf(program, surroundings, notes), ports, checks: checksOf(given, ports, notes) },
+    task: {
+      ...taskOf(program, surroundings, notes),
+      ports,
+      checks: checksOf(given, ports, { network, prefix: image ? '' : sandboxLine }, notes),
+    },
     volumes: mounts.flatMap(({ volume }) => (volume === undefined ? [] : ephemeralVolume(volume))),
   }
 }
@@ -77,6 +80,15 @@ const paths = {
 /** Most frameworks name root without a thought. Their tasks get the usual user of the node, who never may do more. */
 function userOf(user: string, container: ContainerInfo | undefined): string | undefined {
   return user === 'root' || container?.type === 'DOCKER' ? undefined : user
+}
+
+/** A file that is named twice for the same place is fetched once. */
+function fetchOf({ uris = [] }: CommandInfo) {
+  const all = uris.map(({ value, extract = true, executable = false, output_file }) => ({
+    ...{ uri: value.trim(), extract, executable, cache: false },
+    ...(output_file !== undefined && { destPath: output_file }),
+  }))
+  return [...new Map(all.map((each) => [`${each.uri} ${each.destPath}`, each])).values()]
 }
 
 function limitOf([name, { value }]: [string, Scalar]) {
@@ -95,7 +107,16 @@ function lineOf(command: CommandInfo, container: ContainerInfo | undefined, imag
     return inShell ? { cmd: value && plain(value) } : { args, overridesEntrypoint: Boolean(value) }
   if (!value) return {}
   const rest = inShell ? [sandboxLine + plain(value)] : [`${sandboxLine}exec "$@"`, 'sh', ...args]
-  return { args: [...shell, ...rest] }
+  return { args: [...makingExecutable(command), ...shell, ...rest] }
+}
+
+/** A node knows a program only by its first bytes. This is a shell that marks the others, and then becomes the task. */
+function makingExecutable(command: CommandInfo): string[] {
+  const files = fetchOf(command).flatMap((each) =>
+    each.executable ? plain(fetchedOf(each).name) : [],
+  )
+  const script = `${'chmod a+x -- "$1" || exit; shift; '.repeat(files.length)}exec "$@"`
+  return files.length === 0 ? [] : [...shell, script, 'sh', ...files]
 }
 
 /** Collects the secrets that a task refers to. */
