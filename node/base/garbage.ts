@@ -42,6 +42,14 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
   setInterval(() => void look(), lookEveryMs).unref()
 }
 
+/**
+ * V8 lets a busy heap grow to four times what it holds before it collects. From now on it may grow by a third, which
+ * costs more collections.
+ */
+export function collectSooner(): void {
+  setFlagsFromString('--heap-growing-percent=33')
+}
+
 /** Linux counts that for the main thread. */
 function readWaitedMs(): number {
   try {

@@ -33,7 +33,7 @@ function recordFlood(name: string, count: number, each: number, make: RecordMake
     replicate(...times(each, (k) => make(a, i * each + k))),
   ]
   const flood = (a: Attacker) =>
-    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 45_000)
+    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 40_000)
   return {
     ...{ name, isHeavy: true, leavesTraces: true },
     run: (a) => a.isCounted('limit-reached', () => flood(a)),
@@ -156,18 +156,18 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('a gigabyte of jobs that are none', 16_000, 7, (a, i) =>
     a.unsigned(kinds.spec.key(`j${i}`), { spec: 'x'.repeat(63_000) }),
   ),
-  recordFlood('records that take twenty times their size in memory', 1000, 1, (a, i) =>
-    a.unsigned(
-      `later/${i}`,
-      dense(),
-    ),
-  ),
-  recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
-    a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
+  recordFlood('records that take twenty times their size in memory', 500, 1, (a, i) =>
+    a.unsigned(`later/${i}`, dense()),
   ),
   {
+    ...recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
+      a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
+    ),
+    isOpen: true,
+  },
+  {
     name: '200,000 members that do not exist',
-    ...{ isHeavy: true, leavesTraces: true },
+    ...{ isHeavy: true, leavesTraces: true, isOpen: true },
     async run(a) {
       const made = (i: number) => ({ member: `ghost-${i}`, incarnation: 1, state: 'alive' })
       const claim = (i: number) => ({
