@@ -153,13 +153,8 @@ export class Agent {
     const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
     this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
     const api = { troubles: () => this.#api?.troubles?.() ?? [] }
-    this.#reporter = new NodeReporter({
-      ...shared,
-      ...adapters,
-      usage: this.#usage,
-      api,
-      core: () => this.#core,
-    })
+    const told = { usage: this.#usage, api, core: () => this.#core }
+    this.#reporter = new NodeReporter({ ...shared, ...adapters, ...told })
     this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
   }
 

@@ -69,7 +69,7 @@ export const peerLimits = {
    * Frames of gossip, and the broadcasts in them. A broadcast costs each member 1.6 ms, so one core passes on 600 a
    * second, which are 1,200 items.
    */
-  gossipItems: { perSecond: 1200, burst: 3600 },
+  gossipItems: { perSecond: 1200, burst: 2400 },
   /**
    * An author sends 128 KiB in 100 ms at most, and less when others broadcast. Gossipsub keeps each frame for 15 s:
    * 8 + 15 × 2 = 38 MiB.

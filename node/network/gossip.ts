@@ -30,6 +30,7 @@ export class Gossip {
   readonly #peers: Peers
   /** The stream that each member has opened last. */
   readonly #streams = new WeakMap<PeerId, Stream>()
+  #turnAt: number | undefined
 
   constructor(init: {
     node: Node
@@ -94,7 +95,7 @@ export class Gossip {
     const handle = internals.handleReceivedRpc
     internals.handleReceivedRpc = (peer, rpc) => {
       // A frame has up to 256 broadcasts. The next frames pay for those that were too many.
-      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, performance.now())
+      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, this.#now())
       return handle.call(internals, peer, rpc)
     }
   }
@@ -104,7 +105,7 @@ export class Gossip {
     const { gossipItems, gossipBytes } = this.#peers.of(peer.toString())
     try {
       for await (const frame of frames) {
-        const now = performance.now()
+        const now = this.#now()
         if (gossipItems.take(1, now) && gossipBytes.take(frame.byteLength, now)) yield frame
         else this.#counters.drop('over-allowance')
       }
@@ -113,6 +114,19 @@ export class Gossip {
       stream.abort(error as Error)
       throw error
     }
+  }
+
+  /**
+   * Gossipsub handles all that has come without letting anything else run. So the time stands still for a turn of the
+   * event loop, or a slow machine would refill an allowance as fast as it is used, and the turn would never end.
+   */
+  #now(): number {
+    if (this.#turnAt === undefined)
+      setImmediate(() => {
+        this.#turnAt = undefined
+      })
+    this.#turnAt ??= performance.now()
+    return this.#turnAt
   }
 
   get #internals(): GossipsubInternals {

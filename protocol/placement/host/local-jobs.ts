@@ -6,14 +6,13 @@
 import type { Config } from '../../base/config.ts'
 import { Deadlines } from '../../base/deadline.ts'
 import type { JobId, Millis } from '../../base/id.ts'
-import { blame } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
-import { kinds } from '../../records/kinds.ts'
+import { workOn } from '../state/blame.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import { type OwnState, refusalNow, refusalToBegin } from './admission.ts'
@@ -91,12 +90,10 @@ export class LocalJobs {
     if (id === undefined) return
     this.#touched.delete(id)
     this.#deadlines.clear(id)
-    try {
+    workOn(id, () => {
       this.#forgetEnded(id, now, out)
       this.#placeSystemJob(id, now, out)
-    } catch (error) {
-      throw blame(error, [kinds.spec.key(id)])
-    }
+    })
   }
 
   #forgetEnded(id: JobId, now: Millis, out: EffectSink): void {

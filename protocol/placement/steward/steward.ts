@@ -16,17 +16,16 @@ import {
   type Millis,
   millisOf,
 } from '../../base/id.ts'
-import { blame } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PastUpdate } from '../../membership/member.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
-import { kinds } from '../../records/kinds.ts'
 import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
+import { workOn } from '../state/blame.ts'
 import type { InventoryChange } from '../state/inventory.ts'
 import { Absences } from '../state/member-status.ts'
 import type { PlaceResponse } from '../state/message.ts'
@@ -316,11 +315,7 @@ export class Steward {
     for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.pending.isFull; jobs++) {
       const id = this.#queue.take(inOrder)
       if (id === undefined) return
-      try {
-        budget -= this.#evaluate(id, budget, now, out)
-      } catch (error) {
-        throw blame(error, [kinds.spec.key(id), kinds.spec.key(jobOfRun(id))])
-      }
+      budget -= workOn(id, () => this.#evaluate(id, budget, now, out))
     }
   }
 
