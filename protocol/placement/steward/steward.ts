@@ -196,11 +196,9 @@ export class Steward {
     for (const job of this.evaluator.onDeadlines(now, out)) this.#enqueue(job)
     const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
+      const reason = `no answer from ${placement.member}`
       if (this.pending.isAccepted(placement)) this.pending.close(placement)
-      else {
-        const because = { reason: `no answer from ${placement.member}`, isSilent: true }
-        this.#onDeclined(placement, because, now)
-      }
+      else this.#onDeclined(placement, { reason, isSilent: true }, now)
       this.#enqueue(placement.job)
     }
     this.#work(now, out)

@@ -22,7 +22,11 @@ const subscription = (topic: string) => field(1, Buffer.of(8, 1), field(2, Buffe
 const published = (a: Attacker, data: Uint8Array) =>
   field(2, field(2, data), field(4, Buffer.from(a.ids.gossip)))
 
-function gossipFlood(name: string, megabytes: number, frame: (a: Attacker, i: number) => Uint8Array): Attack {
+function gossipFlood(
+  name: string,
+  megabytes: number,
+  frame: (a: Attacker, i: number) => Uint8Array,
+): Attack {
   const flood = async (a: Attacker) => {
     // Made beforehand, the frames come faster than their allowance even on a busy machine.
     const frames: Uint8Array[] = []
@@ -99,10 +103,18 @@ export const libp2pAttacks: readonly Attack[] = [
   gossipFlood('tiny broadcasts that keep large frames in memory', 200, (a) =>
     prefixed(published(a, randomBytes(8)), field(15, Buffer.alloc(500_000))),
   ),
-  gossipFlood('a flood of offers of gossip that never comes', 1, (a) => {
-    const ids = times(1000, () => field(2, Buffer.from(String(Math.random()))))
-    return prefixed(field(3, field(1, field(1, Buffer.from(a.ids.gossip)), ...ids)))
-  }),
+  {
+    name: 'a flood of offers of gossip that never comes',
+    isHeavy: true,
+    async run(a) {
+      const offer = () => {
+        const ids = times(1000, () => field(2, Buffer.from(String(Math.random()))))
+        return prefixed(field(3, field(1, field(1, Buffer.from(a.ids.gossip)), ...ids)))
+      }
+      await a.flood(await a.open(gossipProtocol), offer)
+      await a.isThrough()
+    },
+  },
   {
     name: 'a value for the DHT, which stores none',
     async run(a) {
