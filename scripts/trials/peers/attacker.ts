@@ -33,7 +33,7 @@ export interface Attack {
 }
 
 export const gossipProtocol = '/meshsub/1.2.0'
-export const floodMs = 6000
+const floodMs = 6000
 const patienceMs = 30_000
 
 export class Attacker {
@@ -48,6 +48,7 @@ export class Attacker {
   readonly #seal: ReturnType<typeof createSeal>
   readonly #accomplices: Attacker[] = []
   #counter = 0
+  #floodEndsAt = 0
   #link: Promise<{ connection: Connection; direct: Stream }> | undefined
 
   private constructor(
@@ -122,8 +123,8 @@ export class Attacker {
 
   /** Writes for as long as the stream is open, the time lasts and `next` has something. */
   async flood(stream: Stream, next: (i: number) => Uint8Array | undefined, forMs = floodMs) {
-    const endAt = performance.now() + forMs
-    for (let i = 0; performance.now() < endAt && !this.isCalledOff; i++) {
+    this.#floodEndsAt = performance.now() + forMs
+    for (let i = 0; performance.now() < this.#floodEndsAt && !this.isCalledOff; i++) {
       const bytes = stream.status === 'open' ? next(i) : undefined
       if (bytes === undefined) return
       await write(stream, bytes)
@@ -162,6 +163,16 @@ export class Attacker {
     const before = await this.count(reason)
     await act()
     await this.until(async () => (await this.count(reason)) > before, `${reason} is counted`)
+  }
+
+  /** The same for a flood that may need long on a busy machine. It goes on for a while after it has been counted. */
+  async isCountedDuring(reason: string, flood: () => Promise<void>): Promise<void> {
+    const before = await this.count(reason)
+    const watching = setInterval(async () => {
+      if ((await this.count(reason).catch(() => 0)) > before)
+        this.#floodEndsAt = Math.min(this.#floodEndsAt, performance.now() + floodMs)
+    }, 1000)
+    await this.isCounted(reason, flood).finally(() => clearInterval(watching))
   }
 
   /** Resolves when the victim has worked through all that was sent before. */

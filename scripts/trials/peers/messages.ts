@@ -22,10 +22,10 @@ function withList(count: number, item: number): Uint8Array {
 }
 
 /** The victim has to take all of the flood, or to hang up. */
-async function floodOf(a: Attacker, message: unknown, atOnce = 1): Promise<void> {
+async function floodOf(a: Attacker, message: unknown, atOnce = 1, forMs?: number): Promise<void> {
   const frames = framed(times(atOnce, () => message))
   const { direct } = await a.link()
-  await a.flood(direct, () => frames)
+  await a.flood(direct, () => frames, forMs)
 }
 
 function recordFlood(name: string, count: number, each: number, make: RecordMaker): Attack {
@@ -33,10 +33,10 @@ function recordFlood(name: string, count: number, each: number, make: RecordMake
     replicate(...times(each, (k) => make(a, i * each + k))),
   ]
   const flood = (a: Attacker) =>
-    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 40_000)
+    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 120_000)
   return {
     ...{ name, isHeavy: true, leavesTraces: true },
-    run: (a) => a.isCounted('limit-reached', () => flood(a)),
+    run: (a) => a.isCountedDuring('limit-reached', () => flood(a)),
   }
 }
 
@@ -76,7 +76,7 @@ export const messageAttacks: readonly Attack[] = [
   {
     name: 'nonsense without end, and a new connection after it',
     async run(a) {
-      await a.isCounted('shut-out', () => floodOf(a, randomBytes(20).fill(0xff, 0, 1), 500))
+      await a.isCounted('shut-out', () => floodOf(a, randomBytes(20).fill(0xff, 0, 1), 500, 60_000))
       if (await a.connect().catch(() => undefined)) throw new Error('it is linked again')
     },
   },
@@ -124,12 +124,12 @@ export const messageAttacks: readonly Attack[] = [
   {
     name: 'messages of 500,000 empty maps',
     isHeavy: true,
-    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0xa0))),
+    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0xa0), 1, 60_000)),
   },
   {
     name: 'messages of 500,000 empty byte strings',
     isHeavy: true,
-    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0x40))),
+    run: (a) => a.isCounted('shut-out', () => floodOf(a, withList(500_000, 0x40), 1, 60_000)),
   },
   {
     name: 'a flood of the densest messages that are allowed',
