@@ -14,10 +14,10 @@ function manyRecords(count: number, from = 0): ReplicaRecord[] {
   return Array.from({ length: count }, (_, i) => ({
     author,
     counter: 2 ** 32 + from + i,
-    key: `job/job-${from + i}/spec`,
+    key: `job/job-${from + i}/count`,
     stamp: 6e15 + from + i,
     replaces: null,
-    body: { count: i },
+    body: { count: i % 1000 },
     signature: new Uint8Array(64),
   }))
 }
