@@ -67,10 +67,10 @@ function recordsOf(count: number): ReplicaRecord[] {
   return Array.from({ length: count }, (_, i) => ({
     author,
     counter: 2 ** 32 + i,
-    key: kinds.spec.key(`job-${i}`),
+    key: kinds.count.key(`job-${i}`),
     stamp: 6e15 + i,
     replaces: null,
-    body: { count: i },
+    body: { count: i % 1000 },
     signature: new Uint8Array(64),
   }))
 }
