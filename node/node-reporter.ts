@@ -24,6 +24,7 @@ export interface NodeReporterInit {
   readonly settings: Settings
   readonly logger: Logger
   readonly driver: Driver
+  readonly directory: { readonly journal: { troubles(): readonly string[] } }
   readonly network: Network
   readonly runtimes: Runtimes
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -77,7 +78,17 @@ export class NodeReporter {
 
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
-    const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs, api]
+    const { journal } = this.#init.directory
+    const sources = [
+      journal,
+      runtimes,
+      trust,
+      network,
+      secrets,
+      names,
+      upgrader.unreadableJobs,
+      api,
+    ]
     const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
       addresses: network.addresses(),

@@ -60,6 +60,12 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
   const { labels, spot } = await askCloud(init.settings)
   const settings = { ...init.settings, labels: { ...labels, ...init.settings.labels } }
   const directory = await openDataDirectory(settings, keyFetcher(init, askedToEnd))
+  const { damage } = directory.journal
+  if (damage !== undefined)
+    logger.error(
+      { damage, kept: directory.entries.length },
+      'the journal was damaged: what is sound was kept, and other nodes bring the rest',
+    )
   const { api, listen, ingress } = settings
   const ports = [api, listen, ingress?.http, ingress?.https].flatMap((each) => each?.port || [])
   for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)

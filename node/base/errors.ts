@@ -21,7 +21,7 @@ const errorCodes = {
   /** The data directory cannot be made, read or written. */
   'data-unusable': { exitCode: 1 },
   'disk-full': { exitCode: 1 },
-  /** The journal is damaged. Other nodes have the same records in their replicas. */
+  /** The journal is damaged, and so is the one that was made from what is sound in it. */
   'journal-corrupt': { exitCode: 1 },
   'identity-invalid': { exitCode: 1 },
   /**

@@ -1,13 +1,16 @@
 /** Opens the data directory of an agent: its journal, the cluster's key, its roster, and its identity. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Config, defaultConfig } from '../../protocol/base/config.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { journaledRecords } from '../../protocol/replication/journaled-records.ts'
 import { makeDirectory } from '../base/directory.ts'
 import { AgentError, type ErrorCode } from '../base/errors.ts'
+import type { Salvage } from '../storage/database.ts'
 import { type Journal, openJournal } from '../storage/journal.ts'
+import { salvaged } from '../storage/salvage.ts'
 import { StoreFailure } from '../storage/store.ts'
 import { detectCopy } from './copied-directory.ts'
 import type { Handover } from './handover.ts'
@@ -22,6 +25,7 @@ export interface DataDirectorySettings {
   /** The key file, if it is not in the data directory. */
   readonly key: string | undefined
   readonly join: readonly string[]
+  readonly protocol?: Pick<Config, 'tombstoneTtlMs'>
   readonly joinToken?: { readonly cluster: string } | undefined
 }
 
@@ -49,7 +53,7 @@ export async function openDataDirectory(
   settings: DataDirectorySettings,
   fetchKey?: FetchKey,
 ): Promise<DataDirectory> {
-  const journal = await openLocked(settings.data)
+  const journal = await openLocked(settings)
   try {
     const entries: StoreWrite[] = []
     for await (const entry of journal.entries()) entries.push(entry)
@@ -89,10 +93,15 @@ export function revokedError(directory: string): AgentError {
   )
 }
 
-async function openLocked(directory: string): Promise<Journal> {
+async function openLocked({ data: directory, protocol }: DataDirectorySettings): Promise<Journal> {
+  const { tombstoneTtlMs } = protocol ?? defaultConfig
+  const salvage: Salvage = async (found) => {
+    requireIdentity(directory)
+    return salvaged(found, { ...(await loadIdentity(directory)), now: Date.now(), tombstoneTtlMs })
+  }
   try {
     await makeDirectory(directory, 0o700)
-    return await openJournal(directory)
+    return await openJournal(directory, salvage)
   } catch (error) {
     throw agentError(directory, error)
   }

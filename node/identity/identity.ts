@@ -59,7 +59,7 @@ export async function writeSecret(file: string, content: Uint8Array | string): P
 function readKey(file: string, encoded: Uint8Array): Ed25519PrivateKey {
   try {
     const key = privateKeyFromProtobuf(encoded)
-    if (key.type === 'Ed25519') return key
+    if (key.type === 'Ed25519' && isPair(key)) return key
   } catch {
     // The error below says so.
   }
@@ -67,6 +67,13 @@ function readKey(file: string, encoded: Uint8Array): Ed25519PrivateKey {
     'identity-invalid',
     `${file} holds no Ed25519 key; remove it to give this node a new identity`,
   )
+}
+
+/** The file has both halves of the key. If one is damaged, nobody would believe what this node signs. */
+function isPair(key: Ed25519PrivateKey): boolean {
+  const secret = createPrivateKey({ key: privateJwk(key), format: 'jwk' })
+  const known = createPublicKey({ key: publicJwk(key.publicKey.raw), format: 'jwk' })
+  return verify(null, key.publicKey.raw, known, sign(null, key.publicKey.raw, secret))
 }
 
 export function createSeal(self: MemberId, privateKey: Ed25519PrivateKey): Seal {

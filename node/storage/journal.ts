@@ -7,18 +7,23 @@
  * after a failure, and open it again for the next write. That moves all acknowledged writes into new files. While
  * the disk is full, opening fails too, and so does the write. It is tried once every `reopenMs` at most.
  */
-import { readFile, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { ClassicLevel } from 'classic-level'
-import { decodeCanonical, encodeCanonical } from '../../protocol/base/bytes.ts'
-import { limits } from '../../protocol/base/limits.ts'
+import { existsSync } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
 import type { Value } from '../../protocol/base/value.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
-import { type Store, StoreFailure } from './store.ts'
-
-type Database = ClassicLevel<string, Uint8Array>
-
-type Operation = { type: 'del'; key: string } | { type: 'put'; key: string; value: Uint8Array }
+import {
+  type Checked,
+  type Database,
+  damagedJournal,
+  decodeValue,
+  openChecked,
+  openDatabase,
+  operation,
+  pidFile,
+  type Salvage,
+} from './database.ts'
+import { type Store, StoreFailure, storeFailure } from './store.ts'
+import { type Change, type Operation, type Tally, tallyKey } from './tally.ts'
 
 interface Waiting {
   readonly operations: Operation[]
@@ -43,15 +48,20 @@ const gatherMs = 50
 /** Records in one batch. LevelDB has a batch in memory twice: 2 × 4,096 × 1 KiB = 8 MiB. */
 const batchOperationsMax = 4096
 
-export async function openJournal(directory: string): Promise<Journal> {
-  const database = await openDatabase(directory)
+export async function openJournal(directory: string, salvage?: Salvage): Promise<Journal> {
+  const checked = await openChecked(directory, salvage)
   await writeFile(pidFile(directory), `${process.pid}\n`).catch(() => undefined)
-  return new Journal(directory, database)
+  return new Journal(directory, checked)
 }
 
 export class Journal implements Store {
   readonly counters: JournalCounters = { batches: 0, writes: 0, failures: 0, seconds: 0 }
+  /** What was wrong with the journal that this start has set aside. */
+  readonly damage: string | undefined
   readonly #directory: string
+  readonly #tally: Tally
+  /** The change by a batch that has failed, which may be on the disk all the same. */
+  #unsure: Change | undefined
   /** Undefined after a failure, until it is opened again. */
   #database: Database | undefined
   #failure: StoreFailure | undefined
@@ -64,16 +74,25 @@ export class Journal implements Store {
   #writing: Promise<void> | undefined
   #isClosed = false
 
-  constructor(directory: string, database: Database) {
+  constructor(directory: string, { database, tally, damage }: Checked) {
     this.#directory = directory
     this.#database = database
+    this.#tally = tally
+    this.damage = damage
+  }
+
+  /** A disk that has lost data once may do it again, so this is told until somebody has looked. */
+  troubles(): string[] {
+    const aside = damagedJournal(this.#directory)
+    if (!existsSync(aside)) return []
+    return [`its journal was damaged and has been rebuilt: check the disk, then remove ${aside}`]
   }
 
   async *entries(): AsyncIterable<{ key: string; value: Value }> {
     if (this.#database === undefined) throw this.#failure ?? closed()
     try {
       for await (const [key, bytes] of this.#database.iterator())
-        yield { key, value: read(key, bytes) }
+        if (key !== tallyKey) yield { key, value: read(key, bytes) }
     } catch (error) {
       throw storeFailure(error)
     }
@@ -131,7 +150,12 @@ export class Journal implements Store {
     try {
       const database = await this.#openAgain()
       const operations = batch.flatMap((each) => each.operations)
-      await database.batch(operations, { sync: true })
+      const change = this.#tally.after(operations)
+      const tally: Operation = { type: 'put', key: tallyKey, value: change.value }
+      this.#unsure = change
+      await database.batch([...operations, tally], { sync: true })
+      this.#unsure = undefined
+      change.apply()
       this.#count(operations.length, startedAt)
       for (const each of batch) each.resolve()
     } catch (error) {
@@ -151,6 +175,10 @@ export class Journal implements Store {
     if (this.#database !== undefined) return this.#database
     if (this.#failure && performance.now() - this.#failedAt < reopenMs) throw this.#failure
     this.#database = await openDatabase(this.#directory)
+    const written = await this.#database.get(tallyKey)
+    if (written && this.#unsure && Buffer.compare(written, this.#unsure.value) === 0)
+      this.#unsure.apply()
+    this.#unsure = undefined
     this.#failure = undefined
     return this.#database
   }
@@ -166,65 +194,12 @@ export class Journal implements Store {
   }
 }
 
-function operation({ key, value }: StoreWrite): Operation {
-  if (value === null) return { type: 'del', key }
-  return { type: 'put', key, value: encodeCanonical(value) }
-}
-
 function read(key: string, bytes: Uint8Array): Value {
-  const value = decodeCanonical(bytes, 2 * limits.recordBodyBytes + limits.messageBytes)
+  const value = decodeValue(bytes)
   if (value === undefined) throw new StoreFailure('corrupt', `the value of ${key} cannot be read`)
   return value
 }
 
-/**
- * The journal is read once, at the start, so LevelDB's own 8 MiB of cache would serve nobody. It writes what it has
- * gathered to a table after 1 MiB, not 4: on each side of that step it holds as much.
- */
-const memoryUse = { cacheSize: 2 ** 20, writeBufferSize: 2 ** 20 }
-
-async function openDatabase(directory: string): Promise<Database> {
-  const database: Database = new ClassicLevel(join(directory, 'journal'), {
-    valueEncoding: 'view',
-    ...memoryUse,
-  })
-  try {
-    await database.open()
-    return database
-  } catch (error) {
-    await database.close().catch(() => undefined)
-    const failure = storeFailure(error)
-    if (failure.code !== 'locked') throw failure
-    const pid = await readFile(pidFile(directory), 'utf8').catch(() => '')
-    const holder = pid.trim() === '' ? 'another agent' : `another agent (pid ${pid.trim()})`
-    throw new StoreFailure('locked', `${holder} uses the data directory ${directory}`, error)
-  }
-}
-
-function pidFile(directory: string): string {
-  return join(directory, 'agent.pid')
-}
-
 function closed(): StoreFailure {
   return new StoreFailure('io', 'the store is closed')
-}
-
-/** LevelDB has one code for all IO errors, so the cause is found in the text of the system. */
-function storeFailure(error: unknown): StoreFailure {
-  if (error instanceof StoreFailure) return error
-  const message = `${messageOf(error)} ${messageOf((error as Error).cause)}`.trim()
-  const code = codes.find(([pattern]) => pattern.test(message))?.[1] ?? 'io'
-  return new StoreFailure(code, message, error)
-}
-
-const codes: readonly (readonly [RegExp, string])[] = [
-  [/no space left|quota exceeded|file too large/i, 'disk-full'],
-  [/already held|LEVEL_LOCKED|lock .*(unavailable|held)/i, 'locked'],
-  [/corruption|LEVEL_CORRUPTION|checksum/i, 'corrupt'],
-]
-
-function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return ''
-  const { code } = error as { code?: unknown }
-  return `${typeof code === 'string' ? code : ''} ${error.message}`.trim()
 }

@@ -23,3 +23,23 @@ export class StoreFailure extends Error {
     this.code = code
   }
 }
+
+/** LevelDB has one code for all IO errors, so the cause is found in the text of the system. */
+export function storeFailure(error: unknown): StoreFailure {
+  if (error instanceof StoreFailure) return error
+  const message = `${messageOf(error)} ${messageOf((error as Error).cause)}`.trim()
+  const code = codes.find(([pattern]) => pattern.test(message))?.[1] ?? 'io'
+  return new StoreFailure(code, message, error)
+}
+
+const codes: readonly (readonly [RegExp, string])[] = [
+  [/no space left|quota exceeded|file too large/i, 'disk-full'],
+  [/already held|LEVEL_LOCKED|lock .*(unavailable|held)/i, 'locked'],
+  [/corruption|LEVEL_CORRUPTION|checksum/i, 'corrupt'],
+]
+
+function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return ''
+  const { code } = error as { code?: unknown }
+  return `${typeof code === 'string' ? code : ''} ${error.message}`.trim()
+}

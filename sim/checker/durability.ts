@@ -16,3 +16,18 @@ export function lostWrites(simulator: Simulator, ledger: Ledger): string[] {
     .filter((job) => !jobs.has(job))
     .map((job) => `S2: ${job} was acknowledged and is gone`)
 }
+
+/**
+ * Where no disk was lost, one copy is enough. This also looks at deletions and counts, so it is only for users who never
+ * lower a count, and never submit a job again that they have deleted.
+ */
+export function undoneWrites(simulator: Simulator, ledger: Ledger): string[] {
+  const jobs = simulator.up()[0]?.core.view().jobs() ?? []
+  const counts = new Map(jobs.map(({ id, count }) => [id, count]))
+  return ledger.acknowledged.flatMap(({ job, type }) => {
+    const count = counts.get(job)
+    if (type === 'delete-job') return count === undefined ? [] : [`S2: deleted ${job} is back`]
+    if (ledger.deletes.has(job) || (count ?? -1) >= (ledger.wanted.get(job) ?? 0)) return []
+    return [`S2: ${job} has lost an acknowledged ${type}`]
+  })
+}

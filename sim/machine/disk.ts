@@ -6,7 +6,7 @@
  * only the agent is killed, the batch mostly gets to the disk, since the kernel has it. Later batches are lost. On a
  * full disk a batch fails, and it is unknown whether it was written; the store then waits before it tries again.
  *
- * Not modelled: damaged data, which the real store finds by checksums, bandwidth, and LevelDB's compactions.
+ * Not modelled: damaged files, which the real store finds by checksums, bandwidth, and LevelDB's compactions.
  */
 import { compareText } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
@@ -30,6 +30,8 @@ interface Batch {
 
 export class Disk {
   isFull = false
+  /** Decides in the place of chance what a crash does to the batch under way. */
+  isDurableAtCrash: boolean | undefined
   /** The time that an fsync takes, in thousandths of the usual time. */
   slownessPermille = 1000
   /**
@@ -88,7 +90,7 @@ export class Disk {
   crash(how: 'kill' | 'powerOff', nowUs: number): void {
     for (const { startUs, writes } of this.#batches) {
       if (startUs >= nowUs) this.counts.lost++
-      else if (this.#random.chance(durableAfter[how], 100)) {
+      else if (this.isDurableAtCrash ?? this.#random.chance(durableAfter[how], 100)) {
         this.counts.untold++
         this.#commit(writes)
       } else this.counts.torn++

@@ -30,6 +30,20 @@ export interface OutageLogInit {
   readonly journal: Iterable<StoreWrite>
 }
 
+/**
+ * The note for a journal that has lost entries. Among those may be the removal of a record whose deletion everybody has
+ * forgotten, and that record would come back. So the replica counts as one that was off for too long.
+ */
+export function notesAfterLoss(
+  journal: readonly StoreWrite[],
+  { now, tombstoneTtlMs }: { readonly now: Millis; readonly tombstoneTtlMs: Millis },
+): StoreWrite[] {
+  const read = check(noteSchema, journal.find((entry) => entry.key === key)?.value)
+  if (!read.ok) return []
+  const seenAt = Math.max(0, Math.min(read.value.seenAt, now) - tombstoneTtlMs)
+  return [{ key, value: { ...read.value, seenAt } }]
+}
+
 export class OutageLog {
   readonly #self: MemberId
   readonly #harmlessMs: Millis

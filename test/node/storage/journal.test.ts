@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -147,6 +148,21 @@ async function writeAndKill(folder: string, count: number): Promise<number> {
   await ended
   return last
 }
+
+journals('the journal of an agent that runs is left alone, even if it looks damaged', () =>
+  inFolder(async (folder) => {
+    const child = spawn(process.execPath, ['--input-type=module', '-e', writer, folder])
+    try {
+      await once(child.stdout, 'data')
+      rmSync(join(folder, 'journal', 'CURRENT'))
+      assert.is((await failureOf(openJournal(folder, async (found) => found))).code, 'locked')
+      assert.equal(readdirSync(folder).sort(), ['agent.pid', 'journal'])
+    } finally {
+      child.kill('SIGKILL')
+      await once(child, 'exit')
+    }
+  }),
+)
 
 journals('an acknowledged write survives kill -9, all of it or nothing', () =>
   inFolder(async (folder) => {
