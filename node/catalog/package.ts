@@ -67,10 +67,18 @@ export class PackageFailure extends Error {
 }
 
 export function readPackage(source: string, written: string): Package {
-  const checked = check(packageSchema, parseYaml(written))
+  const checked = check(packageSchema, yamlOf(source, written))
   if (checked.ok) return checked.value
   const issues = checked.issues.map(({ path, message }) => `${path} ${message}`)
   throw new PackageFailure(`${source} is no package: ${issues.slice(0, 5).join('; ')}`)
+}
+
+function yamlOf(source: string, written: string): unknown {
+  try {
+    return parseYaml(written)
+  } catch (error) {
+    throw new PackageFailure(`${source} is no package: ${(error as Error).message}`)
+  }
 }
 
 /** Returns why the option cannot have the value, or undefined if it can. */

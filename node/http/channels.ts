@@ -69,18 +69,24 @@ export function writeOutcome(outcome: Outcome): string {
   })
 }
 
+type Cause = { readonly reason?: unknown; readonly message?: unknown } | null
+
 interface Status {
   readonly status?: string
-  readonly message?: string
-  readonly details?: { readonly causes?: readonly { reason?: string; message?: string }[] }
+  readonly message?: unknown
+  readonly details?: { readonly causes?: unknown }
 }
 
 export function readOutcome(payload: Uint8Array): Outcome {
   const { status, message, details } = parse(payload) as Status
   if (status === 'Success') return { exitCode: 0 }
-  const code = details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message
-  if (code !== undefined && /^[0-9]{1,3}$/.test(code)) return { exitCode: Number(code) }
-  return { failure: message ?? 'the agent did not say how the command has ended' }
+  const causes: readonly Cause[] = Array.isArray(details?.causes) ? details.causes : []
+  const code = causes.find((cause) => cause?.reason === 'ExitCode')?.message
+  if (typeof code === 'string' && /^[0-9]{1,3}$/.test(code)) return { exitCode: Number(code) }
+  return {
+    failure:
+      typeof message === 'string' ? message : 'the agent did not say how the command has ended',
+  }
 }
 
 function parse(payload: Uint8Array): object {

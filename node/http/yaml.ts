@@ -30,7 +30,7 @@ export function parseYaml(
     return { line: line + firstLine - 1, column: col }
   }
   try {
-    const document = parseDocument(text, {
+    const document = parseWithoutStacks(text, {
       lineCounter: lines,
       prettyErrors: false,
       stringKeys: true,
@@ -52,6 +52,17 @@ export function parseYaml(
     if (alias === undefined) throw new RequestProblem('malformed', limitReached(error))
     const offset = text.indexOf(`*${alias}`)
     throw malformed(adviceOnQuotes(text, offset) ?? `nothing is called &${alias}`, place(offset))
+  }
+}
+
+/** A broken text can have an error for each byte, and to note their stacks takes longer than all the rest. */
+function parseWithoutStacks(text: string, options: Parameters<typeof parseDocument>[1]) {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  try {
+    return parseDocument(text, options)
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
   }
 }
 

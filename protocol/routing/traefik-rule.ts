@@ -12,13 +12,16 @@ export interface Match {
 /** The rule fits a request if one of these does. Undefined if it is not understood. */
 type Matches = Match[] | undefined
 
-const token = /\w+\([^()]*\)|&&|\|\||\S/g
+const token = /\b\w+\([^()]*\)|&&|\|\||\S/g
 const call = /^(Host|Path|PathPrefix)\(\s*((?:[`"][^`"]+[`"][\s,]*)+)\)$/
 /** Hosts and paths multiply, and every agent reads the rules of every job. */
 const matchesMax = 32
+/** Each match needs two calls and two operators at most, which leaves it twelve parentheses. The reader recurses. */
+const tokensMax = 16 * matchesMax
 
 export function readRule(rule: string): Matches {
   const tokens: string[] = rule.match(token) ?? []
+  if (tokens.length > tokensMax) return undefined
   const matches = readEither(tokens)
   return tokens.length === 0 && (matches?.length ?? 0) <= matchesMax ? matches : undefined
 }

@@ -1,6 +1,6 @@
 /** One agent on this machine: a real process with a data directory of its own. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdirSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { program } from './checkout.ts'
 import { killGroup, processesWithin, taskProcesses } from './task-processes.ts'
 
@@ -61,6 +61,7 @@ export class LocalAgent {
     // An agent of root would change the network of this machine.
     const env = { STARLING_NAMES: 'off', ...process.env, ...this.#init.env }
     this.child = spawn(first!, args, { stdio: ['ignore', log, log], env })
+    closeSync(log)
   }
 
   /** `kill -9` of the agent alone. Its tasks go on. */

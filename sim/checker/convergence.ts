@@ -5,9 +5,7 @@
  * The last one is a question for each pair of members. In a large cluster only some members, evenly spread, are asked
  * about all others.
  */
-import type { Machine } from '../machine/machine.ts'
-import type { RunningTask } from '../machine/runtime.ts'
-import type { Simulator } from '../simulator/simulator.ts'
+import type { CheckedCluster, CheckedMachine, CheckedTask } from './checked.ts'
 
 /** Pairs of members in one check: 1,024 members ask about each other, or 104 of 10,000 ask about all. */
 const pairsMax = 1_048_576
@@ -15,12 +13,12 @@ const pairsMax = 1_048_576
 const findingsMax = 100
 
 /** Returns what still differs, at most so many findings. The list is empty if the cluster has converged. */
-export function divergences(simulator: Simulator, most = findingsMax): string[] {
-  const up = simulator.up()
+export function divergences(cluster: CheckedCluster, most = findingsMax): string[] {
+  const up = cluster.up()
   const first = up[0]
   if (first === undefined) return []
   const found: string[] = []
-  for (const finding of allDivergences(simulator, up, first)) {
+  for (const finding of allDivergences(cluster, up, first)) {
     found.push(finding)
     if (found.length >= most) break
   }
@@ -28,28 +26,32 @@ export function divergences(simulator: Simulator, most = findingsMax): string[] 
 }
 
 /** Whether all replicas are equal, and the members agree on who is alive. About so many pairs of members are asked. */
-export function doMembersAgree(simulator: Simulator, pairs: number): boolean {
-  const up = simulator.up()
+export function doMembersAgree(cluster: CheckedCluster, pairs: number): boolean {
+  const up = cluster.up()
   const [first] = up
   if (first === undefined) return true
   const differences = [
     () => replicaDivergences(up, first),
-    () => membershipDivergences(simulator, up, pairs),
+    () => membershipDivergences(cluster, up, pairs),
   ]
   return differences.every((find) => find().next().done === true)
 }
 
-export function isConverged(simulator: Simulator): boolean {
-  return divergences(simulator, 1).length === 0
+export function isConverged(cluster: CheckedCluster): boolean {
+  return divergences(cluster, 1).length === 0
 }
 
-function* allDivergences(simulator: Simulator, up: readonly Machine[], first: Machine) {
+function* allDivergences(
+  cluster: CheckedCluster,
+  up: readonly CheckedMachine[],
+  first: CheckedMachine,
+) {
   yield* replicaDivergences(up, first)
-  yield* membershipDivergences(simulator, up, pairsMax)
-  yield* countDivergences(simulator, first)
+  yield* membershipDivergences(cluster, up, pairsMax)
+  yield* countDivergences(cluster, first)
 }
 
-function* replicaDivergences(up: readonly Machine[], first: Machine) {
+function* replicaDivergences(up: readonly CheckedMachine[], first: CheckedMachine) {
   const root = first.core.view().digest()
   for (const machine of up)
     if (machine.core.view().digest() !== root)
@@ -57,8 +59,8 @@ function* replicaDivergences(up: readonly Machine[], first: Machine) {
 }
 
 function* membershipDivergences(
-  { machines }: Simulator,
-  up: readonly Machine[],
+  { machines }: CheckedCluster,
+  up: readonly CheckedMachine[],
   pairs: number,
 ): Generator<string> {
   for (const machine of witnesses(up, Math.max(1, Math.floor(pairs / machines.length)))) {
@@ -72,14 +74,14 @@ function* membershipDivergences(
 }
 
 /** Returns at most so many of the machines, evenly spread. */
-export function witnesses(machines: readonly Machine[], most: number): Machine[] {
+export function witnesses<T>(machines: readonly T[], most: number): T[] {
   if (machines.length <= most) return [...machines]
   return Array.from({ length: most }, (_, i) => machines[Math.floor((i * machines.length) / most)]!)
 }
 
-function* countDivergences(simulator: Simulator, witness: Machine) {
-  const running = new Map<string, RunningTask[]>()
-  for (const machine of simulator.machines)
+function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine) {
+  const running = new Map<string, CheckedTask[]>()
+  for (const machine of cluster.machines)
     for (const task of machine.runtime.running()) {
       const tasks = running.get(task.job)
       if (tasks === undefined) running.set(task.job, [task])

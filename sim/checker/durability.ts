@@ -1,9 +1,10 @@
 /** Checks S2: a write that was acknowledged with two copies is still there after the loss of any one node. */
-import type { Simulator } from '../simulator/simulator.ts'
-import type { Ledger } from '../workload/ledger.ts'
 
-export function lostWrites(simulator: Simulator, ledger: Ledger): string[] {
-  const witness = simulator.up()[0]
+import type { Ledger } from '../workload/ledger.ts'
+import type { CheckedCluster } from './checked.ts'
+
+export function lostWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
+  const witness = cluster.up()[0]
   if (witness === undefined) return ['S2: nobody is left to ask']
   const jobs = new Set(
     witness.core
@@ -21,8 +22,8 @@ export function lostWrites(simulator: Simulator, ledger: Ledger): string[] {
  * Where no disk was lost, one copy is enough. This also looks at deletions and counts, so it is only for users who never
  * lower a count, and never submit a job again that they have deleted.
  */
-export function undoneWrites(simulator: Simulator, ledger: Ledger): string[] {
-  const jobs = simulator.up()[0]?.core.view().jobs() ?? []
+export function undoneWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
+  const jobs = cluster.up()[0]?.core.view().jobs() ?? []
   const counts = new Map(jobs.map(({ id, count }) => [id, count]))
   return ledger.acknowledged.flatMap(({ job, type }) => {
     const count = counts.get(job)

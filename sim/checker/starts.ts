@@ -5,21 +5,26 @@
 import { amountOf, isKind, wholeGpu } from '../../protocol/records/devices/amounts.ts'
 import { dimensions } from '../../protocol/records/job/resources.ts'
 import type { Machine } from '../machine/machine.ts'
-import type { RunningTask } from '../machine/runtime.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+import type { CheckedHost, CheckedTask } from './checked.ts'
 
 /** Watches all machines that are not watched yet. Call it again after machines were added. */
 export function watchStarts(simulator: Simulator, violations: string[]): void {
   const { machines } = simulator
   const check = (machine: Machine) => {
-    const found = [...overloads(machine), ...doubles(machine, machines)]
+    const found = excesses(machine, machines)
     violations.push(...found.map((text) => `${text} (at ${simulator.nowUs} µs)`))
   }
   for (let i = machines.length - 1; i >= 0 && machines[i]!.onStart === undefined; i--)
     machines[i]!.onStart = check
 }
 
-function* overloads({ name, runtime, capacity }: Machine): Generator<string> {
+/** Returns what runs on the machine and must not. */
+export function excesses(machine: CheckedHost, machines: readonly CheckedHost[]): string[] {
+  return [...overloads(machine), ...doubles(machine, machines)]
+}
+
+function* overloads({ name, runtime, capacity }: CheckedHost): Generator<string> {
   const used = runtime.used()
   for (const dimension of dimensions)
     if (used[dimension] > capacity[dimension])
@@ -34,7 +39,7 @@ function* overloads({ name, runtime, capacity }: Machine): Generator<string> {
   }
 }
 
-function* doubles(machine: Machine, machines: readonly Machine[]): Generator<string> {
+function* doubles(machine: CheckedHost, machines: readonly CheckedHost[]): Generator<string> {
   for (const task of machine.runtime.running())
     if (task.isGuarded)
       for (const other of machines)
@@ -42,6 +47,6 @@ function* doubles(machine: Machine, machines: readonly Machine[]): Generator<str
           yield `S5: slot ${task.slot} of ${task.job} runs on ${machine.name} and ${other.name}`
 }
 
-function isRival(a: RunningTask, b: RunningTask): boolean {
+function isRival(a: CheckedTask, b: CheckedTask): boolean {
   return a.job === b.job && a.slot === b.slot && a.allocation !== b.allocation
 }

@@ -11,12 +11,13 @@ const entities: { readonly [name: string]: string } = {
 }
 
 /** Comments and declarations, CDATA, closing and opening tags, and the text between them. */
+/** What is not closed ends with the text. Otherwise its end would be looked for again from each later sign. */
 const tokens = new RegExp(
   [
-    /<!--[\s\S]*?-->|<[?!](?!\[CDATA\[)[^>]*>/,
-    /<!\[CDATA\[([\s\S]*?)\]\]>/,
-    /<\/([^\s>]+)\s*>/,
-    /<([^\s/>]+)[^>]*?(\/?)>/,
+    /<!--[\s\S]*?(?:-->|$)|<[?!](?!\[CDATA\[)[^>]*>?/,
+    /<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/,
+    /<\/([^\s>]+)[^>]*>?/,
+    /<([^\s/>]+)[^>]*?(\/?)(?:>|$)/,
     /([^<]+)/,
   ]
     .map(({ source }) => source)

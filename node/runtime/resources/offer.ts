@@ -62,11 +62,11 @@ export function parseCores(list: string): number[] | undefined {
   const ranges = list.split(',').map((each) => /^\s*(\d{1,4})(?:-(\d{1,4}))?\s*$/.exec(each))
   if (ranges.some((range) => range === null || Number(range[2]) < Number(range[1])))
     return undefined
-  const all = ranges.flatMap((range) => {
-    const [first, last] = [Number(range![1]), Number(range![2] ?? range![1])]
-    return Array.from({ length: last - first + 1 }, (_, i) => first + i)
-  })
-  return [...new Set(all)].sort((a, b) => a - b)
+  const bounds = ranges.map((range) => [Number(range![1]), Number(range![2] ?? range![1])] as const)
+  const all: number[] = []
+  for (const [first, last] of bounds.sort(([a], [b]) => a - b))
+    for (let core = Math.max(first, (all.at(-1) ?? -1) + 1); core <= last; core++) all.push(core)
+  return all
 }
 
 /** The cores on which the agent itself may run. */

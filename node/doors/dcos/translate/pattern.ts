@@ -2,12 +2,15 @@
 
 /** A pattern has at most 256 characters, so it cannot have more alternatives. */
 const alternativesMax = 128
+/** Eight signs for each one of a pattern. The reader recurses, and takes the square of the length at worst. */
+const expressionMax = 2048
 const token = /\.[*+]|\\d|\\.|\[[^\]]*\]|\(\?:|./gs
 const literalSign = /^[\w./:@ -]$/
 const wildcards: { readonly [token: string]: string } = { '.*': '*', '.+': '?*', '.': '?' }
 
 /** Returns the patterns that together match the same texts, or undefined if there are none or too many. */
 export function patternsOf(expression: string): string[] | undefined {
+  if (expression.length > expressionMax) return undefined
   const tokens = [...(expression.replace(/^\^|\$$/g, '').match(token) ?? [])]
   const found = alternatives(tokens)
   return tokens.length === 0 ? found : undefined

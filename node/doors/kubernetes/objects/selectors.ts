@@ -56,9 +56,18 @@ export function selectorText(selector: Fields = {}): string {
 
 /** Throws 400 for a text that is no selector. */
 export function parseLabelSelector(text: string): (object: KubeObject) => boolean {
-  const terms = text.trim() === '' ? [] : text.split(/,(?![^(]*\))/)
+  const terms = text.trim() === '' ? [] : termsOf(text)
   const requirements = terms.map((term) => parseRequirement(term.trim()))
   return ({ metadata }) => meets(requirements, metadata.labels)
+}
+
+/** Splits at the commas that are not in parentheses. */
+function termsOf(text: string): string[] {
+  const terms = ['']
+  for (const [part] of text.matchAll(/\([^)]*\)?|[^,(]+|,/g))
+    if (part === ',') terms.push('')
+    else terms[terms.length - 1] += part
+  return terms
 }
 
 function parseRequirement(term: string): Requirement {

@@ -1,0 +1,10 @@
+/** All that the fuzzer tries. A new decoder or parser belongs into one of these lists. */
+import { doorTargets } from './door-targets.ts'
+import type { Target } from './target.ts'
+import { textTargets } from './text-targets.ts'
+import { wireTargets } from './wire-targets.ts'
+
+export const targets: readonly Target[] = [...wireTargets, ...textTargets, ...doorTargets]
+
+/** A pattern that needs the square of its input's length shows at this size, and YAML stays below 100 ms. */
+export const usualBytesMax = 16 * 1024

@@ -1,0 +1,149 @@
+/** Parsers of Starling's own texts: job files, the small languages in their fields, keys, tokens and scenarios. */
+import { parse } from 'yaml'
+import { parseXml } from '../../node/artifacts/maven/xml.ts'
+import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
+import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'
+import { parseJson } from '../../node/http/json.ts'
+import { RequestProblem } from '../../node/http/problem.ts'
+import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
+import { formatKeyring, parseKeyring } from '../../node/identity/keyring.ts'
+import { splitDocuments } from '../../node/job-file/documents.ts'
+import { parseJsonJob, parseYamlJob } from '../../node/job-file/text.ts'
+import { parseJoinToken } from '../../node/join/token.ts'
+import { parseHostPort } from '../../node/network/wire/address.ts'
+import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
+import { parseStat } from '../../node/runtime/process-identity.ts'
+import { parseCores } from '../../node/runtime/resources/offer.ts'
+import { check } from '../../protocol/base/schema.ts'
+import { parseChange, WrongWords } from '../../protocol/contract/change-words.ts'
+import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
+import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
+import { jobSchema } from '../../protocol/records/job/job.ts'
+import { readRule } from '../../protocol/routing/traefik-rule.ts'
+import { FileProblem } from '../../sim/base/file-problem.ts'
+import { parseScenario } from '../../sim/scenario/file.ts'
+import { asJson, files, json, ofText, oneOf, type Target } from './target.ts'
+
+const jobFiles = () =>
+  files('node/job-file/examples/*.yaml').flatMap((file) =>
+    splitDocuments(file).map(({ text }) => text),
+  )
+/** The examples of the reference have the fields that those of the command line lack. */
+const documentedJobs = () =>
+  files('{README.md,node/jobs.md}')
+    .flatMap((page) => [...page.matchAll(/^```yaml\n(.*?)^```/gms)])
+    .flatMap(([, text]) => splitDocuments(text!).map((each) => parse(each.text)))
+    .map((fields) => ({
+      id: 'web',
+      tasks: [{ name: 'main', process: { command: ['true'] } }],
+      ...fields,
+    }))
+const jobs = () => asJson(...jobFiles().map((text) => parse(text)), ...documentedJobs())
+const ofRequest = { isRefusal: oneOf(RequestProblem) }
+
+function checkedJob(given: unknown): unknown {
+  const checked = check(jobSchema, given)
+  return checked.ok ? checked.value : undefined
+}
+
+const moment = Date.UTC(2026, 11, 18)
+const key = new Uint8Array(32).fill(7)
+const hex = (digits: number) => 'a1'.repeat(digits / 2)
+
+function readSchedule(times: typeof cronTimes): (text: string) => unknown {
+  return (text) => {
+    let timetable: ReturnType<typeof times>
+    try {
+      timetable = times(text, 'Europe/Berlin')
+    } catch {
+      // The schema of a job shows the message of any error. What follows runs in the core, where none is caught.
+      return undefined
+    }
+    return [timetable.after(moment), timetable.upTo(moment)]
+  }
+}
+
+export const textTargets: readonly Target[] = [
+  ofText('json', jobs, parseJson, ofRequest),
+  ofText('job-json', jobs, (text) => checkedJob(parseJsonJob(text)), {
+    ...ofRequest,
+    format: json,
+  }),
+  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlJob(text)), ofRequest),
+  ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
+  ofText(
+    'cron',
+    ['*/5 1-3 * JAN,MAR MON-FRI', '0 30 2 L * *', '@daily', '0 0 * * 5#2'],
+    readSchedule(cronTimes),
+  ),
+  ofText(
+    'interval',
+    ['10m', 'R5/2026-12-18T03:00:00/P1M2DT3H', 'R/2026-01-31T00:00Z/PT90S'],
+    readSchedule(intervalTimes),
+  ),
+  ofText(
+    'traefik-rule',
+    ['Host(`a.example`, `b.example`) && (PathPrefix(`/a`) || Path(`/b`))'],
+    readRule,
+  ),
+  ofText(
+    'time',
+    ['1h30m', '250ms', '2026-12-18T03:00:00.5+01:00'],
+    (text) => readDuration(text) ?? isoTime(text),
+  ),
+  ofText('address', ['10.0.0.1:4601', '[::1]:4601', 'm1.example:80'], parseHostPort),
+  ofText(
+    'keyring',
+    [formatKeyring({ cluster: hex(12), keys: [key], former: [key] })],
+    parseKeyring,
+  ),
+  ofText('join-token', [[12, 32, 8, 32].map(hex).join('.')], parseJoinToken),
+  {
+    name: 'exec-channels',
+    samples: () => [
+      '{"Width":80,"Height":24}',
+      writeOutcome({ exitCode: 3 }),
+      writeOutcome({ failure: 'no' }),
+    ],
+    read: (bytes) => readSize(bytes) ?? readOutcome(bytes),
+    format: json,
+  },
+  ofText(
+    'xml',
+    ['<?xml version="1.0"?><!-- a --><a x="1"><b>1 &lt; 2</b><c/><![CDATA[<d>]]></a>'],
+    parseXml,
+  ),
+  ofText('cores', ['0-3,8,10-11'], parseCores),
+  ofText('proc-stat', [`7 (a) b) S 1 7 7 0 -1 4194560${' 10'.repeat(43)}`], parseStat),
+  ofText(
+    'proc-mounts',
+    ['cgroup2 /sys/fs/cgroup cgroup2 rw,nosuid 0 0\ncgroup /a\\040b cgroup rw,cpu 0 0\n'],
+    parseMounts,
+  ),
+  ofText('what-if-words', ['s web=5', 'a 3:cpu=4000,memory=8192', 'k n1,n2', 'r 3'], readChanges, {
+    isRefusal: oneOf(WrongWords),
+  }),
+  ofText(
+    'package',
+    () => files('node/catalog/packages/*.yaml'),
+    (text) => readPackage('fuzzed.yaml', text),
+    {
+      isRefusal: oneOf(PackageFailure),
+    },
+  ),
+  ofText(
+    'scenario',
+    () => asJson(...files('sim/scenario/library/*.yaml').map((text) => parse(text))),
+    (text) => parseScenario(text, 'fuzzed.yaml'),
+    {
+      isRefusal: (error) => error instanceof FileProblem,
+      format: json,
+    },
+  ),
+]
+
+/** The first letter says which change the words are for. */
+function readChanges(text: string): unknown {
+  const types = ['kill', 'add', 'scale', 'rebalance'] as const
+  return parseChange(types.find((type) => type[0] === text[0]) ?? 'add', text.slice(2))
+}

@@ -1,0 +1,61 @@
+/** The agents of a soak. As root, each gets a network namespace and a memory disk of its own. */
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { NetBed, whyNoNetBed } from '../../test/e2e/beds/network.ts'
+import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
+import type { Inside } from './inside.ts'
+
+export const capacity = { cpu: 1000, memory: 1024, disk: 0, gpu: 0 }
+/** An agent complains of less than 1 GiB. A memory disk takes only what is written. */
+export const diskSize = '2g'
+
+export class Bed {
+  readonly cluster: LocalCluster
+  readonly network: NetBed | undefined
+  /** The soak has ended or frozen these itself. */
+  readonly absent = new Set<LocalAgent>()
+  readonly #disks: string[] = []
+
+  constructor(agents: number) {
+    // This comes before the cluster's own handler, which removes the directories.
+    process.once('exit', () => {
+      for (const agent of this.cluster.agents) agent.child?.kill('SIGKILL')
+      for (const agent of this.cluster.agents) agent.killTasks()
+      for (const disk of this.#disks) spawnSync('umount', ['--lazy', disk])
+    })
+    this.network = whyNoNetBed() === undefined ? new NetBed(agents) : undefined
+    this.cluster = new LocalCluster({ agents, ...capacity, ...this.network?.options })
+    for (let i = 1; i <= agents; i++) {
+      const data = join(this.cluster.directory, `n${i}`)
+      mkdirSync(data)
+      if (succeeds('mount', '-t', 'tmpfs', '-o', `size=${diskSize}`, 'tmpfs', data))
+        this.#disks.push(data)
+    }
+  }
+
+  get agents(): readonly LocalAgent[] {
+    return this.cluster.agents
+  }
+
+  get hasOwnDisks(): boolean {
+    return this.#disks.length === this.agents.length
+  }
+
+  async addAgent(): Promise<void> {
+    await this.cluster.add([], {
+      SOAK_FAULT_FILE: join(this.cluster.directory, `n${this.agents.length + 1}.fault`),
+      NODE_OPTIONS: `--no-warnings --import=${new URL('./inside.ts', import.meta.url)}`,
+    })
+  }
+
+  setInside(agent: LocalAgent, inside: Inside): void {
+    writeFileSync(`${agent.data}.fault.new`, JSON.stringify(inside))
+    renameSync(`${agent.data}.fault.new`, `${agent.data}.fault`)
+    agent.child?.kill('SIGUSR2')
+  }
+}
+
+export function succeeds(command: string, ...args: string[]): boolean {
+  return spawnSync(command, args, { stdio: 'ignore' }).status === 0
+}

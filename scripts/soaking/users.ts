@@ -1,0 +1,109 @@
+/** Plays the users: each job is submitted, scaled or edited once, and deleted, each time at another agent. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Random } from '../../protocol/base/random.ts'
+import { type Acknowledged, Ledger } from '../../sim/workload/ledger.ts'
+import { sleeper } from '../../test/e2e/shapes.ts'
+import type { Bed } from './bed.ts'
+
+/** Three such tasks fill a node, so that admission has something to refuse when nodes are missing. */
+export const taskResources = { cpu: 300, memory: 16 }
+export const strictPrefix = 'strict-'
+
+export class Users {
+  /** Has the writes with two copies, since a fault may destroy one. */
+  readonly ledger = new Ledger()
+  readonly #bed: Bed
+  readonly #random: Random
+  /** Jobs that may exist, the oldest first. */
+  readonly #jobs: string[] = []
+  readonly #edited = new Set<string>()
+  #named = 0
+
+  constructor(bed: Bed, random: Random) {
+    this.#bed = bed
+    this.#random = random
+  }
+
+  /** These run through the whole soak. */
+  async begin(): Promise<void> {
+    await this.#submit('steady', 2)
+    await this.#submit(`${strictPrefix}one`, 1, { singleton: true })
+  }
+
+  async play(isOver: () => boolean): Promise<void> {
+    while (!isOver()) {
+      const job = `job-${this.#named++}`
+      this.#jobs.push(job)
+      if (await this.#submit(job, 1)) await this.#change(job)
+      // Jobs of up to two tasks on all but two nodes leave room for the steady ones, and for a roll-out.
+      while (this.#jobs.length > this.#bed.agents.length - 1 && !isOver())
+        await this.#deleteOldest()
+    }
+  }
+
+  /** Deletes what is too many. All agents have to be well. */
+  async tidy(): Promise<void> {
+    while (this.#jobs.length > this.#bed.agents.length - 1) await this.#deleteOldest()
+  }
+
+  async #change(job: string): Promise<void> {
+    if (this.#random.chance(1, 2)) {
+      const scale = { count: 2 }
+      if (await this.#ask(job, 'scale-job', ['POST', `/v1/jobs/${job}/scale`, scale]))
+        this.ledger.wanted.set(job, 2)
+      return
+    }
+    this.#edited.add(job)
+    await this.#submit(job, 1, {}, { ...taskResources, memory: 17 })
+  }
+
+  async #submit(
+    job: string,
+    count: number,
+    more = {},
+    resources = taskResources,
+  ): Promise<boolean> {
+    const spec = sleeper(job, count, resources, { ...more, update: { minHealthyTime: '1s' } })
+    spec.tasks[0]!.process.command = ['sleep', '9999999']
+    const isKept = await this.#ask(job, 'submit-job', ['POST', '/v1/jobs', spec])
+    if (isKept) this.ledger.wanted.set(job, count)
+    return isKept
+  }
+
+  async #deleteOldest(): Promise<void> {
+    const job = this.#jobs[0]!
+    this.ledger.deletes.add(job)
+    const path = `/v1/jobs/${job}`
+    if (await this.#ask(job, 'delete-job', ['DELETE', path])) this.#jobs.shift()
+    else if (await this.#isUnknownToAll(path)) this.#jobs.shift()
+  }
+
+  async #isUnknownToAll(path: string): Promise<boolean> {
+    if (this.#bed.absent.size > 0) return false
+    const answers = this.#bed.agents.map((agent) =>
+      agent.request('HEAD', path).catch(() => undefined),
+    )
+    return (await Promise.all(answers)).every((answer) => answer?.status === 404)
+  }
+
+  /** Returns whether the write was acknowledged with two copies. */
+  async #ask(
+    job: string,
+    type: Acknowledged['type'],
+    request: [string, string, unknown?],
+  ): Promise<boolean> {
+    await sleep(this.#random.below(2000))
+    const { agents, absent } = this.#bed
+    const agent = this.#random.pick(agents.filter((each) => !absent.has(each)))!
+    const answer = await agent
+      .request(...request)
+      .then((response) => response.json() as Promise<{ copies?: number; status?: unknown }>)
+      .catch(() => undefined)
+    const copies = typeof answer?.status === 'number' ? 0 : (answer?.copies ?? 0)
+    if (copies < 2) this.ledger.refused++
+    // An edit that the deleting agent has not heard of may win against the deletion, which breaks no promise.
+    else if (type !== 'delete-job' || !this.#edited.has(job))
+      this.ledger.acknowledged.push({ job, type, atUs: 0, copies })
+    return copies >= 2
+  }
+}
