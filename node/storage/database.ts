@@ -1,5 +1,13 @@
 /** Opens the LevelDB of a journal. One that is damaged is set aside, and a new one gets what can be saved of it. */
-import { existsSync, linkSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
@@ -25,6 +33,7 @@ export interface Checked {
 
 export const pidFile = (directory: string) => join(directory, 'agent.pid')
 export const damagedJournal = (directory: string) => join(directory, 'journal.damaged')
+const freshPrefix = 'journal.new-'
 const journalIn = (directory: string) => join(directory, 'journal')
 const mendedJournal = (directory: string) => join(directory, 'journal.mended')
 
@@ -48,9 +57,10 @@ async function openSound(directory: string): Promise<Checked> {
   try {
     const tally = new Tally()
     let written: Uint8Array | undefined
-    for await (const [key, value] of database.iterator())
-      if (key === tallyKey) written = value
-      else tally.add(key, value)
+    for await (const page of pagesOf(database))
+      for (const [key, value] of page)
+        if (key === tallyKey) written = value
+        else tally.add(key, value)
     if (written === undefined || !tally.contradicts(written)) return { database, tally }
     throw new StoreFailure('corrupt', 'its entries are not those that were written')
   } catch (error) {
@@ -59,8 +69,19 @@ async function openSound(directory: string): Promise<Checked> {
   }
 }
 
+/** Yields all entries, many at a time: a promise for each would take longer than reading it. */
+export async function* pagesOf(database: Database): AsyncGenerator<[string, Uint8Array][]> {
+  const iterator = database.iterator({ highWaterMarkBytes: 256 * 1024 })
+  try {
+    for (let page = await iterator.nextv(1000); page.length > 0; page = await iterator.nextv(1000))
+      yield page
+  } finally {
+    await iterator.close()
+  }
+}
+
 async function mend(directory: string, salvage: Salvage): Promise<void> {
-  const fresh = mkdtempSync(join(directory, 'journal.new-'))
+  const fresh = mkdtempSync(join(directory, freshPrefix))
   try {
     // The files of an agent that runs can look damaged. Both databases share one lock, so its journal is left alone.
     const lock = join(journalIn(directory), 'LOCK')
@@ -68,6 +89,7 @@ async function mend(directory: string, salvage: Salvage): Promise<void> {
     linkSync(lock, join(fresh, 'LOCK'))
     const database = await openDatabase(directory, fresh)
     try {
+      removeUnfinished(directory, fresh)
       const found = [...readable(journalIn(directory))].flatMap(([key, bytes]) => {
         const value = key === tallyKey ? undefined : decodeValue(bytes)
         return value === undefined ? [] : [{ key, value }]
@@ -83,6 +105,13 @@ async function mend(directory: string, salvage: Salvage): Promise<void> {
   } finally {
     rmSync(fresh, { recursive: true, force: true })
   }
+}
+
+/** A crash while a journal was mended leaves the new one half written. */
+function removeUnfinished(directory: string, own: string): void {
+  for (const name of readdirSync(directory))
+    if (name.startsWith(freshPrefix) && join(directory, name) !== own)
+      rmSync(join(directory, name), { recursive: true, force: true })
 }
 
 /** The next start finishes this if a crash comes in between. Only the last damaged journal is kept. */

@@ -19,6 +19,7 @@ import {
   openChecked,
   openDatabase,
   operation,
+  pagesOf,
   pidFile,
   type Salvage,
 } from './database.ts'
@@ -91,8 +92,9 @@ export class Journal implements Store {
   async *entries(): AsyncIterable<{ key: string; value: Value }> {
     if (this.#database === undefined) throw this.#failure ?? closed()
     try {
-      for await (const [key, bytes] of this.#database.iterator())
-        if (key !== tallyKey) yield { key, value: read(key, bytes) }
+      for await (const page of pagesOf(this.#database))
+        for (const [key, bytes] of page)
+          if (key !== tallyKey) yield { key, value: read(key, bytes) }
     } catch (error) {
       throw storeFailure(error)
     }

@@ -62,6 +62,11 @@ export class Tally {
   }
 }
 
+/**
+ * One wrong byte in a packed block can change many entries in the same way. Their CRCs would change by the same bits,
+ * which XOR cancels, so they are mixed first.
+ */
 function checksumOf(key: string, value: Uint8Array): number {
-  return crc32(value, crc32(key)) | 0
+  const mixed = Math.imul(crc32(value, crc32(key)), 0x9e3779b1)
+  return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b)
 }

@@ -34,7 +34,6 @@ export class Fuzzer {
   readonly #samples: readonly Buffer[]
   readonly #values: readonly unknown[]
   readonly #pool: Buffer[] = []
-  #input: Buffer = Buffer.alloc(0)
 
   constructor(target: Target, { seed, bytesMax }: { seed: number; bytesMax: number }) {
     this.target = target
@@ -55,17 +54,21 @@ export class Fuzzer {
   /** Tries one batch, of so many inputs at most. */
   async run(inputs = batchInputs): Promise<void> {
     const startedAt = cpuMs()
+    await this.try(Array.from({ length: Math.min(inputs, batchInputs) }, () => this.#next()))
+    this.counts.cpuMs += cpuMs() - startedAt
+  }
+
+  async try(inputs: readonly Buffer[]): Promise<void> {
     const reads: { input: Buffer; accepted: boolean | Promise<boolean>; ms: number }[] = []
     const isDone = withinLimit(() => {
-      while (reads.length < Math.min(inputs, batchInputs)) {
-        const input = this.#next()
-        this.#input = input
+      for (const input of inputs) {
         const at = performance.now()
         reads.push({ input, accepted: this.#read(input), ms: performance.now() - at })
         if (Object.keys(Object.prototype).length > 0) this.#notePollution(input)
       }
     })
-    if (!isDone) reads.push({ input: this.#input, accepted: false, ms: giveUpMs })
+    const last = inputs[reads.length]
+    if (!isDone && last) reads.push({ input: last, accepted: false, ms: giveUpMs })
     for (const { input, accepted, ms } of reads) {
       this.counts.inputs++
       if (ms > hangMs) this.#measure(input)
@@ -73,7 +76,6 @@ export class Fuzzer {
       this.counts.accepted++
       if (input.length <= sampleBytesMax) this.#pool[this.counts.accepted % poolMax] = input
     }
-    this.counts.cpuMs += cpuMs() - startedAt
   }
 
   #next(): Buffer {

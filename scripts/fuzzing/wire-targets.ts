@@ -19,7 +19,8 @@ import {
 import { encodeFrame, readFrames } from '../../protocol/contract/flight-record.ts'
 import { kindOf } from '../../protocol/records/kinds.ts'
 import { recordSchema } from '../../protocol/replication/store/record-schema.ts'
-import { drawScenario, Run } from '../../sim/scenario/run.ts'
+import { parseScenario } from '../../sim/scenario/file.ts'
+import { Run } from '../../sim/scenario/run.ts'
 import { type Format, oneOf, type Target } from './target.ts'
 
 const cbor: Format = {
@@ -27,12 +28,27 @@ const cbor: Format = {
   encode: (value) => encodeCanonical(value as Value),
 }
 
+const story = `
+name: samples
+about: Members say much in a short time.
+members: { count: 4 }
+workload:
+  - { load: jobs, at: 1s, jobs: 2, count: 2..2 }
+  - { load: jobs, at: 1s, jobs: 1, count: 1..1, onLost: copy }
+  - { load: edit, at: 3s, share: 50% }
+faults:
+  - { fault: drain, at: 2s, target: { count: 1 }, for: 2s }
+  - { fault: cut, at: 5s, target: { count: 1 }, for: 7s }
+durations: { safety: 14s, liveness: 5s }
+idleKnobs: tell
+`
+
 let heard: ReturnType<typeof listen> | undefined
 const said = () => (heard ??= listen())
 
 /** Runs a small simulated cluster with faults, and keeps a few of each kind of thing that its members say and store. */
 function listen() {
-  const scenario = drawScenario(1, { membersMin: 4, membersMax: 4 })
+  const scenario = { ...parseScenario(story, 'story'), seed: 1 }
   const run = new Run(scenario, { fullCoresOnly: true })
   const kept = { messages: new Kinds(), broadcasts: new Kinds(), records: new Kinds() }
   for (const { network } of run.simulator.machines) {

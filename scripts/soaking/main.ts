@@ -63,11 +63,13 @@ if (possible.length === 0) process.exit(1)
 const soak = new Soak({ bed, faults: possible, seed, everyMs, say })
 await soak.run(rounds, (minutes * 60_000) / rounds)
 const { acknowledged, refused } = soak.users.ledger
+const deletions = acknowledged.filter(({ type }) => type === 'delete-job').length
 const mended = bed.agents.flatMap((agent) => agent.log().match(/the journal was damaged/g) ?? [])
 say(`faults: ${[...soak.strikes].map(([name, count]) => `${count} ${name}`).join(', ')}`)
 say(
-  `${acknowledged.length} writes were checked, ${refused} had no two copies, ${mended.length} journals were rebuilt`,
+  `${acknowledged.length} writes were checked (${deletions} deletions), ${refused} had no two copies`,
 )
+say(`${mended.length} journals were rebuilt`)
 if (soak.broken.size > 0) await keepEvidence(values.out)
 say(
   soak.broken.size === 0

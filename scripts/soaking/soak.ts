@@ -91,13 +91,14 @@ export class Soak {
   async #rest(round: number): Promise<void> {
     const { bed, say } = this.#init
     let left: string[] = []
+    const look = async () => {
+      const undeleted = (await this.users.tidy()).map((job) => `${job} cannot be deleted`)
+      return [...undeleted, ...(await brokenAtRest(bed.agents, this.users.ledger))]
+    }
     const isAtRest = async () => {
-      left = await brokenAtRest(bed.agents, this.users.ledger).catch((error) => [
-        `no answer: ${error.message}`,
-      ])
+      left = await look().catch((error) => [`no answer: ${error.message}`])
       return left.length === 0 || this.broken.size > 0
     }
-    await this.users.tidy()
     const ms = await until(isAtRest, 'rest', restMs, 1000).catch(() => this.#note(left))
     if (ms === undefined || this.broken.size > 0) return
     const footprints = bed.agents.map(footprintOf)

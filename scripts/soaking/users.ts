@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '../../protocol/base/random.ts'
 import { type Acknowledged, Ledger } from '../../sim/workload/ledger.ts'
 import { sleeper } from '../../test/e2e/shapes.ts'
+import type { LocalAgent } from '../cluster/cluster.ts'
 import type { Bed } from './bed.ts'
 
 /** Three such tasks fill a node, so that admission has something to refuse when nodes are missing. */
@@ -17,6 +18,7 @@ export class Users {
   /** Jobs that may exist, the oldest first. */
   readonly #jobs: string[] = []
   readonly #edited = new Set<string>()
+  readonly #undeleted = new Set<string>()
   #named = 0
 
   constructor(bed: Bed, random: Random) {
@@ -35,15 +37,20 @@ export class Users {
       const job = `job-${this.#named++}`
       this.#jobs.push(job)
       if (await this.#submit(job, 1)) await this.#change(job)
-      // Jobs of up to two tasks on all but two nodes leave room for the steady ones, and for a roll-out.
-      while (this.#jobs.length > this.#bed.agents.length - 1 && !isOver())
-        await this.#deleteOldest()
+      // So many jobs of up to two tasks leave room for the steady ones.
+      if (this.#jobs.length < this.#bed.agents.length) continue
+      const oldest = this.#jobs.shift()!
+      if (!(await this.#delete(oldest)) && !(await this.#delete(oldest)))
+        this.#undeleted.add(oldest)
     }
   }
 
-  /** Deletes what is too many. All agents have to be well. */
-  async tidy(): Promise<void> {
-    while (this.#jobs.length > this.#bed.agents.length - 1) await this.#deleteOldest()
+  /** Tries again the deletions that a fault has kept from being acknowledged. Returns the jobs that are left. */
+  async tidy(): Promise<string[]> {
+    for (const job of this.#undeleted)
+      if ((await this.#isUnknownToAll(job)) || (await this.#delete(job)))
+        this.#undeleted.delete(job)
+    return [...this.#undeleted]
   }
 
   async #change(job: string): Promise<void> {
@@ -70,20 +77,18 @@ export class Users {
     return isKept
   }
 
-  async #deleteOldest(): Promise<void> {
-    const job = this.#jobs[0]!
+  #delete(job: string): Promise<boolean> {
     this.ledger.deletes.add(job)
-    const path = `/v1/jobs/${job}`
-    if (await this.#ask(job, 'delete-job', ['DELETE', path])) this.#jobs.shift()
-    else if (await this.#isUnknownToAll(path)) this.#jobs.shift()
+    return this.#ask(job, 'delete-job', ['DELETE', `/v1/jobs/${job}`])
   }
 
-  async #isUnknownToAll(path: string): Promise<boolean> {
-    if (this.#bed.absent.size > 0) return false
-    const answers = this.#bed.agents.map((agent) =>
-      agent.request('HEAD', path).catch(() => undefined),
-    )
-    return (await Promise.all(answers)).every((answer) => answer?.status === 404)
+  async #isUnknownToAll(job: string): Promise<boolean> {
+    const statusAt = async (agent: LocalAgent) => {
+      const answer = await agent.request('GET', `/v1/jobs/${job}`)
+      await answer.arrayBuffer()
+      return answer.status
+    }
+    return (await Promise.all(this.#bed.agents.map(statusAt))).every((status) => status === 404)
   }
 
   /** Returns whether the write was acknowledged with two copies. */
@@ -92,7 +97,7 @@ export class Users {
     type: Acknowledged['type'],
     request: [string, string, unknown?],
   ): Promise<boolean> {
-    await sleep(this.#random.below(2000))
+    await sleep(this.#random.below(1500))
     const { agents, absent } = this.#bed
     const agent = this.#random.pick(agents.filter((each) => !absent.has(each)))!
     const answer = await agent

@@ -22,10 +22,13 @@ export interface Crash {
   readonly downSeconds: 0.2 | 60
 }
 
-export const crashes: readonly Crash[] = (['lost', 'untold', 'told'] as const).flatMap((write) =>
-  (['agent', 'machine', 'all machines'] as const).flatMap((what) =>
-    ([0.2, 60] as const).map((downSeconds) => ({ write, what, downSeconds })),
-  ),
+export const crashes: readonly Crash[] = (['lost', 'untold', 'told'] as const).flatMap(
+  (write): Crash[] => [
+    { write, what: 'agent', downSeconds: 0.2 },
+    { write, what: 'machine', downSeconds: 0.2 },
+    { write, what: 'machine', downSeconds: 60 },
+    { write, what: 'all machines', downSeconds: 0.2 },
+  ],
 )
 
 export function crashPoints(scenario: SeededScenario): CrashPoint[] {

@@ -33,10 +33,10 @@ const checked = check(scenarioSchema, {
     { load: 'jobs', at: '4s', jobs: 1, count: '1..1', singleton: true },
     { load: 'jobs', at: '5s', jobs: 1, count: '1..1', onLost: 'copy' },
     { load: 'jobs', at: '6s', jobs: 1, count: '1..1', type: 'batch' },
-    { load: 'scale', at: '12s', share: '50%', times: 2 },
-    { load: 'delete', at: '30s', share: '50%' },
+    { load: 'scale', at: '10s', share: '50%', times: 2 },
+    { load: 'delete', at: '18s', share: '50%' },
   ],
-  durations: { safety: '40s', liveness: '240s' },
+  durations: { safety: '22s', liveness: '240s' },
   idleKnobs: 'tell',
 })
 assert.ok(checked.ok, JSON.stringify(checked))
@@ -49,9 +49,11 @@ for (const seed of seedsOf(1, 1))
     assert.ok(points.length > 50)
     const all = points.flatMap((point) => crashes.map((how) => ({ point, how })))
     // The stride has no factor in common with the number of ways, so all of them have their turn.
-    const tried = process.env.EVERY_CRASH ? all : all.filter((_, i) => i % 211 === 0)
+    const tried = process.env.EVERY_CRASH ? all : all.filter((_, i) => i % 151 === 0)
     const broken = tried.flatMap(({ point, how }) =>
-      crashAt(scenario, point, how).map((text) => `${JSON.stringify({ ...point, ...how })}: ${text}`),
+      crashAt(scenario, point, how).map(
+        (text) => `${JSON.stringify({ ...point, ...how })}: ${text}`,
+      ),
     )
     assert.is(broken.length, 0, broken.join('\n'))
     if (tried === all) process.stdout.write(`${points.length} points, ${all.length} crashes\n`)
@@ -60,13 +62,18 @@ for (const seed of seedsOf(1, 1))
 /** Starts the agent with what a new journal takes over of these entries. */
 function startWith(simulator: Simulator, machine: Machine, found: readonly StoreWrite[]): void {
   const { tombstoneTtlMs } = simulator.config
-  const salvager = { self: machine.id, seal: toySeal(machine.id), now: machine.clockMs, tombstoneTtlMs }
+  const salvager = {
+    self: machine.id,
+    seal: toySeal(machine.id),
+    now: machine.clockMs,
+    tombstoneTtlMs,
+  }
   machine.disk.destroy()
   machine.disk.hold(salvaged(found, salvager))
   machine.start(simulator.up())
 }
 
-for (const seed of seedsOf(2, 3))
+for (const seed of seedsOf(2, 2))
   crash(`seed ${seed}: the others bring back what a journal has lost`, () => {
     const run = new Run({ ...shape, seed })
     for (const _ of run.steps());
@@ -83,24 +90,33 @@ for (const seed of seedsOf(2, 3))
     assert.equal([...run.violations, ...divergences(simulator), ...undone], [])
   })
 
-crash('a job whose removal was lost does not come back, though all have forgotten its deletion', () => {
-  const config = { tombstoneTtlMs: 60_000 }
-  const simulator = new Simulator({ seed: 1, members: 3, config, ownMaps: true })
-  boot(simulator, [])
-  const machine = simulator.machines[0]!
-  const workload = new Workload(simulator, new Random(1))
-  for (const job of ['goes', 'stays']) workload.submit(machine, job, { count: 1 })
-  simulator.run(5 * second)
-  const ofGoes = () => machine.disk.journal().filter(({ key }) => /\/goes[/#]/.test(key))
-  const removed = ofGoes()
-  machine.request({ type: 'delete-job', job: 'goes', ifMatch: null, copies: null }, () => {})
-  const isForgotten = simulator.runUntil(() => ofGoes().length === 0, 600 * second, 10 * second)
-  assert.ok(isForgotten)
-  machine.killAgent()
-  startWith(simulator, machine, [...machine.disk.journal(), ...removed])
-  simulator.run(30 * second)
-  assert.equal(divergences(simulator), [])
-  assert.equal(machine.core.view().jobs().map(({ id }) => id), ['stays'])
-})
+crash(
+  'a job whose removal was lost does not come back, though all have forgotten its deletion',
+  () => {
+    const config = { tombstoneTtlMs: 60_000 }
+    const simulator = new Simulator({ seed: 1, members: 3, config, ownMaps: true })
+    boot(simulator, [])
+    const machine = simulator.machines[0]!
+    const workload = new Workload(simulator, new Random(1))
+    for (const job of ['goes', 'stays']) workload.submit(machine, job, { count: 1 })
+    simulator.run(5 * second)
+    const ofGoes = () => machine.disk.journal().filter(({ key }) => /\/goes[/#]/.test(key))
+    const removed = ofGoes()
+    machine.request({ type: 'delete-job', job: 'goes', ifMatch: null, copies: null }, () => {})
+    const isForgotten = simulator.runUntil(() => ofGoes().length === 0, 600 * second, 10 * second)
+    assert.ok(isForgotten)
+    machine.killAgent()
+    startWith(simulator, machine, [...machine.disk.journal(), ...removed])
+    simulator.run(30 * second)
+    assert.equal(divergences(simulator), [])
+    assert.equal(
+      machine.core
+        .view()
+        .jobs()
+        .map(({ id }) => id),
+      ['stays'],
+    )
+  },
+)
 
 crash.run()

@@ -58,9 +58,23 @@ const next = (crc: number, byte: number) => castagnoli[(crc ^ byte) & 0xff]! ^ (
 /** LevelDB stores a CRC-32C rotated and with a constant added. */
 const stored = (crc: number) => (((~crc >>> 15) | (~crc << 17)) + 0xa282ead8) >>> 0
 
+/** What a byte adds to the CRC if one, two or three others follow it. Four bytes then take one step. */
+const before1 = castagnoli.map((crc) => next(crc, 0))
+const before2 = before1.map((crc) => next(crc, 0))
+const before3 = before2.map((crc) => next(crc, 0))
+
 export function checksumOf(bytes: Buffer): number {
-  let crc = -1
-  for (let i = 0; i < bytes.length; i++) crc = next(crc, bytes[i]!)
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  let [crc, i] = [-1, 0]
+  for (; i + 4 <= bytes.length; i += 4) {
+    const word = crc ^ words.getInt32(i, true)
+    crc =
+      before3[word & 0xff]! ^
+      before2[(word >>> 8) & 0xff]! ^
+      before1[(word >>> 16) & 0xff]! ^
+      castagnoli[word >>> 24]!
+  }
+  for (; i < bytes.length; i++) crc = next(crc, bytes[i]!)
   return stored(crc)
 }
 

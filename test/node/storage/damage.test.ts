@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
@@ -28,6 +29,7 @@ import { signRecord } from '../../../protocol/replication/store/signature.ts'
 const damage = suite('journal/damage')
 /** `EVERY_BYTE=1` opens the journal after each flip. Otherwise it is opened after some, and inspected after all. */
 const stride = process.env.EVERY_BYTE ? 1 : 101
+const masksAt = (at: number) => [1 << (at % 8), ...(stride === 1 ? [0xff] : [])]
 const root = mkdtempSync(join(tmpdir(), 'starling-damage-'))
 const [data, place] = [join(root, 'data'), join(root, 'data', 'journal')]
 const identity = await loadIdentity(root)
@@ -107,7 +109,7 @@ damage(
     for (const [name, bytes] of files) {
       lay(files)
       for (let at = 0; at < bytes.length; at++)
-        for (const mask of [1 << (at % 8), 0xff]) {
+        for (const mask of masksAt(at)) {
           writeFileSync(join(place, name), flipped(bytes, at, mask))
           const isFound = inspect(place).length > 0
           if (isFound) counts.found++
@@ -195,6 +197,26 @@ damage('wrong bytes under right checksums are found, and left out', async () => 
     const others = states.at(-1)!.filter((line) => isRecord(line) && !line.startsWith(wrong.key))
     assert.equal(lines, [...others, lineOf(epochWrite(3))])
   }
+})
+
+damage('the same wrong bit in two entries is found', async () => {
+  await written()
+  const both = (value: number) => ['a', 'b'].map((key) => ({ key, value }))
+  const journal = await open()
+  await journal.write(both(2))
+  await journal.close()
+  await writeBehind(both(3))
+  assert.ok((await reopened()).damage)
+})
+
+damage('a crash while the journal is mended loses nothing more', async () => {
+  const { files, states } = await written()
+  lay(files, 'CURRENT')
+  mkdirSync(join(data, 'journal.new-unfinished'))
+  await reopened()
+  assert.equal(readdirSync(data).sort(), ['journal', 'journal.damaged'])
+  renameSync(place, join(data, 'journal.mended'))
+  assert.equal((await reopened()).lines.filter(isRecord), states.at(-1)!.filter(isRecord))
 })
 
 damage('what an older release has written is no damage', async () => {

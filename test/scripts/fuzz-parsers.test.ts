@@ -1,0 +1,67 @@
+/** A slice of `scripts/fuzz-parsers`, the inputs with which it has found something, and proof that it can find. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { Fuzzer } from '../../scripts/fuzzing/fuzzer.ts'
+import { ofText, type Target } from '../../scripts/fuzzing/target.ts'
+import { targets } from '../../scripts/fuzzing/targets.ts'
+
+const fuzz = suite('fuzz-parsers')
+const kindsOf = ({ findings }: Fuzzer) => [...findings.values()].map(({ kind }) => kind)
+
+/** These take milliseconds for an input, and the others microseconds. */
+const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar/
+
+for (const target of targets)
+  fuzz(target.name, async () => {
+    // The inputs are small, so that none comes near the limit on a slow machine.
+    const fuzzer = new Fuzzer(target, { seed: 1, bytesMax: 4096 })
+    assert.ok(await fuzzer.acceptsASample())
+    await fuzzer.run(slow.test(target.name) ? 10 : 100)
+    const found = [...fuzzer.findings.values()].map(({ kind, detail }) => `${kind}: ${detail}`)
+    assert.equal(found, [], `scripts/fuzz-parsers --bytes 4096 ${target.name}`)
+  })
+
+const long = (unit: string) => unit.repeat(65_536 / unit.length)
+const found: readonly (readonly [target: string, input: string])[] = [
+  ['traefik-rule', long('a')],
+  ['traefik-rule', long('(')],
+  ['xml', long('<?')],
+  ['xml', long('<!--')],
+  ['xml', `<${long('a')}`],
+  ['cores', `${'0-9999,'.repeat(2000)}1`],
+  ['kubernetes-labels', `${long('label,')}b`],
+  ['marathon-pattern', long('[')],
+  ['exec-channels', '{"details":{"causes":[null]}}'],
+  ['package', 'a: 1\nb'],
+]
+
+fuzz('what it has found is mended', async () => {
+  for (const [name, input] of found) {
+    const fuzzer = new Fuzzer(targets.find((each) => each.name === name)!, {
+      seed: 1,
+      bytesMax: 4096,
+    })
+    await fuzzer.try([Buffer.from(input)])
+    assert.equal(kindsOf(fuzzer), [], `${name}: ${input.slice(0, 20)}`)
+  }
+})
+
+fuzz('it finds a crash, a hang, and a changed prototype', async () => {
+  const findsIn = async (read: Parameters<typeof ofText>[2], inputs: number) => {
+    const target: Target = ofText('faulty', ['{"a":{"b":1}}'], read)
+    const fuzzer = new Fuzzer(target, { seed: 1, bytesMax: 4096 })
+    await fuzzer.run(inputs)
+    return new Set(kindsOf(fuzzer))
+  }
+  const spin = () => {
+    for (const start = process.cpuUsage(); process.cpuUsage(start).user < 105_000; );
+  }
+  assert.equal(await findsIn((text) => /"b":(\d)/.exec(text)![1], 200), new Set(['crash']))
+  assert.equal(await findsIn(spin, 1), new Set(['hang']))
+  assert.equal(
+    await findsIn(() => Reflect.set(Object.prototype, 'x', 1), 1),
+    new Set(['pollution']),
+  )
+})
+
+fuzz.run()
