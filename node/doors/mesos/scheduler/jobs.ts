@@ -11,12 +11,11 @@ import { callerOf } from '../../../access/caller.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { warn } from '../../dcos/http/call.ts'
 import { asJson, Notes } from '../../dcos/translate/dialect.ts'
-import { toDuration } from '../../values.ts'
 import { type Around, type Persistent, programOf, type Runnable } from '../translate/program.ts'
 import { Invalid, roomOf } from '../translate/resources.ts'
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from '../wire/messages.ts'
 import type { Call } from './call.ts'
-import { environmentOf, fieldsOfExecutor } from './own-executors.ts'
+import { environmentOf, fieldsOfExecutor, requireMayCommand } from './own-executors.ts'
 
 /** The tasks are staged, and have one job. */
 export interface Launch {
@@ -35,13 +34,13 @@ export function tasksJobOf(call: Call, launched: Launch, digests: Digests): obje
   const { tasks, infos, group, share } = launched
   const around = { persistent: persistentOf(share, group ? [group, ...infos] : infos) }
   const given = infos.map((info, i) => [info, { ...around, name: tasks[i]!.part }] as const)
-  const placing = { ...placingOf(launched), deadline: deadlineOf(infos) }
-  return jobOf(call, placing, programsOf(call, given, digests), share)
+  return jobOf(call, placingOf(launched), programsOf(call, given, digests), share)
 }
 
 /** The tasks run within their executor. Their job only takes their room, so its process needs no host access. */
 export function roomJobOf(call: Call, launched: Launch): object {
-  const { tasks, infos, share } = launched
+  const { tasks, infos, share, executor } = launched
+  requireMayCommand(call, executor!.record)
   const programs = infos.map(({ resources }, i) => {
     return { task: idleTask(tasks[i]!.part, roomOf(resources)), volumes: [] }
   })
@@ -116,12 +115,6 @@ function jobOf(
   if (!checked.ok) throw new Invalid(issuesText(checked.issues))
   requireJobAllowed({ ...callerOf(call.request), ...rights }, checked.value)
   return spec
-}
-
-/** A task that takes too long ends its group, so the shortest time counts. */
-function deadlineOf(infos: readonly TaskInfo[]): string | undefined {
-  const times = infos.flatMap(({ max_completion_time: time }) => time?.nanoseconds ?? [])
-  return times.length === 0 ? undefined : toDuration(1000 * Math.ceil(Math.min(...times) / 1e9))
 }
 
 export function issuesText([first]: readonly Issue[] = []): string | undefined {

@@ -1,4 +1,5 @@
 /** The ports of a task, and the health check that may ask one of them. */
+import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
 import { durationOfSeconds, shell } from '../../dcos/translate/program.ts'
@@ -49,11 +50,31 @@ function portAt(ports: readonly Port[], number: number | undefined): string | un
     ?.name
 }
 
+interface Place {
+  readonly network: string
+  /** This comes before the line of a shell. */
+  readonly prefix: string
+}
+
+/** Mesos tells of the first failure and kills after several, so the job's check only says whether it passes. */
+export function healthOf({ health_check: check }: Given): Task['health'] {
+  if (check === undefined) return undefined
+  const { delay_seconds: delay = 15, grace_period_seconds: grace = 10 } = check
+  const { interval_seconds: interval = 10, consecutive_failures: failures = 3 } = check
+  const killAfterMs = failures === 0 ? undefined : Math.round(1000 * interval * (failures - 1))
+  return { graceMs: Math.round(1000 * Math.max(grace, delay)), killAfterMs }
+}
+
 /** The defaults are those of Mesos. */
-export function checksOf(given: Given, ports: readonly Port[], notes: Notes): object[] {
+export function checksOf(
+  given: Given,
+  ports: readonly Port[],
+  { network, prefix }: Place,
+  notes: Notes,
+): object[] {
   const { health_check: check } = given
   if (check === undefined) return []
-  const { command, http, tcp, consecutive_failures: failures = 3 } = check
+  const { command, http, tcp } = check
   const { delay_seconds: delay = 15, grace_period_seconds: grace = 10 } = check
   // Mesos still takes checks from the time before they had a type.
   const type = check.type ?? (command ? 'COMMAND' : 'HTTP')
@@ -61,7 +82,7 @@ export function checksOf(given: Given, ports: readonly Port[], notes: Notes): ob
   if (command?.environment)
     notes.warn('health_check.command.environment', 'A check has the environment of its task.')
   const asks = {
-    COMMAND: command?.value !== undefined && { type: 'command', command: lineOf(command) },
+    COMMAND: command?.value !== undefined && { type: 'command', command: lineOf(command, prefix) },
     HTTP: http && { type: 'http', port, path: http.path || '/', tls: http.scheme === 'https' },
     TCP: tcp && { type: 'tcp', port },
     UNKNOWN: undefined,
@@ -75,9 +96,15 @@ export function checksOf(given: Given, ports: readonly Port[], notes: Notes): ob
     timeout: durationOfSeconds(check.timeout_seconds || 20),
     ...{ delay: durationOfSeconds(delay), grace: durationOfSeconds(Math.max(grace, delay)) },
   }
-  return [{ ...asks, ...times, ...(failures === 0 ? { for: 'readiness' } : { failures }) }]
+  const loopback = network === 'host' && type !== 'COMMAND' && { loopback: true }
+  return [{ ...asks, ...loopback, ...times, for: 'readiness', failures: 1 }]
 }
 
-function lineOf({ shell: inShell = true, value = '', arguments: given = [] }: CommandInfo) {
-  return (inShell ? [...shell, value] : [value, ...given.slice(1)]).map(withoutPlaceholders)
+function lineOf(
+  { shell: inShell = true, value = '', arguments: given = [] }: CommandInfo,
+  prefix: string,
+) {
+  return (inShell ? [...shell, prefix + value] : [value, ...given.slice(1)]).map(
+    withoutPlaceholders,
+  )
 }
