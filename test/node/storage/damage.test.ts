@@ -29,7 +29,6 @@ import { signRecord } from '../../../protocol/replication/store/signature.ts'
 const damage = suite('journal/damage')
 /** `EVERY_BYTE=1` opens the journal after each flip. Otherwise it is opened after some, and inspected after all. */
 const stride = process.env.EVERY_BYTE ? 1 : 101
-const masksAt = (at: number) => [1 << (at % 8), ...(stride === 1 ? [0xff] : [])]
 const root = mkdtempSync(join(tmpdir(), 'starling-damage-'))
 const [data, place] = [join(root, 'data'), join(root, 'data', 'journal')]
 const identity = await loadIdentity(root)
@@ -108,25 +107,25 @@ damage(
     const counts = { flips: 0, found: 0, opened: 0 }
     for (const [name, bytes] of files) {
       lay(files)
-      for (let at = 0; at < bytes.length; at++)
-        for (const mask of masksAt(at)) {
-          writeFileSync(join(place, name), flipped(bytes, at, mask))
-          const isFound = inspect(place).length > 0
-          if (isFound) counts.found++
-          if (counts.flips++ % stride !== 0 && isFound) continue
-          counts.opened++
-          const { lines, damage } = await reopened()
-          const where = `${name}, byte ${at} ^ ${mask}`
-          assert.is(damage !== undefined, isFound, where)
-          if (!isFound) assert.equal(lines, states.at(-1), where)
-          const records = lines.filter(isRecord)
-          assert.ok(
-            records.every((line) => states.flat().includes(line)),
-            where,
-          )
-          assert.ok(records.length >= 3, `${where}: more is lost than one block or batch`)
-          lay(files)
-        }
+      for (let at = 0; at < bytes.length; at++) {
+        const mask = 1 << (at % 8)
+        writeFileSync(join(place, name), flipped(bytes, at, mask))
+        const isFound = inspect(place).length > 0
+        if (isFound) counts.found++
+        if (counts.flips++ % stride !== 0 && isFound) continue
+        counts.opened++
+        const { lines, damage } = await reopened()
+        const where = `${name}, byte ${at} ^ ${mask}`
+        assert.is(damage !== undefined, isFound, where)
+        if (!isFound) assert.equal(lines, states.at(-1), where)
+        const records = lines.filter(isRecord)
+        assert.ok(
+          records.every((line) => states.flat().includes(line)),
+          where,
+        )
+        assert.ok(records.length >= 3, `${where}: more is lost than one block or batch`)
+        lay(files)
+      }
     }
     assert.ok(counts.found > 0.9 * counts.flips)
     if (stride === 1) process.stdout.write(`${JSON.stringify(counts)}\n`)
