@@ -26,7 +26,7 @@ export interface NodeReporterInit {
   readonly settings: Settings
   readonly logger: Logger
   readonly driver: Driver
-  readonly directory: Pick<DataDirectory, 'setAside'>
+  readonly directory: Pick<DataDirectory, 'journal' | 'setAside'>
   readonly core: () => Core | undefined
   readonly network: Network
   readonly runtimes: Runtimes
@@ -81,13 +81,19 @@ export class NodeReporter {
 
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
-    const sources = [runtimes, trust, network, secrets, names, upgrader.unreadableJobs, api]
-    const setAside = this.#init.directory.setAside.troubles(this.#init.core()?.view())
-    const troubles = [
-      ...setAside,
-      ...sources.flatMap((each) => each.troubles()),
-      ...deviceTroubles(settings),
+    const { journal, setAside } = this.#init.directory
+    const sources = [
+      journal,
+      { troubles: () => setAside.troubles(this.#init.core()?.view()) },
+      runtimes,
+      trust,
+      network,
+      secrets,
+      names,
+      upgrader.unreadableJobs,
+      api,
     ]
+    const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
       addresses: network.addresses(),
       capacity: this.#capacity,
