@@ -204,7 +204,7 @@ export class DirectStream {
     this.#charge(event.data.byteLength)
   }
 
-  /** A member that has used up its allowance is not read until it has one again. So it has to wait, and loses nothing. */
+  /** A member that has used up its allowance is not read for a while. So it has to wait, and loses nothing. */
   #charge(bytes: number): void {
     if (this.#peer === undefined) return
     const now = this.receivedAt
