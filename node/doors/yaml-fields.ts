@@ -1,5 +1,6 @@
 /** Reads YAML or JSON into fields. Aliases and merge keys are resolved, and each field knows its line. */
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml'
+import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node } from 'yaml'
+import { parseWithoutStacks } from '../http/yaml.ts'
 import { UnreadableFile } from './conversion.ts'
 import { Field, type Origin } from './field.ts'
 
@@ -21,7 +22,7 @@ export function readFields({
   revise = (field) => field,
 }: YamlSource): Field {
   const lineCounter = new LineCounter()
-  const document = parseDocument(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
+  const document = parseWithoutStacks(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
   const fail = (offset: number | undefined, why: string): never => {
     throw new UnreadableFile(`${file}:${lineAt(offset)}: ${why}`)

@@ -56,7 +56,7 @@ export function parseYaml(
 }
 
 /** A broken text can have an error for each byte, and to note their stacks takes longer than all the rest. */
-function parseWithoutStacks(text: string, options: Parameters<typeof parseDocument>[1]) {
+export function parseWithoutStacks(text: string, options: Parameters<typeof parseDocument>[1]) {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0
   try {

@@ -28,7 +28,7 @@ export function parseYamlFile(
   schema: 'core' | 'failsafe' = 'core',
 ): YamlFile {
   const lines = new LineCounter()
-  const document = parseDocument(content, {
+  const document = parseWithoutStacks(content, {
     lineCounter: lines,
     prettyErrors: false,
     stringKeys: true,
@@ -90,4 +90,15 @@ function offsetOf(document: Document.Parsed<ParsedNode>, path: string): number {
 
 function startOf(node: unknown): number {
   return (node as ParsedNode | null)?.range?.[0] ?? 0
+}
+
+/** A broken text can have an error for each byte, and to note their stacks takes longer than all the rest. */
+function parseWithoutStacks(text: string, options: Parameters<typeof parseDocument>[1]) {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  try {
+    return parseDocument(text, options)
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
+  }
 }
