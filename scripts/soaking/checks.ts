@@ -1,4 +1,4 @@
-/** Holds the simulator's checkers against real agents: against their merged records, and the processes that there are. */
+/** Holds the simulator's checkers against the merged records of real agents, and against their processes. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import type { Snapshot, SnapshotRecord } from '../../protocol/contract/snapshot.ts'

@@ -19,8 +19,8 @@ export function lostWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
 }
 
 /**
- * Where no disk was lost, one copy is enough. This also looks at deletions and counts, so it is only for users who never
- * lower a count, and never submit a job again that they have deleted.
+ * Where no disk was lost, one copy is enough. This also looks at deletions and counts, so it is only for users who
+ * never lower a count, and never submit a job again that they have deleted.
  */
 export function undoneWrites(cluster: CheckedCluster, ledger: Ledger): string[] {
   const jobs = cluster.up()[0]?.core.view().jobs() ?? []

@@ -1,6 +1,6 @@
 /**
- * The promises after a crash at a persist, and after a journal has lost entries. `EVERY_CRASH=1` tries each way to crash
- * at each persist. Otherwise each way is tried at a few.
+ * The promises after a crash at a persist, and after a journal has lost entries. `EVERY_CRASH=1` tries each way to
+ * crash at each persist. Otherwise each way is tried at a few.
  */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
