@@ -96,7 +96,9 @@ export class Soak {
       return [...undeleted, ...(await brokenAtRest(bed.agents, this.users.ledger))]
     }
     const isAtRest = async () => {
+      const [before] = left
       left = await look().catch((error) => [`no answer: ${error.message}`])
+      if (left[0] !== undefined && left[0] !== before) say(`waits: ${left[0]}`)
       return left.length === 0 || this.broken.size > 0
     }
     const ms = await until(isAtRest, 'rest', restMs, 1000).catch(() => this.#note(left))
