@@ -250,7 +250,12 @@ driving('over its bound messages go first, then requests are refused', async () 
 
 driving('one sender fills only its own part of the queue, and has it back as it is read', () => {
   const queue = new EventQueue(agentLimits.queuedEvents)
-  const remote = (from: string): Event => ({ type: 'message-refused', from, reason: 'malformed', detail: '' })
+  const remote = (from: string): Event => ({
+    type: 'message-refused',
+    from,
+    reason: 'malformed',
+    detail: '',
+  })
   const fill = (from: string) => {
     let taken = 0
     while (queue.push(remote(from), 0, 2 ** 20)) taken++
