@@ -121,7 +121,7 @@ function createPolicy(settings: Settings, logger: Logger): NodePolicy {
 }
 
 export function createDiskParts(
-  { settings, driver, logger }: AdapterInit,
+  { settings, directory, driver, logger }: AdapterInit,
   around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> &
     Pick<UpgraderInit, 'view' | 'isReady' | 'api' | 'onChanged'>,
 ): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'diskChores'> {
@@ -132,6 +132,7 @@ export function createDiskParts(
   const init = { ...around, ...directories, self: network.self, tell }
   const upgrader = new Upgrader({
     ...{ ...around, data: settings.data, isAllowed: settings.upgrades === 'auto', logger },
+    setAside: directory.setAside,
     fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })
   const diskChores = [
@@ -221,7 +222,7 @@ export function connectAgent(
     const { Admissions } = await import('./join/admissions.ts')
     return new Admissions({ keyring, roster, identity, driver, logger, view: hooks.view })
   }
-  const network = createNetwork({
+  const network: Network = createNetwork({
     privateKey: identity.privateKey,
     clusterKey,
     otherKeys,
@@ -233,7 +234,7 @@ export function connectAgent(
     find: (address) => findAgents(address, seekerOf(settings, keyring.cluster)),
     ...journaledAddresses(entries, identity.self),
     handlers: {
-      ...receive(driver),
+      ...receive(driver, (member, bytes) => network.penalize(member, bytes)),
       onLinkOpened: (member) => {
         hooks.onChanged()
         driver.tell({ type: 'link-opened', member })

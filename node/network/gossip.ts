@@ -5,6 +5,7 @@ import { limits } from '../../protocol/base/limits.ts'
 import type { GossipMesh } from '../../protocol/membership/gossip-mesh.ts'
 import { meshOptions } from './gossip-options.ts'
 import type { Node } from './libp2p.ts'
+import type { Peers } from './peers/peers.ts'
 import type { Counters } from './wire/counters.ts'
 import { reduceWindowUpdates } from './wire/window-updates.ts'
 
@@ -14,24 +15,36 @@ interface GossipsubInternals {
   readonly status?: { heartbeatTimeout?: NodeJS.Timeout }
   publish(topic: string, bytes: Uint8Array): Promise<{ readonly recipients: readonly unknown[] }>
   createInboundStream(peer: PeerId, stream: Stream): void
+  pipePeerReadStream(peer: PeerId, frames: AsyncIterable<Frame>): Promise<void>
+  handleReceivedRpc(peer: PeerId, rpc: { readonly messages: readonly unknown[] }): Promise<void>
+}
+
+interface Frame {
+  readonly byteLength: number
 }
 
 export class Gossip {
   readonly #node: Node
   readonly #topic: string
   readonly #counters: Counters
+  readonly #peers: Peers
+  /** The stream that each member has opened last. */
+  readonly #streams = new WeakMap<PeerId, Stream>()
+  #turnAt: number | undefined
 
   constructor(init: {
     node: Node
     topic: string
     counters: Counters
+    peers: Peers
     onGossip: (bytes: Uint8Array) => void
   }) {
     this.#node = init.node
     this.#topic = init.topic
     this.#counters = init.counters
+    this.#peers = init.peers
     const { pubsub } = init.node.services
-    this.#reduceWindowUpdates()
+    this.#guardStreams()
     pubsub.topicValidators.set(init.topic, (_, message) => this.#validate(message))
     pubsub.addEventListener('message', ({ detail }) => {
       this.#counters.gossipReceived++
@@ -67,14 +80,53 @@ export class Gossip {
     )
   }
 
-  /** Otherwise each copy of a broadcast would be answered by a frame of its own. */
-  #reduceWindowUpdates(): void {
+  #guardStreams(): void {
     const internals = this.#internals
     const create = internals.createInboundStream
     internals.createInboundStream = (peer, stream) => {
+      // Otherwise each copy of a broadcast would be answered by a frame of its own.
       reduceWindowUpdates(stream)
+      this.#streams.set(peer, stream)
       create.call(internals, peer, stream)
     }
+    const read = internals.pipePeerReadStream
+    internals.pipePeerReadStream = (peer, frames) =>
+      read.call(internals, peer, this.#allowed(peer, this.#streams.get(peer)!, frames))
+    const handle = internals.handleReceivedRpc
+    internals.handleReceivedRpc = (peer, rpc) => {
+      // A frame has up to 256 broadcasts. The next frames pay for those that were too many.
+      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, this.#now())
+      return handle.call(internals, peer, rpc)
+    }
+  }
+
+  /** Leaves out the frames that are beyond the member's allowance, before they are decoded. */
+  async *#allowed(peer: PeerId, stream: Stream, frames: AsyncIterable<Frame>) {
+    const { gossipItems, gossipBytes } = this.#peers.of(peer.toString())
+    try {
+      for await (const frame of frames) {
+        const now = this.#now()
+        if (gossipItems.take(1, now) && gossipBytes.take(frame.byteLength, now)) yield frame
+        else this.#counters.drop('over-allowance')
+      }
+    } catch (error) {
+      // Gossipsub would only close its own half, and the member could go on sending.
+      stream.abort(error as Error)
+      throw error
+    }
+  }
+
+  /**
+   * Gossipsub handles all that has come without letting anything else run. So the time stands still for a turn of the
+   * event loop, or a slow machine would refill an allowance as fast as it is used, and the turn would never end.
+   */
+  #now(): number {
+    if (this.#turnAt === undefined)
+      setImmediate(() => {
+        this.#turnAt = undefined
+      })
+    this.#turnAt ??= performance.now()
+    return this.#turnAt
   }
 
   get #internals(): GossipsubInternals {

@@ -25,6 +25,7 @@ import { jobOfRun } from '../../records/job/job-id.ts'
 import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
+import { workOn } from '../state/blame.ts'
 import type { InventoryChange } from '../state/inventory.ts'
 import { Absences } from '../state/member-status.ts'
 import type { PlaceResponse } from '../state/message.ts'
@@ -195,11 +196,9 @@ export class Steward {
     for (const job of this.evaluator.onDeadlines(now, out)) this.#enqueue(job)
     const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
+      const reason = `no answer from ${placement.member}`
       if (this.pending.isAccepted(placement)) this.pending.close(placement)
-      else {
-        const because = { reason: `no answer from ${placement.member}`, isSilent: true }
-        this.#onDeclined(placement, because, now)
-      }
+      else this.#onDeclined(placement, { reason, isSilent: true }, now)
       this.#enqueue(placement.job)
     }
     this.#work(now, out)
@@ -314,7 +313,7 @@ export class Steward {
     for (let jobs = 0; jobs < limits.jobsPerStep && budget > 0 && !this.pending.isFull; jobs++) {
       const id = this.#queue.take(inOrder)
       if (id === undefined) return
-      budget -= this.#evaluate(id, budget, now, out)
+      budget -= workOn(id, () => this.#evaluate(id, budget, now, out))
     }
   }
 
