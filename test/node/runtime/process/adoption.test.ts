@@ -104,10 +104,14 @@ test(
 test(
   'the exit code is learned though no agent lived when the task ended',
   withBed(async (bed) => {
-    const [pid] = await bed.run([{ allocation: 'a', command: untilTold }])
+    await bed.run([{ allocation: 'a', command: untilTold }])
     await bed.killAgent()
     tellToEnd(bed, 'a')
-    await until(() => !runs(pid!), 'the end of the task')
+    // The task ends with its wrapper, which outlives the command by a moment.
+    const { wrapper } = JSON.parse(
+      readFileSync(join(bed.dataDir, 'allocations/a/main/state.json'), 'utf8'),
+    )
+    await until(() => !runs(wrapper.pid), 'the end of the task')
     const [observed] = await bed.adopt().observe()
     assert.equal([observed?.running, observed?.exitCode, observed?.pid], [false, 6, null])
     assert.equal(bed.told, [], 'what was found ended is observed, not told')
