@@ -2,7 +2,7 @@
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { executorTokenVariable } from '../runtime/secret-variables.ts'
 
-/** Of all jobs of the door for Mesos, only that of an executor has this variable. */
+/** The door for Mesos gives this variable only to the jobs of executors, so it tells them from tasks. */
 export const executorMark = 'MESOS_SUBSCRIPTION_BACKOFF_MAX'
 
 export function isExecutor({ env }: Pick<TaskSpec, 'env'>): boolean {

@@ -7,11 +7,11 @@ import { boolean, type Infer, list, natural, object, text } from '../../protocol
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { type Suspect, suspectsOf } from '../../protocol/replication/set-aside.ts'
 import { agentLimits } from '../base/limits.ts'
+import { named } from '../base/named.ts'
 import { readNote, writeNote } from '../base/note-file.ts'
 import { version } from '../base/version.ts'
 
 const againWithinMs = 3_600_000
-const namedMax = 5
 
 const name = text({ max: 512 })
 const entrySchema = object({ key: name, dot: name, crashedAt: natural, isSetAside: boolean() })
@@ -59,10 +59,8 @@ export class SetAside {
   troubles(view: ClusterView | undefined): string[] {
     const held = this.keysIn(view)
     if (held.length === 0) return []
-    const named = held.slice(0, namedMax)
-    const records = `${named.join(', ')}${held.length > namedMax ? ' and others' : ''}`
     const advice = `change or delete that, or remove ${this.#file} and restart the agent to try again`
-    return [`the agent has crashed twice over ${records}, and has set that aside: ${advice}`]
+    return [`the agent has crashed twice over ${named(held)}, and has set that aside: ${advice}`]
   }
 }
 

@@ -59,7 +59,7 @@ export interface OperationUpdate {
 export class OperationUpdates {
   /** These are the outcomes that the last look has found, and that have to be written. */
   changes: Change[] = []
-  /** By uuid: when each is sent again, and after how long it was last. */
+  /** The map tells for the uuid of each update when it is sent again, and how long the last pause was. */
   #sent = new Map<string, { readonly dueAt: Millis; readonly pauseMs: Millis }>()
 
   /** Returns the written outcomes that have to be sent now. */

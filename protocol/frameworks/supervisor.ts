@@ -58,9 +58,9 @@ export class Supervisor {
   #seen: string[] = []
   /** The keys of the tasks that it has got. */
   readonly #handed = new Set<string>()
-  /** By the keys of tasks: the time of the wish for which its present stream has had a KILL. */
+  /** The map tells for each task when the kill was asked for that the present stream has already been sent. */
   readonly #killed = new Map<string, Millis>()
-  /** By the keys of tasks: since when each runs without its room. */
+  /** The map tells for each task since when it runs without its room. */
   readonly #roomless = new Map<string, Millis>()
   #wasGivenWork = false
   #isToldToEnd = false

@@ -214,7 +214,7 @@ export function frameworkList(call: Call, query: URLSearchParams) {
   return frameworkLists(pictureOf(siteOf(call)), query.get('framework_id'))
 }
 
-/** As in Mesos the newest hundred come by default, and a negative limit is none. */
+/** The list has the newest hundred tasks by default, and all of them if the limit is negative, as in Mesos. */
 export function taskList(call: Call, query: URLSearchParams) {
   const whole = (name: string, usual: number) =>
     /^-?\d+$/.test(query.get(name) ?? '') ? Number(query.get(name)) : usual

@@ -24,7 +24,7 @@ interface Uri {
 
 export class Digests {
   readonly #agent: Pick<Agent, 'keepFile'>
-  /** By URI, with a space behind one that may be cached. */
+  /** The key is the URI. A space is added if it may be cached, so a launch without `cache` never gets an old read. */
   readonly #known = new Map<string, Promise<string>>()
 
   constructor(agent: Pick<Agent, 'keepFile'>) {
