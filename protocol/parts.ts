@@ -16,7 +16,7 @@ import { Epoch } from './epoch.ts'
 import { Leaving } from './leaving.ts'
 import { firstIncarnation, journaledMembers, MemberJournal } from './member-journal.ts'
 import { Membership } from './membership/membership.ts'
-import type { MembershipHooks } from './membership/parts.ts'
+import type { MembershipHooks, MembershipInit, RecordedMembers } from './membership/parts.ts'
 import type { MemberRings } from './membership/ring.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
@@ -86,7 +86,11 @@ export function createParts(
     timekeeper.onAck(from, ack, askedAt, now, out)
     if (askedAt !== undefined) placement.strictSlots.onAnswered(from, askedAt, now)
   }
-  const membership = createMembership(init, { ...made, rings, onAck })
+  const recorded: RecordedMembers = {
+    has: (member) => placement.inventory.node(member) !== undefined,
+    count: () => placement.inventory.nodeCount,
+  }
+  const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica })
   const requests = new Requests({
@@ -132,16 +136,17 @@ interface Made {
 function createMembership(
   { config, self }: CoreInit,
   made: Omit<Made, 'membership' | 'replica'> &
-    Pick<SharedMemory, 'rings'> &
+    Pick<MembershipInit, 'rings' | 'recorded'> &
     Pick<MembershipHooks, 'onAck'>,
 ): Membership {
-  const { epoch, random, hooks, journal, maps, rings, onAck } = made
+  const { epoch, random, hooks, journal, maps, rings, onAck, recorded } = made
   const membership = new Membership({
     config,
     self,
     incarnation: firstIncarnation(journal, { self, epoch: epoch.value }),
     random: new Random(random.uint32()),
     hooks: { ...hooks, onAck },
+    recorded,
     maps,
     rings,
   })

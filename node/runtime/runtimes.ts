@@ -213,8 +213,8 @@ export class Runtimes {
   async stop(ref: TaskRef, graceMs: number): Promise<TaskExit> {
     const kind = this.#kindOf.get(taskKey(ref))
     if (kind) return await this.#runtime(kind).stop(ref, graceMs)
-    // The task is unknown, so every runtime that has said what it runs is asked.
-    const asked = this.#entries.filter((each) => each.isObserved)
+    // The task is unknown, so every runtime that has ever answered is asked. One that is still listing may have it.
+    const asked = this.#entries.filter((each) => each.isObserved || each.isAvailable)
     const exits = await Promise.all(asked.map(({ runtime }) => runtime.stop(ref, graceMs)))
     return exits.find((exit) => exit !== wasNotRunning) ?? wasNotRunning
   }

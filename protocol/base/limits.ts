@@ -124,6 +124,12 @@ export const limits = {
   /** 100,000 × (4 B for the state + 60 B for the id) = 6.4 MB of table. */
   members: 100_000,
   /**
+   * Members that are known only by what others say, without a record of their node. A real one is that for a moment.
+   * There may be one more for each record, so a cluster can double at once. A new member hears of the whole cluster
+   * before it has any records: 12,000 × 6 KiB = 70 MiB.
+   */
+  hearsayMembers: { usual: 64, whileJoining: 12_000 },
+  /**
    * How far an incarnation may go up at once. It grows with starts and refutations that others have missed, and a
    * member's counters have room for 2^53 / 2^32 starts in all.
    */

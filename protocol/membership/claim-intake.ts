@@ -4,26 +4,33 @@
  */
 import type { Config } from '../base/config.ts'
 import type { MemberId, Millis } from '../base/id.ts'
+import { limits } from '../base/limits.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import { isBelievable, type MemberUpdate } from './member.ts'
 import type { SettledState } from './member-table.ts'
-import type { MembershipParts } from './parts.ts'
+import type { MembershipInit, MembershipParts, RecordedMembers } from './parts.ts'
 import { isContradicted } from './unconfirmed-deaths.ts'
+
+/** The table of the first neighbour has come by then. What comes later is learned as the records of nodes arrive. */
+export const joiningMs = 10_000
 
 export class ClaimIntake {
   readonly #config: Config
+  readonly #recorded: RecordedMembers
   readonly #parts: MembershipParts
   /** The members that this one observed before somebody died or left, and the rings closed behind. */
   #subjectsBefore: readonly MemberId[] | undefined
+  #joiningUntil: Millis = 0
 
-  constructor(config: Config, parts: MembershipParts) {
+  constructor({ config, recorded }: MembershipInit, parts: MembershipParts) {
     this.#config = config
+    this.#recorded = recorded
     this.#parts = parts
   }
 
   /** What came with a message: others may not know it yet, so it is passed on. */
   learnAll(updates: readonly MemberUpdate[], now: Millis, out: EffectSink): void {
-    for (const update of this.#believable(updates))
+    for (const update of this.#believable(updates, now))
       if (this.#contradicts(update)) this.#holdBack(update, now, out)
       else this.learn(update, now, out)
   }
@@ -33,7 +40,7 @@ export class ClaimIntake {
     // Its author declared a death from what it saw itself; but we may have heard the member since.
     const heard = ({ member }: MemberUpdate) =>
       this.#parts.contacts.heardWithin(member, this.#config.probeIntervalMs, now)
-    for (const each of this.#believable(updates))
+    for (const each of this.#believable(updates, now))
       if (heard(each) && this.#contradicts(each)) this.#holdBack(each, now, out)
       else this.#apply(each, now, out)
   }
@@ -66,11 +73,25 @@ export class ClaimIntake {
     return before
   }
 
-  #believable(updates: readonly MemberUpdate[]): readonly MemberUpdate[] {
+  /**
+   * A member may tell of others that do not exist, so only some are taken on hearsay. A real one that is left out is
+   * learned from the next table that comes after its record.
+   */
+  #believable(updates: readonly MemberUpdate[], now: Millis): readonly MemberUpdate[] {
     const { census } = this.#parts
-    return updates.filter(({ member, incarnation }) =>
-      isBelievable(incarnation, census.incarnationOf(member)),
-    )
+    let room: number | undefined
+    return updates.filter(({ member, incarnation, state }) => {
+      const held = census.incarnationOf(member)
+      if (!isBelievable(incarnation, held)) return false
+      if (held !== undefined || state === 'down' || state === 'left') return true
+      room ??= 2 * this.#recorded.count() + this.#hearsayMax(now) - census.size
+      return room-- > 0 || this.#recorded.has(member)
+    })
+  }
+
+  #hearsayMax(now: Millis): number {
+    const isJoining = this.#parts.census.size <= 1 || now < this.#joiningUntil
+    return limits.hearsayMembers[isJoining ? 'whileJoining' : 'usual']
   }
 
   #contradicts(update: MemberUpdate): boolean {
@@ -102,6 +123,7 @@ export class ClaimIntake {
     const state: SettledState = update.state === 'suspect' ? 'alive' : update.state
     if (state !== 'alive' && census.get(member) === undefined) return false
     const subjects = around.subjects()
+    if (census.size <= 1) this.#joiningUntil = now + joiningMs
     if (!census.hold({ ...update, state })) return false
     tables.noteChange(now)
     updates.drop(member)

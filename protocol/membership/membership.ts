@@ -36,7 +36,7 @@ export class Membership {
   constructor(init: MembershipInit) {
     this.#hooks = init.hooks
     this.parts = createMembershipParts(init)
-    this.#intake = new ClaimIntake(init.config, this.parts)
+    this.#intake = new ClaimIntake(init, this.parts)
     this.census = this.parts.census
     this.links = this.parts.links
     this.watch = this.parts.watch

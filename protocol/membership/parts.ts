@@ -32,12 +32,19 @@ export interface MembershipHooks {
   onAck(from: MemberId, ack: Ack, askedAt: Millis | undefined, now: Millis, out: EffectSink): void
 }
 
+/** The members whose nodes have a record here. */
+export interface RecordedMembers {
+  has(member: MemberId): boolean
+  count(): number
+}
+
 export interface MembershipInit {
   readonly config: Config
   readonly self: MemberId
   readonly incarnation: number
   readonly random: Random
   readonly hooks: MembershipHooks
+  readonly recorded: RecordedMembers
   /** Left out, this member has its own. */
   readonly maps?: BigMaps | undefined
   readonly rings?: (() => MemberRings) | undefined

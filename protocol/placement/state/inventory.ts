@@ -139,6 +139,10 @@ export class Inventory {
     return this.#nodes.get(member)
   }
 
+  get nodeCount(): number {
+    return this.#nodes.size
+  }
+
   nodeIds(): readonly MemberId[] {
     this.#nodeIds ??= sorted(this.#nodes.keys())
     return this.#nodeIds

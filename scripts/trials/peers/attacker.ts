@@ -180,6 +180,15 @@ export class Attacker {
     return this.isCounted('unknown-type', () => this.send({ type: 'are-you-there' }))
   }
 
+  /** Resolves when a job that the victim takes now has been placed, and runs. */
+  async runsNewJob(): Promise<void> {
+    const tasks = [{ name: 'main', process: { command: ['true'] } }]
+    await this.victim.request('POST', '/v1/jobs', { id: 'placed', type: 'batch', tasks })
+    const hasRun = async () =>
+      (await this.victim.get<{ status: string }>('/v1/jobs/placed')).status === 'complete'
+    await this.until(hasRun, 'a new job runs')
+  }
+
   async until(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
     await until(async () => this.isCalledOff || (await condition()), what, patienceMs)
   }

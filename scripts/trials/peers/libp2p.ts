@@ -97,12 +97,9 @@ export const libp2pAttacks: readonly Attack[] = [
   gossipFlood('a flood of the largest broadcasts', 200, (a) =>
     prefixed(published(a, randomBytes(120 * 1024))),
   ),
-  {
-    ...gossipFlood('a flood of tiny broadcasts', 2, (a) =>
-      prefixed(...times(256, () => published(a, randomBytes(8)))),
-    ),
-    isOpen: true,
-  },
+  gossipFlood('a flood of tiny broadcasts', 2, (a) =>
+    prefixed(...times(256, () => published(a, randomBytes(8)))),
+  ),
   gossipFlood('tiny broadcasts that keep large frames in memory', 200, (a) =>
     prefixed(published(a, randomBytes(8)), field(15, Buffer.alloc(500_000))),
   ),

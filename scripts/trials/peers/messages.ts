@@ -1,9 +1,11 @@
 /** Attacks with direct messages, and with the records in them. */
 import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { encodeCanonical } from '../../../protocol/base/bytes.ts'
 import { stampAt } from '../../../protocol/base/id.ts'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Value } from '../../../protocol/base/value.ts'
+import { joiningMs } from '../../../protocol/membership/claim-intake.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { type Attack, type Attacker, framed, times, write } from './attacker.ts'
 
@@ -166,16 +168,24 @@ export const messageAttacks: readonly Attack[] = [
     isOpen: true,
   },
   {
+    name: '200,000 members that do not exist, told to a node that has just joined',
+    ...{ isHeavy: true, leavesTraces: true },
+    run: inventMembers,
+  },
+  {
     name: '200,000 members that do not exist',
-    ...{ isHeavy: true, leavesTraces: true, isOpen: true },
+    ...{ isHeavy: true, leavesTraces: true },
     async run(a) {
-      const made = (i: number) => ({ member: `ghost-${i}`, incarnation: 1, state: 'alive' })
-      const claim = (i: number) => ({
-        type: 'claim',
-        updates: times(1000, (k) => made(i * 1000 + k)),
-      })
-      await a.floodMessages((i) => (i < 200 ? [claim(i)] : undefined))
-      await a.isThrough()
+      await sleep(joiningMs)
+      await inventMembers(a)
+      await a.runsNewJob()
     },
   },
 ]
+
+async function inventMembers(a: Attacker): Promise<void> {
+  const made = (i: number) => ({ member: `ghost-${i}`, incarnation: 1, state: 'alive' })
+  const claim = (i: number) => ({ type: 'claim', updates: times(1000, (k) => made(i * 1000 + k)) })
+  await a.floodMessages((i) => (i < 200 ? [claim(i)] : undefined))
+  await a.isThrough()
+}

@@ -52,6 +52,22 @@ test(
 )
 
 test(
+  'stops a task of an earlier agent while its runtime is still listing them',
+  withProcesses(async (bed) => {
+    await bed.runtime.start(processStart({ allocation: 'a', command: ['sleep', '1000'] }))
+    await bed.reopen()
+    const runtimes = new Runtimes({ runtimes: [bed.runtime], dataDir: bed.dataDir })
+    const opening = runtimes.open()
+    // The list has to be read from the disk, which takes longer than these turns.
+    while (runtimes.kinds().length === 0) await Promise.resolve()
+    assert.equal(runtimes.unanswered(), ['process'])
+    assert.is((await runtimes.stop(main('a'), 10_000)).exitCode, 143)
+    await opening
+    await runtimes.close()
+  }),
+)
+
+test(
   'refuses what it has no runtime for',
   withProcesses(async (bed) => {
     const runtimes = new Runtimes({ runtimes: [bed.runtime], dataDir: bed.dataDir })

@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
+import { limits } from '../../../protocol/base/limits.ts'
 import { Random } from '../../../protocol/base/random.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { MemberUpdate } from '../../../protocol/membership/member.ts'
@@ -19,6 +20,7 @@ class Member {
     incarnation: 1,
     random: new Random(1),
     hooks: { exchangeFor: () => exchange, onExchange: () => {}, onAck: () => {} },
+    recorded: { has: (member) => ['a', 'b', 'c', 'd'].includes(member), count: () => 3 },
   })
   readonly out: Effect[] = []
 
@@ -42,6 +44,17 @@ updates('what a neighbour tells is passed on', () => {
   const member = new Member()
   member.membership.onMessage('b', { type: 'claim', updates: [down] }, 1, member.out)
   assert.equal(member.tells(), [down])
+})
+
+updates('only some members are taken on hearsay, and one that has a record always is', () => {
+  const { membership, out } = new Member()
+  const alive = (member: string) => ({ member, incarnation: 1, state: 'alive' }) as const
+  const invented = Array.from({ length: 1000 }, (_, i) => alive(`invented-${i}`))
+  membership.onMessage('b', { type: 'claim', updates: invented }, 1, out)
+  membership.applyUpdates([alive('one more')], 1, out)
+  assert.is(membership.census.size, 2 * 3 + limits.hearsayMembers.usual)
+  membership.applyUpdates([alive('d')], 1, out)
+  assert.is(membership.stateOf('d'), 'alive')
 })
 
 updates('what comes by a broadcast is not: it goes to all', () => {

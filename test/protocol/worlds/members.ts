@@ -61,6 +61,7 @@ export class Members {
       incarnation,
       random: new Random(seed),
       hooks: { exchangeFor: () => emptyExchange, onExchange: () => {}, onAck: () => {} },
+      recorded: { has: (other) => this.#agents.has(other), count: () => this.#agents.size },
     })
     this.#agents.set(member, { membership, kept: [] })
     this.network.start(member)
