@@ -53,7 +53,7 @@ export class Requests {
   onRequest(request: RequestId, command: Command, now: Millis, out: EffectSink): void {
     if (!this.#isBehindAnother(command)) return this.#perform(request, command, now, out)
     if (this.#waiting.length < limits.pendingWrites) this.#waiting.push({ request, command })
-    else refuse(request, refusal('overloaded', tooMany), out)
+    else refuse(request, refusals.overloaded, out)
   }
 
   /** What the command would do now. Nothing is written. */
@@ -78,7 +78,7 @@ export class Requests {
         reply(request, { ok: true, ...accepted, copies }, out)
         for (const notification of notifications) out.push({ type: 'notify', notification })
       } else if (outcome === 'too-few-copies') refuse(request, tooFewCopies(asked, copies), out)
-      else refuse(request, refusal(outcome, diskRefuses), out)
+      else refuse(request, refusals[outcome], out)
     }
   }
 
@@ -129,14 +129,7 @@ export class Requests {
     out: EffectSink,
   ): void {
     const proposed = this.#replica.propose(request, writes, asked, now)
-    if ('refused' in proposed) {
-      const { refused } = proposed
-      return refuse(
-        request,
-        refusal(refused, refused === 'overloaded' ? tooMany : diskRefuses),
-        out,
-      )
-    }
+    if ('refused' in proposed) return refuse(request, refusals[proposed.refused], out)
     this.#pending.set(request, { accepted: accepted(proposed.versions), notifications, asked })
   }
 
@@ -148,7 +141,7 @@ export class Requests {
     out: EffectSink,
   ): void {
     const refused = this.#replica.confirm(request, confirm, asked, now, out)
-    if (refused) return refuse(request, refusal(refused, tooMany), out)
+    if (refused) return refuse(request, refusals[refused], out)
     this.#pending.set(request, { accepted, notifications: [], asked })
   }
 
@@ -165,8 +158,25 @@ export class Requests {
   }
 }
 
-const diskRefuses = 'the disk of this node refuses writes (is it full?); nothing was changed'
-const tooMany = 'too many writes await their copies; nothing was changed, try again soon'
+const refusals = {
+  'storage-failed': refusal(
+    'storage-failed',
+    'the disk of this node refuses writes (is it full?); nothing was changed',
+  ),
+  overloaded: refusal(
+    'overloaded',
+    'too many writes await their copies; nothing was changed, try again soon',
+  ),
+  'replica-full': refusal(
+    'storage-failed',
+    'the cluster has as many records as it can hold; nothing was changed. ' +
+      'Delete jobs or variables, whose room is free a day later',
+  ),
+  'share-full': refusal(
+    'storage-failed',
+    'this node has written its share of the records that a cluster can hold; nothing was changed, ask another node',
+  ),
+}
 
 /** The write stays, so that whoever can be reached later gets it too. */
 function tooFewCopies(asked: number | null, copies: number): Problem {

@@ -17,6 +17,7 @@ import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { type Dot, dotOf, type ReplicaRecord } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
+import type { Full } from './store/room.ts'
 import type { Tombstones } from './tombstones.ts'
 import { type Proposal, type Settled, WriteConcern } from './write-concern.ts'
 
@@ -31,7 +32,7 @@ export interface ProposedWrite {
 
 export type Proposed =
   | { readonly versions: readonly Dot[] }
-  | { readonly refused: 'storage-failed' | 'overloaded' }
+  | { readonly refused: 'storage-failed' | 'overloaded' | Full }
 
 export interface ClientWritesInit {
   readonly self: MemberId
@@ -64,9 +65,12 @@ export class ClientWrites {
     copies: number | null,
     now: Millis,
   ): Proposed {
-    const { map, writer, storage } = this.#init
+    const { self, map, writer, storage } = this.#init
     if (storage.hasFailed) return { refused: 'storage-failed' }
-    if (this.#isFull(writes.length)) return { refused: 'overloaded' }
+    if (this.#isBusy) return { refused: 'overloaded' }
+    const isDeletion = writes.some(({ body }) => body === null)
+    const full = map.room.refusalOf(self, isDeletion)
+    if (full !== undefined) return { refused: full }
     const records = writes.map(({ key, body, isRewording }) => {
       const isPeoples = kindOf(key)?.writer === 'people' || body === null
       invariant(
@@ -98,7 +102,7 @@ export class ClientWrites {
     now: Millis,
     out: EffectSink,
   ): 'overloaded' | undefined {
-    if (this.#isFull(0)) return 'overloaded'
+    if (this.#isBusy) return 'overloaded'
     const { self, map, storage } = this.#init
     const records = keys.flatMap((key) => map.get(key)?.versions[0] ?? [])
     const isDurableHere = storage.awaitDurable(records, { to: self, id: request })
@@ -166,9 +170,7 @@ export class ClientWrites {
       if (this.#proposed.get(record.key) === record) this.#proposed.delete(record.key)
   }
 
-  #isFull(writes: number): boolean {
-    const pending = this.#proposals + this.#concern.pending
-    const records = this.#init.map.size().records + this.#proposals
-    return pending >= limits.pendingWrites || records + writes > limits.records
+  get #isBusy(): boolean {
+    return this.#proposals + this.#concern.pending >= limits.pendingWrites
   }
 }

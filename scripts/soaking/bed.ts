@@ -1,9 +1,11 @@
-/** The agents of a soak. As root, each gets a network namespace and a memory disk of its own. */
+/** The agents of a soak. As root, each gets a network namespace, a memory disk and a link to an engine. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NetBed, whyNoNetBed } from '../../test/e2e/beds/network.ts'
+import { startEngine, whyNoEngine } from '../../test/node/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
+import { EngineLink } from './engine-link.ts'
 import type { Inside } from './inside.ts'
 
 export const capacity = { cpu: 1000, memory: 1024, disk: 0, gpu: 0 }
@@ -15,7 +17,9 @@ export class Bed {
   readonly network: NetBed | undefined
   /** The soak has ended or frozen these itself. */
   readonly absent = new Set<LocalAgent>()
+  readonly engineLinks = new Map<LocalAgent, EngineLink>()
   readonly #disks: string[] = []
+  readonly #enginePath: string | undefined
 
   constructor(agents: number) {
     // This comes before the cluster's own handler, which removes the directories.
@@ -25,7 +29,9 @@ export class Bed {
       for (const disk of this.#disks) spawnSync('umount', ['--lazy', disk])
     })
     this.network = whyNoNetBed() === undefined ? new NetBed(agents) : undefined
-    this.cluster = new LocalCluster({ agents, ...capacity, ...this.network?.options })
+    this.#enginePath = whyNoEngine() === undefined ? startEngine().socketPath : undefined
+    const runtime = this.hasEngine ? 'auto' : 'process'
+    this.cluster = new LocalCluster({ agents, runtime, ...capacity, ...this.network?.options })
     for (let i = 1; i <= agents; i++) {
       const data = join(this.cluster.directory, `n${i}`)
       mkdirSync(data)
@@ -42,11 +48,19 @@ export class Bed {
     return this.#disks.length === this.agents.length
   }
 
+  get hasEngine(): boolean {
+    return this.#enginePath !== undefined
+  }
+
   async addAgent(): Promise<void> {
-    await this.cluster.add([], {
-      SOAK_FAULT_FILE: join(this.cluster.directory, `n${this.agents.length + 1}.fault`),
+    const data = join(this.cluster.directory, `n${this.agents.length + 1}`)
+    const link = this.#enginePath && new EngineLink(`${data}.sock`, this.#enginePath)
+    const agent = await this.cluster.add([], {
+      DOCKER_HOST: `unix://${data}.sock`,
+      SOAK_FAULT_FILE: `${data}.fault`,
       NODE_OPTIONS: `--no-warnings --import=${new URL('./inside.ts', import.meta.url)}`,
     })
+    if (link) this.engineLinks.set(agent, link)
   }
 
   setInside(agent: LocalAgent, inside: Inside): void {

@@ -1,5 +1,4 @@
 /** Holds the simulator's checkers against the merged records of real agents, and against their processes. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import type { Snapshot, SnapshotRecord } from '../../protocol/contract/snapshot.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -8,14 +7,14 @@ import {
   dotName,
   type ReplicaRecord,
 } from '../../protocol/replication/store/record.ts'
-import type { CheckedHost, CheckedJob, CheckedTask } from '../../sim/checker/checked.ts'
+import type { CheckedHost, CheckedJob } from '../../sim/checker/checked.ts'
 import { divergences } from '../../sim/checker/convergence.ts'
 import { undoneWrites } from '../../sim/checker/durability.ts'
 import { excesses } from '../../sim/checker/starts.ts'
 import type { Ledger } from '../../sim/workload/ledger.ts'
 import type { LocalAgent } from '../cluster/cluster.ts'
 import { capacity } from './bed.ts'
-import { strictPrefix, taskResources } from './users.ts'
+import { runningTasks, taskResources } from './tasks.ts'
 
 /** S1 and S5, which hold at every moment. */
 export function brokenNow(agents: readonly LocalAgent[]): string[] {
@@ -71,11 +70,9 @@ function jobsIn(records: readonly ReplicaRecord[]): CheckedJob[] {
 }
 
 function hostsOf(agents: readonly LocalAgent[]): CheckedHost[] {
-  const processes = readdirSync('/proc').flatMap((pid) =>
-    /^\d+$/.test(pid) ? (taskOf(pid) ?? []) : [],
-  )
-  return agents.map(({ name, data }) => {
-    const tasks = processes.filter(({ directory }) => directory.startsWith(`${data}/`))
+  const running = runningTasks()
+  return agents.map(({ name }) => {
+    const tasks = running.filter(({ node }) => node === name)
     const used = {
       ...capacity,
       cpu: tasks.length * taskResources.cpu,
@@ -83,26 +80,4 @@ function hostsOf(agents: readonly LocalAgent[]): CheckedHost[] {
     }
     return { name, capacity, runtime: { running: () => tasks, used: () => used } }
   })
-}
-
-function taskOf(pid: string): (CheckedTask & { directory: string }) | undefined {
-  try {
-    if (readFileSync(`/proc/${pid}/comm`, 'utf8') !== 'sleep\n') return undefined
-    const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-    const [job, slot, allocation] = ['JOB', 'SLOT', 'ALLOCATION'].map(
-      (name) => environment.find((each) => each.startsWith(`STARLING_${name}=`))?.split('=')[1],
-    )
-    if (job === undefined || allocation === undefined) return undefined
-    const directory = readlinkSync(`/proc/${pid}/cwd`)
-    return {
-      job,
-      slot: Number(slot),
-      allocation,
-      isGuarded: job.startsWith(strictPrefix),
-      directory,
-    }
-  } catch {
-    // It has ended meanwhile.
-    return undefined
-  }
 }

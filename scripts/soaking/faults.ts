@@ -16,6 +16,7 @@ import type { Random } from '../../protocol/base/random.ts'
 import { type LocalAgent, until } from '../cluster/cluster.ts'
 import { type Bed, diskSize, succeeds } from './bed.ts'
 import type { Inside } from './inside.ts'
+import { runningTasks } from './tasks.ts'
 
 export interface Scene {
   readonly bed: Bed
@@ -37,6 +38,7 @@ export interface Fault {
 
 const hourMs = 3_600_000
 const needsNetwork = (bed: Bed) => (bed.network ? undefined : 'network namespaces')
+const needsEngine = (bed: Bed) => (bed.hasEngine ? undefined : 'a Docker engine')
 
 export const faults: readonly Fault[] = [
   { name: 'kill', restarts: true, strike: (scene) => restart(scene, 'kill') },
@@ -65,6 +67,8 @@ export const faults: readonly Fault[] = [
   },
   { name: 'one-way-link', lacks: needsNetwork, strike: (scene) => mute(scene, 'one') },
   { name: 'cut-off', lacks: needsNetwork, strike: (scene) => mute(scene, 'all') },
+  { name: 'hung-engine', lacks: needsEngine, strike: hangEngine },
+  { name: 'long-hung-engine', forMs: 60_000, lacks: needsEngine, strike: hangEngine },
   { name: 'busy-cores', strike: keepBusy },
 ]
 
@@ -80,6 +84,7 @@ async function restart(
   const { bed, agent, forMs } = scene
   bed.absent.add(agent)
   await agent[end]()
+  if (end === 'killMachine') killContainers(agent)
   damage?.(scene)
   await sleep(forMs)
   agent.start()
@@ -90,6 +95,10 @@ async function restart(
     120_000,
     250,
   )
+}
+
+function killContainers({ name }: LocalAgent): void {
+  for (const { node, pid } of runningTasks()) if (node === name) succeeds('kill', '-9', `${pid}`)
 }
 
 function journalFiles({ agent }: Scene, pattern: RegExp): string[] {
@@ -164,6 +173,13 @@ async function mute({ bed, agent, random, forMs }: Scene, whom: 'one' | 'all'): 
   for (const other of deaf) bed.network!.mute(hostOf(agent), hostOf(other))
   await sleep(forMs)
   for (const other of deaf) bed.network!.unmute(hostOf(agent), hostOf(other))
+}
+
+async function hangEngine({ bed, agent, forMs }: Scene): Promise<void> {
+  const link = bed.engineLinks.get(agent)!
+  link.hold()
+  await sleep(forMs)
+  link.release()
 }
 
 async function keepBusy({ forMs }: Scene): Promise<void> {

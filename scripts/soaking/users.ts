@@ -2,13 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '../../protocol/base/random.ts'
 import { type Acknowledged, Ledger } from '../../sim/workload/ledger.ts'
-import { sleeper } from '../../test/e2e/shapes.ts'
 import type { LocalAgent } from '../cluster/cluster.ts'
 import type { Bed } from './bed.ts'
-
-/** Three such tasks fill a node, so that admission has something to refuse when nodes are missing. */
-export const taskResources = { cpu: 300, memory: 16 }
-export const strictPrefix = 'strict-'
+import { strictPrefix, taskResources, taskSpec } from './tasks.ts'
 
 export class Users {
   /** Has the writes with two copies, since a fault may destroy one. */
@@ -30,11 +26,13 @@ export class Users {
   async begin(): Promise<void> {
     await this.#submit('steady', 2)
     await this.#submit(`${strictPrefix}one`, 1, { singleton: true })
+    if (this.#bed.hasEngine) await this.#submit(`${strictPrefix}container`, 1, { singleton: true })
   }
 
   async play(isOver: () => boolean): Promise<void> {
     while (!isOver()) {
-      const job = `job-${this.#named++}`
+      const isContainer = this.#bed.hasEngine && this.#random.chance(1, 4)
+      const job = `${isContainer ? 'container' : 'job'}-${this.#named++}`
       this.#jobs.push(job)
       if (await this.#submit(job, 1)) await this.#change(job)
       // So many jobs of up to two tasks leave room for the steady ones.
@@ -70,8 +68,8 @@ export class Users {
     more = {},
     resources = taskResources,
   ): Promise<boolean> {
-    const spec = sleeper(job, count, resources, { ...more, update: { minHealthyTime: '1s' } })
-    spec.tasks[0]!.process.command = ['sleep', '9999999']
+    const tasks = [taskSpec(job.includes('container'), resources)]
+    const spec = { id: job, count, tasks, ...more, update: { minHealthyTime: '1s' } }
     const isKept = await this.#ask(job, 'submit-job', ['POST', '/v1/jobs', spec])
     if (isKept) this.ledger.wanted.set(job, count)
     return isKept

@@ -1,9 +1,8 @@
 /**
- * Decides for which records of others a replica has room, so that one author cannot take it all.
+ * Decides for which records a replica has room, so that one author cannot take it all.
  *
- * No author has a limit while there is room, because all jobs of a cluster may be submitted to one node. A replica
- * that is full refuses those who hold a good part of it, and has a reserve for all others. Records that this version
- * cannot read have much less room: only a later version writes them, and only until all are upgraded.
+ * Each author may have about a third of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
+ * this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  */
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -13,14 +12,16 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kindOf } from '../../records/kinds.ts'
 import type { ReplicaRecord } from './record.ts'
+import { Shares, shareMax, type Use } from './shares.ts'
 
 export type RoomLimits = {
   readonly [name in 'records' | 'replicaWeight' | 'unreadableWeight']: number
 }
 
-/** A full replica takes a tenth more, from authors who hold less than a quarter of it. */
+export type Full = 'replica-full' | 'share-full'
+
+/** A replica that is too full for clients takes a tenth more, so that members can go on and records can be deleted. */
 const reserve = 0.1
-const largePart = 0.25
 
 const measure = sharedOfRecord((record: ReplicaRecord) => {
   const kind = kindOf(record.key)
@@ -28,22 +29,19 @@ const measure = sharedOfRecord((record: ReplicaRecord) => {
   return { weight: weightOf(record as unknown as Value), isReadable }
 })
 
-interface Use {
-  records: number
-  weight: number
-}
-
 export class Room {
-  readonly #held: () => Iterable<ReplicaRecord>
+  readonly #shares: Shares
   readonly #max: RoomLimits
   #all: Use = { records: 0, weight: 0 }
   #unreadable = 0
   readonly #unreadableBy = new SparseMap<MemberId, number>()
-  /** Only a replica that has been full counts by author. A simulation could not afford that for each member. */
-  #byAuthor: Map<MemberId, Use> | undefined
 
   constructor(held: () => Iterable<ReplicaRecord>, max: RoomLimits = limits) {
-    this.#held = held
+    this.#shares = new Shares({
+      held,
+      weightOf: (record) => measure(record).weight,
+      partOf: (use) => this.#partOf(use),
+    })
     this.#max = max
   }
 
@@ -52,14 +50,15 @@ export class Room {
     this.#unreadable = other.#unreadable
     this.#unreadableBy.clear()
     for (const [author, weight] of other.#unreadableBy) this.#unreadableBy.set(author, weight)
-    this.#byAuthor = undefined
+    this.#shares.adopt(other.#shares)
   }
 
   /** Notes that the record has come, or with -1 that it has gone. */
   note(record: ReplicaRecord, sign: 1 | -1): void {
     const { weight, isReadable } = measure(record)
-    add(this.#all, weight, sign)
-    if (this.#byAuthor !== undefined) addTo(this.#byAuthor, record.author, weight, sign)
+    this.#all.records += sign
+    this.#all.weight += sign * weight
+    this.#shares.noteChange(weight)
     if (isReadable) return
     this.#unreadable += sign * weight
     const own = (this.#unreadableBy.get(record.author) ?? 0) + sign * weight
@@ -68,13 +67,14 @@ export class Room {
   }
 
   admits(record: ReplicaRecord): boolean {
-    if (!this.#admitsUnreadable(record)) return false
-    const used = this.#partOf(this.#all)
-    if (used < 1) return true
-    if (used >= 1 + reserve) return false
-    this.#byAuthor ??= this.#countByAuthor()
-    const own = this.#byAuthor.get(record.author)
-    return own === undefined || this.#partOf(own) < largePart
+    if (!this.#admitsUnreadable(record) || this.#partOf(this.#all) >= 1 + reserve) return false
+    return this.#shares.of(record.author, record.body === null) < shareMax.taken
+  }
+
+  /** Says why a member may not write this for a client. It has to stop before the others refuse its records. */
+  refusalOf(self: MemberId, isDeletion: boolean): Full | undefined {
+    if (this.#partOf(this.#all) >= 1 + (isDeletion ? reserve / 2 : 0)) return 'replica-full'
+    return this.#shares.of(self, isDeletion) >= shareMax.written ? 'share-full' : undefined
   }
 
   #admitsUnreadable(record: ReplicaRecord): boolean {
@@ -87,22 +87,4 @@ export class Room {
   #partOf({ records, weight }: Use): number {
     return Math.max(records / this.#max.records, weight / this.#max.replicaWeight)
   }
-
-  #countByAuthor(): Map<MemberId, Use> {
-    const uses = new Map<MemberId, Use>()
-    for (const record of this.#held()) addTo(uses, record.author, measure(record).weight, 1)
-    return uses
-  }
-}
-
-function add(use: Use, weight: number, sign: number): void {
-  use.records += sign
-  use.weight += sign * weight
-}
-
-function addTo(uses: Map<MemberId, Use>, author: MemberId, weight: number, sign: number): void {
-  const use = uses.get(author) ?? { records: 0, weight: 0 }
-  add(use, weight, sign)
-  if (use.records > 0) uses.set(author, use)
-  else uses.delete(author)
 }

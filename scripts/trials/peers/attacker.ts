@@ -185,7 +185,7 @@ export class Attacker {
     const tasks = [{ name: 'main', process: { command: ['true'] } }]
     await this.victim.request('POST', '/v1/jobs', { id: 'placed', type: 'batch', tasks })
     const hasRun = async () =>
-      (await this.victim.get<{ status: string }>('/v1/jobs/placed')).status === 'complete'
+      (await this.victim.get<{ state: string }>('/v1/jobs/placed')).state === 'complete'
     await this.until(hasRun, 'a new job runs')
   }
 

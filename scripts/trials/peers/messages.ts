@@ -161,9 +161,15 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('records that take twenty times their size in memory', 500, 1, (a, i) =>
     a.unsigned(`later/${i}`, dense()),
   ),
+  recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
+  ),
+  recordFlood('a million deletions of keys that never were', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), null),
+  ),
   {
-    ...recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
-      a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
+    ...recordFlood('a gigabyte of variables', 64_000, 24, (a, i) =>
+      a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),
     ),
     isOpen: true,
   },

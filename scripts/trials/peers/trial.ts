@@ -70,7 +70,8 @@ async function judge(attack: Attack, cluster: LocalCluster): Promise<boolean> {
 async function takesWrites(victim: LocalAgent, witness: LocalAgent): Promise<void> {
   const id = `after-${Date.now()}`
   const tasks = [{ name: 'main', process: { command: ['true'] } }]
-  await witness.request('POST', '/v1/jobs', { id, count: 0, tasks })
+  const answer = await witness.request('POST', '/v1/jobs', { id, count: 0, tasks })
+  if (!answer.ok) throw new Error(`a new job is refused: ${await answer.text()}`)
   const isThere = async () => (await victim.request('GET', `/v1/jobs/${id}`)).ok
   await until(isThere, 'a new job reaches it', 30_000)
 }

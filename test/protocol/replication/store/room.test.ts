@@ -44,20 +44,27 @@ function smallRoom() {
   return { room, held, fill }
 }
 
-rooms('one author may fill it, and then the others have a reserve', () => {
+rooms('each author may have a third of it, and all together a tenth more than all', () => {
   const { room, held, fill } = smallRoom()
-  const taken = ['a', 'b', 'c'].map((author) => fill(() => variable(author)))
-  assert.equal(taken, [100, 10, 0])
+  const taken = ['a', 'b', 'c', 'd', 'e'].map((author) => fill(() => variable(author)))
+  for (const count of taken.slice(0, 2)) assert.ok(count >= 36 && count <= 38, `${taken}`)
+  assert.equal([held.length, taken[4]], [110, 0])
   for (const gone of held.splice(0, 20)) room.note(gone, -1)
-  assert.is(
-    fill(() => variable('a')),
-    10,
-  )
+  assert.ok(fill(() => variable('a')) >= 18)
 })
 
-rooms('large records fill it sooner', () => {
+rooms('a member refuses its clients before others refuse it, and can still delete', () => {
+  const { room, held, fill } = smallRoom()
+  while (room.refusalOf('a', false) === undefined) room.note(held[held.push(variable('a')) - 1]!, 1)
+  assert.ok(room.admits(variable('a')))
+  assert.equal([room.refusalOf('a', false), room.refusalOf('a', true)], ['share-full', undefined])
+  for (const author of ['b', 'c']) fill(() => variable(author))
+  assert.equal([room.refusalOf('d', false), room.refusalOf('d', true)], ['replica-full', undefined])
+})
+
+rooms('large records fill a share sooner', () => {
   const { room, fill } = smallRoom()
-  assert.ok(fill(() => variable('a', 'x'.repeat(16_000))) < 65)
+  assert.ok(fill(() => variable('a', 'x'.repeat(16_000))) < 25)
   assert.ok(room.admits(variable('b')))
 })
 
