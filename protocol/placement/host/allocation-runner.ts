@@ -159,6 +159,12 @@ export class AllocationRunner implements Owner {
     if (this.#body.state === 'pending' && running !== undefined) this.#change({ state: 'starting' })
   }
 
+  /** An earlier agent has told the others of this end, but not its own disk. No task may run. */
+  endAs(body: AllocationBody, out: Step['out']): void {
+    this.#ports.release(out)
+    this.#body = body
+  }
+
   onPortsReserved(id: EffectId, ports: AllocationBody['ports']): void {
     if (!this.#ports.isAnsweredBy(id)) return
     this.#ports.hold()
@@ -232,7 +238,8 @@ export class AllocationRunner implements Owner {
 
   #windDown(planned: PlannedEnd, step: RunStep): void {
     const end = this.#isBatch && this.#tasks.isDone ? workIsDone : planned
-    this.#tasks.windDown(end, step)
+    // A runtime that has not told what it runs would answer a stop as if the task had ended.
+    if (!(this.#body.isStrict && this.isUnobserved)) this.#tasks.windDown(end, step)
     if (this.#tasks.isOver && !this.#ports.isRequested) this.#end(end, step)
     else if (this.#body.state !== 'stopping')
       this.#change({ state: 'stopping', reason: end.reason })

@@ -14,7 +14,7 @@ import type { Random } from '../../base/random.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event, TasksObserved } from '../../contract/event.ts'
-import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { isEnded } from '../../records/allocation.ts'
 import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
@@ -27,6 +27,7 @@ import type { Placed } from '../state/placed.ts'
 import type { Step } from '../tasks/step.ts'
 import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs } from './local-jobs.ts'
+import { LostRecords } from './lost-records.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
 import { type Claimed, OwnAvailability } from './own-availability.ts'
@@ -57,6 +58,7 @@ export class Host {
   readonly #placeRequests: PlaceRequests
   readonly #availability: OwnAvailability
   readonly #orphans: Orphans
+  readonly #lost: LostRecords
   /** `work` for what a step had no time for, and `storage` while the disk refuses writes. */
   readonly #deadlines = new Deadlines()
   #node: NodeBody
@@ -86,17 +88,13 @@ export class Host {
       },
     })
     this.#jobs = new LocalJobs({ ...init, allocations: this.allocations, ownState })
-    const { ended } = this.#jobs
-    this.#placeRequests = new PlaceRequests({
-      inventory,
-      allocations: this.allocations,
-      ended,
-      ownState,
-    })
+    const [{ ended }, { allocations }] = [this.#jobs, this]
+    this.#placeRequests = new PlaceRequests({ inventory, allocations, ended, ownState })
     this.#orphans = new Orphans({
       isRunning: (id) => this.allocations.roster.get(id) !== undefined,
       isRecorded: (id) => ended.has(id),
     })
+    this.#lost = new LostRecords(this.#orphans)
   }
 
   start(now: Millis): void {
@@ -112,6 +110,8 @@ export class Host {
     this.allocations.reattach(observed, this.#phase === 'observing', now, out)
     this.#phase = 'working'
     for (const task of observed.tasks) this.#orphans.onTaskObserved(task, this.#step(now, out))
+    this.#lost.onTasksObserved(observed)
+    this.#failLost(now, out)
     this.#settle(now, out)
   }
 
@@ -239,6 +239,7 @@ export class Host {
 
   #isForOrphans(event: Event, now: Millis, out: EffectSink): boolean {
     if (!this.#orphans.onEvent(event, now, out)) return false
+    this.#failLost(now, out)
     if (this.#orphans.isEmpty) this.#touchAll()
     return true
   }
@@ -305,6 +306,7 @@ export class Host {
   #restore(placed: Placed, now: Millis): void {
     const { body, stamp } = placed
     if (!isEnded(body.state)) return this.allocations.restore(placed, now)
+    this.#lost.drop(body.id)
     this.allocations.records.restore(body)
     this.#jobs.restoreEnded(body, Math.min(millisOf(stamp), now))
   }
@@ -326,19 +328,19 @@ export class Host {
     if (placed === undefined) return
     const { job, slot } = placed.body
     if (placed.member !== this.#context.self) return this.allocations.touchSlot(job, slot)
-    if (!this.allocations.records.has(id)) this.#onForgottenRecord(placed, now, out)
+    const hasEnded = isEnded(placed.body.state)
+    if (this.allocations.roster.get(id) && hasEnded) this.allocations.touch(id)
+    if (this.allocations.records.has(id)) return
+    if (this.#phase === 'observing' || hasEnded) return this.#restore(placed, now)
+    this.#lost.add(placed.body)
+    this.#failLost(now, out)
   }
 
-  /**
-   * Others have a record of this member that its own disk has lost. If tasks of that allocation ran, they were found as
-   * orphans and stopped.
-   */
-  #onForgottenRecord(placed: Placed, now: Millis, out: EffectSink): void {
-    if (this.#phase === 'observing' || isEnded(placed.body.state)) return this.#restore(placed, now)
-    const reason = 'the node lost its record'
-    const body: AllocationBody = { ...placed.body, state: 'failed', healthy: false, reason }
-    this.allocations.records.write(body, out)
-    this.#jobs.onEnded(body, now)
+  #failLost(now: Millis, out: EffectSink): void {
+    for (const body of this.#lost.takeFailed()) {
+      this.allocations.records.write(body, out)
+      this.#jobs.onEnded(body, now)
+    }
   }
 
   #step(now: Millis, out: EffectSink): Step {

@@ -40,6 +40,10 @@ export class Orphans {
     return this.#orphans.size === 0
   }
 
+  has(allocation: AllocationId): boolean {
+    return [...this.#orphans.values()].some((orphan) => orphan.allocation === allocation)
+  }
+
   /** A runtime has found this task, which may run or not. */
   onTaskObserved({ allocation, task, running }: ObservedTask, step: Step): void {
     if (this.#init.isRunning(allocation)) return
@@ -73,8 +77,7 @@ export class Orphans {
     if (orphan === undefined) return false
     this.#orphans.delete(keyOf(orphan))
     const { allocation } = orphan
-    const hasOthers = [...this.#orphans.values()].some((other) => other.allocation === allocation)
-    if (!hasOthers && !this.#init.isRecorded(allocation))
+    if (!this.has(allocation) && !this.#init.isRecorded(allocation))
       out.push({ type: 'remove-allocation', allocation })
     return true
   }

@@ -36,11 +36,12 @@ import { OwnVolumes } from '../volumes/own-volumes.ts'
 import { BeginRequests, type BeginRequestsInit, bodyBefore } from '../witness/begin-requests.ts'
 import { type NewSlot, newAllocation } from './admission.ts'
 import { AllocationRunner } from './allocation-runner.ts'
+import { EarlierEnds } from './earlier-ends.ts'
 import { byAllocation, nothingFound } from './found-tasks.ts'
 import { renewLease, reviewLease } from './leased-tasks.ts'
 import { OwnRecords } from './own-records.ts'
 import { servicesOf } from './own-services.ts'
-import { rivalsOf } from './rivals.ts'
+import { needsConfirming } from './rivals.ts'
 import { Roster } from './roster.ts'
 import { SlotClaims, type SlotClaimsInit } from './slot-claims.ts'
 
@@ -63,6 +64,7 @@ export class OwnAllocations {
   readonly volumes: OwnVolumes
   readonly #init: OwnAllocationsInit
   readonly #claims: SlotClaims
+  readonly #earlierEnds: EarlierEnds
   readonly #beginRequests: BeginRequests
   /** The allocation that issued each effect without an answer. */
   readonly #issuers = new SparseMap<EffectId, AllocationId>()
@@ -75,6 +77,7 @@ export class OwnAllocations {
   constructor(init: OwnAllocationsInit) {
     this.#init = init
     this.#claims = new SlotClaims(init)
+    this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
     this.volumes = new OwnVolumes(init.context, init.inventory.volumes, this.roster)
     this.#beginRequests = new BeginRequests({ ...init, self: init.context.self })
@@ -133,8 +136,10 @@ export class OwnAllocations {
     const found = byAllocation(tasks)
     for (const runner of this.roster.runners()) {
       const { id } = runner.body
-      if (isFirst || runner.isUnobserved)
-        runner.reattach(found.get(id) ?? nothingFound, unanswered, this.#step(id, now, out))
+      if (!isFirst && !runner.isUnobserved) continue
+      const own = found.get(id) ?? nothingFound
+      this.#earlierEnds.onFound(runner, own, now)
+      runner.reattach(own, unanswered, this.#step(id, now, out))
     }
     this.touchAll()
   }
@@ -270,6 +275,13 @@ export class OwnAllocations {
     if (runner === undefined) return
     invariant(this.#isObserved, 'an allocation was driven before it was known which tasks run')
     this.#deadlines.clear(id)
+    const earlier = this.records.isOld(id) ? this.#earlierEnds.of(runner, now) : undefined
+    if (typeof earlier === 'number') return this.#deadlines.set(id, earlier)
+    if (earlier !== undefined) {
+      runner.endAs(earlier, out)
+      this.records.restore(earlier)
+      return this.#remove(runner, now, out)
+    }
     if (!runner.isStopping) this.#judge(runner, now)
     const isWaiting = this.#beginRequests.isWaiting(id)
     if (isWaiting) runner.hold(now + 1)
@@ -278,7 +290,8 @@ export class OwnAllocations {
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
     this.volumes.noteUse(runner.body)
-    this.#confirm(runner)
+    if (needsConfirming(runner, this.records.isOld(id), this.#init))
+      this.records.writeAgain(runner.body)
     if (isWaiting && !runner.isStopping) this.#askWitness(runner, now, out)
     const lookAt = lease && renewLease(this.#init.leases, runner, lease, now, out)
     const deadline = earliest(runner.deadline(now), lookAt)
@@ -323,21 +336,6 @@ export class OwnAllocations {
     const lost = this.roster.review(runner)
     const reason = this.#claims.stopReason(body, ours, { now, judgeAgainAt }) ?? lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
-  }
-
-  /**
-   * Writes the record again, unchanged, where another member took the slot over while this one was gone or cut off.
-   * That member waits to hear whether the old record is still true.
-   */
-  #confirm(runner: AllocationRunner): void {
-    const { body } = runner
-    // A system job has the same slot on each node.
-    if (runner.isUnobserved || runner.isStopping || runner.spec?.type === 'system') return
-    const { inventory, reconnected } = this.#init
-    const stamp = inventory.allocation(body.id)?.stamp ?? 0
-    const isOld = this.records.isOld(body.id)
-    const waits = (rival: Placed) => isOld || reconnected?.isOlderThanReturn(stamp, rival.member)
-    if (rivalsOf(body, this.#init).some(waits)) this.records.writeAgain(body)
   }
 
   /** Another allocation of the slot on this node may give way now. */

@@ -16,6 +16,7 @@ import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
+import type { AllocationRunner } from './allocation-runner.ts'
 
 export interface RivalSources {
   readonly context: PlacementContext
@@ -117,4 +118,21 @@ export function statusOfJobRecord(
   const written = context.read(kinds.spec.key(job))
   if (written === undefined) return 'missing'
   return written.body === null ? 'deleted' : 'unreadable'
+}
+
+/**
+ * Whether the record has to be written again, unchanged, because another member took the slot over while this one was
+ * gone or cut off. That member waits to hear whether the old record is still true.
+ */
+export function needsConfirming(
+  { body, spec, isUnobserved, isStopping }: AllocationRunner,
+  isOld: boolean,
+  sources: RivalSources,
+): boolean {
+  // A system job has the same slot on each node.
+  if (isUnobserved || isStopping || spec?.type === 'system') return false
+  const { inventory, reconnected } = sources
+  const stamp = inventory.allocation(body.id)?.stamp ?? 0
+  const waits = (rival: Placed) => isOld || reconnected?.isOlderThanReturn(stamp, rival.member)
+  return rivalsOf(body, sources).some(waits)
 }

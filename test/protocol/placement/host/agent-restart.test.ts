@@ -2,7 +2,6 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { ObservedTask } from '../../../../protocol/contract/event.ts'
 import { minHealthyMs } from '../../../../protocol/records/job/update.ts'
-import { kinds } from '../../../../protocol/records/kinds.ts'
 import { Machine, node, spec, task } from '../../worlds/machine.ts'
 
 const restart = suite('the restart of an agent')
@@ -175,13 +174,29 @@ restart('a disk that was lost: what others remember of it has failed', () => {
   const machine = new Machine()
   machine.putJob(spec())
   machine.start([found()])
-  machine.stopped(id)
-  machine.put(
-    kinds.allocation.key('m1', id),
-    before.records.get(kinds.allocation.key('m1', id))!.body,
-  )
-  assert.equal(machine.settle(), [`notify ${id} failed (the node lost its record)`])
+  assert.equal(machine.putAllocation('m1', before.body(id)), [], 'its task may still run')
+  assert.ok(machine.stopped(id).includes(`notify ${id} failed (the node lost its record)`))
   assert.is(machine.committedCpu(), 0)
+})
+
+restart('an old journal: a batch that others know as complete is not done again', () => {
+  const before = new Machine()
+  before.putJob(spec({ type: 'batch' }))
+  before.start()
+  before.run()
+  const backup = new Map(before.records)
+  before.exited(id, 0)
+  const restored = () => {
+    const machine = new Machine({ records: new Map(backup), now: before.now + 5000 })
+    machine.states.set('m2', 'alive')
+    machine.start()
+    assert.equal(machine.writes, [])
+    return machine
+  }
+  const told = restored()
+  assert.equal([...told.putAllocation('m1', before.body(id)), ...told.after(60_000)], [])
+  assert.equal([told.writes, told.body(id).state, told.committedCpu()], [[], 'complete', 0])
+  assert.ok(restored().after(60_000).includes(`start-task ${id} server`))
 })
 
 /** A container that an agent left, and the agent after it, for which the engine does not answer yet. */
@@ -244,6 +259,16 @@ restart('a check that fails meanwhile, or a stop, is carried out once the engine
   unwanted.failed(`stop-task ${id} server`, { code: 'engine-unavailable' })
   unwanted.observe([])
   assert.is(unwanted.body(id).state, 'complete')
+})
+
+restart('a strict slot does not count as stopped while its engine has not answered', () => {
+  const { records, now } = lifeWithoutEngine().machine
+  const machine = new Machine({ records, now, node: node({ runtimes: ['process', 'docker'] }) })
+  machine.putAllocation('m1', { ...machine.body(id), isStrict: true })
+  const next = new Machine({ records: machine.records, now })
+  const effects = [...next.start([], ['docker']), ...next.deleteJob('web')]
+  assert.not(effects.includes(`stop-task ${id} server`))
+  assert.ok(next.observe([found()]).includes(`stop-task ${id} server`))
 })
 
 restart('what no record explains is also stopped when it is found late', () => {

@@ -1,0 +1,44 @@
+/**
+ * An earlier agent may have told the others that an allocation has ended, while the journal says that it runs. That is
+ * so if the journal is a backup, or if the disk refused writes. A new record would replace the one that says so, and
+ * the work of a batch would be done again. So the others get some time to tell of it.
+ */
+import type { AllocationId, Millis } from '../../base/id.ts'
+import { SparseMap } from '../../base/sparse.ts'
+import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { isAlone } from '../state/context.ts'
+import type { AllocationRunner } from './allocation-runner.ts'
+import type { FoundTasks } from './found-tasks.ts'
+import type { OwnAllocationsInit } from './own-allocations.ts'
+
+type Init = Pick<OwnAllocationsInit, 'config' | 'context' | 'inventory'>
+
+export class EarlierEnds {
+  readonly #init: Init
+  readonly #awaited = new SparseMap<AllocationId, Millis>()
+
+  constructor(init: Init) {
+    this.#init = init
+  }
+
+  /** Waits for news of a batch if one of its tasks has gone without an exit code. */
+  onFound({ spec, body }: AllocationRunner, found: FoundTasks, now: Millis): void {
+    const { config, context } = this.#init
+    if (spec?.type !== 'batch' || isAlone(context)) return
+    const hasVanished = body.tasks.some(({ name, state }) => {
+      const task = found.get(name)
+      return state === 'running' && !task?.running && (task?.exitCode ?? null) === null
+    })
+    if (hasVanished) this.#awaited.set(body.id, now + config.unknownMemberMs)
+  }
+
+  /** Returns the record of the end if it has come, or else until when it is waited for. */
+  of({ body: { id }, mayRun }: AllocationRunner, now: Millis): AllocationBody | Millis | undefined {
+    const placed = mayRun ? undefined : this.#init.inventory.allocation(id)
+    const hasEnded = placed?.member === this.#init.context.self && isEnded(placed.body.state)
+    const until = this.#awaited.get(id) ?? 0
+    if (!hasEnded && !mayRun && now < until) return until
+    this.#awaited.delete(id)
+    return hasEnded ? placed.body : undefined
+  }
+}
