@@ -174,6 +174,7 @@ async function isStopping(client: Client, job: string): Promise<boolean> {
 
 /** The runs of the job that have not ended, if it has runs. */
 async function runsUnderWay(client: Client, job: string): Promise<string[]> {
-  const runs = await client.list<Run>(`${jobPath(job)}/runs`)
+  // A job that the agent cannot read has no list, and can still be deleted. The deletion tells of any other failure.
+  const runs = await client.list<Run>(`${jobPath(job)}/runs`).catch(() => [])
   return runs.filter(({ state }) => state === 'pending' || state === 'running').map(({ id }) => id)
 }

@@ -265,18 +265,19 @@ function scale(command: CommandOf<'scale-job'>, facts: Facts): Outcome {
   }
 }
 
-function remove(command: CommandOf<'delete-job'>, facts: Facts): Outcome {
-  const job = facts.job(command.job)
-  if (job === undefined) return { problem: noSuchJob(command.job) }
-  if (job.scheduled !== undefined) return { problem: refusal('invalid', ownedRun(job)) }
-  const problem = mismatch(job.id, command.ifMatch, job, facts)
+function remove({ job: id, ifMatch }: CommandOf<'delete-job'>, facts: Facts): Outcome {
+  const job = facts.job(id)
+  // A job that this version cannot read, or has set aside, can be deleted all the same.
+  if (job === undefined && !hasValue(kinds.spec.key(id), facts)) return { problem: noSuchJob(id) }
+  if (job?.scheduled !== undefined) return { problem: refusal('invalid', ownedRun(job)) }
+  const problem = mismatch(id, ifMatch, job, facts)
   if (problem !== undefined) return { problem }
-  const ofRuns = (job.schedule?.runs ?? []).map((run) => cancellationKey(run, job.id))
-  const keys = [...keysOfJob(job.id), ...ofRuns].filter((key) => hasValue(key, facts))
+  const ofRuns = (job?.schedule?.runs ?? []).map((run) => cancellationKey(run, id))
+  const keys = [...keysOfJob(id), ...ofRuns].filter((key) => hasValue(key, facts))
   return {
     writes: keys.map((key) => ({ key, body: null })),
-    notifications: [jobChanged(job.id, 'deleted', facts)],
-    accepted: () => unchanged(job),
+    notifications: [jobChanged(id, 'deleted', facts)],
+    accepted: () => (job ? unchanged(job) : { created: false, id, version: '0' }),
   }
 }
 

@@ -25,6 +25,8 @@ interface Interval {
 const dayMs = 86_400_000
 const monthMs = 30.436875 * dayMs
 const leastMs = 1000
+/** The id of a run has four digits for its year. */
+const endOfTimes = Date.UTC(10_000, 0)
 
 const plain = /^[0-9]{1,9}(ms|s|m|h)$/
 const repeating = /^(?:R([0-9]{0,9})\/(?:([^/]*)\/)?)?(P[^/]+)$/
@@ -104,15 +106,18 @@ function lengthOf({ months, days, ms }: Period): Millis {
 function timeOf({ begin, period }: Interval, n: number, timezone: string): Millis | undefined {
   const { months, days, ms } = period
   const local = plusMonths(begin, n * months) + n * days * dayMs
-  const moment = momentOf(local, timezone)
+  // A time that no `Date` can hold is NaN, and fails this comparison, too.
+  if (!(local + n * ms < endOfTimes)) return undefined
+  // The library misreads early years. Such a beginning only tells the time of day.
+  const moment = local < 0 ? local : momentOf(local, timezone)
   return moment === undefined ? undefined : moment + n * ms
 }
 
 /** A month that has no such day gives its last one. */
 function plusMonths(time: Millis, months: number): Millis {
   if (months === 0) return time
-  const from = new Date(time)
-  const [year, month] = [from.getUTCFullYear(), from.getUTCMonth() + months]
-  const lastDay = new Date(Date.UTC(year, month + 1, 0)).getUTCDate()
-  return Date.UTC(year, month, Math.min(from.getUTCDate(), lastDay)) + (time % dayMs)
+  const date = new Date(time)
+  const day = date.getUTCDate()
+  date.setUTCMonth(date.getUTCMonth() + months + 1, 0)
+  return date.setUTCDate(Math.min(day, date.getUTCDate()))
 }

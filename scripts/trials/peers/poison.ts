@@ -1,5 +1,7 @@
 /** A version of a job crashes every agent that reads it. They are started again, as systemd would. */
+import { execFileSync } from 'node:child_process'
 import { bugExitCode } from '../../../node/base/errors.ts'
+import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 
 const patienceMs = 90_000
@@ -43,8 +45,12 @@ export async function survivePoison(size: number): Promise<number[]> {
     await all('another job runs', async (agent) => runs(agent, 'other', size))
     await all('all are equal', async (each) => (await digest(each)) === (await digest(agents[0]!)))
     if (!before.every((pid) => pids().includes(pid))) throw new Error('a task was stopped')
+    execFileSync(program, ['stop', 'web', '--api', agents[0]!.api])
+    await all('it can be deleted', async (agent) =>
+      agent.taskPids().every((pid) => !before.includes(pid)),
+    )
     await submit(job('web', { MENDED: 'yes' }))
-    await all('the next version is read', async (agent) => runs(agent, 'web', size))
+    await all('a new job of that name is read', async (agent) => runs(agent, 'web', size))
     await all('the report ends', async (agent) => !(await isReported(agent)))
     return crashes
   } finally {

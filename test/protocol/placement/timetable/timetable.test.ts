@@ -62,6 +62,12 @@ const rows: [what: string, schedule: ScheduleSpec, from: string, times: string][
     '02-28 04:00, 03-31 04:00, 04-30 04:00',
   ],
   [
+    'an interval may begin at the zero time of Go',
+    { every: 'R/0001-01-01T00:00:00/P1M', timezone },
+    spring,
+    '03-31 22:00, 04-30 22:00',
+  ],
+  [
     'an interval can end',
     { every: 'R2/2026-03-28T13:00:00Z/PT1H' },
     spring,
@@ -102,6 +108,7 @@ const wrong: [schedule: ScheduleSpec, path: string, message: RegExp][] = [
   [{ every: 'R5/P1D' }, 'every', /must say when the 5 times begin/],
   [{ every: 'R/2026-10-01T00:00:00Z/P1D', timezone }, 'every', /write no Z/],
   [{ every: 'R2/2020-01-01T00:00:00/P1D' }, 'every', /has no time to come/],
+  [{ every: 'R/2026-01-01T00:00:00/P999999Y' }, 'every', /has no time to come/],
 ]
 
 for (const [schedule, path, message] of wrong)
