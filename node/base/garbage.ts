@@ -8,7 +8,14 @@ import { readFileSync } from 'node:fs'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-type Collect = (how: { type: 'major'; execution: 'async'; flavor: 'last-resort' }) => Promise<void>
+function collect(flavor: 'regular' | 'last-resort'): Promise<void> {
+  // Node.js has a function for it only with this flag.
+  setFlagsFromString('--expose-gc')
+  gc ??= runInNewContext('gc') as NonNullable<typeof gc>
+  return gc({ type: 'major', execution: 'async', flavor })
+}
+
+let gc: ((how: object) => Promise<void>) | undefined
 
 /** Of a core. An agent with nothing to do uses a hundredth. */
 const calmShare = 0.05
@@ -18,9 +25,6 @@ const worthBytes = 4 * 1024 * 1024
 
 /** To be called once in a process. `waitedMs` returns for how long it has waited for a processor. */
 export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): void {
-  // Node.js has a function for it only with this flag.
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as Collect
   let cpu = process.cpuUsage()
   let waited = waitedMs()
   let heldAtLast = 0
@@ -36,18 +40,19 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
     if (hadToWait || usedMs > calmShare * lookEveryMs) return
     if (looksLeft > 0 || heldBytes() < heldAtLast + worthBytes) return
     looksLeft = looksBetween
-    await collect({ type: 'major', execution: 'async', flavor: 'last-resort' })
+    await collect('last-resort')
     heldAtLast = heldBytes()
   }
   setInterval(() => void look(), lookEveryMs).unref()
 }
 
 /**
- * V8 lets a busy heap grow to four times what it holds before it collects. From now on it may grow by a third, which
- * costs more collections.
+ * V8 lets a busy heap grow to four times what it holds before it collects. From now on it may grow by a quarter, which
+ * costs more collections. V8 sets the next limit when it collects, so it has to collect once now.
  */
 export function collectSooner(): void {
-  setFlagsFromString('--heap-growing-percent=33')
+  setFlagsFromString('--heap-growing-percent=25')
+  void collect('regular')
 }
 
 /** Linux counts that for the main thread. */

@@ -1,7 +1,7 @@
 /**
  * Decides for which records a replica has room, so that one author cannot take it all.
  *
- * Each author may have about a third of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
+ * Each author may have a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
  * this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  */
 import type { MemberId } from '../../base/id.ts'
@@ -20,8 +20,11 @@ export type RoomLimits = {
 
 export type Full = 'replica-full' | 'share-full'
 
-/** A replica that is too full for clients takes a tenth more, so that members can go on and records can be deleted. */
-const reserve = 0.1
+/** How full a replica may be. Members can go on when clients cannot, and records can be deleted even then. */
+const fullAt = {
+  value: { written: 1, taken: 1.1 },
+  deletion: { written: 1.15, taken: 1.2 },
+} as const
 
 const measure = sharedOfRecord((record: ReplicaRecord) => {
   const kind = kindOf(record.key)
@@ -67,14 +70,18 @@ export class Room {
   }
 
   admits(record: ReplicaRecord): boolean {
-    if (!this.#admitsUnreadable(record) || this.#partOf(this.#all) >= 1 + reserve) return false
-    return this.#shares.of(record.author, record.body === null) < shareMax.taken
+    const full = this.#fullFor('taken', record.author, record.body === null)
+    return full === undefined && this.#admitsUnreadable(record)
   }
 
   /** Says why a member may not write this for a client. It has to stop before the others refuse its records. */
   refusalOf(self: MemberId, isDeletion: boolean): Full | undefined {
-    if (this.#partOf(this.#all) >= 1 + (isDeletion ? reserve / 2 : 0)) return 'replica-full'
-    return this.#shares.of(self, isDeletion) >= shareMax.written ? 'share-full' : undefined
+    return this.#fullFor('written', self, isDeletion)
+  }
+
+  #fullFor(use: keyof typeof shareMax, author: MemberId, isDeletion: boolean): Full | undefined {
+    if (this.#partOf(this.#all) >= fullAt[isDeletion ? 'deletion' : 'value'][use]) return 'replica-full'
+    return this.#shares.of(author, isDeletion) >= shareMax[use] ? 'share-full' : undefined
   }
 
   #admitsUnreadable(record: ReplicaRecord): boolean {

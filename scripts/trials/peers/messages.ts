@@ -32,10 +32,10 @@ async function floodOf(a: Attacker, message: unknown, atOnce = 1, forMs?: number
 
 function recordFlood(name: string, count: number, each: number, make: RecordMaker): Attack {
   const batch = (a: Attacker, i: number) => [
-    replicate(...times(each, (k) => make(a, i * each + k))),
+    replicate(...times(each, (k) => make(a, (i * each + k) % count))),
   ]
-  const flood = (a: Attacker) =>
-    a.floodMessages((i) => (i * each < count ? batch(a, i) : undefined), 120_000)
+  // The victim drops what comes too fast, so the keys are sent again and again, as a sync would.
+  const flood = (a: Attacker) => a.floodMessages((i) => batch(a, i), 180_000)
   return {
     ...{ name, isHeavy: true, leavesTraces: true },
     run: (a) => a.isCountedDuring('limit-reached', () => flood(a)),

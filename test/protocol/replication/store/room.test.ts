@@ -44,10 +44,10 @@ function smallRoom() {
   return { room, held, fill }
 }
 
-rooms('each author may have a third of it, and all together a tenth more than all', () => {
+rooms('each author may have its share, and all together a tenth more than all', () => {
   const { room, held, fill } = smallRoom()
   const taken = ['a', 'b', 'c', 'd', 'e'].map((author) => fill(() => variable(author)))
-  for (const count of taken.slice(0, 2)) assert.ok(count >= 36 && count <= 38, `${taken}`)
+  for (const count of taken.slice(0, 2)) assert.ok(count >= 30 && count <= 32, `${taken}`)
   assert.equal([held.length, taken[4]], [110, 0])
   for (const gone of held.splice(0, 20)) room.note(gone, -1)
   assert.ok(fill(() => variable('a')) >= 18)
@@ -58,7 +58,7 @@ rooms('a member refuses its clients before others refuse it, and can still delet
   while (room.refusalOf('a', false) === undefined) room.note(held[held.push(variable('a')) - 1]!, 1)
   assert.ok(room.admits(variable('a')))
   assert.equal([room.refusalOf('a', false), room.refusalOf('a', true)], ['share-full', undefined])
-  for (const author of ['b', 'c']) fill(() => variable(author))
+  for (const author of ['b', 'c', 'e']) fill(() => variable(author))
   assert.equal([room.refusalOf('d', false), room.refusalOf('d', true)], ['replica-full', undefined])
 })
 
