@@ -113,6 +113,7 @@ export class MemberCore implements Core {
     else this.#begin(event, now, out)
     if (epoch.isDurable && this.#hasNews) this.#node.settle(now, out)
     if (epoch.isDurable && this.#settlement.performDue(this.#hasNews, now, out)) {
+      this.#node.settle(now, out)
       this.#settlement.settle(now, out)
       this.#hasNews = true
     }

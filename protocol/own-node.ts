@@ -5,8 +5,11 @@ import { isSameContent, type Value } from './base/value.ts'
 import type { EffectSink } from './contract/effect.ts'
 import type { Placement } from './placement/placement.ts'
 import { kinds } from './records/kinds.ts'
-import { type NodeBody, withLabels } from './records/node.ts'
+import { type NodeBody, troublesMax, withLabels } from './records/node.ts'
 import type { Replica } from './replication/replica.ts'
+
+const behindTrouble =
+  'it hears other nodes but does not get their records: compare the MTUs, and see whether it is overloaded'
 
 export interface OwnNodeParts {
   readonly replica: Replica
@@ -22,6 +25,7 @@ export class OwnNode {
   #body: NodeBody
   #labels: Value | undefined
   #clockAheadMs: Millis = 0
+  #isBehind = false
 
   constructor(parts: OwnNodeParts, body: NodeBody) {
     this.#parts = parts
@@ -37,9 +41,11 @@ export class OwnNode {
 
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis, out: EffectSink): void {
-    const labels = this.#parts.replica.value(this.#labelsKey)
-    if (labels === this.#labels) return
+    const { replica } = this.#parts
+    const labels = replica.value(this.#labelsKey)
+    if (labels === this.#labels && replica.antiEntropy.isBehind === this.#isBehind) return
     this.#labels = labels
+    this.#isBehind = replica.antiEntropy.isBehind
     this.#refresh(now, out)
   }
 
@@ -68,7 +74,9 @@ export class OwnNode {
     const { replica } = this.#parts
     const key = kinds.node.key(replica.self)
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
-    const body = { ...this.#body, ...clock } as unknown as Value
+    const troubles = [behindTrouble, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
+    const behind = this.#isBehind && { isBehind: true, troubles }
+    const body = { ...this.#body, ...clock, ...behind } as unknown as Value
     const held = replica.value(key)
     if (held === undefined || !isSameContent(held, body)) replica.writeOwn(key, body, now)
   }

@@ -59,6 +59,8 @@ export interface NodeBody {
   readonly installation?: Installation | undefined
   /** How far the clock of the machine is ahead of the cluster's time. Left out while it is right. */
   readonly clockAheadMs?: Millis | undefined
+  /** It cannot get the records that others have, so it is no steward. Left out otherwise. */
+  readonly isBehind?: boolean | undefined
   /**
    * The agent left on purpose, for a restart or an upgrade, and will be back by then. Its slots are not replaced before
    * that. null otherwise.
@@ -67,6 +69,8 @@ export interface NodeBody {
   /** The agent is about to end together with its tasks, so others take them over now. Left out otherwise. */
   readonly isLeaving?: boolean | undefined
 }
+
+export const troublesMax = 8
 
 export const nodeSchema: Schema<NodeBody> = object(
   {
@@ -77,7 +81,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     devices: optional(deviceCounts(0)),
     realCpu: optional(natural),
     runtimes: list(literal('process', 'docker'), 8),
-    troubles: optional(list(text({ max: 4096 }), 8)),
+    troubles: optional(list(text({ max: 4096 }), troublesMax)),
     policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
     hasRoster: optional(boolean()),
@@ -90,6 +94,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     version: text({ max: 256 }),
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
+    isBehind: optional(boolean()),
     awayUntil: nullable(natural),
     isLeaving: optional(boolean()),
   },

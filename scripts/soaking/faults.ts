@@ -67,6 +67,12 @@ export const faults: readonly Fault[] = [
   },
   { name: 'one-way-link', lacks: needsNetwork, strike: (scene) => mute(scene, 'one') },
   { name: 'cut-off', lacks: needsNetwork, strike: (scene) => mute(scene, 'all') },
+  {
+    name: 'small-mtu',
+    forMs: 40_000,
+    lacks: (bed) => needsNetwork(bed) ?? (succeeds('nft', '--version') ? undefined : 'nft'),
+    strike: dropLargePackets,
+  },
   { name: 'hung-engine', lacks: needsEngine, strike: hangEngine },
   { name: 'long-hung-engine', forMs: 60_000, lacks: needsEngine, strike: hangEngine },
   { name: 'busy-cores', strike: keepBusy },
@@ -173,6 +179,14 @@ async function mute({ bed, agent, random, forMs }: Scene, whom: 'one' | 'all'): 
   for (const other of deaf) bed.network!.mute(hostOf(agent), hostOf(other))
   await sleep(forMs)
   for (const other of deaf) bed.network!.unmute(hostOf(agent), hostOf(other))
+}
+
+async function dropLargePackets({ bed, agent, forMs }: Scene): Promise<void> {
+  const inside = bed.network!.options.wrap(bed.agents.indexOf(agent)) as [string]
+  const rule = 'type filter hook input priority 0; iifname eth0 meta length > 1400 drop;'
+  must(...inside, 'nft', `table ip small-mtu { chain input { ${rule} }; }`)
+  await sleep(forMs)
+  must(...inside, 'nft', 'delete table ip small-mtu')
 }
 
 async function hangEngine({ bed, agent, forMs }: Scene): Promise<void> {

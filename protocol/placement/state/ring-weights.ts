@@ -1,7 +1,8 @@
 /**
  * How many points a member gets on the placement ring, as its node record says. A member whose machine has a wrong
- * clock runs what it is given, but is no steward. A member without a record cannot tell others anything, so it would be
- * a useless steward. After a moment it gets no points, and nobody waits for it.
+ * clock runs what it is given, but is no steward. The same holds for one that does not get the records of others. A
+ * member without a record cannot tell others anything, so it would be a useless steward. After a moment it gets no
+ * points, and nobody waits for it.
  */
 
 import type { Config } from '../../base/config.ts'
@@ -44,7 +45,8 @@ export class RingWeights {
     const node = this.#inventory.node(member)
     if (node !== undefined) {
       this.#awaited.delete(member)
-      return node.clockAheadMs === undefined ? node.capacity : { workerOnly: node.capacity }
+      const isFit = node.clockAheadMs === undefined && node.isBehind !== true
+      return isFit ? node.capacity : { workerOnly: node.capacity }
     }
     if (this.#awaited.size < limits.unheardMembers && !this.#awaited.has(member))
       this.#awaited.set(member, now + this.#patienceMs)

@@ -68,7 +68,7 @@ export class Stewardship {
     return this.#ringWithWorkers
   }
 
-  /** How many members are no stewards because their clocks are wrong. */
+  /** How many members are no stewards, mostly because their clocks are wrong. */
   get workerOnlyCount(): number {
     return this.#workers.size
   }

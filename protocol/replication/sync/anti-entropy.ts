@@ -33,6 +33,8 @@ import { Session } from './session.ts'
 
 /** How often a question is asked in all before the other side is given up. */
 const attemptsMax = 3
+/** A neighbour that is only busy lets one or two comparisons fail, of 3 s each. */
+const behindAfterMs = 10_000
 const tellOutages = 'tell-outages'
 
 export interface AntiEntropyInit {
@@ -62,6 +64,9 @@ export class AntiEntropy {
   #quietUntil: Millis = 0
   #lastId = 0
   #isPaused = false
+  /** When the first of the comparisons was given up that have all failed. */
+  #failingSince: Millis | undefined
+  #isBehind = false
 
   constructor(init: AntiEntropyInit) {
     this.#init = init
@@ -173,6 +178,11 @@ export class AntiEntropy {
     return this.#outages.staleUpTo(sender, now)
   }
 
+  /** True if no comparison has come to its end for a while, although neighbours are heard and hold other records. */
+  get isBehind(): boolean {
+    return this.#isBehind
+  }
+
   /** Whether no comparison is under way or awaited. */
   get isAtRest(): boolean {
     return this.#sessions.size === 0 && this.#deadlines.next() === undefined
@@ -260,11 +270,19 @@ export class AntiEntropy {
     const session = this.#sessions.get(member)
     if (session?.ask === undefined) return
     session.attempts += 1
-    if (session.attempts < attemptsMax) this.#send(member, session.ask, now, out)
-    else this.#putOff(member, now + this.#config.antiEntropySettleMs)
+    if (session.attempts < attemptsMax) return this.#send(member, session.ask, now, out)
+    this.#putOff(member, now + this.#config.antiEntropySettleMs)
+    this.#failingSince ??= now
+    this.#isBehind = now - this.#failingSince >= behindAfterMs
+  }
+
+  #noteSuccess(): void {
+    this.#failingSince = undefined
+    this.#isBehind = false
   }
 
   #finish(member: MemberId, session: Session, now: Millis): void {
+    this.#noteSuccess()
     const isEqual = this.#peers.isEqual(member)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
     this.#putOff(member, isEqual ? now : now + this.#config.antiEntropyIntervalMs)
@@ -285,6 +303,7 @@ export class AntiEntropy {
   }
 
   #noteEqual(member: MemberId, now: Millis): void {
+    this.#noteSuccess()
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
   }
