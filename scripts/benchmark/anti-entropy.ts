@@ -14,6 +14,8 @@ import { noSeal, Replicas } from '../../test/protocol/worlds/replicas.ts'
 import { atMost, type Figure } from './figure.ts'
 
 const author = '12D3KooWRepairRepairRepairRepairRepairRepairRepairRep'
+/** One author may not write so many records. */
+const otherAuthor = author.replace('Rep', 'Two')
 const withinMs = 60_000
 
 export function benchAntiEntropy(records: number): Figure[] {
@@ -65,7 +67,7 @@ function equal(): Figure {
 
 function recordsOf(count: number): ReplicaRecord[] {
   return Array.from({ length: count }, (_, i) => ({
-    author,
+    author: i % 2 === 0 ? author : otherAuthor,
     counter: 2 ** 32 + i,
     key: kinds.count.key(`job-${i}`),
     stamp: 6e15 + i,

@@ -10,8 +10,9 @@ import { isAlone } from '../state/context.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import type { FoundTasks } from './found-tasks.ts'
 import type { OwnAllocationsInit } from './own-allocations.ts'
+import { type RivalSources, rivalsOf } from './rivals.ts'
 
-type Init = Pick<OwnAllocationsInit, 'config' | 'context' | 'inventory'>
+type Init = Pick<OwnAllocationsInit, 'config'> & RivalSources
 
 export class EarlierEnds {
   readonly #init: Init
@@ -33,12 +34,18 @@ export class EarlierEnds {
   }
 
   /** Returns the record of the end if it has come, or else until when it is waited for. */
-  of({ body: { id }, mayRun }: AllocationRunner, now: Millis): AllocationBody | Millis | undefined {
-    const placed = mayRun ? undefined : this.#init.inventory.allocation(id)
+  of(runner: AllocationRunner, now: Millis): AllocationBody | Millis | undefined {
+    const { body, mayRun } = runner
+    const placed = mayRun ? undefined : this.#init.inventory.allocation(body.id)
     const hasEnded = placed?.member === this.#init.context.self && isEnded(placed.body.state)
-    const until = this.#awaited.get(id) ?? 0
-    if (!hasEnded && !mayRun && now < until) return until
-    this.#awaited.delete(id)
+    const until = this.#awaited.get(body.id)
+    if (until !== undefined) {
+      // Whoever has taken the slot over knows of no end, and waits to hear whether the old record is true.
+      if (!hasEnded && now < until && rivalsOf(body, this.#init).length === 0) return until
+      this.#awaited.delete(body.id)
+      // The allocation has to be judged once more before it starts, when its record says that it does not run.
+      runner.hold(Math.max(until, now + 1))
+    }
     return hasEnded ? placed.body : undefined
   }
 }

@@ -23,13 +23,18 @@ behind('says so, and leaves its jobs to other stewards until it has caught up', 
   agents.advance(5000)
   agents.isSmall = true
   const tasks = [
-    { name: 'main', process: { command: ['sleep', '9'] }, env: { A: 'x'.repeat(9000) } },
+    {
+      name: 'main',
+      resources: { cpu: 10, memory: 10 },
+      process: { command: ['sleep', '9'] },
+      env: { A: 'x'.repeat(9000) },
+    },
   ]
   for (let i = 0; i < 12; i++) agents.submit('a', { id: `job-${i}`, tasks })
   const troubles = () => agents.core('a').view().node('c')!.body!.troubles ?? []
   agents.advance(8000)
   assert.ok(agents.tasks().length < 12, 'c is the steward of some')
-  agents.advance(30_000)
+  agents.advance(60_000)
   assert.is(agents.tasks().length, 12)
   assert.match(troubles().join(), 'does not get their records')
   agents.isSmall = false

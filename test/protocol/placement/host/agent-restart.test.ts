@@ -196,7 +196,9 @@ restart('an old journal: a batch that others know as complete is not done again'
   const told = restored()
   assert.equal([...told.putAllocation('m1', before.body(id)), ...told.after(60_000)], [])
   assert.equal([told.writes, told.body(id).state, told.committedCpu()], [[], 'complete', 0])
-  assert.ok(restored().after(60_000).includes(`start-task ${id} server`))
+  const untold = restored()
+  untold.after(60_000)
+  assert.equal(untold.toDeadline().effects, [`start-task ${id} server`])
 })
 
 /** A container that an agent left, and the agent after it, for which the engine does not answer yet. */

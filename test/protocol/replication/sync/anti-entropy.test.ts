@@ -12,7 +12,7 @@ const author = '12D3KooWRepairRepairRepairRepairRepairRepairRepairRep'
 /** Records as they look in a large cluster. */
 function manyRecords(count: number, from = 0): ReplicaRecord[] {
   return Array.from({ length: count }, (_, i) => ({
-    author,
+    author: i % 2 === 0 ? author : `${author}2`,
     counter: 2 ** 32 + from + i,
     key: `job/job-${from + i}/count`,
     stamp: 6e15 + from + i,
