@@ -39,6 +39,7 @@ import type { ExitListener, Runtime, TaskRef } from './runtime/runtime.ts'
 import { Runtimes, type RuntimesOptions } from './runtime/runtimes.ts'
 import { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
+import { DiskWatch } from './storage/disk-watch.ts'
 import { Trust, type TrustInit } from './trust/trust.ts'
 import { Upgrader, type UpgraderInit } from './upgrade/upgrader.ts'
 import { VolumeCopies } from './volumes/copies.ts'
@@ -64,7 +65,7 @@ export interface Adapters {
   readonly transfers: VolumeTransfers
   readonly trust: Trust
   readonly upgrader: Upgrader
-  /** What is done about volumes, images, stopped containers and versions now and then. */
+  /** What is done about the journal, volumes, images, stopped containers and versions now and then. */
   readonly diskChores: readonly Chore[]
 }
 
@@ -137,6 +138,7 @@ export function createDiskParts(
   })
   const diskChores = [
     upgrader,
+    new DiskWatch({ journal: directory.journal, driver, logger }),
     new VolumeCopies(init),
     new VolumeSizes(init),
     new WorkCare(settings.data, around.view),

@@ -53,6 +53,7 @@ import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
+import { storageTroubles } from './storage/disk-watch.ts'
 import { trustRoutes } from './trust/routes.ts'
 import type { Trust } from './trust/trust.ts'
 import { upgradeRoutes } from './upgrade/routes.ts'
@@ -64,7 +65,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly directory: Pick<DataDirectory, 'keyring' | 'roster' | 'setAside'>
+  readonly directory: Pick<DataDirectory, 'keyring' | 'roster' | 'setAside' | 'journal'>
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
@@ -152,7 +153,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
       return await api.listen(host, port)
     },
     // Other agents ask which events are settled, for as long as the outlets send.
-    close: () => outlets.close().then(() => api.close()),
+    close: () => outlets.close().then(() => api.close().then(() => audit.flushed())),
   }
 }
 
@@ -227,10 +228,7 @@ function createBackend(
       const view = parts.view()
       const clockAheadMs = view.node(parts.self)?.clockAheadMs ?? 0
       return [
-        view.counts().storageFailed
-          ? 'the disk refuses writes, so this agent refuses changes: make room, or ask another agent'
-          : [],
-        ...parts.directory.setAside.troubles(view),
+        ...storageTroubles(parts.directory, view),
         ...runtimes.troubles(),
         ...parts.trust.troubles(),
         ...network.troubles(),

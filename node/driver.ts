@@ -55,12 +55,14 @@ export class Driver {
   #core: Core | undefined
   #lastRequest: RequestId = 0
   #now: Millis = 0
+  #resumedAt: Millis = 0
   #slice: NodeJS.Immediate | undefined
   #timer: NodeJS.Timeout | undefined
   #timerAt: Millis | undefined
   /** When the timer should fire, by the monotonic clock. Undefined once its delay was checked. */
   #dueAt: number | undefined
   #isStopped = false
+  #isPaused = false
 
   constructor(init: DriverInit) {
     this.#init = init
@@ -78,6 +80,20 @@ export class Driver {
     clearTimeout(this.#timer)
     clearImmediate(this.#slice)
     for (const request of [...this.#pending.keys()]) this.reply(request, refused('leaving'))
+  }
+
+  /** The core stands still, as in a frozen process. Messages are lost, and new requests are refused. */
+  pause(): void {
+    this.#isPaused = true
+    clearImmediate(this.#slice)
+    this.#slice = undefined
+  }
+
+  /** The events that have waited get the time of now. With their own, the core would act in the past. */
+  resume(): void {
+    this.#isPaused = false
+    this.#resumedAt = this.#init.clock.now()
+    this.tell({ type: 'tick' })
   }
 
   get queued(): number {
@@ -106,12 +122,14 @@ export class Driver {
 
   /** Queues what another member has sent. `bytes` is what it takes of the memory. */
   receive(event: Event, bytes: number): void {
+    if (this.#isPaused) return
     if (this.#queue.push(event, this.#init.clock.now(), bytes)) this.#schedule()
     else this.counters.overloaded++
   }
 
   request(command: Command): Promise<Reply> {
     if (this.#isStopped) return Promise.resolve(refused('leaving'))
+    if (this.#isPaused) return Promise.resolve(refused('storage-failed'))
     const request = ++this.#lastRequest
     const { promise, resolve } = Promise.withResolvers<Reply>()
     this.#pending.set(request, resolve)
@@ -130,7 +148,8 @@ export class Driver {
   }
 
   #schedule(): void {
-    if (this.#slice !== undefined || this.#core === undefined || this.#isStopped) return
+    if (this.#slice !== undefined || this.#core === undefined) return
+    if (this.#isStopped || this.#isPaused) return
     this.#slice = setImmediate(() => this.#runSlice())
   }
 
@@ -171,7 +190,7 @@ export class Driver {
 
   /** Events may overtake each other in the queue, but the core's time must not go back. */
   #step(core: Core, { event, bytes, at }: Queued): void {
-    const now = Math.max(this.#now, at)
+    const now = Math.max(this.#now, this.#resumedAt, at)
     this.#now = now
     this.#init.onEvent?.(event, now, bytes)
     const effects = core.step(event, now)
@@ -201,10 +220,12 @@ export class Driver {
   }
 }
 
-function refused(code: 'leaving' | 'overloaded'): Reply {
+function refused(code: 'leaving' | 'overloaded' | 'storage-failed'): Reply {
   const details = {
     leaving: 'this node is leaving the cluster',
     overloaded: 'this node has too many requests waiting; try again, or ask another node',
+    'storage-failed':
+      'the disk of this node does not answer; nothing was changed, ask another node',
   }
   const problem: Problem = { code, detail: details[code] }
   return { ok: false, problem }

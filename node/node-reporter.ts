@@ -15,6 +15,7 @@ import { cpuOf, deviceTroubles } from './runtime/resources/settings.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import type { Settings } from './settings.ts'
+import { storageTroubles } from './storage/disk-watch.ts'
 import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
 
@@ -81,10 +82,8 @@ export class NodeReporter {
 
   #describe(): NodeBody {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
-    const { journal, setAside } = this.#init.directory
     const sources = [
-      journal,
-      { troubles: () => setAside.troubles(this.#init.core()?.view()) },
+      { troubles: () => storageTroubles(this.#init.directory, this.#init.core()?.view()) },
       runtimes,
       trust,
       network,

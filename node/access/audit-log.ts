@@ -52,8 +52,13 @@ export class AuditLog {
     this.#lines.add(line)
   }
 
+  flushed(): Promise<void> {
+    return this.#lines.flushed()
+  }
+
   /** Resolves with the last `count` entries that are wanted, the oldest first. */
   async read(isWanted: (entry: AuditEntry) => boolean, count: number): Promise<AuditEntry[]> {
+    await this.flushed()
     const found: AuditEntry[] = []
     for (const file of [this.#file, `${this.#file}.1`]) {
       if (found.length >= count) break

@@ -1,14 +1,23 @@
-/** A file of lines that does not grow without end. When it is full it becomes `NAME.1`, and the one before is gone. */
-import { appendFileSync, renameSync, statSync } from 'node:fs'
+/**
+ * A file of lines that does not grow without end. When it is full it becomes `NAME.1`, and the one before is gone.
+ * Nobody waits for the disk, so one that hangs does not stop the agent.
+ */
+import { appendFile, rename, stat } from 'node:fs/promises'
+
+/** Characters that wait for the disk. That is a second of 20,000 requests with 200 each. */
+const waitingMax = 4 * 2 ** 20
 
 export class LogFile {
   readonly #file: string
   readonly #bytesMax: number
   readonly #onError: (error: unknown) => void
-  #bytes: number | undefined
+  #waiting: string[] = []
+  #waitingLength = 0
+  #writing: Promise<void> | undefined
   #isFailing = false
+  #isTorn = false
 
-  /** `onError` is told when the disk begins to refuse lines. They are lost then. */
+  /** `onError` is told when the disk begins to refuse lines, or is too slow for them. They are lost then. */
   constructor(file: string, bytesMax: number, onError: (error: unknown) => void) {
     this.#file = file
     this.#bytesMax = bytesMax
@@ -17,24 +26,42 @@ export class LogFile {
 
   /** Each line ends with a line feed. */
   add(lines: string): void {
-    try {
-      // A write that has failed may have left half a line.
-      this.#append(this.#isFailing ? `\n${lines}` : lines)
-      this.#isFailing = false
-    } catch (error) {
-      if (!this.#isFailing) this.#onError(error)
-      this.#isFailing = true
-      this.#bytes = undefined
-    }
+    if (this.#waitingLength > waitingMax) return this.#fail(new Error('the disk is too slow'))
+    this.#waiting.push(lines)
+    this.#waitingLength += lines.length
+    this.#writing ??= this.#writeAll()
   }
 
-  #append(lines: string): void {
-    this.#bytes ??= statSync(this.#file, { throwIfNoEntry: false })?.size ?? 0
-    if (this.#bytes >= this.#bytesMax) {
-      renameSync(this.#file, `${this.#file}.1`)
-      this.#bytes = 0
+  /** Resolves when no lines wait. */
+  async flushed(): Promise<void> {
+    await this.#writing
+  }
+
+  async #writeAll(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      // A write that has failed may have left half a line.
+      const lines = `${this.#isTorn ? '\n' : ''}${this.#waiting.join('')}`
+      this.#waiting = []
+      this.#waitingLength = 0
+      try {
+        await this.#append(lines)
+        this.#isTorn = this.#isFailing = false
+      } catch (error) {
+        this.#isTorn = true
+        this.#fail(error)
+      }
     }
-    appendFileSync(this.#file, lines, { mode: 0o600 })
-    this.#bytes += Buffer.byteLength(lines)
+    this.#writing = undefined
+  }
+
+  #fail(error: unknown): void {
+    if (!this.#isFailing) this.#onError(error)
+    this.#isFailing = true
+  }
+
+  async #append(lines: string): Promise<void> {
+    const found = await stat(this.#file).catch(() => undefined)
+    if (found && found.size >= this.#bytesMax) await rename(this.#file, `${this.#file}.1`)
+    await appendFile(this.#file, lines, { mode: 0o600 })
   }
 }

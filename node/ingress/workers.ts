@@ -96,12 +96,13 @@ export class Workers {
     const children = [...this.#children]
     if (keepsThem) {
       for (const child of children) leaveAlone(child)
-      return
+      return await this.#log.flushed()
     }
     this.#signalPredecessors('SIGTERM')
     const ended = Promise.all(children.map((child) => once(child, 'exit')))
     for (const child of children) child.kill()
     await within(ended, stopMs + restartMs, () => children.map((child) => child.kill('SIGKILL')))
+    await this.#log.flushed()
   }
 
   get #count(): number {

@@ -4,6 +4,7 @@
  * <dataDir>/allocations/<allocation>/<task>/
  *   work/                    its working directory and HOME, with the payload of a run
  *   stdout.log stderr.log    written by the task itself
+ *   stdout-link stderr-link  second names of those while it runs, in case somebody deletes them
  *   log-times                when they were written, see process/log/
  *   state.json               what a later agent needs to adopt the task
  *   resolv.conf              its /etc/resolv.conf, if it has one of its own

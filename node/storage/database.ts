@@ -2,6 +2,7 @@
 import {
   existsSync,
   linkSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   renameSync,
@@ -27,9 +28,14 @@ export type Salvage = (found: readonly StoreWrite[]) => Promise<readonly StoreWr
 export interface Checked {
   readonly database: Database
   readonly tally: Tally
+  /** All entries but the tally. */
+  readonly values: Map<string, Value>
   /** What was wrong with the journal that was set aside just now. */
   readonly damage?: string
 }
+
+/** Records in one batch. LevelDB has a batch in memory twice: 2 × 4,096 × 1 KiB = 8 MiB. */
+export const batchOperationsMax = 4096
 
 export const pidFile = (directory: string) => join(directory, 'agent.pid')
 export const damagedJournal = (directory: string) => join(directory, 'journal.damaged')
@@ -45,7 +51,7 @@ export async function openChecked(directory: string, salvage?: Salvage): Promise
   } catch (error) {
     const failure = storeFailure(error)
     if (failure.code !== 'corrupt' || salvage === undefined) throw failure
-    await mend(directory, salvage)
+    await replace(directory, () => salvage(foundIn(directory)))
     return { ...(await openSound(directory)), damage: failure.message }
   }
 }
@@ -56,12 +62,16 @@ async function openSound(directory: string): Promise<Checked> {
   const database = await openDatabase(directory)
   try {
     const tally = new Tally()
+    const values = new Map<string, Value>()
     let written: Uint8Array | undefined
     for await (const page of pagesOf(database))
       for (const [key, value] of page)
         if (key === tallyKey) written = value
-        else tally.add(key, value)
-    if (written === undefined || !tally.contradicts(written)) return { database, tally }
+        else {
+          tally.add(key, value)
+          values.set(key, read(key, value))
+        }
+    if (written === undefined || !tally.contradicts(written)) return { database, tally, values }
     throw new StoreFailure('corrupt', 'its entries are not those that were written')
   } catch (error) {
     await database.close()
@@ -69,8 +79,14 @@ async function openSound(directory: string): Promise<Checked> {
   }
 }
 
+function read(key: string, bytes: Uint8Array): Value {
+  const value = decodeValue(bytes)
+  if (value === undefined) throw new StoreFailure('corrupt', `the value of ${key} cannot be read`)
+  return value
+}
+
 /** Yields all entries, many at a time: a promise for each would take longer than reading it. */
-export async function* pagesOf(database: Database): AsyncGenerator<[string, Uint8Array][]> {
+async function* pagesOf(database: Database): AsyncGenerator<[string, Uint8Array][]> {
   const iterator = database.iterator({ highWaterMarkBytes: 256 * 1024 })
   try {
     for (let page = await iterator.nextv(1000); page.length > 0; page = await iterator.nextv(1000))
@@ -80,31 +96,57 @@ export async function* pagesOf(database: Database): AsyncGenerator<[string, Uint
   }
 }
 
-async function mend(directory: string, salvage: Salvage): Promise<void> {
+function foundIn(directory: string): StoreWrite[] {
+  return [...readable(journalIn(directory))].flatMap(([key, bytes]) => {
+    const value = key === tallyKey ? undefined : decodeValue(bytes)
+    return value === undefined ? [] : [{ key, value }]
+  })
+}
+
+/** Sets the closed journal aside, and puts one with these entries in its place. */
+export async function replace(
+  directory: string,
+  entries: () => Promise<readonly StoreWrite[]>,
+): Promise<Tally> {
   const fresh = mkdtempSync(join(directory, freshPrefix))
   try {
     // The files of an agent that runs can look damaged. Both databases share one lock, so its journal is left alone.
     const lock = join(journalIn(directory), 'LOCK')
+    mkdirSync(journalIn(directory), { recursive: true })
     if (!existsSync(lock)) writeFileSync(lock, '')
     linkSync(lock, join(fresh, 'LOCK'))
     const database = await openDatabase(directory, fresh)
+    const tally = new Tally()
     try {
       removeUnfinished(directory, fresh)
-      const found = [...readable(journalIn(directory))].flatMap(([key, bytes]) => {
-        const value = key === tallyKey ? undefined : decodeValue(bytes)
-        return value === undefined ? [] : [{ key, value }]
-      })
-      const operations = (await salvage(found)).map(operation)
-      operations.push({ type: 'put', key: tallyKey, value: new Tally().after(operations).value })
-      await database.batch(operations, { sync: true })
+      await fill(database, tally, await entries())
     } finally {
       await database.close()
     }
+    rmSync(mendedJournal(directory), { recursive: true, force: true })
     renameSync(fresh, mendedJournal(directory))
     swap(directory)
+    return tally
   } finally {
     rmSync(fresh, { recursive: true, force: true })
   }
+}
+
+async function fill(database: Database, tally: Tally, entries: readonly StoreWrite[]) {
+  for (let at = 0; at === 0 || at < entries.length; at += batchOperationsMax)
+    await commit(database, tally, entries.slice(at, at + batchOperationsMax).map(operation))
+}
+
+/** Writes one durable batch, with the tally that follows from it. */
+export async function commit(
+  database: Database,
+  tally: Tally,
+  operations: readonly Operation[],
+): Promise<void> {
+  const change = tally.after(operations)
+  const last: Operation = { type: 'put', key: tallyKey, value: change.value }
+  await database.batch([...operations, last], { sync: true })
+  change.apply()
 }
 
 /** A crash while a journal was mended leaves the new one half written. */

@@ -6,27 +6,32 @@
  * they are durable, but when it is opened again it drops everything behind that record. So we close the database
  * after a failure, and open it again for the next write. That moves all acknowledged writes into new files. While
  * the disk is full, opening fails too, and so does the write. It is tried once every `reopenMs` at most.
+ *
+ * The journal remembers its values, which are objects that the core holds anyway. So it writes itself anew if its files
+ * are lost while the agent runs.
  */
 import { existsSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { rm, utimes, writeFile } from 'node:fs/promises'
 import type { Value } from '../../protocol/base/value.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import {
+  batchOperationsMax,
   type Checked,
-  type Database,
+  commit,
   damagedJournal,
-  decodeValue,
   openChecked,
   openDatabase,
   operation,
-  pagesOf,
   pidFile,
+  replace,
   type Salvage,
 } from './database.ts'
+import { inodeOf, OpenFiles } from './lost-files.ts'
 import { type Store, StoreFailure, storeFailure } from './store.ts'
-import { type Change, type Operation, type Tally, tallyKey } from './tally.ts'
+import { type Operation, type Tally, tallyKey } from './tally.ts'
 
 interface Waiting {
+  readonly writes: readonly StoreWrite[]
   readonly operations: Operation[]
   readonly resolve: () => void
   readonly reject: (failure: StoreFailure) => void
@@ -40,14 +45,24 @@ export interface JournalCounters {
   seconds: number
 }
 
+export interface JournalListener {
+  onHung(): void
+  /** The disk that hung has answered, if only with an error. */
+  onAnswer(afterMs: number): void
+  onRewritten(loss: string): void
+}
+
 const reopenMs = 500
 /**
  * A short job costs each agent some ten writes of what others tell of it. An fsync takes 1 to 10 ms, and whatever is
  * urgent would wait for it.
  */
 const gatherMs = 50
-/** Records in one batch. LevelDB has a batch in memory twice: 2 × 4,096 × 1 KiB = 8 MiB. */
-const batchOperationsMax = 4096
+/**
+ * The disk hangs if it owes one answer for so many looks, which is 20 to 25 s. Time is not what counts, because a
+ * process that was frozen has not let the disk answer.
+ */
+const hungLooks = 5
 
 export async function openJournal(directory: string, salvage?: Salvage): Promise<Journal> {
   const checked = await openChecked(directory, salvage)
@@ -59,12 +74,17 @@ export class Journal implements Store {
   readonly counters: JournalCounters = { batches: 0, writes: 0, failures: 0, seconds: 0 }
   /** What was wrong with the journal that this start has set aside. */
   readonly damage: string | undefined
+  listener: JournalListener | undefined
   readonly #directory: string
-  readonly #tally: Tally
-  /** The change by a batch that has failed, which may be on the disk all the same. */
-  #unsure: Change | undefined
+  readonly #inode: string | undefined
+  readonly #values: Map<string, Value>
+  #tally: Tally
   /** Undefined after a failure, until it is opened again. */
-  #database: Database | undefined
+  #files: OpenFiles | undefined
+  /** Why the journal has to be written anew. */
+  #loss: string | undefined
+  /** Looks since the disk was asked for what it has not answered yet. */
+  #looks = 0
   #failure: StoreFailure | undefined
   #failedAt = 0
   #waiting: Waiting[] = []
@@ -75,11 +95,24 @@ export class Journal implements Store {
   #writing: Promise<void> | undefined
   #isClosed = false
 
-  constructor(directory: string, { database, tally, damage }: Checked) {
+  constructor(directory: string, { database, tally, values, damage }: Checked) {
     this.#directory = directory
-    this.#database = database
+    this.#inode = inodeOf(directory)
+    this.#files = new OpenFiles(database)
     this.#tally = tally
+    this.#values = values
     this.damage = damage
+  }
+
+  get isHung(): boolean {
+    return this.#looks >= hungLooks
+  }
+
+  /** Has to be called every five seconds. It finds a hung disk and lost files also while nothing is written. */
+  look(): void {
+    if (this.#isClosed) return
+    this.#writing ??= this.#writeAll(() => this.#probe())
+    if (++this.#looks === hungLooks) this.listener?.onHung()
   }
 
   /** A disk that has lost data once may do it again, so this is told until somebody has looked. */
@@ -90,20 +123,17 @@ export class Journal implements Store {
   }
 
   async *entries(): AsyncIterable<{ key: string; value: Value }> {
-    if (this.#database === undefined) throw this.#failure ?? closed()
-    try {
-      for await (const page of pagesOf(this.#database))
-        for (const [key, bytes] of page)
-          if (key !== tallyKey) yield { key, value: read(key, bytes) }
-    } catch (error) {
-      throw storeFailure(error)
-    }
+    yield* this.#held().sort((a, b) => (a.key < b.key ? -1 : 1))
+  }
+
+  #held(): { key: string; value: Value }[] {
+    return [...this.#values].map(([key, value]) => ({ key, value }))
   }
 
   write(writes: readonly StoreWrite[], canWait = false): Promise<void> {
     if (this.#isClosed) return Promise.reject(closed())
     const { promise, resolve, reject } = Promise.withResolvers<void>()
-    this.#waiting.push({ operations: writes.map(operation), resolve, reject })
+    this.#waiting.push({ writes, operations: writes.map(operation), resolve, reject })
     if (canWait) this.#timer ??= setTimeout(() => this.#begin(), gatherMs)
     else this.#begin()
     return promise
@@ -119,21 +149,37 @@ export class Journal implements Store {
 
   /** Finishes the writes that wait, and closes the database. */
   async close(): Promise<void> {
+    if (this.#isClosed) return
     this.#isClosed = true
     this.#begin()
     await this.#writing
-    await this.#database?.close()
-    this.#database = undefined
-    await rm(pidFile(this.#directory), { force: true })
+    await this.#probe()
+    await this.#shut()
+    await rm(pidFile(this.#directory)).catch(() => undefined)
   }
 
-  async #writeAll(): Promise<void> {
+  async #writeAll(first?: () => Promise<void>): Promise<void> {
+    if (first) await this.#watch(first)
     while (this.#isDue && this.#waiting.length > 0) {
       const batch = this.#takeBatch()
       this.#isDue = this.#waiting.length > 0
-      await this.#commit(batch)
+      await this.#watch(() => this.#commit(batch))
     }
     this.#writing = undefined
+  }
+
+  async #watch(work: () => Promise<void>): Promise<void> {
+    const startedAt = performance.now()
+    await work()
+    const wasHung = this.isHung
+    this.#looks = 0
+    if (wasHung) this.listener?.onAnswer(performance.now() - startedAt)
+  }
+
+  /** To set a time waits for a file system that hangs, as the writes of tasks and guards do, and needs no fsync. */
+  async #probe(): Promise<void> {
+    await utimes(pidFile(this.#directory), new Date(), new Date()).catch(() => undefined)
+    await this.#rewriteIfLost().catch((error) => this.#fail(error))
   }
 
   #takeBatch(): Waiting[] {
@@ -150,14 +196,14 @@ export class Journal implements Store {
   async #commit(batch: readonly Waiting[]): Promise<void> {
     const startedAt = performance.now()
     try {
-      const database = await this.#openAgain()
+      const files = await this.#open()
       const operations = batch.flatMap((each) => each.operations)
-      const change = this.#tally.after(operations)
-      const tally: Operation = { type: 'put', key: tallyKey, value: change.value }
-      this.#unsure = change
-      await database.batch([...operations, tally], { sync: true })
-      this.#unsure = undefined
-      change.apply()
+      await commit(files.database, this.#tally, operations)
+      files.hasWritten = true
+      for (const { key, value } of batch.flatMap((each) => each.writes))
+        if (value === null) this.#values.delete(key)
+        else this.#values.set(key, value)
+      await this.#rewriteIfLost()
       this.#count(operations.length, startedAt)
       for (const each of batch) each.resolve()
     } catch (error) {
@@ -173,33 +219,62 @@ export class Journal implements Store {
     this.counters.seconds += (performance.now() - startedAt) / 1000
   }
 
-  async #openAgain(): Promise<Database> {
-    if (this.#database !== undefined) return this.#database
-    if (this.#failure && performance.now() - this.#failedAt < reopenMs) throw this.#failure
-    this.#database = await openDatabase(this.#directory)
-    const written = await this.#database.get(tallyKey)
-    if (written && this.#unsure && Buffer.compare(written, this.#unsure.value) === 0)
-      this.#unsure.apply()
-    this.#unsure = undefined
+  async #rewriteIfLost(): Promise<void> {
+    this.#loss ??= this.#files?.loss()
+    if (this.#files !== undefined && this.#loss === undefined) return
+    await this.#shut()
+    await this.#open()
+  }
+
+  async #open(): Promise<OpenFiles> {
+    if (this.#files !== undefined) return this.#files
+    const isEarly = !this.#isClosed && performance.now() - this.#failedAt < reopenMs
+    if (this.#failure && isEarly) throw this.#failure
+    // A new journal does not belong into a directory that is another's now, or onto the disk under a mount point.
+    if (inodeOf(this.#directory) !== this.#inode)
+      throw new StoreFailure('io', 'the data directory was deleted or replaced')
+    this.#loss ??= await this.#reopen()
+    if (this.#loss !== undefined) await this.#rewrite(this.#loss)
     this.#failure = undefined
-    return this.#database
+    return this.#files!
+  }
+
+  /** Returns what is wrong, if the files do not end with the last write that was acknowledged. */
+  async #reopen(): Promise<string | undefined> {
+    try {
+      this.#files = new OpenFiles(await openDatabase(this.#directory))
+      const written = await this.#files.database.get(tallyKey)
+      const isSame = written && Buffer.compare(written, this.#tally.after([]).value) === 0
+      return isSame ? undefined : 'its entries are not those that were written'
+    } catch (error) {
+      const failure = storeFailure(error)
+      if (failure.code === 'corrupt' || /no such file/i.test(failure.message))
+        return failure.message
+      throw failure
+    }
+  }
+
+  async #rewrite(loss: string): Promise<void> {
+    await this.#shut()
+    this.#tally = await replace(this.#directory, async () => this.#held())
+    this.#loss = undefined
+    this.listener?.onRewritten(loss)
+    this.#files = new OpenFiles(await openDatabase(this.#directory))
   }
 
   async #fail(error: unknown): Promise<StoreFailure> {
     if (error === this.#failure && error instanceof StoreFailure) return error
     this.#failure = storeFailure(error)
     this.#failedAt = performance.now()
-    const database = this.#database
-    this.#database = undefined
-    await database?.close().catch(() => undefined)
+    await this.#shut()
     return this.#failure
   }
-}
 
-function read(key: string, bytes: Uint8Array): Value {
-  const value = decodeValue(bytes)
-  if (value === undefined) throw new StoreFailure('corrupt', `the value of ${key} cannot be read`)
-  return value
+  async #shut(): Promise<void> {
+    const files = this.#files
+    this.#files = undefined
+    await files?.database.close().catch(() => undefined)
+  }
 }
 
 function closed(): StoreFailure {

@@ -55,6 +55,7 @@ export const faults: readonly Fault[] = [
     name: 'slow-disk',
     strike: (scene) => within(scene, { writeDelayMs: 100 + scene.random.below(3000) }),
   },
+  { name: 'hung-disk', forMs: 40_000, strike: (scene) => within(scene, { isHung: true }) },
   { name: 'freeze', strike: freeze },
   { name: 'long-freeze', forMs: 60_000, strike: freeze },
   { name: 'clock-ahead', strike: (scene) => within(scene, { clockAheadMs: jumpMs(scene) }) },

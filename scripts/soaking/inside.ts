@@ -11,6 +11,7 @@ export interface Inside {
   readonly blockMs?: number
   readonly writeDelayMs?: number
   readonly isReadOnly?: boolean
+  readonly isHung?: boolean
 }
 
 const file = process.env.SOAK_FAULT_FILE!
@@ -32,6 +33,7 @@ for (const name of ['_batch', '_open'] as const) {
   const real = level[name]
   level[name] = async function (this: unknown, ...args) {
     if (inside.writeDelayMs) await sleep(inside.writeDelayMs)
+    while (inside.isHung) await sleep(100)
     if (inside.isReadOnly) throw new Error('IO error: Read-only file system')
     return await real.apply(this, args)
   }

@@ -296,4 +296,22 @@ driving('a queue gives back what it was given, in order, however long', () => {
   assert.is(queue.shift(), undefined)
 })
 
+driving('a paused core hears nothing, and then goes on in the present', async () => {
+  let now = 1000
+  const seen: string[] = []
+  const { driver } = rig({ now: () => now })
+  driver.start(coreOf((event, at) => void seen.push(`${event.type} ${at}`)))
+  driver.pause()
+  driver.receive(probe('m'), 10)
+  driver.tell({ type: 'persisted', id: 1 })
+  const reply = await driver.request(command)
+  assert.is(!reply.ok && reply.problem.code, 'storage-failed')
+  await new Promise(setImmediate)
+  assert.equal(seen, [])
+  now = 60_000
+  driver.resume()
+  await until(() => seen.length === 3)
+  assert.equal(seen, ['tick 60000', 'persisted 60000', 'tick 60000'])
+})
+
 driving.run()

@@ -42,6 +42,8 @@ async function ask(client: Client): Promise<Report> {
   try {
     const { body } = await client.ask({ path: '/readyz', signal })
     troubles = troublesIn(body)
+    // The examination would wait for the disk.
+    if (troubles[0]?.startsWith('the disk does not answer')) return await onlyTroubles(troubles)
     signal = AbortSignal.timeout(reportMs)
     return (await client.ask({ path: '/v1/doctor', signal })).body as Report
   } catch (error) {
@@ -63,9 +65,9 @@ function troublesIn(readiness: unknown): string[] {
 }
 
 /** An agent tells its own troubles to everybody, also if it is older or the token is not an admin's. */
-async function onlyTroubles(troubles: string[], refusal: CommandFailure): Promise<Report> {
+async function onlyTroubles(troubles: string[], refusal?: CommandFailure): Promise<Report> {
   const { judgeTrouble } = await import('../../doctor/rules/troubles.ts')
-  const unexamined: Finding = {
+  const unexamined: Finding | undefined = refusal && {
     cause: 'not-examined',
     severity: 'problem',
     say: `The agent runs, but has not examined its cluster: ${refusal.message}.`,
@@ -73,7 +75,7 @@ async function onlyTroubles(troubles: string[], refusal: CommandFailure): Promis
   }
   return {
     scope: 'Only the troubles that this agent tells everybody have been examined.',
-    findings: [...troubles.map((each) => judgeTrouble('The agent', each)), unexamined],
+    findings: troubles.map((each) => judgeTrouble('The agent', each)).concat(unexamined ?? []),
   }
 }
 

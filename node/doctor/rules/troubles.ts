@@ -19,6 +19,18 @@ const table: readonly Row[] = [
     'Make room on the disk of its data directory. If there is room, see whether the disk is read-only or broken.',
   ],
   [
+    /^the disk does not answer/,
+    problem,
+    'disk-hung',
+    'See `dmesg`, and whether the volume of its data is frozen or detached. The agent goes on when it answers.',
+  ],
+  [
+    /^its journal was damaged/,
+    warning,
+    'journal-rebuilt',
+    'The log of the agent says what was wrong. No file in journal/ may be deleted, whatever its name.',
+  ],
+  [
     /hardly an inode left/,
     problem,
     'disk-full',

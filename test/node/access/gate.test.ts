@@ -162,7 +162,11 @@ gates('the audit log is bounded, keeps the newest, and goes on after a restart',
   const errors: unknown[] = []
   const open = () => new AuditLog(directory, (error) => errors.push(error), 4000)
   const logs = [open(), open()]
-  for (let at = 0; at < 100; at++) logs[at < 50 ? 0 : 1]!.add({ ...entry, at })
+  for (let at = 0; at < 100; at++) {
+    const log = logs[at < 50 ? 0 : 1]!
+    log.add({ ...entry, at })
+    await log.flushed()
+  }
   const kept = (await open().read(() => true, 1000)).map(({ at }) => at)
   assert.equal(kept.slice(-7), [93, 94, 95, 96, 97, 98, 99])
   const even = await open().read(({ at }) => at % 2 === 0, 2)
@@ -174,6 +178,7 @@ gates('the audit log is bounded, keeps the newest, and goes on after a restart',
   assert.ok(sizes.length === 2 && sizes.every((size) => size < 5000))
   rmSync(directory, { recursive: true })
   for (const at of [100, 101]) logs[1]!.add({ ...entry, at })
+  await logs[1]!.flushed()
   assert.is(errors.length, 1)
 })
 

@@ -68,6 +68,8 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
     'not-isolated',
   ],
   ['a disk has no inodes', says('the disk of its data has hardly an inode left'), 'disk-full'],
+  ['a disk hangs', says('the disk does not answer, so this agent refuses'), 'disk-hung'],
+  ['a journal was rebuilt', says('its journal was damaged and has been'), 'journal-rebuilt'],
   ['a machine is off', { ...down, ...nothing }, 'machine-silent'],
   ['an agent has ended', { ...down, ...both({ agent: 'refused' }) }, 'agent-ended'],
   ['an agent hangs', down, 'agent-silent'],

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -154,6 +154,8 @@ journals('the journal of an agent that runs is left alone, even if it looks dama
     const child = spawn(process.execPath, ['--input-type=module', '-e', writer, folder])
     try {
       await once(child.stdout, 'data')
+      // It would notice the loss, and write its journal anew.
+      child.kill('SIGSTOP')
       rmSync(join(folder, 'journal', 'CURRENT'))
       assert.is((await failureOf(openJournal(folder, async (found) => found))).code, 'locked')
       assert.equal(readdirSync(folder).sort(), ['agent.pid', 'journal'])
@@ -227,6 +229,21 @@ onFullDisk('a full disk refuses writes, loses none, and is used again when there
     const again = await openJournal(folder)
     const found = (await contents(again)).map(([key]) => key)
     for (const key of acknowledged) assert.ok(found.includes(key), `${key} is lost`)
+    await again.close()
+  }),
+)
+
+onFullDisk('nothing is lost if room is made by deleting the log of the journal', () =>
+  onTinyDisk(async (folder) => {
+    const journal = await openJournal(folder)
+    await journal.write([{ key: 'before', value: 1 }])
+    assert.throws(() => writeFileSync(join(folder, 'big.log'), Buffer.alloc(4_000_000)))
+    await failureOf(journal.write([{ key: 'refused', value: new Uint8Array(20_000) }]))
+    execFileSync('find', [folder, '-name', '*.log', '-delete'])
+    await untilWritten(() => journal.write([{ key: 'after', value: 2 }]))
+    await journal.close()
+    const again = await openJournal(folder)
+    assert.equal(Object.fromEntries(await contents(again)), { before: 1, after: 2 })
     await again.close()
   }),
 )

@@ -6,10 +6,21 @@
  * The files are never moved or emptied, since the task would go on in the old one, or lines would be lost. Instead,
  * the disk space of their beginnings is given back, and their sizes go on growing. Where a file system cannot do that,
  * a log that is full is emptied.
+ *
+ * A task would go on writing into a file that somebody has deleted, where nobody can read it or limit it. So each file
+ * has a second name while the task runs, by which it is emptied and gets its first one back.
  */
 import { execFile } from 'node:child_process'
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs'
-import { truncate } from 'node:fs/promises'
+import {
+  closeSync,
+  linkSync,
+  openSync,
+  readSync,
+  type Stats,
+  statSync,
+  truncateSync,
+} from 'node:fs'
+import { rm, truncate } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { nextLine } from './find-lines.ts'
 import { interleave } from './interleave.ts'
@@ -44,6 +55,7 @@ export class TaskLog {
   #heard = 0
   #catchingUp: Promise<void> | undefined
   #isTrimming = false
+  #isWatched = false
 
   constructor(paths: LogPaths, bytesMax: number) {
     this.paths = paths
@@ -58,6 +70,8 @@ export class TaskLog {
 
   /** Follows what the task writes until `close`. */
   watch(): void {
+    this.#isWatched = true
+    for (const path of this.#files) attempt(() => linkSync(path, secondName(path)))
     this.look()
     this.#watch.start()
   }
@@ -65,9 +79,15 @@ export class TaskLog {
   async close(): Promise<void> {
     await this.catchUp()
     this.#watch.close()
+    this.#isWatched = false
+    for (const path of this.#files) await rm(secondName(path)).catch(() => undefined)
     await this.moments.flush()
     // If the disk is full, the next agent tries again.
     await this.trimIfFull().catch(() => undefined)
+  }
+
+  get #files(): string[] {
+    return [this.paths.stdout, this.paths.stderr]
   }
 
   #hear(stream: Stream): void {
@@ -105,7 +125,10 @@ export class TaskLog {
   }
 
   #stats(): { readonly [stream in Stream]: Stats | undefined } {
-    return { stdout: stats(this.paths.stdout), stderr: stats(this.paths.stderr) }
+    const [stdout, stderr] = this.#files.map(
+      (path) => stats(path) ?? (this.#isWatched ? restore(path) : undefined),
+    )
+    return { stdout, stderr }
   }
 
   #note({ stdout, stderr }: { readonly [stream in Stream]: Stats | undefined }): boolean {
@@ -196,6 +219,25 @@ function hearNews(): Promise<void> {
 
 function stats(path: string): Stats | undefined {
   return statSync(path, { throwIfNoEntry: false })
+}
+
+function secondName(path: string): string {
+  return path.replace(/(\.log)?$/, '-link')
+}
+
+function restore(path: string): Stats | undefined {
+  attempt(() => {
+    truncateSync(secondName(path))
+    linkSync(secondName(path), path)
+  })
+  return stats(path)
+}
+
+/** The name may be there already, the directory may be gone, and some file systems have no links. */
+function attempt(act: () => void): void {
+  try {
+    act()
+  } catch {}
 }
 
 /** Reads without waiting, as what was written just now is still in memory. */

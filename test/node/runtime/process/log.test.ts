@@ -1,7 +1,10 @@
 /** The output of processes: its order, its times, its limits, and readers that follow it. */
 import {
   appendFileSync,
+  closeSync,
+  fstatSync,
   mkdtempSync,
+  openSync,
   rmSync,
   statSync,
   truncateSync,
@@ -265,6 +268,22 @@ test(
     await until(() => seen === 'a long first line\nnew\n', 'the new line')
     hasEnded = true
     await done
+  }),
+)
+
+test(
+  'a file that is deleted while its task writes is emptied, and gets its name back',
+  withLog(async ({ log, write }) => {
+    write('a long first line\n')
+    const file = openSync(log.paths.stdout, 'a')
+    log.watch()
+    rmSync(log.paths.stdout)
+    await until(() => log.look() || fstatSync(file).size === 0, 'the room is given back')
+    appendFileSync(file, 'new\n')
+    assert.is(await textIn(log), 'new\n')
+    await log.close()
+    assert.is(fstatSync(file).nlink, 1)
+    closeSync(file)
   }),
 )
 

@@ -1,0 +1,60 @@
+/**
+ * Notices a disk that hangs: one that neither writes nor refuses. The agent would go on answering probes, and so keep
+ * its slots and its stewardships, though it can do nothing for them. So the core is paused until the disk answers, and
+ * the others take the node for down, as they do with a frozen process.
+ */
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { Chore } from '../base/chore.ts'
+import type { Logger } from '../base/logger.ts'
+import type { Journal } from './journal.ts'
+import type { SetAside } from './set-aside.ts'
+
+const lookMs = 5000
+
+export interface DiskWatchInit {
+  readonly journal: Journal
+  readonly driver: { pause(): void; resume(): void }
+  readonly logger: Pick<Logger, 'error' | 'info'>
+}
+
+export class DiskWatch extends Chore {
+  readonly #journal: Journal
+
+  constructor({ journal, driver, logger }: DiskWatchInit) {
+    super(lookMs)
+    this.#journal = journal
+    journal.listener = {
+      // The log comes last, because it may be on the same disk.
+      onHung() {
+        driver.pause()
+        logger.error(hungDisk)
+      },
+      onAnswer(afterMs) {
+        driver.resume()
+        logger.info({ seconds: Math.round(afterMs / 1000) }, 'the disk answers again')
+      },
+      onRewritten: (loss) =>
+        logger.error({ loss }, 'the journal was damaged, and has been written anew from memory'),
+    }
+  }
+
+  async look(): Promise<void> {
+    this.#journal.look()
+  }
+}
+
+const hungDisk =
+  'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
+
+/** What the node's record and `/readyz` both say of the disk. */
+export function storageTroubles(
+  { journal, setAside }: { readonly journal: Journal; readonly setAside: SetAside },
+  view: ClusterView | undefined,
+): string[] {
+  // To look for a damaged journal might block the agent.
+  if (journal.isHung) return [hungDisk]
+  const refusal = view?.counts().storageFailed
+    ? ['the disk refuses writes, so this agent refuses changes: make room, or ask another agent']
+    : []
+  return [...refusal, ...journal.troubles(), ...setAside.troubles(view)]
+}
