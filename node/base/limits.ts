@@ -138,6 +138,8 @@ export const httpLimits = {
   yamlBytes: 128 * kib,
   /** Values that aliases may expand to. A template needs a few, a YAML bomb thousands. */
   yamlAliases: 100,
+  /** Aliases in one text. Each may cost a walk through all of it: 500 × 40,000 values take 0.7 s. */
+  yamlAliasesWritten: 500,
   /** Clients' connections: 1,024 × about 40 KiB of buffers and parsers = 40 MiB. */
   connections: 1024,
   /** Connections of other agents, which ask for logs and statistics: 256 × 64 KiB = 16 MiB. */

@@ -2,6 +2,7 @@
  * The log: one JSON object in each line, or text for people. It also logs the core's notifications, at the level at
  * which an operator should see them.
  */
+import { Socket } from 'node:net'
 import { type Logger, pino } from 'pino'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
@@ -26,14 +27,29 @@ export function createLogger(settings: LogSettings): Logger {
   }
   // The agent must go on if its log cannot be written, because of a closed pipe or a full disk.
   process.stdout.on('error', () => undefined)
-  if (!isPretty) {
+  // Pipes, sockets and terminals are streams of this kind, and files are not.
+  if (!isPretty && !(process.stdout instanceof Socket)) {
     const destination = pino.destination({ fd: 1, sync: true })
     destination.on('error', () => undefined)
     return pino(options, destination)
   }
   const colours = process.stdout.isTTY && process.env.NO_COLOR === undefined
-  return pino(options, { write: (line) => process.stdout.write(prettyLine(line, colours)) })
+  let dropped = 0
+  const write = (line: string) => {
+    if (process.stdout.writableLength > waitingBytesMax) dropped++
+    else process.stdout.write(isPretty ? prettyLine(line, colours) : line)
+  }
+  const logger = pino(options, { write })
+  process.stdout.on('drain', () => {
+    if (dropped > 0)
+      logger.warn({ dropped }, 'lines of this log were dropped, because nobody read it')
+    dropped = 0
+  })
+  return logger
 }
+
+/** The agent does not wait for the reader of its log. Lines wait for him instead: 5,000 × 200 B = 1 MiB. */
+const waitingBytesMax = 2 ** 20
 
 const colourOf: { readonly [level: string]: number } = { error: 31, warn: 33, debug: 90, trace: 90 }
 /** Fields that the line shows in another way, or that a person does not need. */

@@ -101,7 +101,7 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
     return problem(
       'agent-hangs',
       `${api} takes connections, but does not answer.`,
-      'See whether its machine is overloaded or swaps. If not, kill the agent and start it again; its tasks go on.',
+      'See whether its machine is overloaded or a disk hangs. If not, kill the agent and start it; its tasks go on.',
     )
   if (knocked === 'open')
     return problem(

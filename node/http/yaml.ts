@@ -1,11 +1,11 @@
 /**
  * Parses YAML that is only data: one document, with text keys that are given once, plain values and few aliases.
  *
- * Measured with hostile texts, the parser takes time in proportion to the length, with two exceptions: its check
- * for duplicate keys, which compares each with each, and nested `? ` keys. So we check for duplicates ourselves,
- * keys must be text, and a document with an error is never turned into values.
+ * Measured with hostile texts, the parser takes time in proportion to the length, with three exceptions: its check
+ * for duplicate keys, which compares each with each, nested `? ` keys, and aliases. So we check for duplicates
+ * ourselves, keys must be text, aliases are counted, and a document with an error is never turned into values.
  */
-import { type Document, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml'
+import { type Alias, type Document, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml'
 import { httpLimits } from '../base/limits.ts'
 import { RequestProblem } from './problem.ts'
 
@@ -45,6 +45,7 @@ export function parseYaml(
       throw malformed(words, place(fault.pos[0]))
     }
     refuseDoubleKeys(document, place)
+    linkAliases(document)
     return document.toJS({ maxAliasCount: httpLimits.yamlAliases })
   } catch (error) {
     if (error instanceof RequestProblem) throw error
@@ -112,6 +113,21 @@ function refuseDoubleKeys(
         if (seen.has(name)) throw malformed(`key "${name}" is given twice`, place(range?.[0] ?? 0))
         seen.add(name)
       }
+    },
+  })
+}
+
+/** To count what an alias expands to, the parser would search the whole document for each alias within it. */
+function linkAliases(document: Document.Parsed<ParsedNode>): void {
+  const anchored = new Map<string, ReturnType<Alias['resolve']>>()
+  let left: number = httpLimits.yamlAliasesWritten
+  visit(document, {
+    Value: (_, node) => void (node.anchor && anchored.set(node.anchor, node)),
+    Alias(_, alias) {
+      if (left-- === 0)
+        throw new Error(`YAML may have ${httpLimits.yamlAliasesWritten} aliases at most`)
+      const [found, resolve] = [anchored.get(alias.source), alias.resolve.bind(alias)]
+      alias.resolve = (whole, context) => (context ? resolve(whole, context) : found)
     },
   })
 }

@@ -2,7 +2,7 @@
  * Serves the names and addresses of the cluster's services on this machine, if the agent may. The work is done by the
  * names process (process.ts). The agent finds it or starts it, and tells it of every change.
  */
-import { spawn } from 'node:child_process'
+
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
@@ -16,6 +16,7 @@ import type { AddressRange } from '../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../protocol/discovery/service-addresses.ts'
 import { folderOf } from '../../protocol/records/job/job-id.ts'
 import type { Logger } from '../base/logger.ts'
+import { spawn } from '../base/spawn.ts'
 import { version } from '../base/version.ts'
 import { within } from '../base/within.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'

@@ -1,7 +1,8 @@
 /** Runs a program of the machine. */
-import { spawn } from 'node:child_process'
+
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
+import { spawn } from '../base/spawn.ts'
 
 /** Resolves with what it prints. Rejects if it fails. */
 export async function run([program, ...rest]: readonly string[], input = ''): Promise<string> {

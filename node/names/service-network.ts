@@ -4,11 +4,12 @@
  * namespace has no name. It is there as long as this process is, and the link and the route go with it, even after a
  * `kill -9`.
  */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, openSync, readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { AddressRange } from '../../protocol/discovery/address-range.ts'
+import { spawn } from '../base/spawn.ts'
 import type { Footprint } from './ranges/footprint.ts'
 
 const resolverFile = '/etc/resolv.conf'

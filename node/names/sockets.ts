@@ -1,9 +1,10 @@
 /** Gets sockets in the network of the services. */
-import { spawn } from 'node:child_process'
+
 import type { Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import { fileURLToPath } from 'node:url'
+import { spawn } from '../base/spawn.ts'
 import { within } from './service-network.ts'
 import type { MadeSocket, WantedSocket } from './socket-maker.ts'
 

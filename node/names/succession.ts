@@ -3,9 +3,10 @@
  * which it listens. So no connection is refused meanwhile. Those that are open stay with the old process, which ends
  * with the last of them. The two talk over the channel that Node.js makes between a process and its child.
  */
-import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
+import type { ChildProcess, SendHandle } from 'node:child_process'
 import type { Socket as UdpSocket } from 'node:dgram'
 import type { Server } from 'node:net'
+import { spawn } from '../base/spawn.ts'
 import { networkFile } from './service-network.ts'
 import type { WantedSocket } from './socket-maker.ts'
 import type { MakeSockets } from './sockets.ts'

@@ -1,5 +1,5 @@
 /** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
-import { spawn } from 'node:child_process'
+import { spawn } from '../base/spawn.ts'
 import type { Cgroup } from './cgroup.ts'
 import { withoutOurFiles } from './clean-start.ts'
 import type { User } from './command.ts'

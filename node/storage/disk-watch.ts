@@ -10,19 +10,24 @@ import type { Journal } from './journal.ts'
 import type { SetAside } from './set-aside.ts'
 
 const lookMs = 5000
+/** Others declare a node down that is silent for so long. */
+const standstillMs = 10_000
 
 export interface DiskWatchInit {
   readonly journal: Journal
   readonly driver: { pause(): void; resume(): void }
-  readonly logger: Pick<Logger, 'error' | 'info'>
+  readonly logger: Pick<Logger, 'error' | 'warn' | 'info'>
 }
 
 export class DiskWatch extends Chore {
   readonly #journal: Journal
+  readonly #logger: DiskWatchInit['logger']
+  #lookedAt: number | undefined
 
   constructor({ journal, driver, logger }: DiskWatchInit) {
     super(lookMs)
     this.#journal = journal
+    this.#logger = logger
     journal.listener = {
       // The log comes last, because it may be on the same disk.
       onHung() {
@@ -39,6 +44,14 @@ export class DiskWatch extends Chore {
   }
 
   async look(): Promise<void> {
+    const now = performance.now()
+    const lateMs = now - (this.#lookedAt ?? now) - lookMs
+    this.#lookedAt = now
+    if (lateMs > standstillMs)
+      this.#logger.warn(
+        { seconds: Math.round(lateMs / 1000) },
+        'the agent has stood still: it was frozen, it waited for a disk, or its machine was overloaded',
+      )
     this.#journal.look()
   }
 }
@@ -54,7 +67,9 @@ export function storageTroubles(
   // To look for a damaged journal might block the agent.
   if (journal.isHung) return [hungDisk]
   const refusal = view?.counts().storageFailed
-    ? ['the disk refuses writes, so this agent refuses changes: make room, or ask another agent']
+    ? [
+        'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only',
+      ]
     : []
   return [...refusal, ...journal.troubles(), ...setAside.troubles(view)]
 }

@@ -2,7 +2,7 @@
  * Does this node's part in an upgrade. When it is its turn, it gets the new version and leaves the rest to a watchdog
  * (watchdog.ts). Then it tells the cluster what the watchdog has noted, whichever version it is by then.
  */
-import { spawn } from 'node:child_process'
+
 import { readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,6 +11,7 @@ import type { Installation, UpgradeBody } from '../../protocol/records/upgrade.t
 import { openUpgradeIn, progressOf } from '../../protocol/upgrade/progress.ts'
 import { Chore } from '../base/chore.ts'
 import type { Logger } from '../base/logger.ts'
+import { spawn } from '../base/spawn.ts'
 import { version } from '../base/version.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath } from '../runtime/command.ts'

@@ -2,7 +2,7 @@
  * What is in a volume, as tar archives. The system's own `tar` makes and unpacks them, since that keeps owners, rights,
  * links and the holes of sparse files, and never needs the memory of the agent.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createWriteStream } from 'node:fs'
@@ -11,6 +11,7 @@ import { text } from 'node:stream/consumers'
 import { finished, pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { untilDrained } from '../base/pass-on.ts'
+import { spawn } from '../base/spawn.ts'
 import { whileThereIsRoom } from '../files/room.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'

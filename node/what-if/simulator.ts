@@ -2,7 +2,7 @@
  * Runs the simulator as a process of its own, so that a prediction can neither delay the agent nor take its memory. The
  * process ends when nobody waits for it any more, and also if the agent is killed: then it cannot write its progress.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createWriteStream } from 'node:fs'
@@ -15,6 +15,7 @@ import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
 import type { WhatIf } from '../../protocol/contract/what-if.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
+import { spawn } from '../base/spawn.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { whyThereIsNone } from './failure.ts'

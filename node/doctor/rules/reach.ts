@@ -65,7 +65,7 @@ function whyDown(node: Patient, name: string, knocks: Heard): Finding {
     return problem(
       'agent-silent',
       `${name} is down, although ${place} takes connections. Its agent hangs, or is not let in.`,
-      'Run `starling doctor` on its machine. If its agent does not answer there, restart it.',
+      'Run `starling doctor` on its machine. If it gets no answer, see whether a disk hangs, or restart the agent.',
     )
   if (knocks.some(({ agent }) => agent === 'refused'))
     return problem(

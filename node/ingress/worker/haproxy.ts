@@ -2,7 +2,7 @@
  * Runs an installed HAProxy, 2.6 or later. It is told of instances while it runs, so a roll-out closes no connection of
  * a client. For other changes a new HAProxy takes the listening sockets over from the old one.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Meters } from '../../autoscale/traffic/meters.ts'
+import { spawn } from '../../base/spawn.ts'
 import { haproxyConfig, type Running, serversOf } from '../configs/haproxy.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { RoutingTable } from '../table/table.ts'

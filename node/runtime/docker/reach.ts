@@ -1,10 +1,11 @@
 /** Ways into a running container that need no program in it: its standard streams, and its ports. */
-import { spawn } from 'node:child_process'
+
 import type { Socket } from 'node:net'
 import { type Duplex, PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import type Docker from 'dockerode'
 import { connectTo, firstConnection } from '../../base/connect.ts'
+import { spawn } from '../../base/spawn.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { type ContainerEngine, RuntimeFailure, type TaskRef } from '../runtime.ts'
 import { type Client, Terminal } from '../session.ts'

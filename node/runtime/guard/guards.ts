@@ -2,7 +2,7 @@
  * The leases of the strict slots on this node, and the guards of their tasks. A lease is a file with the time until
  * which the tasks of an allocation may run. The agent writes it, and the guards read it (script.ts).
  */
-import { spawn } from 'node:child_process'
+
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { mkdir, open, rm } from 'node:fs/promises'
@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { Clock } from '../../base/clock.ts'
+import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { defaultPath } from '../command.ts'
 import { RuntimeFailure, type TaskRef } from '../runtime.ts'

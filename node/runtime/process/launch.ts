@@ -26,8 +26,9 @@
  * Rejected: the agent as parent, with which the exit code is lost; a supervisor in Node.js, which takes 40 MB a
  * task.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { RuntimeFailure } from '../runtime.ts'
 import { invocationOf, type Surroundings } from './invocation.ts'

@@ -8,10 +8,11 @@
  * The terminal is that of `script` (util-linux). Rejected: a native module, with which all tasks that start meanwhile
  * inherit the terminal, and which blocks the whole agent when a program does not read what is typed.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import type { Readable } from 'node:stream'
+import { spawn } from '../../base/spawn.ts'
 import type { TerminalSize } from '../../base/terminal-size.ts'
 import type { Cgroup } from '../cgroup.ts'
 import { withoutOurFiles } from '../clean-start.ts'

@@ -7,10 +7,11 @@
  * It waits at the socket by which the wrapper later gets its permission to begin (launch.ts). If the agent ends, the
  * socket closes, and the shell ends, too.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Socket } from 'node:net'
+import { spawn } from '../../base/spawn.ts'
 import type { Cgroup } from '../cgroup.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { defaultPath } from '../command.ts'

@@ -4,6 +4,7 @@ import { lchown, mkdir, open, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { canBeIsolated } from '../../../protocol/placement/fit/policy/wishes.ts'
 import { limitsOf } from '../../../protocol/records/job/task.ts'
+import { makeDirectory } from '../../base/directory.ts'
 import type { FilesFailure } from '../../files/failure.ts'
 import { shareFiles } from '../../files/share.ts'
 import { openWay } from '../../files/way-in.ts'
@@ -151,7 +152,10 @@ async function prepareFiles(
   payload: Buffer | undefined,
 ): Promise<void> {
   try {
-    const made = await mkdir(paths.work, { recursive: true, mode: 0o700 })
+    // Whatever the reason, a recursive `mkdir` says that a parent is missing.
+    const made = await mkdir(paths.work, { recursive: true, mode: 0o700 }).catch(() =>
+      makeDirectory(paths.work, 0o700),
+    )
     const file = join(paths.work, payloadName)
     if (payload !== undefined) {
       // An earlier run may have left a link in its place.

@@ -60,6 +60,12 @@ yaml('refuses what is not data, with its place', () => {
   }
 })
 
+yaml('refuses many aliases, each of which is harmless', () => {
+  const pairs = Array.from({ length: 501 }, (_, i) => `&a${i} 1, *a${i}`)
+  assert.match(refusalOf(`[${pairs}]`).message, /500 aliases at most/)
+  assert.is((parseYaml(`[${pairs.slice(1)}]`) as unknown[]).length, 1000)
+})
+
 yaml('does not expand a bomb of aliases', () => {
   const levels = ['a0: &a0 [x, x, x, x, x, x, x, x, x, x]']
   for (let i = 1; i < 10; i++)

@@ -35,7 +35,7 @@ function withJournal(run: (bed: Bed) => Promise<void>): () => Promise<void> {
     const told: string[] = []
     const tell = (word: string) => () => void told.push(word)
     const driver = { pause: tell('pause'), resume: tell('resume') }
-    const logger = { error: tell('error'), info: tell('info') }
+    const logger = { error: tell('error'), warn: tell('warn'), info: tell('info') }
     const watch = new DiskWatch({ journal, driver, logger })
     const troubles = () => storageTroubles({ journal, setAside: new SetAside(data) }, undefined)
     try {

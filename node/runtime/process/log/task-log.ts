@@ -164,14 +164,14 @@ export class TaskLog {
     return [{ ...before, time: times[first], [first]: sizes[first] }, after]
   }
 
-  /** Undefined if it is too much to be read at once. */
+  /** Undefined if it is too much to be read at once, or the files cannot be opened. */
   #lineEnds(before: Moment, after: Moment): { [stream in Stream]: number[] } | undefined {
     const isLong = (stream: Stream): boolean => after[stream] - before[stream] > burstBytesMax
     if (isLong('stdout') || isLong('stderr')) return undefined
-    return {
+    return attempt(() => ({
       stdout: lineEnds(this.paths.stdout, before.stdout, after.stdout),
       stderr: lineEnds(this.paths.stderr, before.stderr, after.stderr),
-    }
+    }))
   }
 
   /** Gives disk space back once the log is full. */
@@ -218,7 +218,7 @@ function hearNews(): Promise<void> {
 }
 
 function stats(path: string): Stats | undefined {
-  return statSync(path, { throwIfNoEntry: false })
+  return attempt(() => statSync(path))
 }
 
 function secondName(path: string): string {
@@ -233,11 +233,13 @@ function restore(path: string): Stats | undefined {
   return stats(path)
 }
 
-/** The name may be there already, the directory may be gone, and some file systems have no links. */
-function attempt(act: () => void): void {
+/** The log goes on without what fails here: the agent may have no descriptors, or the file system no links. */
+function attempt<T>(act: () => T): T | undefined {
   try {
-    act()
-  } catch {}
+    return act()
+  } catch {
+    return undefined
+  }
 }
 
 /** Reads without waiting, as what was written just now is still in memory. */
