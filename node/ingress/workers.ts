@@ -1,5 +1,5 @@
 /** Starts the processes of the ingress, starts them again if they end, and lets them take over from earlier ones. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -11,6 +11,7 @@ import type { Traffic } from '../autoscale/traffic/meters.ts'
 import { AgentError } from '../base/errors.ts'
 import { LogFile } from '../base/log-file.ts'
 import type { Logger } from '../base/logger.ts'
+import { spawn } from '../base/spawn.ts'
 import { within } from '../base/within.ts'
 import type { HostPort } from '../network/wire/address.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
@@ -96,12 +97,13 @@ export class Workers {
     const children = [...this.#children]
     if (keepsThem) {
       for (const child of children) leaveAlone(child)
-      return
+      return await this.#log.flushed()
     }
     this.#signalPredecessors('SIGTERM')
     const ended = Promise.all(children.map((child) => once(child, 'exit')))
     for (const child of children) child.kill()
     await within(ended, stopMs + restartMs, () => children.map((child) => child.kill('SIGKILL')))
+    await this.#log.flushed()
   }
 
   get #count(): number {

@@ -6,10 +6,21 @@
  * The files are never moved or emptied, since the task would go on in the old one, or lines would be lost. Instead,
  * the disk space of their beginnings is given back, and their sizes go on growing. Where a file system cannot do that,
  * a log that is full is emptied.
+ *
+ * A task would go on writing into a file that somebody has deleted, where nobody can read it or limit it. So each file
+ * has a second name while the task runs, by which it is emptied and gets its first one back.
  */
 import { execFile } from 'node:child_process'
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs'
-import { truncate } from 'node:fs/promises'
+import {
+  closeSync,
+  linkSync,
+  openSync,
+  readSync,
+  type Stats,
+  statSync,
+  truncateSync,
+} from 'node:fs'
+import { rm, truncate } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { nextLine } from './find-lines.ts'
 import { interleave } from './interleave.ts'
@@ -44,6 +55,7 @@ export class TaskLog {
   #heard = 0
   #catchingUp: Promise<void> | undefined
   #isTrimming = false
+  #isWatched = false
 
   constructor(paths: LogPaths, bytesMax: number) {
     this.paths = paths
@@ -58,6 +70,8 @@ export class TaskLog {
 
   /** Follows what the task writes until `close`. */
   watch(): void {
+    this.#isWatched = true
+    for (const path of this.#files) attempt(() => linkSync(path, secondName(path)))
     this.look()
     this.#watch.start()
   }
@@ -65,9 +79,15 @@ export class TaskLog {
   async close(): Promise<void> {
     await this.catchUp()
     this.#watch.close()
+    this.#isWatched = false
+    for (const path of this.#files) await rm(secondName(path)).catch(() => undefined)
     await this.moments.flush()
     // If the disk is full, the next agent tries again.
     await this.trimIfFull().catch(() => undefined)
+  }
+
+  get #files(): string[] {
+    return [this.paths.stdout, this.paths.stderr]
   }
 
   #hear(stream: Stream): void {
@@ -105,7 +125,10 @@ export class TaskLog {
   }
 
   #stats(): { readonly [stream in Stream]: Stats | undefined } {
-    return { stdout: stats(this.paths.stdout), stderr: stats(this.paths.stderr) }
+    const [stdout, stderr] = this.#files.map(
+      (path) => stats(path) ?? (this.#isWatched ? restore(path) : undefined),
+    )
+    return { stdout, stderr }
   }
 
   #note({ stdout, stderr }: { readonly [stream in Stream]: Stats | undefined }): boolean {
@@ -141,14 +164,14 @@ export class TaskLog {
     return [{ ...before, time: times[first], [first]: sizes[first] }, after]
   }
 
-  /** Undefined if it is too much to be read at once. */
+  /** Undefined if it is too much to be read at once, or the files cannot be opened. */
   #lineEnds(before: Moment, after: Moment): { [stream in Stream]: number[] } | undefined {
     const isLong = (stream: Stream): boolean => after[stream] - before[stream] > burstBytesMax
     if (isLong('stdout') || isLong('stderr')) return undefined
-    return {
+    return attempt(() => ({
       stdout: lineEnds(this.paths.stdout, before.stdout, after.stdout),
       stderr: lineEnds(this.paths.stderr, before.stderr, after.stderr),
-    }
+    }))
   }
 
   /** Gives disk space back once the log is full. */
@@ -195,7 +218,28 @@ function hearNews(): Promise<void> {
 }
 
 function stats(path: string): Stats | undefined {
-  return statSync(path, { throwIfNoEntry: false })
+  return attempt(() => statSync(path))
+}
+
+function secondName(path: string): string {
+  return path.replace(/(\.log)?$/, '-link')
+}
+
+function restore(path: string): Stats | undefined {
+  attempt(() => {
+    truncateSync(secondName(path))
+    linkSync(secondName(path), path)
+  })
+  return stats(path)
+}
+
+/** The log goes on without what fails here: the agent may have no descriptors, or the file system no links. */
+function attempt<T>(act: () => T): T | undefined {
+  try {
+    return act()
+  } catch {
+    return undefined
+  }
 }
 
 /** Reads without waiting, as what was written just now is still in memory. */
