@@ -43,9 +43,9 @@ export class OwnNode {
   settle(now: Millis, out: EffectSink): void {
     const { replica } = this.#parts
     const labels = replica.value(this.#labelsKey)
-    if (labels === this.#labels && replica.antiEntropy.isBehind === this.#isBehind) return
+    if (labels === this.#labels && replica.antiEntropy.failures.isBehind === this.#isBehind) return
     this.#labels = labels
-    this.#isBehind = replica.antiEntropy.isBehind
+    this.#isBehind = replica.antiEntropy.failures.isBehind
     this.#refresh(now, out)
   }
 

@@ -8,7 +8,6 @@ import { tryData } from './trials/data/trial.ts'
 import { tryDcos } from './trials/dcos/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryDoctor } from './trials/doctor/trial.ts'
-import { tryExtremeJobs } from './trials/extreme-jobs.ts'
 import { tryImage } from './trials/image.ts'
 import { tryIngress } from './trials/ingress/trial.ts'
 import { tryInstall } from './trials/install/trial.ts'
@@ -38,7 +37,6 @@ const trials = {
   join: tryJoin,
   keys: tryKeys,
   peers: tryPeers,
-  extremes: tryExtremeJobs,
   install: tryInstall,
   upgrade: tryUpgrade,
   disasters: tryDisasters,
@@ -78,8 +76,6 @@ keys: the cluster's key is rotated and a node is revoked, while a service gets 1
   It fails if one of them fails elsewhere than on that node. Then both sides of a partition rotate. It needs root.
 peers: a member that holds the key attacks an agent in many ways. It fails if the agent ends, takes 300 MiB, stops its
   task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
-extremes: each number in the jobs of the docs is set to extremes, and the job runs on two simulated members. It fails if
-  a valid job crashes a core.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
   one of them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.

@@ -127,6 +127,8 @@ export interface Runtime {
   available(): Promise<boolean>
   /** Why it was not available when it was last asked, for a person. */
   trouble(): string | undefined
+  /** It took the question then and gave no answer. So it is there, and may run tasks. */
+  readonly hangs?: boolean
   /** Starts the task, or resolves with what already runs. Rejects with a RuntimeFailure. */
   start(task: TaskStart): Promise<TaskStarted>
   /** Sends the stop signal, and SIGKILL after `graceMs`. Resolves when no process of the task is left. */

@@ -70,6 +70,9 @@ interface Entry {
 const missesMax = 3
 /** An engine that has been away for so long that more are waiting will not come back. */
 const unremovedMax = 10_000
+const stalled = 'the Docker engine does not answer when it is to start a container: restart it'
+/** A start is given up after a minute, and tried again soon. So the trouble stays for as long as starts fail. */
+const stalledMs = 120_000
 
 export class Runtimes {
   readonly #options: RuntimesOptions
@@ -78,6 +81,8 @@ export class Runtimes {
   readonly #kindOf = new Map<string, Kind>()
   readonly #disk: DiskUsage
   readonly #lender: Lender | undefined
+  /** When the engine last gave no answer to a start, unless one has succeeded since. */
+  #stalledAt = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | undefined
   #isPolling = false
   #isClosed = false
@@ -142,9 +147,11 @@ export class Runtimes {
   /** Tells a person why runtimes are missing that should be there, that the disk is full, and what the policy warns of. */
   troubles(): string[] {
     const { required = [] } = this.#options
+    const isStalled = performance.now() - this.#stalledAt < stalledMs
     const missing = this.#entries.flatMap(({ runtime, isAvailable, isObserved }) => {
+      if (isAvailable && runtime.kind === 'docker' && isStalled) return stalled
       if (isAvailable) return runtime.warnings ?? []
-      if (!(isObserved || required.includes(runtime.kind))) return []
+      if (!(isObserved || runtime.hangs || required.includes(runtime.kind))) return []
       return runtime.trouble() ?? []
     })
     const open = this.#lender?.troubles(this.kinds().includes('process')) ?? []
@@ -191,8 +198,16 @@ export class Runtimes {
     const kind: Kind = task.spec.docker ? 'docker' : 'process'
     const runtime = this.#runtime(kind)
     this.#kindOf.set(taskKey(task), kind)
-    if (this.#lender === undefined) return await runtime.start(task)
-    return await this.#lender.lend(task, (lent) => runtime.start({ ...task, lent }))
+    try {
+      const started = await (this.#lender?.lend(task, (lent) => runtime.start({ ...task, lent })) ??
+        runtime.start(task))
+      if (kind === 'docker') this.#stalledAt = Number.NEGATIVE_INFINITY
+      return started
+    } catch (error) {
+      const { code, definite } = error as RuntimeFailure
+      if (code === 'engine-unavailable' && !definite) this.#stalledAt = performance.now()
+      throw error
+    }
   }
 
   /** A container may run while its engine does not answer. */
@@ -213,8 +228,10 @@ export class Runtimes {
   async stop(ref: TaskRef, graceMs: number): Promise<TaskExit> {
     const kind = this.#kindOf.get(taskKey(ref))
     if (kind) return await this.#runtime(kind).stop(ref, graceMs)
-    // The task is unknown, so every runtime that has ever answered is asked. One that is still listing may have it.
-    const asked = this.#entries.filter((each) => each.isObserved || each.isAvailable)
+    // The task is unknown, so every runtime is asked that is there. One that hangs, or is still listing, may have it.
+    const asked = this.#entries.filter(
+      (each) => each.isObserved || each.isAvailable || each.runtime.hangs,
+    )
     const exits = await Promise.all(asked.map(({ runtime }) => runtime.stop(ref, graceMs)))
     return exits.find((exit) => exit !== wasNotRunning) ?? wasNotRunning
   }

@@ -10,7 +10,7 @@ const table: readonly Row[] = [
     /^the Docker engine /,
     problem,
     'engine-dead',
-    'Start the engine with `systemctl start docker`. If it runs, see whether the agent may use its socket.',
+    'Start the engine anew with `systemctl restart docker`. If it answers, see whether the agent may use its socket.',
   ],
   [
     /^the disk refuses writes|is not on the disk/,

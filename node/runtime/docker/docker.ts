@@ -94,6 +94,7 @@ export function createDockerRuntime(options: DockerRuntimeOptions): Runtime {
 class DockerRuntime implements Runtime {
   readonly kind = 'docker'
   readonly engine: ContainerEngine
+  hangs = false
   readonly #docker: Docker
   readonly #images: Images
   readonly #networks: GroupNetworks
@@ -152,7 +153,8 @@ class DockerRuntime implements Runtime {
     const trouble = await whyNoAnswer(this.#docker)
     // A busy engine may answer a start or tell of an end while the ping waits.
     const isThere = trouble === undefined || this.#signsOfLife > signsOfLife
-    this.#trouble = isThere ? undefined : trouble
+    this.#trouble = isThere ? undefined : trouble.message
+    this.hangs = !isThere && !trouble.definite
     if (!isThere) this.#known.checkProcesses()
     else if (!this.#isClosed) this.#events.connect()
     return isThere
@@ -164,8 +166,7 @@ class DockerRuntime implements Runtime {
 
   async start(task: TaskStart): Promise<TaskStarted> {
     const key = taskKey(task)
-    const underWay = this.#starting.get(key)
-    if (underWay) return await underWay.started
+    if (this.#starting.has(key)) return await this.#starting.get(key)!.started
     const cancel = new AbortController()
     const started = this.#start(task, cancel.signal).finally(() => this.#starting.delete(key))
     this.#starting.set(key, { started, cancel, hasEnded: false })
@@ -197,11 +198,10 @@ class DockerRuntime implements Runtime {
     })
     if (refused && !found?.State.Running) throw refused
     if (!found) throw new RuntimeFailure('start-failed', 'its container was removed', true)
-    const started = this.#addStarted(task, found)
     // It may have ended before it was among the known ones, and then its end was ignored.
     const isOver = !found.State.Running || this.#starting.get(taskKey(task))?.hasEnded
     if (isOver) setImmediate(() => this.#onEnded(id))
-    return started
+    return this.#addStarted(task, found)
   }
 
   #addStarted(task: TaskStart, found: Docker.ContainerInspectInfo): TaskStarted {
@@ -221,8 +221,7 @@ class DockerRuntime implements Runtime {
   async stop(ref: TaskRef, graceMs: number): Promise<TaskExit> {
     await this.#cancelStart(ref)
     const known = await this.#known.find(ref)
-    if (known === undefined) return wasNotRunning
-    if (known.exit !== undefined) return known.exit
+    if (known === undefined || known.exit !== undefined) return known?.exit ?? wasNotRunning
     await stopContainer(this.#docker, known.id, graceMs)
     // We have ended it ourselves, so there is no cause to wait for.
     const exit = await this.#known.settle(known, inspect)
@@ -257,10 +256,11 @@ class DockerRuntime implements Runtime {
     const listed = await listOurs(this.#docker, this.#settings.node)
     await this.#networks.catchUp(listed)
     for (const { Id, State, ref } of tasksAmong(listed, this.#settings.cluster)) {
-      // It was created and never started, so it is no task.
-      if (State === 'created') continue
-      const known = await this.#known.find(ref)
+      const known = State === 'created' ? undefined : await this.#known.find(ref)
       if (known?.id === Id) observed.push(await this.#describe(known))
+      // It is no task yet, but an engine that hung may still carry out the start that an earlier agent asked for.
+      if (State === 'created' && !this.#starting.has(taskKey(ref)))
+        await removeContainer(this.#docker, Id)
     }
     return observed
   }

@@ -27,14 +27,13 @@ import type { RecordMap } from '../store/record-map.ts'
 import { answerTo, withMore } from './answer.ts'
 import { describeEntries } from './comparison.ts'
 import type { DeltaLog } from './delta-log.ts'
+import { Failures } from './failures.ts'
 import { OutageExchange } from './outage-exchange.ts'
 import { PeerTable } from './peer-table.ts'
 import { Session } from './session.ts'
 
 /** How often a question is asked in all before the other side is given up. */
 const attemptsMax = 3
-/** A neighbour that is only busy lets one or two comparisons fail, of 3 s each. */
-const behindAfterMs = 10_000
 const tellOutages = 'tell-outages'
 
 export interface AntiEntropyInit {
@@ -52,6 +51,7 @@ export interface AntiEntropyInit {
 }
 
 export class AntiEntropy {
+  readonly failures = new Failures()
   readonly #init: AntiEntropyInit
   readonly #map: RecordMap
   readonly #config: Config
@@ -64,9 +64,6 @@ export class AntiEntropy {
   #quietUntil: Millis = 0
   #lastId = 0
   #isPaused = false
-  /** When the first of the comparisons was given up that have all failed. */
-  #failingSince: Millis | undefined
-  #isBehind = false
 
   constructor(init: AntiEntropyInit) {
     this.#init = init
@@ -178,11 +175,6 @@ export class AntiEntropy {
     return this.#outages.staleUpTo(sender, now)
   }
 
-  /** True if no comparison has come to its end for a while, although neighbours are heard and hold other records. */
-  get isBehind(): boolean {
-    return this.#isBehind
-  }
-
   /** Whether no comparison is under way or awaited. */
   get isAtRest(): boolean {
     return this.#sessions.size === 0 && this.#deadlines.next() === undefined
@@ -272,17 +264,11 @@ export class AntiEntropy {
     session.attempts += 1
     if (session.attempts < attemptsMax) return this.#send(member, session.ask, now, out)
     this.#putOff(member, now + this.#config.antiEntropySettleMs)
-    this.#failingSince ??= now
-    this.#isBehind = now - this.#failingSince >= behindAfterMs
-  }
-
-  #noteSuccess(): void {
-    this.#failingSince = undefined
-    this.#isBehind = false
+    this.failures.add(now)
   }
 
   #finish(member: MemberId, session: Session, now: Millis): void {
-    this.#noteSuccess()
+    this.failures.clear()
     const isEqual = this.#peers.isEqual(member)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
     this.#putOff(member, isEqual ? now : now + this.#config.antiEntropyIntervalMs)
@@ -303,7 +289,7 @@ export class AntiEntropy {
   }
 
   #noteEqual(member: MemberId, now: Millis): void {
-    this.#noteSuccess()
+    this.failures.clear()
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
   }

@@ -78,10 +78,10 @@ export async function ask<T>(
 }
 
 /** Pings the engine. Resolves with the reason, for a person, when it does not answer. */
-export async function whyNoAnswer(docker: Docker): Promise<string | undefined> {
+export async function whyNoAnswer(docker: Docker): Promise<RuntimeFailure | undefined> {
   return await withinTime(docker.ping(), pingTimeoutMs).then(
     () => undefined,
-    (error) => engineFailure(error, 'ping-failed').message,
+    (error) => engineFailure(error, 'ping-failed'),
   )
 }
 

@@ -10,8 +10,9 @@ interface EngineError extends Error {
   readonly syscall?: string
 }
 
+/** A failure by a time limit has no cause, so `error` may be undefined. */
 export function statusOf(error: unknown): number | undefined {
-  return (error as EngineError).statusCode
+  return (error as EngineError | undefined)?.statusCode
 }
 
 function engineMessage(error: unknown): string {

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert'
 import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
 import { connectDocker } from '../../../../node/runtime/docker/engine/engine.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
-import { until } from '../fixture.ts'
+import { taskSpec, until } from '../fixture.ts'
 
 const test = suite('busy engine')
 
@@ -133,6 +133,38 @@ test('an engine that is busy does not keep the agent from starting; what it runs
     engine.remove()
   }
 })
+
+test('an engine that hangs from the start is a trouble, and nothing counts as stopped for it', async () => {
+  const engine = new Engine()
+  await engine.up()
+  engine.isSilent = true
+  const { socketPath, folder: dataDir } = engine
+  const runtime = createDockerRuntime({ socketPath, nodeId: 'n', cluster: 'c', onExit() {} })
+  const runtimes = new Runtimes({ runtimes: [runtime], dataDir })
+  try {
+    await runtimes.open()
+    assert.match(runtimes.troubles().join(), 'did not answer')
+    const stopped = runtimes.stop({ allocation: 'a', task: 'main' }, 0).catch(({ code }) => code)
+    await engine.down()
+    assert.is(await stopped, 'engine-unavailable')
+  } finally {
+    await runtimes.close()
+    await engine.down()
+    engine.remove()
+  }
+})
+
+test('an engine that answers pings and no start is a trouble', () =>
+  withRuntimes(async (engine, runtimes) => {
+    engine.isBusy = true
+    const spec = taskSpec({ docker: { image: 'x' } })
+    const start = { allocation: 'a', task: 'main', job: 'j', slot: 0, spec, ports: {}, env: {} }
+    const failure = runtimes.start(start).catch(({ code }) => code)
+    await until(() => engine.held.length > 0, 'the engine is asked')
+    engine.held[0]!.destroy()
+    assert.is(await failure, 'engine-unavailable')
+    assert.match(runtimes.troubles().join(), 'when it is to start a container')
+  }, 60_000))
 
 test('a request does not describe the connections of others', async () => {
   const engine = new Engine()

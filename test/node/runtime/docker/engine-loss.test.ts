@@ -182,4 +182,17 @@ testDocker('the runtimes of a node as one, with an engine that comes late', asyn
   }
 })
 
+testDocker(
+  'a container that an earlier agent was about to start cannot start later',
+  withAgent(async ({ runtime }, another) => {
+    const start = containerStart({ allocation: 'a', args: ['sleep', '1000'] })
+    const guard = () => Promise.reject(new Error('the agent ends here'))
+    await runtime.start({ ...start, guard }).catch(() => undefined)
+    const created = () => docker().listContainers({ all: true, filters: { status: ['created'] } })
+    assert.is((await created()).length, 1)
+    assert.equal(await another().runtime.observe(), [])
+    assert.equal(await created(), [])
+  }),
+)
+
 test.run()

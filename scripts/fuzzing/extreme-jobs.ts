@@ -5,7 +5,7 @@
 import { check } from '../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import { Agents } from '../../test/protocol/worlds/agents.ts'
-import { textTargets } from '../fuzzing/text-targets.ts'
+import { textTargets } from './text-targets.ts'
 
 type Job = { readonly [field: string]: unknown }
 
@@ -15,7 +15,9 @@ const schedules = ['R/2026-01-01T00:00:00/P1Y', 'R5/2026-01-31T00:00:00/P1M1DT1H
   (every) => ['UTC', 'Europe/Berlin'].map((timezone) => ({ every, timezone })),
 )
 
-export async function tryExtremeJobs(): Promise<boolean> {
+process.exitCode = tryAll() ? 0 : 1
+
+function tryAll(): boolean {
   const tried = new Set<string>()
   let failed = 0
   for (const job of examples())
