@@ -46,9 +46,24 @@ const placesOfSources = {
   },
 }
 
+/** V8 keeps the source of a file. One character beyond Latin-1 doubles its size, which are 6 MiB for an agent. */
+const asciiOnly = {
+  name: 'ascii-only',
+  generateBundle(_options, bundle) {
+    const escaped = (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
+    for (const chunk of Object.values(bundle))
+      if (chunk.type === 'chunk') chunk.code = chunk.code.replace(/[\u0080-\uffff]/g, escaped)
+  },
+}
+
 const startedAt = new Date()
 rmSync('dist', { recursive: true, force: true })
-const common = { platform: 'node', external: native, plugins: [placesOfSources], logLevel: 'warn' }
+const common = {
+  platform: 'node',
+  external: native,
+  plugins: [placesOfSources, asciiOnly],
+  logLevel: 'warn',
+}
 const output = { dir: 'dist', format: 'esm', chunkFileNames: '[name]-[hash].js' }
 const inputOf = (entry) => [entry, `${entry}.ts`]
 await build({ ...common, input: Object.fromEntries(entries.map(inputOf)), output })

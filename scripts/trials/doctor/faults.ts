@@ -171,7 +171,7 @@ const ofMachine: readonly Fault[] = [
 
 const ofSettings: readonly Fault[] = [
   {
-    ...{ what: 'the engine does not run', cause: 'engine-dead', cure: /systemctl start docker/ },
+    ...{ what: 'the engine does not run', cause: 'engine-dead', cure: /systemctl restart docker/ },
     isInSnapshot: true,
     begin: startedWith(() => ['--runtime', 'docker']),
   },
