@@ -1,10 +1,11 @@
 /**
- * `npm test`: runs every test file, or with an argument those whose path contains it. A file with real agents that
- * fails runs once more at the end, alone. Ends with the plain line `N passed, N failed`.
+ * `npm test`: runs the test files but some long ones. With `--all` it runs those, too, and with another argument all
+ * whose path contains it. A file with real agents that fails runs once more at the end, alone. Ends with the plain line
+ * `N passed, N failed`.
  */
 import { globSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { inOrder, isReal, isShared, nextFile } from './testing/plan.ts'
+import { inOrder, isLong, isReal, isShared, nextFile } from './testing/plan.ts'
 import { endSharedProcesses, runInSharedProcess } from './testing/shared-process.ts'
 import { cpuSecondsOfEnded, type Result, runTestFile } from './testing/test-file.ts'
 
@@ -50,8 +51,11 @@ function report(result: Result): void {
   for (const line of output.match(/^skipped: .*$/gm) ?? []) process.stdout.write(`     ${line}\n`)
 }
 
-const filter = process.argv[2] ?? ''
-const files = globSync('test/**/*.test.ts').filter((file) => file.includes(filter))
+const filter = process.argv[2]
+if (filter === '--all') process.env.EVERY_SEED = '1'
+const isChosen = (file: string) =>
+  filter === undefined ? !isLong(file) : filter === '--all' || file.includes(filter)
+const files = globSync('test/**/*.test.ts').filter(isChosen)
 const results: Result[] = []
 const toRepeat: Result[] = []
 await runAll(files, (result) => {
@@ -72,6 +76,7 @@ const [passed, failed, skipped] = [
   sum((each) => each.failed),
   sum((each) => each.skipped),
 ]
+if (filter === undefined) process.stdout.write('`npm test -- --all` also runs the long files\n')
 process.stdout.write(`${cpuSecondsOfEnded().toFixed(0)} s of CPU\n`)
 process.stdout.write(
   `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}\n`,

@@ -17,8 +17,25 @@ const longest = [
   'sim/encoding',
   'sim/fuzz/seeds',
 ]
+/**
+ * Only `--all` runs these, so that `npm test` stays within ten minutes on two cores. They take long, and cheaper files
+ * test the same parts.
+ */
+const long = [
+  'e2e/duplicate-agents',
+  'e2e/exec/cp',
+  'e2e/jobs/schedules',
+  'e2e/names/applications',
+  'e2e/releases',
+  'e2e/what-if/forecast',
+  'scripts/day',
+]
 /** They wait most of the time: for a failure to be noticed, or for a container. More would disturb each other. */
 const realAtOnce = 3
+
+export function isLong(file: string): boolean {
+  return long.some((name) => file === `test/${name}.test.ts`)
+}
 
 export function isReal(file: string): boolean {
   return real.test(file)
