@@ -25,8 +25,8 @@ export function createLogger(settings: LogSettings): Logger {
     base: { node: settings.name },
     formatters: { level: (label: string) => ({ level: label }) },
   }
-  // The agent must go on if its log cannot be written, because of a closed pipe or a full disk.
-  process.stdout.on('error', () => undefined)
+  // The agent must go on if its log cannot be written, because of a closed pipe or a full disk. A command would end.
+  process.stdout.removeAllListeners('error').on('error', () => undefined)
   // Pipes, sockets and terminals are streams of this kind, and files are not.
   if (!isPretty && !(process.stdout instanceof Socket)) {
     const destination = pino.destination({ fd: 1, sync: true })

@@ -21,7 +21,7 @@ import { quotaRatios } from './job-figures.ts'
 export interface MetricSources {
   readonly driver: Driver
   readonly network: Pick<Network, 'counters'>
-  readonly journal: { readonly counters: JournalCounters }
+  readonly journal: { readonly counters: JournalCounters; readonly isHung: boolean }
   readonly read: ReadStats
   view(): ClusterView
 }
@@ -130,7 +130,7 @@ export class Metrics {
     this.#total('network_dropped', 'Dropped by the network', () => read().dropped, 'reason')
   }
 
-  #addCluster({ view }: MetricSources): void {
+  #addCluster({ view, journal }: MetricSources): void {
     const counts = () => view().counts()
     this.#gauge('members', 'Members as this node sees them', () => counts().members, 'state')
     this.#gauge('records', 'Records of the replicated state', () => counts().records)
@@ -144,8 +144,8 @@ export class Metrics {
     const quotas = () => quotaRatios(view())
     this.#gauge('quota_used_ratio', 'How full the fullest limit of a folder is', quotas, 'folder')
     this.#total('rejections', 'Messages refused', () => counts().rejections, 'reason')
-    this.#gauge('storage_failed', '1 while the disk refuses writes', () =>
-      counts().storageFailed ? 1 : 0,
+    this.#gauge('storage_failed', '1 while the disk refuses writes or hangs', () =>
+      counts().storageFailed || journal.isHung ? 1 : 0,
     )
   }
 

@@ -25,8 +25,19 @@ export class OpenFiles {
     this.#lock = inodeOf(join(database.location, 'LOCK'))
   }
 
-  /** Says what is lost, if anything. No write may be under way. A compaction may, so the tables are asked for twice. */
+  /** Says what is lost, if anything. No write may be under way. */
   loss(): string | undefined {
+    try {
+      return this.#look()
+    } catch (error) {
+      // Open files take writes without a further descriptor, but could not be opened again. A later look will tell.
+      if (/^E[MN]FILE$/.test((error as NodeJS.ErrnoException).code ?? '')) return undefined
+      throw error
+    }
+  }
+
+  /** A compaction may be under way, so the tables are asked for twice. */
+  #look(): string | undefined {
     const { location } = this.database
     if (inodeOf(join(location, 'LOCK')) !== this.#lock) return 'its files were deleted or replaced'
     const tables = this.#tables()

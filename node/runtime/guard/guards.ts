@@ -68,8 +68,8 @@ export class Guards {
     this.#until.set(allocation, until)
     const seconds = Math.floor((until + this.#aheadMs) / 1000)
     const file = await open(join(this.#directory, allocation, 'until'), 'r+').catch(ignoreMissing)
-    await file?.write(`${String(Math.max(0, seconds)).padStart(timeLength)}\n`, 0)
-    await file?.close()
+    const line = `${String(Math.max(0, seconds)).padStart(timeLength)}\n`
+    await file?.write(line, 0).finally(() => file.close())
   }
 
   /** Returns what guards the task, given that its slot has a lease until then. */

@@ -1,6 +1,9 @@
 /** What the agent does when the system denies it something. Each case needs a process of its own. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -10,20 +13,26 @@ const test = suite('scarcity')
 const source = (path: string) => new URL(`../../../node/${path}`, import.meta.url)
 const node = ['--no-warnings', '--input-type=module', '-e']
 
-test('a program that cannot be started for lack of descriptors is a failure, and no crash', () => {
+test('without descriptors a program fails to start, and the journal goes on', () => {
+  const data = mkdtempSync(join(tmpdir(), 'starling-scarce-'))
   const script = `
     import { openSync } from 'node:fs'
     import { run } from '${source('names/run.ts')}'
     import { launch } from '${source('runtime/process/launch.ts')}'
+    import { openJournal } from '${source('storage/journal.ts')}'
+    const journal = await openJournal('${data}')
     const { stdout } = process
     const file = { path: '/dev/null', fd: openSync('/dev/null', 'a') }
     try { for (;;) openSync('/dev/null', 'r') } catch {}
+    await journal.write([{ key: 'a', value: 1 }])
     const files = { stdout: file, stderr: file, exit: file }
     for (const start of [() => run(['true']), () => launch({ command: ['true'], env: {}, directory: '/', files })])
       await start().catch((error) => stdout.write(error.message + '\\n'))`
   const limited = ['-c', 'ulimit -n 200; exec "$@"', 'sh', process.execPath, ...node, script]
-  const said = execFileSync('/bin/sh', limited, { encoding: 'utf8' })
-  assert.match(said, /^spawn true EMFILE\ncould not be started: .* EMFILE\n$/)
+  const said = spawnSync('/bin/sh', limited, { encoding: 'utf8' })
+  rmSync(data, { recursive: true })
+  assert.is(said.status, 0, said.stderr)
+  assert.match(said.stdout, /^spawn true EMFILE\ncould not be started: .* EMFILE\n$/)
 })
 
 test('a log that nobody reads drops lines, and says so later', async () => {
@@ -39,6 +48,17 @@ test('a log that nobody reads drops lines, and says so later', async () => {
   const { dropped = 0 } = lines.pop()!
   assert.ok(dropped > 0)
   assert.is(lines.length + dropped, 1000)
+})
+
+test('a log on a full disk does not end the program', () => {
+  const script = `
+    import { createLogger } from '${source('base/logger.ts')}'
+    import { runCli } from '${source('cli/program.ts')}'
+    await runCli({ parseAsync: () => createLogger({ log: 'pretty', logLevel: 'info' }).info('lost') }, [])`
+  const full = openSync('/dev/full', 'w')
+  const { status } = spawnSync(process.execPath, [...node, script], { stdio: ['ignore', full] })
+  closeSync(full)
+  assert.is(status, 0)
 })
 
 test.run()

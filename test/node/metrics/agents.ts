@@ -51,7 +51,7 @@ export class MeasuredAgents {
     return new Metrics({
       driver,
       network: { counters: () => counters },
-      journal: { counters: { batches: 1, writes: 2, failures: 0, seconds: 0.5 } },
+      journal: { counters: { batches: 1, writes: 2, failures: 0, seconds: 0.5 }, isHung: false },
       view: () => this.agents.core(member).view(),
       read: async () => ({ cpuSeconds: 1.5, cpu: 12, memory: 2 }),
     })
