@@ -53,3 +53,8 @@ export class AgentError extends Error {
     return errorCodes[this.code].exitCode
   }
 }
+
+export function lacksDescriptors(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException
+  return code === 'EMFILE' || code === 'ENFILE'
+}

@@ -104,7 +104,9 @@ async function openLocked({ data: directory, protocol }: DataDirectorySettings):
   }
   try {
     await makeDirectory(directory, 0o700)
-    return await openJournal(directory, salvage)
+    // Both are written after the journal was first opened.
+    const hasRun = ['cluster', 'identity.key'].every((name) => existsSync(join(directory, name)))
+    return await openJournal(directory, salvage, hasRun)
   } catch (error) {
     throw agentError(directory, error)
   }

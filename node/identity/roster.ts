@@ -76,7 +76,9 @@ export class Roster {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return new Roster(directory)
     }
-    const advice = 'copy it from the data directory of another node'
+    const advice =
+      'copy it from the data directory of another node. ' +
+      'If there is none, write {"isLocked":true,"introduced":[],"revoked":[]} into it'
     throw new AgentError('data-unusable', `${fileIn(directory)} cannot be read: ${advice}`)
   }
 

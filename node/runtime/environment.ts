@@ -60,7 +60,11 @@ export function taskStart(placed: PlacedTask): TaskStart {
   const names = Object.keys(values).filter((name) => isHarmless(values[name]))
   const [issue] = placeholderIssues(task, names)
   if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
-  const [spec, env] = [runnableTask(placed), taskEnvironment(placed)]
+  const spec = fillInTask(
+    task,
+    limited((text) => fillIn(text, values)),
+  )
+  const env = taskEnvironment(placed)
   const file = payload !== undefined && { payload: Buffer.from(payload, 'base64') }
   const texts = textsOf(placed).filter((text) => !text.isSecret)
   return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file }
@@ -84,7 +88,28 @@ export function textsOf(placed: PlacedTask): (TextFile & FileSpec & { isSecret: 
 /** Returns a function that fills in the text of a file. */
 export function textFiller(placed: PlacedTask): (text: string) => string {
   const values = ownValues(placed)
-  return (text) => fillIn(text, values, placed.documents)
+  return limited((text) => fillIn(text, values, placed.documents))
+}
+
+/**
+ * What placeholders may add to the files of a task, and as much to its variables or commands. A small job can name a
+ * long value a thousand times. 100 tasks that start at once take 100 MiB at most.
+ */
+const addedMax = 2 ** 20
+
+/** Returns a function like `fill` that throws once its results together have grown by too much. */
+function limited<T extends string | undefined>(fill: (text: string) => T): (text: string) => T {
+  let added = 0
+  return (text) => {
+    const filled = fill(text)
+    added += (filled ?? text).length - text.length
+    if (added <= addedMax) return filled
+    throw new RuntimeFailure(
+      'text-refused',
+      'its placeholders add more than 1 MiB to its texts',
+      true,
+    )
+  }
 }
 
 function ownValues(placed: PlacedTask): OwnValues {
@@ -110,14 +135,14 @@ function ownValues(placed: PlacedTask): OwnValues {
  * those of the agent.
  */
 export function taskEnvironment(placed: PlacedTask): { [name: string]: string } {
-  const values = ownValues(placed)
+  const fill = textFiller(placed)
   // Each task has variables for all services near it (services/service-variables.ts).
   const own = Object.entries(ownValues({ ...placed, services: {} })).map(([name, value]) => [
     variableOf(name),
     value,
   ])
   const given = Object.entries(placed.task.env).flatMap(([name, value]) =>
-    typeof value === 'string' ? [[name, fillIn(value, values, placed.documents)]] : [],
+    typeof value === 'string' ? [[name, fill(value)]] : [],
   )
   const isWanted = ([name]: string[]) =>
     name!.startsWith('STARLING_') || !placed.task.withoutEnv?.includes('own')
@@ -148,13 +173,14 @@ export function withVariables(start: TaskStart, more: MoreVariables): TaskStart 
     ...Object.fromEntries(Object.entries(start.env).filter((each) => !isWritten(each))),
     ...{ ...more.bundles, ...more.secrets },
   }
-  const by = (known: Variables) => (text: string) =>
-    docker?.expand
-      ? expand(text, (name) => (Object.hasOwn(known, name) ? known[name] : undefined))
-      : text
+  const by = (known: Variables) => {
+    const lookUp = limited((name) => (Object.hasOwn(known, name) ? known[name] : undefined))
+    return (text: string) => (docker?.expand ? expand(text, lookUp) : text)
+  }
+  const byOthers = by(others)
   const env = {
     ...others,
-    ...Object.fromEntries(texts.map(([name, text]) => [name, by(others)(text)])),
+    ...Object.fromEntries(texts.map(([name, text]) => [name, byOthers(text)])),
   }
   if (docker === undefined) return { ...start, env }
   const entrypoint = docker.entrypoint && { entrypoint: docker.entrypoint.map(by(env)) }

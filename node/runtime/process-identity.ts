@@ -3,7 +3,8 @@
  * identified by its pid, by its start in clock ticks since the boot (field 22 of `stat` in proc(5)), and by the
  * boot.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { lacksDescriptors } from '../base/errors.ts'
 
 export interface ProcessIdentity {
   readonly pid: number
@@ -49,13 +50,13 @@ export function parseStat(stat: string): ProcessStat | undefined {
 
 /** A zombie does not run. It has ended, and its parent has not asked for its exit code yet. */
 export function isRunning(identity: ProcessIdentity): boolean {
-  const found = readProcess(identity.pid)
-  return (
-    found !== undefined &&
-    found.startTicks === identity.startTicks &&
-    found.state !== 'Z' &&
-    found.state !== 'X'
-  )
+  try {
+    const found = parseStat(readFileSync(`/proc/${identity.pid}/stat`, 'latin1'))
+    return found?.startTicks === identity.startTicks && found.state !== 'Z' && found.state !== 'X'
+  } catch (error) {
+    // A process has not ended because the agent cannot look at it.
+    return lacksDescriptors(error) && existsSync(`/proc/${identity.pid}`)
+  }
 }
 
 export function readBootId(): string {

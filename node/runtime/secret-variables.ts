@@ -72,7 +72,7 @@ export function withSecrets<R extends Recorded>(record: R): R {
 }
 
 /** Empty where the process has just ended, or where this agent may not look at processes of other users. */
-function environmentOf(pid: number): { readonly [variable: string]: string } {
+export function environmentOf(pid: number): { readonly [variable: string]: string } {
   try {
     return variablesOf(readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0'))
   } catch {

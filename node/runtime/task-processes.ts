@@ -6,6 +6,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
+import { lacksDescriptors } from '../base/errors.ts'
 import type { Cgroup } from './cgroup.ts'
 import { type ProcessIdentity, type ProcessStat, readProcess } from './process-identity.ts'
 import type { TaskRef } from './runtime.ts'
@@ -38,7 +39,12 @@ export function markersIn(env: Variables): Variables {
 
 /** The pids of the task that run, with that of the wrapper. */
 function findProcesses(task: TaskProcesses): number[] {
-  return task.cgroup.tracks ? task.cgroup.pids() : scan(task).map(({ pid }) => pid)
+  try {
+    return task.cgroup.tracks ? task.cgroup.pids() : scan(task).map(({ pid }) => pid)
+  } catch (error) {
+    if (lacksDescriptors(error)) return []
+    throw error
+  }
 }
 
 /** Reads all of /proc, which takes 10 µs a process. It is for machines without control groups. */

@@ -44,9 +44,15 @@ const journalIn = (directory: string) => join(directory, 'journal')
 const mendedJournal = (directory: string) => join(directory, 'journal.mended')
 
 /** Without `salvage`, a damaged journal is left as it is, and refused. */
-export async function openChecked(directory: string, salvage?: Salvage): Promise<Checked> {
+export async function openChecked(
+  directory: string,
+  salvage?: Salvage,
+  hasRun = false,
+): Promise<Checked> {
   if (existsSync(mendedJournal(directory))) swap(directory)
   try {
+    if (hasRun && !existsSync(join(journalIn(directory), 'CURRENT')))
+      throw new StoreFailure('corrupt', 'it is missing, though this node has run before')
     return await openSound(directory)
   } catch (error) {
     const failure = storeFailure(error)

@@ -53,6 +53,7 @@ export interface JournalListener {
 }
 
 const reopenMs = 500
+const directoryLost = 'the data directory was deleted or replaced'
 /**
  * A short job costs each agent some ten writes of what others tell of it. An fsync takes 1 to 10 ms, and whatever is
  * urgent would wait for it.
@@ -64,8 +65,12 @@ const gatherMs = 50
  */
 const hungLooks = 5
 
-export async function openJournal(directory: string, salvage?: Salvage): Promise<Journal> {
-  const checked = await openChecked(directory, salvage)
+export async function openJournal(
+  directory: string,
+  salvage?: Salvage,
+  hasRun = false,
+): Promise<Journal> {
+  const checked = await openChecked(directory, salvage, hasRun)
   await writeFile(pidFile(directory), `${process.pid}\n`).catch(() => undefined)
   return new Journal(directory, checked)
 }
@@ -117,6 +122,8 @@ export class Journal implements Store {
 
   /** A disk that has lost data once may do it again, so this is told until somebody has looked. */
   troubles(): string[] {
+    if (this.#failure?.message === directoryLost)
+      return [`${directoryLost}: put it back, or drain this node and let it join anew`]
     const aside = damagedJournal(this.#directory)
     if (!existsSync(aside)) return []
     return [`its journal was damaged and has been rebuilt: check the disk, then remove ${aside}`]
@@ -231,8 +238,7 @@ export class Journal implements Store {
     const isEarly = !this.#isClosed && performance.now() - this.#failedAt < reopenMs
     if (this.#failure && isEarly) throw this.#failure
     // A new journal does not belong into a directory that is another's now, or onto the disk under a mount point.
-    if (inodeOf(this.#directory) !== this.#inode)
-      throw new StoreFailure('io', 'the data directory was deleted or replaced')
+    if (inodeOf(this.#directory) !== this.#inode) throw new StoreFailure('io', directoryLost)
     this.#loss ??= await this.#reopen()
     if (this.#loss !== undefined) await this.#rewrite(this.#loss)
     this.#failure = undefined

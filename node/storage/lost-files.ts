@@ -4,6 +4,7 @@
  */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { lacksDescriptors } from '../base/errors.ts'
 import type { Database } from './database.ts'
 
 /** The header of a record of the log. Its last byte is the type, which is never 0. */
@@ -31,7 +32,7 @@ export class OpenFiles {
       return this.#look()
     } catch (error) {
       // Open files take writes without a further descriptor, but could not be opened again. A later look will tell.
-      if (/^E[MN]FILE$/.test((error as NodeJS.ErrnoException).code ?? '')) return undefined
+      if (lacksDescriptors(error)) return undefined
       throw error
     }
   }

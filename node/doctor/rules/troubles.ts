@@ -28,7 +28,7 @@ const table: readonly Row[] = [
     /^its journal was damaged/,
     warning,
     'journal-rebuilt',
-    'The log of the agent says what was wrong. No file in journal/ may be deleted, whatever its name.',
+    'Its log says what was wrong. If it is the only node, compare its jobs and volumes with your backup.',
   ],
   [
     /hardly an inode left/,

@@ -5,7 +5,7 @@
 import type { LogLine } from '../runtime.ts'
 import type { Frame } from './output.ts'
 
-/** A longer line is cut. */
+/** A longer line is cut. Binary data is cut after each frame, because it is six times as long in JSON. */
 const partsMax = 64
 const newline = 10
 const space = 32
@@ -24,7 +24,7 @@ export class LineAssembler {
       const isEnd = payload.at(-1) === newline
       const parts = this.#parts[stream]
       parts.push(payload.slice(timeEnd + 1, isEnd ? -1 : undefined))
-      return isEnd || parts.length >= partsMax ? this.#take(stream) : []
+      return isEnd || parts.length >= partsMax || payload.includes(0) ? this.#take(stream) : []
     })
   }
 

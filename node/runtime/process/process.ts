@@ -48,6 +48,7 @@ import { copyFrom, copyTo } from './files.ts'
 import { invocationOf } from './invocation.ts'
 import { readLines } from './log/read.ts'
 import { TaskLogs } from './log/task-logs.ts'
+import { endOrphans } from './orphans.ts'
 import { converse } from './session.ts'
 import { SpareShell } from './spare-shell.ts'
 import { startProcess } from './start.ts'
@@ -247,18 +248,15 @@ class LocalProcesses implements ProcessRuntime {
   async observe(): Promise<ObservedTask[]> {
     const records = await readRecords(this.#dataDir)
     await Promise.all(records.map((record) => this.#adopt(record)))
-    await this.#sweepGroups()
+    await this.#sweep()
     for (const { record } of this.#tasks.values())
       await this.#policy.adopt(record, wishesIn(record), takesAnyUser(record))
-    const running = [...this.#tasks.values()].map(({ record }) => ({
-      allocation: record.allocation,
-      task: record.task,
-      running: true,
-      pid: record.command.pid,
-      containerId: null,
-      ports: record.ports,
-      exitCode: null,
-    }))
+    const running = [...this.#tasks.values()].map(
+      ({ record: { allocation, task, ...record } }) => ({
+        ...{ allocation, task, running: true, pid: record.command.pid },
+        ...{ containerId: null, ports: record.ports, exitCode: null },
+      }),
+    )
     const ended = [...this.#ended.values()].map(({ allocation, task, ports, exit }) => ({
       ...{ allocation, task, running: false, pid: null, containerId: null, ports },
       exitCode: exit.exitCode,
@@ -266,8 +264,10 @@ class LocalProcesses implements ProcessRuntime {
     return [...running, ...ended]
   }
 
-  /** Removes groups without a task. Each is looked up just before it is removed, as tasks start meanwhile. */
-  async #sweepGroups(): Promise<void> {
+  /** Ends what belongs to no task. Each is looked up just before that, as tasks start meanwhile. */
+  async #sweep(): Promise<void> {
+    if (this.#cgroups.limits === 'none')
+      await endOrphans(this.#dataDir, this.#tasks, this.#starting)
     const isOfTask = (name: string): boolean =>
       [...this.#tasks.values()].some(({ cgroup }) => cgroup.isNamed(name))
     await this.#cgroups.sweep(

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { runnableTask, taskStart } from '../../../node/runtime/environment.ts'
+import { runnableTask, taskStart, withVariables } from '../../../node/runtime/environment.ts'
 import type { TaskStart } from '../../../node/runtime/runtime.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { exitOf, main, readAll, taskSpec, until, withProcesses } from './fixture.ts'
@@ -93,6 +93,20 @@ test('a job from before there were placeholders says what to write', () => {
     () => taskStart(placed(task)),
     /process.command\[1\]: .*write \{starling.port.http\}/,
   )
+})
+
+test('a small job cannot make long texts of a value that it names very often', () => {
+  const documents = { 'var.b': 'x'.repeat(16_000) }
+  const start = (times: number) => {
+    const files = ['a', 'b'].map((path) => ({ path, text: '{starling.var.b}'.repeat(times) }))
+    return taskStart({ ...placed(taskSpec({ process: { command: ['x'] }, files })), documents })
+  }
+  assert.is(start(30).texts?.[1]?.text.length, 480_000)
+  assert.throws(() => start(40), /add more than 1 MiB/)
+  const env = { A: documents['var.b'], B: '$(A)'.repeat(20) }
+  const docker = { image: 'x', expand: true, args: ['$(A)'.repeat(100)] }
+  const more = { services: {}, access: {}, bundles: {}, secrets: {} }
+  assert.throws(() => withVariables(startOf({ docker, env }), more), /add more than 1 MiB/)
 })
 
 test.run()

@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { openDataDirectory } from '../../../node/identity/data-directory.ts'
 import { type Identity, loadIdentity } from '../../../node/identity/identity.ts'
 import { type Journal, openJournal } from '../../../node/storage/journal.ts'
 import { inspect, readable } from '../../../node/storage/leveldb/inspect.ts'
@@ -257,6 +258,18 @@ damage('a damaged key of the node is refused, unless it is the same key still', 
     const isSame = ({ privateKey }: Identity) => privateKey.equals(identity.privateKey)
     assert.ok(await loadIdentity(root).then(isSame, isRefused), `byte ${at}`)
   }
+})
+
+damage('a journal that is gone is missed if the node has run before', async () => {
+  const settings = { data: join(root, 'whole'), key: undefined, join: [] }
+  const damageAtStart = async () => {
+    const { journal } = await openDataDirectory(settings)
+    await journal.close()
+    return journal.damage
+  }
+  assert.equal([await damageAtStart(), await damageAtStart()], [undefined, undefined])
+  rmSync(join(settings.data, 'journal'), { recursive: true })
+  assert.match((await damageAtStart()) ?? '', 'it is missing')
 })
 
 damage.run()

@@ -89,10 +89,11 @@ test(
 
 test(
   'writes are refused when the whole data directory is gone',
-  withJournal(async ({ data, journal }) => {
+  withJournal(async ({ data, journal, troubles }) => {
     rmSync(data, { recursive: true })
     const outcome = await journal.write([{ key: 'after', value: 3 }]).catch(String)
     assert.match(String(outcome), 'the data directory was deleted')
+    assert.match(troubles(), 'the data directory was deleted')
     assert.not.ok(existsSync(data))
   }),
 )

@@ -20,6 +20,8 @@ export interface Reading extends Omit<LogOptions, 'isOver'> {
 const pollIntervalMs = 100
 /** Each reader of a log holds so many lines, or those of one chunk of the file. */
 const batchLines = 200
+/** A batch ends sooner if its lines are long. As JSON, a character can take six bytes. */
+const batchLength = 64 * 1024
 
 export async function* readLines(reading: Reading): AsyncGenerator<readonly LogLine[], void, void> {
   const { log, follow, signal, hasEnded } = reading
@@ -62,13 +64,17 @@ async function* readMoments(
   texts: readonly StreamText[],
 ): AsyncGenerator<LogLine[]> {
   let lines: LogLine[] = []
+  let length = 0
   for (const moment of moments)
     for (const text of texts)
       while (!text.hasReached(moment)) {
+        const before = lines.length
         await text.readTo(moment, lines)
-        if (lines.length < batchLines) continue
+        for (const line of lines.slice(before)) length += line.text.length
+        if (lines.length < batchLines && length < batchLength) continue
         yield lines
         lines = []
+        length = 0
       }
   if (lines.length > 0) yield lines
 }

@@ -5,7 +5,10 @@ import type { Moment, Stream } from './moments.ts'
 import type { TaskLog } from './task-log.ts'
 
 const chunkBytes = 16_384
-/** A longer line is cut. Each reader holds one at most for each stream. */
+/**
+ * A longer line is cut. Each reader holds one at most for each stream. Binary data is cut after each chunk, because it
+ * is six times as long in JSON.
+ */
 const lineBytesMax = 1024 * 1024
 /** Enough for 9 PB, so that offsets are in order as text. */
 const offsetDigits = 16
@@ -97,7 +100,8 @@ export class StreamText {
       from = at + 1
     }
     if (from < bytes.length) this.#hold(Buffer.from(bytes.subarray(from)))
-    if (this.#restBytes > lineBytesMax) this.#push(lines, this.#takeRest())
+    const isBinary = this.#restBytes >= chunkBytes && bytes.includes(0, from)
+    if (isBinary || this.#restBytes > lineBytesMax) this.#push(lines, this.#takeRest())
   }
 
   #hold(bytes: Buffer): void {

@@ -34,6 +34,8 @@ export interface LogPaths {
   readonly times: string
 }
 
+type Found = { readonly [stream in Stream]: Stats | undefined }
+
 /** A burst that goes on for longer is put in order in several parts. */
 const burstMaxMs = 10
 const burstPasses = 4
@@ -124,14 +126,15 @@ export class TaskLog {
     return this.#note(this.#stats())
   }
 
-  #stats(): { readonly [stream in Stream]: Stats | undefined } {
-    const [stdout, stderr] = this.#files.map(
-      (path) => stats(path) ?? (this.#isWatched ? restore(path) : undefined),
-    )
-    return { stdout, stderr }
+  /** Undefined while the agent may not look at them, or their disk fails. */
+  #stats(): Found | undefined {
+    const find = (path: string) => stats(path) ?? (this.#isWatched ? restore(path) : undefined)
+    return attempt(() => ({ stdout: find(this.paths.stdout), stderr: find(this.paths.stderr) }))
   }
 
-  #note({ stdout, stderr }: { readonly [stream in Stream]: Stats | undefined }): boolean {
+  #note(found: Found | undefined): boolean {
+    if (found === undefined) return false
+    const { stdout, stderr } = found
     const turns = this.#turns
     this.#turns = []
     const before = this.moments.last
@@ -218,7 +221,7 @@ function hearNews(): Promise<void> {
 }
 
 function stats(path: string): Stats | undefined {
-  return attempt(() => statSync(path))
+  return statSync(path, { throwIfNoEntry: false })
 }
 
 function secondName(path: string): string {

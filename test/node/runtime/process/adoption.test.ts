@@ -252,4 +252,16 @@ test(
   }),
 )
 
+test(
+  'a task whose directory was deleted is ended by the next agent, also without control groups',
+  withBed(async (bed) => {
+    const command = ['env', '-i', 'sleep', '1000']
+    const [lost, kept] = await bed.run(['a', 'b'].map((allocation) => ({ allocation, command })))
+    await bed.killAgent()
+    rmSync(join(bed.dataDir, 'allocations', 'a'), { recursive: true })
+    await bed.adopt().observe()
+    assert.equal([runs(lost!), runs(kept!)], [false, true])
+  }, 'none'),
+)
+
 test.run()

@@ -3,66 +3,24 @@ import {
   appendFileSync,
   closeSync,
   fstatSync,
-  mkdtempSync,
   openSync,
   rmSync,
   statSync,
+  symlinkSync,
   truncateSync,
   utimesSync,
   watch,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { interleave } from '../../../../node/runtime/process/log/interleave.ts'
-import { type Reading, readLines } from '../../../../node/runtime/process/log/read.ts'
-import { TaskLog } from '../../../../node/runtime/process/log/task-log.ts'
-import type { LogLine } from '../../../../node/runtime/runtime.ts'
+import { readLines } from '../../../../node/runtime/process/log/read.ts'
 import { exitOf, main, processStart, readAll, textOf, until, withProcesses } from '../fixture.ts'
+import { read, textIn, withLog } from './log-bed.ts'
 
 const test = suite('output of processes')
-
-interface Bed {
-  readonly log: TaskLog
-  /** Writes as a task does, and lets the agent notice it. */
-  write(text: string, stream?: 'stdout' | 'stderr'): void
-  reopen(): TaskLog
-}
-
-function withLog(body: (bed: Bed) => Promise<void>, bytesMax = 1_000_000): () => Promise<void> {
-  return async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'starling-log-'))
-    const [stdout, stderr, times] = ['out', 'err', 'times'].map((name) => join(folder, name))
-    const paths = { stdout: stdout!, stderr: stderr!, times: times! }
-    const reopen = () => new TaskLog(paths, bytesMax)
-    const log = reopen()
-    const write: Bed['write'] = (text, stream = 'stdout') => {
-      appendFileSync(paths[stream], text)
-      log.look()
-    }
-    try {
-      await body({ log, write, reopen })
-    } finally {
-      await log.close()
-      rmSync(folder, { recursive: true })
-    }
-  }
-}
-
-async function read(log: TaskLog, options: Partial<Reading> = {}): Promise<LogLine[]> {
-  const { signal } = new AbortController()
-  const all = { stream: 'both', follow: false, tail: undefined, since: undefined } as const
-  const found: LogLine[] = []
-  const reading = { ...all, log, signal, hasEnded: () => true, ...options }
-  for await (const lines of readLines(reading)) found.push(...lines)
-  return found
-}
-
-async function textIn(log: TaskLog, options: Partial<Reading> = {}): Promise<string> {
-  return textOf(await read(log, options))
-}
 
 test(
   'an empty log, also where there is none',
@@ -284,6 +242,35 @@ test(
     await log.close()
     assert.is(fstatSync(file).nlink, 1)
     closeSync(file)
+  }),
+)
+
+test(
+  'a reader gets long lines and binary data in small batches',
+  withLog(async ({ log, write }) => {
+    write(`${'x'.repeat(100_000)}\n`.repeat(3).concat('\0'.repeat(500_000)))
+    const all = { stream: 'both', follow: false, tail: undefined, since: undefined } as const
+    const { signal } = new AbortController()
+    const lengths: number[] = []
+    for await (const lines of readLines({ ...all, log, signal, hasEnded: () => true }))
+      lengths.push(lines.reduce((sum, { text }) => sum + text.length, 0))
+    assert.is(Math.max(...lengths), 100_000)
+    assert.is(
+      lengths.reduce((a, b) => a + b),
+      800_000,
+    )
+  }),
+)
+
+test(
+  'a log that cannot be looked at for a while is not taken for an empty one',
+  withLog(async ({ log, write }) => {
+    write('kept\n')
+    const { stderr } = log.paths
+    symlinkSync(stderr, stderr)
+    assert.is(log.look(), false)
+    rmSync(stderr)
+    assert.is(await textIn(log), 'kept\n')
   }),
 )
 
