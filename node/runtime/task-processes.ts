@@ -4,7 +4,7 @@
  * environment. A process escapes only if it leaves its session and clears its environment, which does not happen by
  * accident.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { lacksDescriptors } from '../base/errors.ts'
 import type { Cgroup } from './cgroup.ts'
@@ -37,14 +37,20 @@ export function markersIn(env: Variables): Variables {
   )
 }
 
-/** The pids of the task that run, with that of the wrapper. */
-function findProcesses(task: TaskProcesses): number[] {
-  try {
-    return task.cgroup.tracks ? task.cgroup.pids() : scan(task).map(({ pid }) => pid)
-  } catch (error) {
-    if (lacksDescriptors(error)) return []
-    throw error
-  }
+const descriptorsRetryMs = 250
+
+/**
+ * Resolves with the pids of the task that run, with that of the wrapper. An agent without descriptors would find none,
+ * and free the task's room while they run on. So it waits until it can look.
+ */
+async function findProcesses(task: TaskProcesses): Promise<number[]> {
+  for (; ; await wait(descriptorsRetryMs, undefined, { ref: false }))
+    try {
+      closeSync(openSync('/proc/self/stat', 'r'))
+      return task.cgroup.tracks ? task.cgroup.pids() : scan(task).map(({ pid }) => pid)
+    } catch (error) {
+      if (!lacksDescriptors(error)) throw error
+    }
 }
 
 /** Reads all of /proc, which takes 10 µs a process. It is for machines without control groups. */
@@ -79,7 +85,7 @@ function hasEnvironment(pid: string, wanted: readonly string[]): boolean {
 export async function awaitEnd(task: TaskProcesses, timeoutMs: number): Promise<number[]> {
   const deadline = performance.now() + timeoutMs
   for (let attempt = 0; ; attempt++) {
-    const left = findProcesses(task)
+    const left = await findProcesses(task)
     if (left.length === 0 || performance.now() >= deadline) return left
     await wait(pauseMs(attempt))
   }
@@ -92,7 +98,7 @@ const killTimeoutMs = 10_000
 export async function killProcesses(task: TaskProcesses): Promise<number[]> {
   const deadline = performance.now() + killTimeoutMs
   for (let attempt = 0; ; attempt++) {
-    const left = findProcesses(task)
+    const left = await findProcesses(task)
     if (left.length === 0 || performance.now() >= deadline) return left
     for (const pid of left) kill(pid, 'SIGKILL')
     await wait(pauseMs(attempt))

@@ -13,6 +13,11 @@ const test = suite('scarcity')
 const source = (path: string) => new URL(`../../../node/${path}`, import.meta.url)
 const node = ['--no-warnings', '--input-type=module', '-e']
 
+function withFewDescriptors(script: string) {
+  const limited = ['-c', 'ulimit -n 200; exec "$@"', 'sh', process.execPath, ...node, script]
+  return spawnSync('/bin/sh', limited, { encoding: 'utf8' })
+}
+
 test('without descriptors a program fails to start, and the journal goes on', () => {
   const data = mkdtempSync(join(tmpdir(), 'starling-scarce-'))
   const script = `
@@ -28,11 +33,28 @@ test('without descriptors a program fails to start, and the journal goes on', ()
     const files = { stdout: file, stderr: file, exit: file }
     for (const start of [() => run(['true']), () => launch({ command: ['true'], env: {}, directory: '/', files })])
       await start().catch((error) => stdout.write(error.message + '\\n'))`
-  const limited = ['-c', 'ulimit -n 200; exec "$@"', 'sh', process.execPath, ...node, script]
-  const said = spawnSync('/bin/sh', limited, { encoding: 'utf8' })
+  const said = withFewDescriptors(script)
   rmSync(data, { recursive: true })
   assert.is(said.status, 0, said.stderr)
   assert.match(said.stdout, /^spawn true EMFILE\ncould not be started: .* EMFILE\n$/)
+})
+
+test('without descriptors no process counts as ended, and its kill waits for them', () => {
+  const script = `
+    import { spawn } from 'node:child_process'
+    import { closeSync, openSync } from 'node:fs'
+    import { Cgroup } from '${source('runtime/cgroup.ts')}'
+    import { isRunning, readProcess } from '${source('runtime/process-identity.ts')}'
+    import { killProcesses } from '${source('runtime/task-processes.ts')}'
+    const wrapper = readProcess(spawn('sleep', ['30'], { detached: true, stdio: 'ignore' }).pid)
+    const [{ stdout }, taken] = [process, []]
+    try { for (;;) taken.push(openSync('/dev/null', 'r')) } catch {}
+    const ran = isRunning(wrapper)
+    setImmediate(() => taken.forEach((each) => closeSync(each)))
+    await killProcesses({ markers: {}, wrapper, cgroup: new Cgroup([]) })
+    stdout.write(ran + ' ' + isRunning(wrapper))`
+  const said = withFewDescriptors(script)
+  assert.is(said.stdout, 'true false', said.stderr)
 })
 
 test('a log that nobody reads drops lines, and says so later', async () => {
