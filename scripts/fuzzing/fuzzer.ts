@@ -2,7 +2,7 @@
 import { createContext, Script } from 'node:vm'
 import { hashText } from '../../protocol/base/hash.ts'
 import { Random } from '../../protocol/base/random.ts'
-import { Mutator } from './mutate.ts'
+import { Mutator, Parts } from './mutate.ts'
 import type { Target } from './target.ts'
 
 export interface Finding {
@@ -12,19 +12,21 @@ export interface Finding {
 }
 
 export const hangMs = 100
+/** The time limit of `vm` starts a thread, so one limit serves for all the inputs of so many milliseconds. */
+const batchMs = 50
 /** A batch that takes longer is broken off, and its last input is looked at alone. */
-const giveUpMs = 5000
-const batchInputs = 200
+const giveUpMs = 10_000
 /** Inputs that were accepted are changed further, which reaches what one change does not. */
 const poolMax = 256
-const sampleBytesMax = 4096
+/** The pool takes no input that has grown by more, or else its inputs would grow and grow. */
+const poolGrowthMax = 64
 
 // Only the time limit of `vm` can end a regular expression that runs for ever.
 const context = createContext({})
 const script = new Script('run()')
 
 export class Fuzzer {
-  readonly counts = { inputs: 0, accepted: 0, cpuMs: 0 }
+  readonly counts = { inputs: 0, accepted: 0, large: 0, cpuMs: 0 }
   /** The shortest input for each place that has failed. */
   readonly findings = new Map<string, Finding>()
   readonly target: Target
@@ -32,8 +34,11 @@ export class Fuzzer {
   readonly #bytesMax: number
   readonly #mutator: Mutator
   readonly #samples: readonly Buffer[]
-  readonly #values: readonly unknown[]
+  readonly #values: readonly Parts[]
   readonly #pool: Buffer[] = []
+  readonly #poolBytesMax: number
+  readonly #failed: { input: Buffer; error: unknown }[] = []
+  #pooled = 0
 
   constructor(target: Target, { seed, bytesMax }: { seed: number; bytesMax: number }) {
     this.target = target
@@ -42,7 +47,8 @@ export class Fuzzer {
     this.#mutator = new Mutator(this.#random, bytesMax)
     const samples = target.samples().map((each) => Buffer.from(each))
     this.#samples = samples.filter(({ length }) => length <= bytesMax)
-    this.#values = this.#samples.map((each) => target.format?.decode(each))
+    this.#values = this.#samples.map((each) => new Parts(target.format?.decode(each)))
+    this.#poolBytesMax = Math.max(...this.#samples.map(({ length }) => length)) + poolGrowthMax
   }
 
   /** A target that refuses all its samples would show nothing. */
@@ -51,85 +57,120 @@ export class Fuzzer {
     return false
   }
 
-  /** Tries one batch, of so many inputs at most. */
-  async run(inputs = batchInputs): Promise<void> {
-    const startedAt = cpuMs()
-    await this.try(Array.from({ length: Math.min(inputs, batchInputs) }, () => this.#next()))
+  /** Tries so many inputs, or fewer if `seconds` of CPU are used before. */
+  async run(inputs: number, seconds = Number.POSITIVE_INFINITY): Promise<void> {
+    const [end, startedAt] = [this.counts.inputs + inputs, cpuMs()]
+    while (this.counts.inputs < end && cpuMs() - startedAt < 1000 * seconds)
+      await this.#batch(end, () => this.#next())
     this.counts.cpuMs += cpuMs() - startedAt
   }
 
-  async try(inputs: readonly Buffer[]): Promise<void> {
-    const reads: { input: Buffer; accepted: boolean | Promise<boolean>; ms: number }[] = []
-    const isDone = withinLimit(() => {
-      for (const input of inputs) {
-        const at = performance.now()
-        reads.push({ input, accepted: this.#read(input), ms: performance.now() - at })
-        if (Object.keys(Object.prototype).length > 0) this.#notePollution(input)
-      }
-    })
-    const last = inputs[reads.length]
-    if (!isDone && last) reads.push({ input: last, accepted: false, ms: giveUpMs })
-    for (const { input, accepted, ms } of reads) {
-      this.counts.inputs++
-      if (ms > hangMs) this.#measure(input)
-      if (!(await accepted)) continue
-      this.counts.accepted++
-      if (input.length <= sampleBytesMax) this.#pool[this.counts.accepted % poolMax] = input
+  try(input: Buffer): Promise<void> {
+    return this.#batch(this.counts.inputs + 1, () => input)
+  }
+
+  async #batch(end: number, next: () => Buffer): Promise<void> {
+    const tried: Buffer[] = []
+    const slow: Buffer[] = []
+    const startedAt = performance.now()
+    let at = startedAt
+    const begin = () => this.#read(tried[tried.push(next()) - 1]!)
+    /** Returns whether the batch goes on. */
+    const finish = (isAccepted: boolean) => {
+      const [input, before] = [tried.at(-1)!, at]
+      at = performance.now()
+      if (at - before > hangMs) slow.push(input)
+      this.#count(input, isAccepted)
+      return this.counts.inputs < end && at - startedAt < batchMs
     }
+    // Most inputs are refused, and the stack of an error costs more than all the rest.
+    const isDone = await withStacks(0, () =>
+      this.target.isAsync
+        ? withinLimitAsync(async () => {
+            while (finish(await begin()));
+          })
+        : withinLimit(() => {
+            while (finish(begin() as boolean));
+          }),
+    )
+    if (!isDone) finish(false)
+    for (const input of slow) await this.#measure(input)
+    for (const input of this.#failed.splice(0)) await this.#explain(input)
+    if (takePollution().length > 0) await this.#findPollution(tried)
+  }
+
+  #count(input: Buffer, isAccepted: boolean): void {
+    this.counts.inputs++
+    if (input.length > this.#poolBytesMax + 1000) this.counts.large++
+    if (!isAccepted) return
+    this.counts.accepted++
+    if (input.length <= this.#poolBytesMax) this.#pool[this.#pooled++ % poolMax] = input
   }
 
   #next(): Buffer {
     const [random, { format }] = [this.#random, this.target]
     if (format !== undefined && random.chance(2, 3)) {
-      let value = random.pick(this.#values)
-      for (let left = 1 + random.below(3); left > 0; left--)
-        value = this.#mutator.value(value, random.pick(this.#values))
-      return Buffer.from(format.encode(value)).subarray(0, this.#bytesMax)
+      const value = this.#mutator.value(random.pick(this.#values)!, random.pick(this.#values)!)
+      const { buffer, byteOffset, length } = format.encode(value)
+      return Buffer.from(buffer, byteOffset, Math.min(length, this.#bytesMax))
     }
-    const sample = () => random.pick(this.#samples)!
-    return this.#mutator.bytes(
-      (random.chance(1, 2) && random.pick(this.#pool)) || sample(),
-      sample(),
-    )
+    const input = (random.chance(1, 2) && random.pick(this.#pool)) || random.pick(this.#samples)!
+    return this.#mutator.bytes(input, random.pick(this.#samples)!)
   }
 
   /** Returns whether the input was accepted. */
   #read(input: Buffer): boolean | Promise<boolean> {
-    const failed = (error: unknown) => {
-      if (this.target.isRefusal?.(error)) return false
-      const [message = '', ...stack] = String((error as Error).stack ?? error).split('\n')
-      const place = stack.find((line) => line.includes('file://'))?.trim() ?? ''
-      const key = message.includes('call stack') ? message : place
-      this.#note(key, { kind: 'crash', detail: `${message.slice(0, 200)} ${place}`, input })
-      return false
-    }
     try {
       const read = this.target.read(input)
-      return read instanceof Promise
-        ? read.then((each) => each !== undefined, failed)
-        : read !== undefined
+      if (!(read instanceof Promise)) return read !== undefined
+      if (!this.target.isAsync) throw new Error('the target returns a promise without `isAsync`')
+      return read.then(
+        (each) => each !== undefined,
+        (error) => this.#refuse(input, error),
+      )
     } catch (error) {
-      return failed(error)
+      return this.#refuse(input, error)
     }
   }
 
+  #refuse(input: Buffer, error: unknown): false {
+    if (!this.target.isRefusal?.(error)) this.#failed.push({ input, error })
+    return false
+  }
+
+  /** Reads the input again, for the stack that its error lacks. */
+  async #explain({ input, error }: { input: Buffer; error: unknown }): Promise<void> {
+    await this.#read(input)
+    const again = this.#failed.pop()?.error ?? error
+    const [message = '', ...stack] = String((again as Error).stack ?? again).split('\n')
+    const place = stack.find((line) => line.includes('file://'))?.trim() ?? ''
+    const key = message.includes('call stack') ? message : place
+    this.#note(key, { kind: 'crash', detail: `${message.slice(0, 200)} ${place}`, input })
+  }
+
   /** A busy machine or a collection of garbage makes anything slow, so only the least CPU time of three tries counts. */
-  #measure(input: Buffer): void {
+  async #measure(input: Buffer): Promise<void> {
+    const read = () => this.#read(input)
     let least = Number.POSITIVE_INFINITY
     for (let tries = 0; tries < 3 && least > hangMs; tries++) {
       const startedAt = cpuMs()
-      const isDone = withinLimit(() => this.#read(input))
-      least = Math.min(least, cpuMs() - startedAt)
-      if (!isDone) break
+      const isDone = this.target.isAsync ? await withinLimitAsync(read) : withinLimit(read)
+      // A promise that never settles uses no CPU.
+      least = Math.min(least, isDone ? cpuMs() - startedAt : giveUpMs)
     }
     if (least > hangMs)
       this.#note('hang', { kind: 'hang', detail: `${Math.round(least)} ms or more`, input })
   }
 
-  #notePollution(input: Buffer): void {
-    const keys = Object.keys(Object.prototype)
-    for (const key of keys) Reflect.deleteProperty(Object.prototype, key)
-    this.#note('pollution', { kind: 'pollution', detail: `all objects got ${keys}`, input })
+  /** Blames the last input if none does it again. */
+  async #findPollution(tried: readonly Buffer[]): Promise<void> {
+    for (const input of tried) {
+      await this.#read(input)
+      const keys = takePollution()
+      if (keys.length === 0 && input !== tried.at(-1)) continue
+      this.#note('pollution', { kind: 'pollution', detail: `all objects got ${keys}`, input })
+      return
+    }
   }
 
   #note(key: string, finding: Finding): void {
@@ -137,6 +178,32 @@ export class Fuzzer {
     if (known === undefined || finding.input.length < known.input.length)
       this.findings.set(key, finding)
   }
+}
+
+function takePollution(): string[] {
+  const keys = Object.keys(Object.prototype)
+  for (const key of keys) Reflect.deleteProperty(Object.prototype, key)
+  return keys
+}
+
+async function withStacks<T>(frames: number, run: () => T | Promise<T>): Promise<T> {
+  const usual = Error.stackTraceLimit
+  Error.stackTraceLimit = frames
+  try {
+    return await run()
+  } finally {
+    Error.stackTraceLimit = usual
+  }
+}
+
+/** This ends the wait for a promise, but it cannot end a loop. */
+function withinLimitAsync(run: () => unknown): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, giveUpMs, false)
+    Promise.resolve(run())
+      .then(() => resolve(true), reject)
+      .finally(() => clearTimeout(timer))
+  })
 }
 
 function withinLimit(run: () => void): boolean {

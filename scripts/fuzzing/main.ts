@@ -46,10 +46,11 @@ for (const target of chosen) {
   const fuzzer = new Fuzzer(target, { seed, bytesMax })
   if (!(await fuzzer.acceptsASample())) throw new Error(`${target.name} refuses all its samples`)
   const { counts, findings } = fuzzer
-  while (counts.inputs < inputs && counts.cpuMs < (1000 * seconds) / chosen.length)
-    await fuzzer.run(inputs - counts.inputs)
+  await fuzzer.run(inputs, seconds / chosen.length)
   const share = Math.round((100 * counts.accepted) / counts.inputs)
-  say(`${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share} % accepted`)
+  say(
+    `${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share} % accepted, ${((1000 * counts.cpuMs) / counts.inputs).toFixed(1)} µs each`,
+  )
   for (const [i, { kind, detail, input }] of [...findings.values()].entries()) {
     const file = join(values.out, `${target.name}-${seed}-${i}`)
     mkdirSync(values.out, { recursive: true })

@@ -66,77 +66,153 @@ const oddValues: readonly unknown[] = [
 ]
 const oddKeys = ['__proto__', 'constructor', 'toString', 'length', '', '$patch']
 
+const likeSigns = [
+  { first: 0x30, count: 10 },
+  { first: 0x41, count: 26 },
+  { first: 0x61, count: 26 },
+]
+
+/** One repetition in so many may grow to the limit. Most of the CPU would go to those, if all could. */
+const largeOneIn = 32
+const smallGrowthMax = 256
+
+/** A value with a list of its parts, so that drawing one needs no walk. */
+export class Parts {
+  readonly value: unknown
+  readonly all: { readonly part: unknown; readonly path: readonly string[] }[] = []
+  readonly containers: object[] = []
+
+  constructor(value: unknown) {
+    this.value = value
+    this.#add(value, [])
+  }
+
+  #add(part: unknown, path: readonly string[]): void {
+    this.all.push({ part, path })
+    if (!isContainer(part)) return
+    this.containers.push(part)
+    for (const [key, each] of Object.entries(part)) this.#add(each, [...path, key])
+  }
+}
+
 export class Mutator {
   readonly #random: Random
-  readonly #bytesMax: number
+  /** Bytes are changed here, and copied once. What grows beyond its end is lost. */
+  readonly #work: Buffer
+  #length = 0
 
   constructor(random: Random, bytesMax: number) {
     this.#random = random
-    this.#bytesMax = bytesMax
+    this.#work = Buffer.alloc(bytesMax)
   }
 
   bytes(input: Buffer, other: Buffer): Buffer {
-    let bytes = input
-    for (let left = 1 + this.#small(4); left > 0; left--) {
-      const at = this.#random.below(bytes.length + 1)
-      const [removed, added] = this.#edit(bytes.subarray(at), other)
-      bytes = Buffer.concat([bytes.subarray(0, at), added, bytes.subarray(at + removed)])
+    this.#length = 0
+    this.#put(0, 0, input)
+    for (let left = 1 + this.#small(4); left > 0; left--)
+      this.#edit(this.#random.below(this.#length + 1), other)
+    const bytes = Buffer.allocUnsafe(this.#length)
+    if (bytes.length > 64) bytes.set(new Uint8Array(this.#work.buffer, 0, bytes.length))
+    else for (let i = 0; i < bytes.length; i++) bytes[i] = this.#work[i]!
+    return bytes
+  }
+
+  #edit(at: number, other: Buffer): void {
+    const [random, work] = [this.#random, this.#work]
+    const kind = random.below(40)
+    if (kind >= 32) this.#swapForLike(at)
+    else if (kind < 9) {
+      if (at === this.#length) this.#open(at, 0, 1)
+      work[at] = kind < 6 ? work[at]! ^ (1 << random.below(8)) : random.below(256)
+    } else if (kind < 19) this.#put(at, random.below(2), random.pick(tokens)!)
+    else if (kind < 24) this.#open(at, 1 + this.#small(64), 0)
+    else if (kind < 29) {
+      const from = random.below(other.length + 1)
+      this.#put(at, 0, other.subarray(from, from + 1 + this.#small(256)))
+    } else if (kind < 30) this.#length = at
+    else if (kind < 31)
+      this.#repeat(
+        at,
+        Buffer.concat([random.pick(tokens)!, random.pick(tokens)!].slice(random.below(2))),
+      )
+    else
+      this.#repeat(
+        at,
+        Buffer.from(work.subarray(at, Math.min(this.#length, at + 1 + this.#small(32)))),
+      )
+  }
+
+  /** Changes the next digit or letter into another one, which a strict syntax lets through. */
+  #swapForLike(from: number): void {
+    for (let at = from; at < this.#length; at++) {
+      const byte = this.#work[at]!
+      for (const { first, count } of likeSigns) {
+        if (byte < first || byte >= first + count) continue
+        this.#work[at] = first + ((byte - first + 1 + this.#random.below(count - 1)) % count)
+        return
+      }
     }
-    return bytes.subarray(0, this.#bytesMax)
   }
 
-  /** Returns how many bytes go from the front of `rest`, and what comes in their place. */
-  #edit(rest: Buffer, other: Buffer): [number, Buffer] {
-    const random = this.#random
-    const token = () => random.pick(tokens)!
-    const kind = random.below(32)
-    if (kind < 6) return [1, Buffer.of((rest[0] ?? 0) ^ (1 << random.below(8)))]
-    if (kind < 9) return [1, Buffer.of(random.below(256))]
-    if (kind < 19) return [random.below(2), token()]
-    if (kind < 24) return [1 + this.#small(64), Buffer.alloc(0)]
-    if (kind < 29)
-      return [0, other.subarray(random.below(other.length + 1)).subarray(0, 1 + this.#small(256))]
-    if (kind < 30) return [rest.length, Buffer.alloc(0)]
-    // Many repetitions find what recurses without a limit, and patterns that go back again and again.
-    const unit =
-      kind < 31
-        ? Buffer.concat([token(), token()].slice(random.below(2)))
-        : rest.subarray(0, 1 + this.#small(32))
-    if (unit.length === 0) return [0, unit]
-    const times = Math.floor(this.#bytesMax / unit.length / 2 ** random.below(12))
-    return [0, Buffer.alloc(times * unit.length, unit)]
+  /** Many repetitions find what recurses without a limit, and patterns that go back again and again. */
+  #repeat(at: number, unit: Buffer): void {
+    if (unit.length === 0) return
+    const most = this.#random.chance(1, largeOneIn) ? this.#work.length : smallGrowthMax
+    const times = Math.ceil(most / unit.length / 2 ** this.#random.below(5))
+    this.#work.fill(unit, at, at + this.#open(at, 0, times * unit.length))
   }
 
-  /** Returns a copy with one part changed. Such input gets past the syntax, to the code that reads its fields. */
-  value(input: unknown, other: unknown): unknown {
-    let left = this.#random.below(partsOf(input).length)
-    const visit = (part: unknown): unknown => {
-      if (left-- === 0) return this.#changed(part, other)
-      if (left < 0 || !isContainer(part)) return part
-      if (Array.isArray(part)) return part.map(visit)
-      return Object.fromEntries(Object.entries(part).map(([key, each]) => [key, visit(each)]))
-    }
-    return visit(input)
+  #put(at: number, removed: number, added: Buffer): void {
+    const room = this.#open(at, removed, added.length)
+    if (room === added.length) this.#work.set(added, at)
+    else added.copy(this.#work, at, 0, room)
   }
 
-  #changed(part: unknown, other: unknown): unknown {
+  /** Takes `removed` bytes away and makes room in their place. Returns how much of the room there is. */
+  #open(at: number, removed: number, wanted: number): number {
+    const room = Math.min(wanted, this.#work.length - at)
+    const from = Math.min(at + removed, this.#length)
+    if (from < this.#length) this.#work.copyWithin(at + room, from, this.#length)
+    this.#length = Math.min(this.#work.length, at + room + this.#length - from)
+    return room
+  }
+
+  /** Returns a copy with a few parts changed. Such input gets past the syntax, to the code that reads its fields. */
+  value(input: Parts, other: Parts): unknown {
+    let { value } = input
+    for (let left = 1 + this.#random.below(3); left > 0; left--)
+      value = this.#changedAt(value, this.#random.pick(input.all)!.path, 0, other)
+    return value
+  }
+
+  /** An earlier change may have cut the path short. Then its last part is changed. */
+  #changedAt(part: unknown, path: readonly string[], depth: number, other: Parts): unknown {
+    const key = path[depth]
+    if (key === undefined || !isContainer(part) || !Object.hasOwn(part, key))
+      return this.#changed(part, other)
+    const copy = (Array.isArray(part) ? part.slice() : { ...part }) as Record<string, unknown>
+    copy[key] = this.#changedAt(copy[key], path, depth + 1, other)
+    return copy
+  }
+
+  #changed(part: unknown, other: Parts): unknown {
     const random = this.#random
     const kind = random.below(8)
-    const foreign = () => random.pick(partsOf(other))
+    const foreign = () => random.pick(other.all)!.part
     if (kind < 2) return random.pick(oddValues)
     if (kind < 3) return foreign()
-    if (typeof part === 'string') return this.bytes(Buffer.from(part), Buffer.from(part)).toString()
-    if (part instanceof Uint8Array) return this.bytes(Buffer.from(part), Buffer.from(part))
+    if (typeof part === 'string' || part instanceof Uint8Array) {
+      const sound = Buffer.from(part)
+      const bytes = this.bytes(sound, sound)
+      return typeof part === 'string' ? bytes.toString() : bytes
+    }
     if (typeof part === 'number')
       return random.pick([part + 1, part - 1, -part, part * 1000, `${part}`])
     if (!isContainer(part)) return [part]
     if (Array.isArray(part)) return kind < 5 ? part.slice(1) : [...part, ...part]
     const entries = Object.entries(part)
     if (kind < 5) return Object.fromEntries(entries.toSpliced(random.below(entries.length + 1), 1))
-    const added =
-      kind < 6
-        ? { [random.pick(oddKeys)!]: foreign() }
-        : random.pick(partsOf(other).filter(isContainer))
+    const added = kind < 6 ? { [random.pick(oddKeys)!]: foreign() } : random.pick(other.containers)
     return { ...part, ...added }
   }
 
@@ -148,10 +224,4 @@ export class Mutator {
 
 function isContainer(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !(value instanceof Uint8Array)
-}
-
-function partsOf(value: unknown, parts: unknown[] = []): unknown[] {
-  parts.push(value)
-  if (isContainer(value)) for (const each of Object.values(value)) partsOf(each, parts)
-  return parts
 }

@@ -14,6 +14,8 @@ export interface Target {
   samples(): readonly (string | Uint8Array)[]
   /** Refuses by returning undefined, or by throwing what `isRefusal` allows. Any other error is a crash. */
   read(bytes: Buffer): unknown
+  /** `read` returns a promise. */
+  readonly isAsync?: boolean
   readonly isRefusal?: (error: unknown) => boolean
   /** Lets the fuzzer change values, too. It is only given samples, and what it has encoded itself. */
   readonly format?: Format

@@ -202,6 +202,7 @@ export const wireTargets: readonly Target[] = [
       Buffer.concat([tarOf('p', 'x', '12 path=b/c\n'), tarOf('a', '0', 'text')]),
     ],
     read: readTar,
+    isAsync: true,
     // Callers take each failure of the stream for a damaged archive.
     isRefusal: () => true,
   },

@@ -41,7 +41,7 @@ fuzz('what it has found is mended', async () => {
       seed: 1,
       bytesMax: 4096,
     })
-    await fuzzer.try([Buffer.from(input)])
+    await fuzzer.try(Buffer.from(input))
     assert.equal(kindsOf(fuzzer), [], `${name}: ${input.slice(0, 20)}`)
   }
 })
