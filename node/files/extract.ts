@@ -92,7 +92,7 @@ function expandBy(program: 'xz' | 'bzip2', packed: Readable): Readable {
 /** A package of conda has its files in an archive within the archive, beside notes about them. */
 const condaFiles = /^pkg-.+\.tar\.zst$/
 
-function zipEntries(archive: string, target: string): Read {
+export function zipEntries(archive: string, target: string): Read {
   return async (visit) => {
     const isConda = await hasEntry(archive, condaFiles)
     const zip = await openPromise(archive)

@@ -49,7 +49,7 @@ const broadcastSchema: Schema<Broadcast> = object({
   signature: bytes(64),
 })
 
-const schemas: { readonly [type: string]: Schema<unknown> } = {
+export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...membershipMessages,
   ...replicationMessages,
   ...placementMessages,
@@ -73,7 +73,7 @@ export function decodeMessage(encoded: Uint8Array): Decoded<Message> {
   if (encoded.length > limits.messageBytes) return tooLarge(encoded.length)
   const value = decodeCanonical(encoded)
   if (!isTagged(value)) return malformed('not a canonical value with a type')
-  const schema = Object.hasOwn(schemas, value.type) ? schemas[value.type] : undefined
+  const schema = Object.hasOwn(messageSchemas, value.type) ? messageSchemas[value.type] : undefined
   if (schema === undefined)
     return { ok: false, reason: 'unknown-type', detail: value.type.slice(0, 64) }
   const read = check(schema, value) as Checked<{ [field: string]: unknown }>

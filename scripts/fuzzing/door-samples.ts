@@ -106,6 +106,67 @@ export const app = {
   fetch: [{ uri: 'https://example.com/a.tgz' }],
 }
 
+export const pod = {
+  ...{
+    id: '/shop/web',
+    environment: { A: '1', B: { secret: 'b' } },
+    secrets: { b: { source: 'shop/b' } },
+  },
+  containers: [
+    {
+      ...{ name: 'web', resources: { cpus: 0.5, mem: 64 }, image: { kind: 'DOCKER', id: 'nginx' } },
+      endpoints: [{ name: 'http', containerPort: 80, hostPort: 0, labels: { VIP_0: '/web:80' } }],
+      healthCheck: { http: { endpoint: 'http', path: '/' } },
+      volumeMounts: [{ name: 'data', mountPath: 'data' }],
+    },
+    { name: 'side', resources: { cpus: 0.1, mem: 32 }, exec: { command: { shell: 'true' } } },
+  ],
+  volumes: [{ name: 'data', persistent: { size: 100 } }],
+  networks: [{ mode: 'container/bridge' }],
+  scheduling: {
+    placement: { constraints: [{ fieldName: 'rack', operator: 'MAX_PER', value: '2' }] },
+  },
+}
+
+const jobVolumes = [{ containerPath: '/a', hostPath: '/b', mode: 'RO' }]
+
+export const metronomeJob = {
+  id: 'shop.report',
+  run: {
+    ...{
+      cpus: 0.5,
+      mem: 64,
+      cmd: 'true',
+      env: { A: '1' },
+      docker: { image: 'alpine' },
+      volumes: jobVolumes,
+    },
+    artifacts: [{ uri: 'https://example.com/a.tgz' }],
+    placement: { constraints: [{ attribute: 'rack', operator: 'LIKE', value: 'r[1-3]' }] },
+    restart: { policy: 'ON_FAILURE', activeDeadlineSeconds: 60 },
+  },
+  schedules: [{ id: 'night', cron: '0 3 * * *', timezone: 'UTC', concurrencyPolicy: 'FORBID' }],
+}
+
+export const chronosJobs = [
+  {
+    ...{
+      name: 'report',
+      command: 'true',
+      schedule: 'R5/2026-12-18T03:00:00Z/PT1H',
+      epsilon: 'PT30M',
+      cpus: '0.5',
+    },
+    environmentVariables: [{ name: 'A', value: '1' }],
+    constraints: [['rack', 'EQUALS', 'r1']],
+  },
+  {
+    name: 'after',
+    parents: ['report'],
+    container: { image: 'alpine', network: 'BRIDGE', volumes: jobVolumes },
+  },
+]
+
 const id = { value: 'a' }
 const resources = [
   { name: 'cpus', type: 'SCALAR', scalar: { value: 0.5 } },
@@ -128,3 +189,10 @@ export const mesosCalls = [
     accept: { offer_ids: [id], operations: [{ type: 'LAUNCH', launch: { task_infos: [task] } }] },
   },
 ]
+
+export const executorCall = {
+  ...{ type: 'UPDATE', executor_id: id, framework_id: id },
+  update: { status: { task_id: id, state: 'TASK_RUNNING', timestamp: 1.5, uuid: 'YQ==' } },
+}
+
+export const operatorCall = { type: 'READ_FILE', read_file: { path: '/a', offset: 1, length: 2 } }

@@ -1,4 +1,5 @@
-/** Parsers of foreign formats, each with the translation into jobs that follows it. */
+/** Parsers of the formats of Kubernetes, Compose and Nomad, each with the translation into jobs that follows it. */
+import { Duplex } from 'node:stream'
 import { deflateSync, constants as zlib } from 'node:zlib'
 import { parse, parseAllDocuments } from 'yaml'
 import { readEnvFile } from '../../node/doors/compose/project/env-file.ts'
@@ -7,27 +8,24 @@ import { loadProject } from '../../node/doors/compose/project/project.ts'
 import { shellWords } from '../../node/doors/compose/shell-words.ts'
 import { translateStack } from '../../node/doors/compose/translate.ts'
 import { UnreadableFile } from '../../node/doors/conversion.ts'
-import { Refusal as DcosRefusal } from '../../node/doors/dcos/http/refusal.ts'
-import { readApp } from '../../node/doors/dcos/marathon/app-wishes.ts'
-import { selectorOf } from '../../node/doors/dcos/marathon/label-selector.ts'
-import { updatedApp } from '../../node/doors/dcos/schema/app-update.ts'
-import { appDialect } from '../../node/doors/dcos/translate/app.ts'
-import { Notes } from '../../node/doors/dcos/translate/dialect.ts'
-import { patternsOf } from '../../node/doors/dcos/translate/pattern.ts'
 import {
   parseFieldSelector,
   parseLabelSelector,
 } from '../../node/doors/kubernetes/objects/selectors.ts'
+import { applyObject } from '../../node/doors/kubernetes/patch/apply.ts'
 import { patchObject } from '../../node/doors/kubernetes/patch/patch.ts'
+import { recordUpdate } from '../../node/doors/kubernetes/patch/update.ts'
 import { decodeBody } from '../../node/doors/kubernetes/schema/body.ts'
+import { checkFields } from '../../node/doors/kubernetes/schema/check.ts'
+import type { JsonObject } from '../../node/doors/kubernetes/schema/json.ts'
+import { canonicalQuantity } from '../../node/doors/kubernetes/schema/quantity.ts'
 import { StatusError } from '../../node/doors/kubernetes/schema/status-error.ts'
+import { SpdyServer } from '../../node/doors/kubernetes/streams/spdy.ts'
 import { dictionary, headerReader } from '../../node/doors/kubernetes/streams/spdy-headers.ts'
 import { convertManifest } from '../../node/doors/kubernetes/translate/convert.ts'
-import { jsonType, protobufType, schedulerCalls } from '../../node/doors/mesos/wire/codec.ts'
-import { Refusal as MesosRefusal } from '../../node/doors/mesos/wire/refusal.ts'
 import { convertNomad } from '../../node/doors/nomad/convert.ts'
-import { app, compose, deployment, mesosCalls, patches } from './door-samples.ts'
-import { asJson, files, json, ofText, oneOf, type Target } from './target.ts'
+import { compose, deployment, patches } from './door-samples.ts'
+import { asJson, files, halvesOf, json, ofText, oneOf, type Target } from './target.ts'
 
 /** Paths in fuzzed files are looked for here, where there is nothing. */
 const directory = '/nonexistent/shop'
@@ -69,6 +67,45 @@ function spdyHeaders(): Buffer {
   return deflateSync(plain, { dictionary, finishFlush: zlib.Z_SYNC_FLUSH, level: 0 })
 }
 
+function spdyFrames(): Buffer {
+  const frame = (head: string, ...parts: Buffer[]) => {
+    const body = Buffer.concat(parts)
+    return Buffer.concat([Buffer.from(head, 'hex'), Buffer.of(0, 0, body.length), body])
+  }
+  const id = Buffer.of(0, 0, 0, 1)
+  return Buffer.concat([
+    frame('8003000100', id, Buffer.alloc(6), spdyHeaders()),
+    frame('0000000100', Buffer.from('data')),
+    frame('8003000600', id),
+    frame('0000000101'),
+    frame('8003000300', id, id),
+  ])
+}
+
+/** The input is accepted if it opens a stream. Whatever it is, the connection has to close after its end. */
+async function serveSpdy(bytes: Buffer): Promise<unknown> {
+  const connection = new Duplex({ read: () => undefined, write: (_, __, done) => done() })
+  const closed = new Promise((resolve) => connection.once('close', resolve))
+  let opened: Duplex | undefined
+  new SpdyServer(connection, (stream) => {
+    opened = stream.resume()
+  })
+  for (const part of [...halvesOf(bytes), null]) connection.push(part)
+  await closed
+  return opened
+}
+
+const writer = { manager: 'a', time: '2026-12-18T03:00:00Z', force: false }
+let applied: JsonObject | undefined
+const live = () => (applied ??= applyObject(deployment, undefined, deployment, writer))
+
+/** A client may write the owners of fields itself, and the next apply then reads them. */
+function applyAfterUpdate(text: string): unknown {
+  const { object } = checkFields(deployment, bodyOf(text), 'Ignore')
+  const updated = recordUpdate(deployment, live(), object, { ...writer, manager: 'b' })
+  return applyObject(deployment, updated, deployment, { ...writer, manager: 'kubectl' })
+}
+
 function readCompose(input: string): unknown {
   const project = loadProject({
     workingDirectory: directory,
@@ -77,12 +114,6 @@ function readCompose(input: string): unknown {
     input,
   })
   return translateStack(project, { home: 'n1' })
-}
-
-function readMarathon(text: string): unknown {
-  const { id, update } = readApp(JSON.parse(text))
-  const around = { id, needs: [], digestOf: () => undefined, nameOfHost: String }
-  return appDialect.translate(updatedApp(id, update), around, new Notes())
 }
 
 export const doorTargets: readonly Target[] = [
@@ -99,6 +130,22 @@ export const doorTargets: readonly Target[] = [
   patchTarget('kubernetes-json-patch', 'json-patch', patches.json),
   patchTarget('kubernetes-merge-patch', 'merge-patch', patches.strategic),
   patchTarget('kubernetes-strategic', 'strategic-merge-patch', patches.strategic),
+  ofText(
+    'kubernetes-apply',
+    asJson(deployment),
+    (text) =>
+      applyObject(deployment, live(), bodyOf(text), {
+        ...writer,
+        force: text.length % 2 === 0,
+        manager: text.length % 3 === 0 ? 'b' : 'a',
+      }),
+    { ...ofKubernetes, format: json },
+  ),
+  ofText('kubernetes-owners', () => asJson(live()), applyAfterUpdate, {
+    ...ofKubernetes,
+    format: json,
+  }),
+  ofText('kubernetes-quantity', ['1500m', '1.5Gi', '-12e3', '0.25'], canonicalQuantity),
   ofText(
     'kubernetes-labels',
     ['app=web,tier in (a, b),!old,n>3,x!=y'],
@@ -118,6 +165,7 @@ export const doorTargets: readonly Target[] = [
     read: (bytes) => headerReader()(bytes),
     isRefusal: () => true,
   },
+  { name: 'kubernetes-spdy-frames', samples: () => [spdyFrames()], read: serveSpdy, isAsync: true },
   ofText('compose-yaml', [compose], readCompose, ofFile),
   ofText('compose-fields', asJson(parse(compose, { merge: true })), readCompose, {
     ...ofFile,
@@ -139,25 +187,4 @@ export const doorTargets: readonly Target[] = [
     (text) => convertNomad({ file: 'fuzzed.hcl', text, directory }),
     ofFile,
   ),
-  ofText('marathon-app', asJson(app), readMarathon, {
-    isRefusal: oneOf(DcosRefusal, SyntaxError),
-    format: json,
-  }),
-  ofText('marathon-labels', ['a==b,c in (d,e),f!=g\\ h,i'], selectorOf, {
-    isRefusal: oneOf(DcosRefusal),
-  }),
-  ofText('marathon-pattern', ['^rack-(?:[1-3]|a\\d).*$'], patternsOf),
-  {
-    name: 'mesos-json',
-    samples: () => asJson(...mesosCalls),
-    read: (bytes) => schedulerCalls.decode(bytes, jsonType),
-    isRefusal: oneOf(MesosRefusal),
-    format: json,
-  },
-  {
-    name: 'mesos-protobuf',
-    samples: () => mesosCalls.map((call) => schedulerCalls.encode(call as never, protobufType)),
-    read: (bytes) => schedulerCalls.decode(bytes, protobufType),
-    isRefusal: oneOf(MesosRefusal),
-  },
 ]

@@ -84,6 +84,9 @@ export class Fuzzer {
       return this.counts.inputs < end && at - startedAt < batchMs
     }
     // Most inputs are refused, and the stack of an error costs more than all the rest.
+    // A stream can throw where no promise hears it, which would end an agent.
+    const escaped = (error: unknown) => this.#failed.push({ input: tried.at(-1)!, error })
+    if (this.target.isAsync) process.on('uncaughtException', escaped)
     const isDone = await withStacks(0, () =>
       this.target.isAsync
         ? withinLimitAsync(async () => {
@@ -93,6 +96,7 @@ export class Fuzzer {
             while (finish(begin() as boolean));
           }),
     )
+    process.off('uncaughtException', escaped)
     if (!isDone) finish(false)
     for (const input of slow) await this.#measure(input)
     for (const input of this.#failed.splice(0)) await this.#explain(input)

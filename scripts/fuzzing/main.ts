@@ -44,7 +44,11 @@ const say = (line: string) => process.stdout.write(`${line}\n`)
 const total = { inputs: 0, findings: 0 }
 for (const target of chosen) {
   const fuzzer = new Fuzzer(target, { seed, bytesMax })
-  if (!(await fuzzer.acceptsASample())) throw new Error(`${target.name} refuses all its samples`)
+  if (!(await fuzzer.acceptsASample())) {
+    say(`${target.name} refuses all its samples`)
+    total.findings++
+    continue
+  }
   const { counts, findings } = fuzzer
   await fuzzer.run(inputs, seconds / chosen.length)
   const share = Math.round((100 * counts.accepted) / counts.inputs)

@@ -1,5 +1,6 @@
 /** What the fuzzer has to know of a decoder or a parser. */
-import { globSync, readFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 /** Turns values into the bytes of a format, and back. */
@@ -36,10 +37,30 @@ export function ofText(
   name: string,
   samples: readonly string[] | (() => string[]),
   read: (text: string) => unknown,
-  more: Pick<Target, 'isRefusal' | 'format'> = {},
+  more: Pick<Target, 'isRefusal' | 'format' | 'isAsync'> = {},
 ): Target {
   const given = () => (typeof samples === 'function' ? samples() : samples)
   return { name, samples: given, read: (bytes) => read(bytes.toString()), ...more }
+}
+
+/** A target that reads the value of a JSON text. A text that is no JSON counts as refused. */
+export function ofJson(
+  name: string,
+  samples: readonly unknown[] | (() => readonly unknown[]),
+  read: (value: unknown) => unknown,
+  isRefusal?: Target['isRefusal'],
+): Target {
+  const texts = () => asJson(...(typeof samples === 'function' ? samples() : samples))
+  const readText = (text: string) => {
+    let value: unknown
+    try {
+      value = JSON.parse(text)
+    } catch {
+      return undefined
+    }
+    return read(value)
+  }
+  return ofText(name, texts, readText, { format: json, ...(isRefusal && { isRefusal }) })
 }
 
 /** The texts of the files of this checkout that fit the pattern. */
@@ -49,3 +70,25 @@ export function files(pattern: string): string[] {
 }
 
 export const asJson = (...values: unknown[]) => values.map((value) => JSON.stringify(value))
+
+/** Streams bring their bytes in any pieces. */
+export const halvesOf = (bytes: Buffer) => [
+  bytes.subarray(0, bytes.length >> 1),
+  bytes.subarray(bytes.length >> 1),
+]
+
+/** The value of a check or a decoding, if that has gone well. */
+export const accepted = <T>(read: { ok: true; value: T } | { ok: false }) =>
+  read.ok ? read.value : undefined
+
+let scratch: string | undefined
+
+/** Writes a file for a reader that takes only paths. Its directory is removed when the process ends. */
+export function scratchFile(name: string, content: string | Uint8Array): string {
+  if (scratch === undefined) {
+    scratch = mkdtempSync(join(tmpdir(), 'starling-fuzz-'))
+    process.once('exit', () => rmSync(scratch!, { recursive: true, force: true }))
+  }
+  writeFileSync(join(scratch, name), content)
+  return join(scratch, name)
+}

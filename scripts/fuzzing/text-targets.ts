@@ -1,4 +1,4 @@
-/** Parsers of Starling's own texts: job files, the small languages in their fields, keys, tokens and scenarios. */
+/** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
 import { parseXml } from '../../node/artifacts/maven/xml.ts'
 import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
@@ -20,8 +20,6 @@ import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
 import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import { readRule } from '../../protocol/routing/traefik-rule.ts'
-import { FileProblem } from '../../sim/base/file-problem.ts'
-import { parseScenario } from '../../sim/scenario/file.ts'
 import { asJson, files, json, ofText, oneOf, type Target } from './target.ts'
 
 const jobFiles = () =>
@@ -129,15 +127,6 @@ export const textTargets: readonly Target[] = [
     (text) => readPackage('fuzzed.yaml', text),
     {
       isRefusal: oneOf(PackageFailure),
-    },
-  ),
-  ofText(
-    'scenario',
-    () => asJson(...files('sim/scenario/library/*.yaml').map((text) => parse(text))),
-    (text) => parseScenario(text, 'fuzzed.yaml'),
-    {
-      isRefusal: (error) => error instanceof FileProblem,
-      format: json,
     },
   ),
 ]

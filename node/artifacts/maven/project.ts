@@ -112,7 +112,11 @@ function propertiesOf(lineage: readonly Element[], name: string): Map<string, st
   return properties
 }
 
-function fillProperties(text: string, properties: ReadonlyMap<string, string>, depth = 0): string {
+export function fillProperties(
+  text: string,
+  properties: ReadonlyMap<string, string>,
+  depth = 0,
+): string {
   if (depth > depthMax) return text
   return text.replace(/\$\{([^}]+)\}/g, (all, name: string) => {
     const value = properties.get(name)

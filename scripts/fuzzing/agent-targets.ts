@@ -1,0 +1,165 @@
+/** Parsers of what an agent is given besides jobs: settings, tokens, backups, and texts of other programs. */
+import { idIn } from '../../node/access/access-tokens.ts'
+import { loginSchema, readLoginSettings } from '../../node/access/login/rules.ts'
+import { jsonReader, jsonWriter } from '../../node/api/lines/json.ts'
+import type { Line } from '../../node/api/lines/line.ts'
+import { fillProperties } from '../../node/artifacts/maven/project.ts'
+import { valueIn } from '../../node/artifacts/sources/settings-files.ts'
+import { poolsFileFields, readPoolsFile } from '../../node/autoscale/pools/config.ts'
+import { itemSchema } from '../../node/backup/items.ts'
+import { AgentError } from '../../node/base/errors.ts'
+import { tokenIn } from '../../node/http/auth.ts'
+import { AccountTokens } from '../../node/identity/account-token.ts'
+import {
+  derivedTaskToken,
+  isSignedTaskToken,
+  taskNamedBy,
+  taskToken,
+} from '../../node/identity/task-token.ts'
+import { readOutlets } from '../../node/outlets/config.ts'
+import { readSettings } from '../../node/settings.ts'
+import { check, object } from '../../protocol/base/schema.ts'
+import type { Seal } from '../../protocol/base/seal.ts'
+import { matchesImage } from '../../protocol/placement/fit/policy/images.ts'
+import { readBundle } from '../../protocol/records/bundle.ts'
+import { samplesOf } from './schema-samples.ts'
+import {
+  accepted,
+  asJson,
+  json,
+  ofJson,
+  ofText,
+  oneOf,
+  scratchFile,
+  type Target,
+} from './target.ts'
+
+const flags = {
+  ...{ api: '127.0.0.1:4600', listen: '[::]:4601', join: 'a.example,10.0.0.1:4601', name: 'n1' },
+  ...{ cpu: '4000', memory: '8192', labels: 'zone=a,rack=r1', ports: '20000-29999' },
+  ...{ 'keep-images': '72h', 'log-level': 'debug', cloud: 'none' },
+}
+
+/** Each line is an option and its value. */
+function readFlags(text: string): unknown {
+  const pairs = text.split('\n').map((line) => line.split(' ', 2))
+  const { config: _, ...given } = Object.fromEntries(pairs)
+  return readSettings(given, {})
+}
+
+function flagSamples(): string[] {
+  return Object.entries(flags).map((pair) => pair.join(' '))
+}
+
+const ofSetting = { isRefusal: oneOf(AgentError) }
+
+function settingsFile(
+  name: string,
+  samples: () => unknown[],
+  read: (file: string) => unknown,
+): Target {
+  const readText = (text: string) => read(scratchFile('settings.yaml', text))
+  return ofText(name, () => asJson(...samples()), readText, { ...ofSetting, format: json })
+}
+
+const url = 'https://example.com/a'
+const outlets = {
+  webhooks: [
+    {
+      name: 'a',
+      url,
+      headers: { a: 'b' },
+      secrets: [`whsec_${'a'.repeat(32)}`],
+      folders: ['shop'],
+    },
+  ],
+  logs: [{ name: 'b', type: 'syslog', url: 'tls://example.com:514' }],
+  traces: { url },
+}
+const logins = () =>
+  samplesOf(loginSchema, { issuer: url, rules: [{ group: 'a', role: 'admin', folders: ['shop'] }] })
+
+/** It accepts any signature. A real one would refuse each changed token, and hide what comes behind it. */
+const seal: Seal = { sign: () => new Uint8Array(64), verify: () => true }
+const accounts = new AccountTokens({ self: 'n1', seal, isTrusted: (member) => member === 'n1' })
+const task = { allocation: 'web.0.a1', task: 'main' }
+const accessToken = `stl_${'a1'.repeat(6)}_${'b2'.repeat(24)}`
+const base64 = (text: string) => Buffer.from(text).toString('base64url')
+const headers = [
+  `Bearer ${accessToken}`,
+  'token=a',
+  `Basic ${base64(`user:${accessToken}`)}`,
+  `v5.channel.k8s.io, base64url.bearer.authorization.k8s.io.${base64('a')}`,
+]
+
+function logLines(): string[] {
+  const write = jsonWriter()
+  const line = {
+    at: 1,
+    allocation: 'a',
+    task: 'main',
+    stream: 'stdout',
+    position: '1',
+    text: 'a',
+  } as unknown as Line
+  return [write(line) + write({ ...line, position: '2', text: 'b' }).trim()]
+}
+
+/** Each line is a property and its value. The first is filled in. */
+function readProperties(text: string): unknown {
+  const pairs = text.split('\n').map((line) => line.split('=', 2) as [string, string])
+  return fillProperties(pairs[0]![1] ?? '', new Map(pairs))
+}
+
+export const agentTargets: readonly Target[] = [
+  ofText('settings-flags', flagSamples, readFlags, ofSetting),
+  settingsFile(
+    'settings-yaml',
+    () => [{ ...flags, join: ['a.example'], labels: { zone: 'a' }, protocol: {} }],
+    (config) => readSettings({ config }, {}),
+  ),
+  settingsFile('outlets-yaml', () => [outlets], readOutlets),
+  settingsFile('pools-yaml', () => samplesOf(object(poolsFileFields)), readPoolsFile),
+  settingsFile('login-yaml', logins, readLoginSettings),
+  ofText('token-header', headers, (text) => {
+    const token = tokenIn({ authorization: text, 'sec-websocket-protocol': text })
+    return token === undefined ? undefined : (idIn(token) ?? token)
+  }),
+  ofText(
+    'token-task',
+    [taskToken(seal, task), derivedTaskToken(new Uint8Array(32), task)],
+    (token) => (isSignedTaskToken(seal, token, 'n1') ? taskNamedBy(token) : undefined),
+  ),
+  ofText(
+    'token-account',
+    [accounts.sign({ namespace: 'a', name: 'b', expiresAt: 1000 })],
+    (token) => accounts.claimsIn(token),
+  ),
+  ofJson(
+    'backup-item',
+    () => samplesOf(itemSchema),
+    (value) => accepted(check(itemSchema, value)),
+  ),
+  ofText('bundle', ['{"user":"shop","key.der":{"base64":"MIIB"}}', 'parts 2 a1'], (text) =>
+    [readBundle('a', () => text)].find((bundle) => typeof bundle === 'object'),
+  ),
+  ofText('log-lines', logLines, (text) => text.split('\n').map(jsonReader()), {
+    // The request for the log ends with any error.
+    isRefusal: () => true,
+  }),
+  ofText(
+    'image-name',
+    ['*.example/shop/*:1.? r.example/shop/web:1.2', `nginx nginx@sha256:${'a1'.repeat(32)}`],
+    (text) => {
+      // The schemas of policies and jobs have these limits.
+      const [pattern = '', image = ''] = text.split(' ', 2)
+      return matchesImage(pattern.slice(0, 256), image.slice(0, 1024)) || undefined
+    },
+  ),
+  ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties, {
+    isRefusal: oneOf(Error),
+  }),
+  ofText('npmrc', ['; a\n[global]\nregistry = https://example.com/a \nb=c\n'], (text) =>
+    valueIn(text, 'registry'),
+  ),
+]
