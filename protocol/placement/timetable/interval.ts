@@ -42,9 +42,11 @@ export function intervalTimes(text: string, timezone: string): Timetable {
   if (stepMs < leastMs) throw new Error('must be at least 1s')
   const time = (n: number): Millis | undefined =>
     n < 0 || n >= interval.times ? undefined : timeOf(interval, n, timezone)
+  // The beginning is a local time. A guess from that would be wrong by as many steps as fit into the zone's offset.
+  const first = time(0) ?? interval.begin
   /** The number of the first time after the moment. */
   const numberAfter = (moment: Millis): number => {
-    let n = Math.max(0, Math.floor((moment - interval.begin) / stepMs) - 3)
+    let n = Math.max(0, Math.floor((moment - first) / stepMs) - 3)
     for (let at = time(n); at !== undefined && at <= moment; at = time(n)) n += 1
     return Math.min(n, interval.times)
   }

@@ -62,6 +62,12 @@ const rows: [what: string, schedule: ScheduleSpec, from: string, times: string][
     '02-28 04:00, 03-31 04:00, 04-30 04:00',
   ],
   [
+    'a short interval leaves nothing out west of Greenwich',
+    { every: '10m', timezone: 'America/New_York' },
+    spring,
+    '03-28 12:10, 03-28 12:20',
+  ],
+  [
     'an interval can end',
     { every: 'R2/2026-03-28T13:00:00Z/PT1H' },
     spring,
