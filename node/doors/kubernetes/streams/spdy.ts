@@ -38,7 +38,9 @@ export class SpdyServer {
       clearInterval(pings)
       for (const stream of this.#streams.values()) stream.destroy()
     })
-    this.#read().catch(() => connection.destroy())
+    // A socket of the HTTP server stays half open after its client has gone.
+    const close = () => connection.destroy()
+    this.#read().then(close, close)
   }
 
   async #read(): Promise<void> {

@@ -76,6 +76,16 @@ spdy('a huge frame, or headers that inflate without bound, end the connection', 
   }
 })
 
+spdy('a client that goes without a word takes its streams with it', async () => {
+  const [client, server] = duplexPair()
+  const opened: Duplex[] = []
+  new SpdyServer(server, (stream) => opened.push(stream))
+  client.resume().end(await opener()(1, { streamType: 'stdin' }))
+  await once(server, 'end')
+  await new Promise(setImmediate)
+  assert.equal([server.destroyed, opened.map(({ destroyed }) => destroyed)], [true, [true]])
+})
+
 spdy(
   'a connection is answered after the end of its request, and a closed port is told',
   async () => {
