@@ -34,10 +34,14 @@ import {
   type Target,
 } from './target.ts'
 
+/** `devices` is left out, since a changed pattern could search the whole disk. */
 const flags = {
-  ...{ api: '127.0.0.1:4600', listen: '[::]:4601', join: 'a.example,10.0.0.1:4601', name: 'n1' },
+  ...{ api: '127.0.0.1:4600', listen: '[::]:4601', join: 'a.example:1,10.0.0.1:4601', name: 'n1' },
   ...{ cpu: '4000', memory: '8192', labels: 'zone=a,rack=r1', ports: '20000-29999' },
   ...{ 'keep-images': '72h', 'log-level': 'debug', cloud: 'none' },
+  ...{ 'cpu-overcommit': '1.5', 'host-paths': '/a:ro,/b' },
+  ...{ capabilities: 'NET_RAW', sysctls: 'net.*', images: 'nginx:1.*', 'image-keys': 'a/*=none' },
+  ...{ 'container-users': '1000-2000,7', ingress: '0.0.0.0:80', 'ingress-ports': '5000-5010' },
 }
 
 /** Each line is an option and its value. */
@@ -115,7 +119,7 @@ export const agentTargets: readonly Target[] = [
   ofText('settings-flags', flagSamples, readFlags, ofSetting),
   settingsFile(
     'settings-yaml',
-    () => [{ ...flags, join: ['a.example'], labels: { zone: 'a' }, protocol: {} }],
+    () => [{ ...flags, join: ['a.example:1'], labels: { zone: 'a' }, protocol: {} }],
     (config) => readSettings({ config }, {}),
   ),
   settingsFile('outlets-yaml', () => [outlets], readOutlets),

@@ -14,6 +14,8 @@ import { cbor, said } from './wire-samples.ts'
 
 const ofFile = { isRefusal: (error: unknown) => error instanceof FileProblem }
 
+const forDoctor = { cordoned: false, draining: false, clockAheadMs: 0 }
+
 /** Each has one record, so that a change often hits its body. */
 function snapshots(): object[] {
   return said().records.map((bytes) => {
@@ -31,7 +33,7 @@ function snapshots(): object[] {
       },
       ...{
         config: {},
-        nodes: [{ id: record.author, state: 'alive', incarnation: 1 }],
+        nodes: [{ id: record.author, state: 'alive', incarnation: 1, ...forDoctor }],
         records: [record],
       },
     }

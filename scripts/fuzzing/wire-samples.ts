@@ -77,7 +77,9 @@ function otherRecords(written: readonly Uint8Array[]): Uint8Array[] {
   return (Object.values(kinds) as unknown as RecordKind[])
     .filter((kind) => !found.has(kind))
     .flatMap((kind) =>
-      samplesOf(kind.schema).map((body) => cbor.encode({ ...model, key: kind.key('a'), body })),
+      samplesOf(kind.schema, { moves: ['web 0 a1a1a1a1 0 spread n1'] }).map((body) =>
+        cbor.encode({ ...model, key: kind.key('a'), body }),
+      ),
     )
 }
 

@@ -1,9 +1,13 @@
 /** A slice of `scripts/fuzz-parsers`, the inputs with which it has found something, and proof that it can find. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { decodeCanonical } from '../../protocol/base/bytes.ts'
+import { messageSchemas } from '../../protocol/contract/codec.ts'
+import { kindOf, kinds } from '../../protocol/records/kinds.ts'
 import { Fuzzer } from '../../scripts/fuzzing/fuzzer.ts'
 import { ofText, type Target } from '../../scripts/fuzzing/target.ts'
 import { targets } from '../../scripts/fuzzing/targets.ts'
+import { said } from '../../scripts/fuzzing/wire-samples.ts'
 
 const fuzz = suite('fuzz-parsers')
 const kindsOf = ({ findings }: Fuzzer) => [...findings.values()].map(({ kind }) => kind)
@@ -33,7 +37,24 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['marathon-pattern', long('[')],
   ['exec-channels', '{"details":{"causes":[null]}}'],
   ['package', 'a: 1\nb'],
+  ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
+  ['interval', 'PT1S'],
+  ['maven-properties', `a=\${a}\${a}`],
+  ['npmrc', `a=b${long(' ')}c`],
+  ['docker-usage', '{"cpu_stats":{},"memory_stats":{}}'],
 ]
+
+fuzz('each kind of message and of record has a sample', () => {
+  const read = (samples: Uint8Array[]) =>
+    samples.map((each) => decodeCanonical(each) as { type: string; key: string })
+  const types = new Set(read(said().messages).map(({ type }) => type))
+  assert.equal(types, new Set(Object.keys(messageSchemas)))
+  const found = new Set<unknown>(read(said().records).map(({ key }) => kindOf(key)))
+  assert.equal(
+    Object.entries(kinds).flatMap(([name, kind]) => (found.has(kind) ? [] : name)),
+    [],
+  )
+})
 
 fuzz('what it has found is mended', async () => {
   for (const [name, input] of found) {

@@ -112,16 +112,18 @@ function propertiesOf(lineage: readonly Element[], name: string): Map<string, st
   return properties
 }
 
-export function fillProperties(
-  text: string,
-  properties: ReadonlyMap<string, string>,
-  depth = 0,
-): string {
-  if (depth > depthMax) return text
-  return text.replace(/\$\{([^}]+)\}/g, (all, name: string) => {
-    const value = properties.get(name)
-    return value === undefined ? all : fillProperties(value, properties, depth + 1)
-  })
+/** A version or a name has a few. Without a limit, 32 properties that each name the next twice would have 2^32. */
+const fillsMax = 256
+
+export function fillProperties(text: string, properties: ReadonlyMap<string, string>): string {
+  let fills = 0
+  const fill = (part: string): string =>
+    part.replace(/\$\{([^${}]+)\}/g, (all, name: string) => {
+      if (++fills > fillsMax) throw new Error(`the properties in ${text.slice(0, 100)} have no end`)
+      const value = properties.get(name)
+      return value === undefined ? all : fill(value)
+    })
+  return fill(text)
 }
 
 function readDependency(element: Element, fill: (text: string) => string): Dependency {

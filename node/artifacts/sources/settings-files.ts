@@ -15,8 +15,9 @@ export function readSettings(...paths: (string | undefined)[]): string[] {
 /** The value of `name = value` in a file with one setting a line. */
 export function valueIn(text: string, name: string): string | undefined {
   for (const line of text.split('\n')) {
-    const [, key, value] = /^\s*([^=;#\s][^=]*?)\s*=\s*(.*?)\s*$/.exec(line) ?? []
-    if (key === name && value !== '') return value
+    const [key = '', ...rest] = line.split('=')
+    const value = rest.join('=').trim()
+    if (key.trim() === name && value !== '') return value
   }
   return undefined
 }

@@ -8,7 +8,7 @@ import type Docker from 'dockerode'
 import { Cgroup } from '../cgroup.ts'
 import { CpuMeter } from '../cpu-meter.ts'
 import { parseMounts } from '../limits/cgroups.ts'
-import { bytesPerMib, type TaskStats } from '../runtime.ts'
+import { bytesPerMib, RuntimeFailure, type TaskStats } from '../runtime.ts'
 import { ask } from './engine/engine.ts'
 
 export interface EngineUsage {
@@ -71,12 +71,19 @@ export function groupsIn(
 }
 
 /** Like `docker stats`, it does not count the part of the page cache that the kernel would give up at once. */
-export function readUsage({ cpu_stats: cpu, memory_stats: memory }: EngineUsage): Usage {
-  const stats = (memory.stats ?? {}) as { [name: string]: number }
-  const cache = stats.total_inactive_file ?? stats.inactive_file ?? 0
-  const bytes = Math.max(0, (memory.usage ?? 0) - cache)
+export function readUsage(answer: EngineUsage | null): Usage {
+  const { cpu_stats: cpu, memory_stats: memory } = answer ?? {}
+  const stats = (memory?.stats ?? {}) as { [name: string]: number }
+  const cache = amount(stats.total_inactive_file ?? stats.inactive_file ?? 0)
+  const bytes = Math.max(0, amount(memory?.usage ?? 0) - cache)
   return {
-    cpuSeconds: cpu.cpu_usage.total_usage / 1e9,
+    cpuSeconds: amount(cpu?.cpu_usage?.total_usage) / 1e9,
     memory: Math.ceil(bytes / bytesPerMib),
   }
+}
+
+/** Anything else would become NaN, and spoil each sum that it goes into. */
+function amount(value: unknown): number {
+  if (typeof value === 'number' && Number.isFinite(value)) return value
+  throw new RuntimeFailure('stats-failed', 'the engine does not say what the container uses', true)
 }

@@ -151,6 +151,7 @@ function isThere({ files }: Unit): boolean {
 }
 
 function isNoDevice(file: string): boolean {
-  const found = statSync(file, { throwIfNoEntry: false })
-  return found !== undefined && !found.isCharacterDevice() && !found.isBlockDevice()
+  if (!existsSync(file)) return false
+  const found = statSync(file)
+  return !found.isCharacterDevice() && !found.isBlockDevice()
 }
