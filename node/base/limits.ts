@@ -132,10 +132,15 @@ export const httpLimits = {
   /** How much of a body that is too large is still read, so that its sender gets to see the refusal. */
   discardBytes: 32 * mib,
   headerBytes: 16 * kib,
-  /**
-   * At worst (unbalanced brackets) YAML takes about 4 ms per KiB to parse: 0.5 s. JSON may use all of `bodyBytes`.
-   */
+  /** YAML takes about a hundred times as long to parse as JSON, which may use all of `bodyBytes`. */
   yamlBytes: 128 * kib,
+  /**
+   * Each word, sign, blank and line break in the YAML of a request takes up to 3 µs, and a job that is refused is
+   * parsed twice: 2 × 12,000 × 3 µs = 72 ms. A line has about nine, so this is 1,300 lines. A text counts as one word.
+   */
+  yamlTokens: 12_000,
+  /** The parser searches all anchors and aliases for each alias: 256 × 3,000 steps at most. */
+  yamlAliasesWritten: 256,
   /** Values that aliases may expand to. A template needs a few, a YAML bomb thousands. */
   yamlAliases: 100,
   /** Clients' connections: 1,024 × about 40 KiB of buffers and parsers = 40 MiB. */

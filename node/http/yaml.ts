@@ -1,29 +1,32 @@
 /**
  * Parses YAML that is only data: one document, with text keys that are given once, plain values and few aliases.
  *
- * Measured with hostile texts, the parser takes time in proportion to the length, with two exceptions: its check
- * for duplicate keys, which compares each with each, and nested `? ` keys. So we check for duplicates ourselves,
- * keys must be text, and a document with an error is never turned into values.
+ * Measured with hostile texts, the parser takes time in proportion to the length, with three exceptions: its
+ * check for duplicate keys, which compares each with each, nested `? ` keys, and aliases. So we check for duplicates
+ * ourselves, keys must be text, a request has few aliases, and a document with an error is never turned into values.
  */
-import { type Document, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml'
+import { type Document, Lexer, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml'
 import { httpLimits } from '../base/limits.ts'
 import { RequestProblem } from './problem.ts'
 
 export interface YamlOptions {
-  /** Gives the texts of numbers and booleans, in place of their values. */
-  readonly asTexts?: boolean
   /** The number of the first line, for messages. */
   readonly firstLine?: number
 }
 
-export function parseYaml(
-  text: string,
-  { asTexts = false, firstLine = 1 }: YamlOptions = {},
-): unknown {
-  if (Buffer.byteLength(text) > httpLimits.yamlBytes) {
-    const detail = `YAML may have at most ${httpLimits.yamlBytes} bytes; send what is larger as JSON`
-    throw new RequestProblem('too-large', detail)
-  }
+export interface ReadYaml {
+  readonly value: unknown
+  /** Returns the value again, with numbers and booleans as the texts that were written. */
+  asTexts(): unknown
+}
+
+export function parseYaml(text: string, options?: YamlOptions): unknown {
+  return readYaml(text, options).value
+}
+
+export function readYaml(text: string, { firstLine = 1 }: YamlOptions = {}): ReadYaml {
+  if (Buffer.byteLength(text) > httpLimits.yamlBytes)
+    throw tooLarge(`${httpLimits.yamlBytes} bytes`)
   const lines = new LineCounter()
   const place = (offset: number): Place => {
     const { line, col } = lines.linePos(offset)
@@ -37,7 +40,7 @@ export function parseYaml(
       uniqueKeys: false,
       resolveKnownTags: false,
       logLevel: 'error',
-      schema: asTexts ? 'failsafe' : 'core',
+      schema: 'core',
     })
     const fault = document.errors[0]
     if (fault !== undefined) {
@@ -45,7 +48,7 @@ export function parseYaml(
       throw malformed(words, place(fault.pos[0]))
     }
     refuseDoubleKeys(document, place)
-    return document.toJS({ maxAliasCount: httpLimits.yamlAliases })
+    return { value: valueIn(document), asTexts: () => valueIn(withTexts(document)) }
   } catch (error) {
     if (error instanceof RequestProblem) throw error
     const [, alias] = /^Unresolved alias .*?: (.*)$/.exec((error as Error).message) ?? []
@@ -53,6 +56,41 @@ export function parseYaml(
     const offset = text.indexOf(`*${alias}`)
     throw malformed(adviceOnQuotes(text, offset) ?? `nothing is called &${alias}`, place(offset))
   }
+}
+
+function valueIn(document: Document): unknown {
+  return document.toJS({ maxAliasCount: httpLimits.yamlAliases })
+}
+
+function withTexts(document: Document): Document {
+  visit(document, {
+    Scalar(_, scalar) {
+      if (['number', 'boolean'].includes(typeof scalar.value)) scalar.value = scalar.source
+    },
+  })
+  return document
+}
+
+/**
+ * Refuses the YAML of a request if it would hold up the agent. Counting takes a seventh of the time of parsing. The
+ * command line parses its files itself, and needs no such limit.
+ */
+export function requireQuickYaml(text: string): void {
+  const { yamlBytes, yamlTokens, yamlAliasesWritten } = httpLimits
+  if (text.length > yamlBytes) throw tooLarge(`${yamlBytes} bytes`)
+  let [tokens, aliases] = [0, 0]
+  for (const token of new Lexer().lex(text)) {
+    if (++tokens > yamlTokens) throw tooLarge(`${yamlTokens} words, signs and line breaks`)
+    if (token[0] === '*' && ++aliases > yamlAliasesWritten)
+      throw tooLarge(`${yamlAliasesWritten} aliases`)
+  }
+}
+
+function tooLarge(limit: string): RequestProblem {
+  return new RequestProblem(
+    'too-large',
+    `YAML may have at most ${limit}; send what is larger as JSON`,
+  )
 }
 
 /** A broken text can have an error for each byte, and to note their stacks takes longer than all the rest. */

@@ -1,5 +1,14 @@
 /** The documents of a YAML file, and where in the file their fields are. */
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+} from 'yaml'
 
 export interface YamlDocument {
   readonly text: string
@@ -42,11 +51,12 @@ export function positionsIn({ text, firstLine }: YamlDocument): (path: string) =
     uniqueKeys: false,
     logLevel: 'error',
   })
+  const targets = targetsOfAliases(document)
   return (path) => {
     let found: unknown = document.contents
     let value: unknown = found
     for (const step of path.split(/[.[\]]+/).filter((each) => each !== '')) {
-      const within = isAlias(value) ? value.resolve(document) : value
+      const within = isAlias(value) ? targets.get(value) : value
       const pair = isMap(within) ? within.items.find(({ key }) => nameOf(key) === step) : undefined
       const item = isSeq(within) ? within.items[Number(step)] : undefined
       if (pair === undefined && item === undefined) break
@@ -57,6 +67,18 @@ export function positionsIn({ text, firstLine }: YamlDocument): (path: string) =
     const { line, col } = lines.linePos(range?.[0] ?? 0)
     return { line: line + firstLine - 1, column: col }
   }
+}
+
+/** The parser would search the whole document for each alias. */
+function targetsOfAliases(document: Document): Map<unknown, unknown> {
+  const [anchors, targets] = [new Map<string, unknown>(), new Map<unknown, unknown>()]
+  visit(document, {
+    Node(_, node) {
+      if (isAlias(node)) targets.set(node, anchors.get(node.source))
+      else if (node.anchor) anchors.set(node.anchor, node)
+    },
+  })
+  return targets
 }
 
 function nameOf(key: unknown): string {

@@ -1,5 +1,6 @@
 /** Says in which line of a YAML body each wrong field is, so that an editor can show it there. */
 import { RequestProblem } from '../http/problem.ts'
+import { requireQuickYaml } from '../http/yaml.ts'
 import { positionsIn } from './documents.ts'
 import { parseYamlJob } from './text.ts'
 
@@ -8,6 +9,7 @@ const texts = new WeakMap<object, string>()
 
 /** Parses the YAML of a request, and remembers the text for as long as the request goes on. */
 export function parseYamlOf(request: object, text: string): unknown {
+  requireQuickYaml(text)
   texts.set(request, text)
   return parseYamlJob(text)
 }

@@ -1,7 +1,7 @@
 /** Parses the text of a job, in JSON or YAML. In the `env` of a task, numbers and booleans become texts as written. */
 import { keepVariablesAsWritten } from '../../protocol/records/job/variable.ts'
 import { parseJson, parseJsonAsTexts } from '../http/json.ts'
-import { parseYaml, type YamlOptions } from '../http/yaml.ts'
+import { parseYaml, type ReadYaml, readYaml, type YamlOptions } from '../http/yaml.ts'
 import { splitDocuments } from './documents.ts'
 import { refuseHcl, refuseOtherFormats } from './other-formats.ts'
 
@@ -14,15 +14,15 @@ export function parseJsonJob(text: string): unknown {
 
 export function parseYamlJob(text: string, options: YamlOptions = {}): unknown {
   refuseHcl(text)
-  const job = parseOneJob(text, options)
+  const { value: job, asTexts } = parseOneJob(text, options)
   refuseOtherFormats(job)
-  keepVariablesAsWritten(job, () => parseYaml(text, { ...options, asTexts: true }))
+  keepVariablesAsWritten(job, asTexts)
   return job
 }
 
-function parseOneJob(text: string, options: YamlOptions): unknown {
+function parseOneJob(text: string, options: YamlOptions): ReadYaml {
   try {
-    return parseYaml(text, options)
+    return readYaml(text, options)
   } catch (error) {
     // A Kubernetes manifest often has several documents. That there are several is not what its author has to know.
     const [first, second] = splitDocuments(text)

@@ -8,7 +8,8 @@ import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
 import { formatKeyring, parseKeyring } from '../../node/identity/keyring.ts'
 import { splitDocuments } from '../../node/job-file/documents.ts'
-import { parseJsonJob, parseYamlJob } from '../../node/job-file/text.ts'
+import { parseYamlOf } from '../../node/job-file/positions.ts'
+import { parseJsonJob } from '../../node/job-file/text.ts'
 import { parseJoinToken } from '../../node/join/token.ts'
 import { parseHostPort } from '../../node/network/wire/address.ts'
 import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
@@ -67,7 +68,7 @@ export const textTargets: readonly Target[] = [
     ...ofRequest,
     format: json,
   }),
-  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlJob(text)), ofRequest),
+  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlOf({}, text)), ofRequest),
   ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',

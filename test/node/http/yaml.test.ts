@@ -1,7 +1,9 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { decodeBody } from '../../../node/doors/kubernetes/schema/body.ts'
 import { RequestProblem } from '../../../node/http/problem.ts'
-import { parseYaml } from '../../../node/http/yaml.ts'
+import { parseYaml, readYaml } from '../../../node/http/yaml.ts'
+import { parseYamlOf } from '../../../node/job-file/positions.ts'
 
 const yaml = suite('yaml')
 
@@ -69,6 +71,32 @@ yaml('does not expand a bomb of aliases', () => {
         .join(', ')}]`,
     )
   assert.match(refusalOf(levels.join('\n')).message, /aliases expand to more than 100/)
+})
+
+yaml('gives numbers and booleans as they were written, also behind an alias', () => {
+  const { value, asTexts } = readYaml('a: &x [1.10, 0o17, True, .inf]\nb: *x\n')
+  assert.equal(asTexts(), {
+    a: ['1.10', '0o17', 'True', '.inf'],
+    b: ['1.10', '0o17', 'True', '.inf'],
+  })
+  assert.equal((value as { b: unknown }).b, [1.1, 15, true, Infinity])
+})
+
+yaml('refuses a request that would take long, and takes a long text or a thousand lines', () => {
+  const lines = (count: number, line: (i: number) => string) =>
+    Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('')
+  const readers = [
+    (text: string) => parseYamlOf({}, text),
+    (text: string) => decodeBody(Buffer.from(text), 'application/yaml'),
+  ]
+  const aliases = lines(300, (i) => `- &a${i} 1\n- *a${i}`)
+  for (const read of readers) {
+    assert.throws(() => read('['.repeat(20_000)), /at most 12000 words, signs and line breaks/)
+    assert.throws(() => read(aliases), /at most 256 aliases/)
+    assert.ok(read(`env:\n${lines(1000, (i) => `  NAME_${i}: some value`)}`))
+    assert.ok(read(`script: |\n${lines(5000, (i) => `  echo ${i}`)}`))
+  }
+  assert.ok(parseYaml(aliases), 'a file of the command line has no such limit')
 })
 
 yaml('makes no objects of other kinds', () => {

@@ -1,5 +1,5 @@
 /** Turns the body of a request into values, whatever its media type. */
-import { parseYaml } from '../../../http/yaml.ts'
+import { parseYaml, requireQuickYaml } from '../../../http/yaml.ts'
 import type { Json } from './json.ts'
 import { asBuffer, decodeProtobuf } from './protobuf.ts'
 import { badRequest, StatusError } from './status-error.ts'
@@ -43,6 +43,7 @@ function readYaml(text: string): Json {
   try {
     return JSON.parse(text)
   } catch {
+    requireQuickYaml(text)
     return parseYaml(text) as Json
   }
 }
