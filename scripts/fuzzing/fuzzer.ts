@@ -13,13 +13,15 @@ export interface Finding {
 
 export const hangMs = 100
 /** The time limit of `vm` starts a thread, so one limit serves for all the inputs of so many milliseconds. */
-const batchMs = 50
+const batchMs = 500
 /** A batch that takes longer is broken off, and its last input is looked at alone. */
 const giveUpMs = 10_000
 /** Inputs that were accepted are changed further, which reaches what one change does not. */
 const poolMax = 256
 /** The pool takes no input that has grown by more, or else its inputs would grow and grow. */
 const poolGrowthMax = 64
+/** An input that has grown by more counts as large. */
+const largeGrowth = 1000
 
 // Only the time limit of `vm` can end a regular expression that runs for ever.
 const context = createContext({})
@@ -60,34 +62,39 @@ export class Fuzzer {
   /** Tries so many inputs, or fewer if `seconds` of CPU are used before. */
   async run(inputs: number, seconds = Number.POSITIVE_INFINITY): Promise<void> {
     const [end, startedAt] = [this.counts.inputs + inputs, cpuMs()]
-    while (this.counts.inputs < end && cpuMs() - startedAt < 1000 * seconds)
-      await this.#batch(end, () => this.#next())
+    const leftMs = () => 1000 * seconds - (cpuMs() - startedAt)
+    while (this.counts.inputs < end && leftMs() > 0)
+      await this.#batch(end, Math.min(batchMs, leftMs()), () => this.#next())
     this.counts.cpuMs += cpuMs() - startedAt
   }
 
   try(input: Buffer): Promise<void> {
-    return this.#batch(this.counts.inputs + 1, () => input)
+    return this.#batch(this.counts.inputs + 1, 0, () => input)
   }
 
-  async #batch(end: number, next: () => Buffer): Promise<void> {
-    const tried: Buffer[] = []
+  async #batch(end: number, ms: number, next: () => Buffer): Promise<void> {
+    let input: Buffer = Buffer.alloc(0)
     const slow: Buffer[] = []
     const startedAt = performance.now()
     let at = startedAt
-    const begin = () => this.#read(tried[tried.push(next()) - 1]!)
+    const begin = () => {
+      input = next()
+      return this.#read(input)
+    }
     /** Returns whether the batch goes on. */
     const finish = (isAccepted: boolean) => {
-      const [input, before] = [tried.at(-1)!, at]
+      const before = at
       at = performance.now()
       if (at - before > hangMs) slow.push(input)
+      if (isPolluted()) this.#notePollution(input)
       this.#count(input, isAccepted)
-      return this.counts.inputs < end && at - startedAt < batchMs
+      return this.counts.inputs < end && at - startedAt < ms
     }
     // Most inputs are refused, and the stack of an error costs more than all the rest.
     // A stream can throw where no promise hears it, which would end an agent.
-    const escaped = (error: unknown) => this.#failed.push({ input: tried.at(-1)!, error })
+    const escaped = (error: unknown) => this.#failed.push({ input, error })
     if (this.target.isAsync) process.on('uncaughtException', escaped)
-    const isDone = await withStacks(0, () =>
+    const isDone = await withoutStacks(() =>
       this.target.isAsync
         ? withinLimitAsync(async () => {
             while (finish(await begin()));
@@ -98,14 +105,13 @@ export class Fuzzer {
     )
     process.off('uncaughtException', escaped)
     if (!isDone) finish(false)
-    for (const input of slow) await this.#measure(input)
-    for (const input of this.#failed.splice(0)) await this.#explain(input)
-    if (takePollution().length > 0) await this.#findPollution(tried)
+    for (const each of slow) await this.#measure(each)
+    for (const each of this.#failed.splice(0)) await this.#explain(each)
   }
 
   #count(input: Buffer, isAccepted: boolean): void {
     this.counts.inputs++
-    if (input.length > this.#poolBytesMax + 1000) this.counts.large++
+    if (input.length > this.#poolBytesMax + largeGrowth) this.counts.large++
     if (!isAccepted) return
     this.counts.accepted++
     if (input.length <= this.#poolBytesMax) this.#pool[this.#pooled++ % poolMax] = input
@@ -166,15 +172,10 @@ export class Fuzzer {
       this.#note('hang', { kind: 'hang', detail: `${Math.round(least)} ms or more`, input })
   }
 
-  /** Blames the last input if none does it again. */
-  async #findPollution(tried: readonly Buffer[]): Promise<void> {
-    for (const input of tried) {
-      await this.#read(input)
-      const keys = takePollution()
-      if (keys.length === 0 && input !== tried.at(-1)) continue
-      this.#note('pollution', { kind: 'pollution', detail: `all objects got ${keys}`, input })
-      return
-    }
+  #notePollution(input: Buffer): void {
+    const keys = Object.keys(Object.prototype)
+    for (const key of keys) Reflect.deleteProperty(Object.prototype, key)
+    this.#note('pollution', { kind: 'pollution', detail: `all objects got ${keys}`, input })
   }
 
   #note(key: string, finding: Finding): void {
@@ -184,15 +185,15 @@ export class Fuzzer {
   }
 }
 
-function takePollution(): string[] {
-  const keys = Object.keys(Object.prototype)
-  for (const key of keys) Reflect.deleteProperty(Object.prototype, key)
-  return keys
+/** This is much cheaper than to list the keys of the prototype. */
+function isPolluted(): boolean {
+  for (const _ in {}) return true
+  return false
 }
 
-async function withStacks<T>(frames: number, run: () => T | Promise<T>): Promise<T> {
+async function withoutStacks<T>(run: () => T | Promise<T>): Promise<T> {
   const usual = Error.stackTraceLimit
-  Error.stackTraceLimit = frames
+  Error.stackTraceLimit = 0
   try {
     return await run()
   } finally {

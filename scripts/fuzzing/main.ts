@@ -51,9 +51,10 @@ for (const target of chosen) {
   }
   const { counts, findings } = fuzzer
   await fuzzer.run(inputs, seconds / chosen.length)
-  const share = Math.round((100 * counts.accepted) / counts.inputs)
+  const share = (part: number) => ((100 * part) / counts.inputs).toFixed(1)
   say(
-    `${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share} % accepted, ${((1000 * counts.cpuMs) / counts.inputs).toFixed(1)} µs each`,
+    `${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share(counts.accepted)} % accepted, ` +
+      `${share(counts.large)} % large, ${((1000 * counts.cpuMs) / counts.inputs).toFixed(1)} µs each`,
   )
   for (const [i, { kind, detail, input }] of [...findings.values()].entries()) {
     const file = join(values.out, `${target.name}-${seed}-${i}`)

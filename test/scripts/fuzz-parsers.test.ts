@@ -12,15 +12,15 @@ import { said } from '../../scripts/fuzzing/wire-samples.ts'
 const fuzz = suite('fuzz-parsers')
 const kindsOf = ({ findings }: Fuzzer) => [...findings.values()].map(({ kind }) => kind)
 
-/** These take milliseconds for an input, and the others microseconds. */
-const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar/
+/** These take most of a millisecond for an input, or more. */
+const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar|zip|trace|apply|owners/
 
 for (const target of targets)
   fuzz(target.name, async () => {
     // The inputs are small, so that none comes near the limit on a slow machine.
     const fuzzer = new Fuzzer(target, { seed: 1, bytesMax: 4096 })
     assert.ok(await fuzzer.acceptsASample())
-    await fuzzer.run(slow.test(target.name) ? 10 : 100)
+    await fuzzer.run(slow.test(target.name) ? 5 : 50)
     const found = [...fuzzer.findings.values()].map(({ kind, detail }) => `${kind}: ${detail}`)
     assert.equal(found, [], `scripts/fuzz-parsers --bytes 4096 ${target.name}`)
   })
@@ -75,7 +75,8 @@ fuzz('it finds a crash, a hang, and a changed prototype', async () => {
     return new Set(kindsOf(fuzzer))
   }
   const spin = () => {
-    for (const start = process.cpuUsage(); process.cpuUsage(start).user < 105_000; );
+    const used = ({ user, system } = process.cpuUsage()) => user + system
+    for (const start = used(); used() - start < 105_000; );
   }
   assert.equal(await findsIn((text) => /"b":(\d)/.exec(text)![1], 200), new Set(['crash']))
   assert.equal(await findsIn(spin, 1), new Set(['hang']))
