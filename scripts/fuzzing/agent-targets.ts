@@ -160,9 +160,7 @@ export const agentTargets: readonly Target[] = [
       return matchesImage(pattern.slice(0, 256), image.slice(0, 1024)) || undefined
     },
   ),
-  ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties, {
-    isRefusal: oneOf(Error),
-  }),
+  ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties),
   ofText('npmrc', ['; a\n[global]\nregistry = https://example.com/a \nb=c\n'], (text) =>
     valueIn(text, 'registry'),
   ),

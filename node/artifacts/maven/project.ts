@@ -119,9 +119,8 @@ export function fillProperties(text: string, properties: ReadonlyMap<string, str
   let fills = 0
   const fill = (part: string): string =>
     part.replace(/\$\{([^${}]+)\}/g, (all, name: string) => {
-      if (++fills > fillsMax) throw new Error(`the properties in ${text.slice(0, 100)} have no end`)
       const value = properties.get(name)
-      return value === undefined ? all : fill(value)
+      return value === undefined || ++fills > fillsMax ? all : fill(value)
     })
   return fill(text)
 }
