@@ -44,12 +44,18 @@ const say = (line: string) => process.stdout.write(`${line}\n`)
 const total = { inputs: 0, findings: 0 }
 for (const target of chosen) {
   const fuzzer = new Fuzzer(target, { seed, bytesMax })
-  if (!(await fuzzer.acceptsASample())) throw new Error(`${target.name} refuses all its samples`)
+  if (!(await fuzzer.acceptsASample())) {
+    say(`${target.name} refuses all its samples`)
+    total.findings++
+    continue
+  }
   const { counts, findings } = fuzzer
-  while (counts.inputs < inputs && counts.cpuMs < (1000 * seconds) / chosen.length)
-    await fuzzer.run(inputs - counts.inputs)
-  const share = Math.round((100 * counts.accepted) / counts.inputs)
-  say(`${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share} % accepted`)
+  await fuzzer.run(inputs, seconds / chosen.length)
+  const share = (part: number) => ((100 * part) / counts.inputs).toFixed(1)
+  say(
+    `${target.name.padEnd(24)} ${String(counts.inputs).padStart(9)} inputs, ${share(counts.accepted)} % accepted, ` +
+      `${share(counts.large)} % large, ${((1000 * counts.cpuMs) / counts.inputs).toFixed(1)} µs each`,
+  )
   for (const [i, { kind, detail, input }] of [...findings.values()].entries()) {
     const file = join(values.out, `${target.name}-${seed}-${i}`)
     mkdirSync(values.out, { recursive: true })
