@@ -1,4 +1,4 @@
-/** Notices that this member gets no records: it hears neighbours that hold others, and no comparison comes to its end. */
+/** Notices that this member gets no records: neighbours hold others, and no comparison comes to its end. */
 import type { Millis } from '../../base/id.ts'
 
 /** A neighbour that is only busy lets one or two comparisons fail, of 3 s each. */

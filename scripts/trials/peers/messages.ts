@@ -164,9 +164,12 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
     a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
   ),
-  recordFlood('a million deletions of keys that never were', 1e6, 256, (a, i) =>
-    a.unsigned(kinds.variable.key(`v${i}`), null),
-  ),
+  {
+    ...recordFlood('a million deletions of keys that never were', 1e6, 256, (a, i) =>
+      a.unsigned(kinds.variable.key(`v${i}`), null),
+    ),
+    isOpen: true,
+  },
   {
     ...recordFlood('a gigabyte of variables', 64_000, 24, (a, i) =>
       a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),

@@ -8,7 +8,7 @@ import { survivePoison } from './poison.ts'
 
 const memoryMaxMiB = 300
 /** An attack is called off here, so that a failure does not exhaust the machine. */
-const callOffMiB = 600
+const callOffMiB = 800
 
 export async function tryPeers(): Promise<boolean> {
   const isChosen = (name: string) => new RegExp(process.env.ONLY ?? '').test(name)
