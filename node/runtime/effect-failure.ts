@@ -17,9 +17,12 @@ export function withoutValues(
 }
 
 const unexpected = { code: 'unexpected', definite: false }
+/** The machine lacks room, inodes or descriptors. That is no fault of the task, and another node may have them. */
+const scarcity = /\b(ENOSPC|EDQUOT|EROFS|EMFILE|ENFILE)\b/
 
 export function failed(id: EffectId, error: unknown): EffectFailed {
   const { code, definite } = error instanceof RuntimeFailure ? error : unexpected
   const detail = (error instanceof Error ? error.message : String(error)).slice(0, 1000)
-  return { type: 'effect-failed', id, code, detail, definite }
+  const isScarce = definite && scarcity.test(detail)
+  return { type: 'effect-failed', id, code: isScarce ? 'node-unable' : code, detail, definite }
 }

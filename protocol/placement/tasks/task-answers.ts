@@ -21,11 +21,11 @@ import {
 export const notDurableRetryMs = 1000
 
 /**
- * The start did not get as far as the task: the disk refused a write, or a secret was not there or did not open. That
- * is no attempt.
+ * The start did not get as far as the task: the disk refused a write, the machine lacked something, or a secret was not
+ * there or did not open. That is no attempt.
  */
 export function wasNeverTried({ code }: Pick<EffectFailed, 'code'>): boolean {
-  return isPutOff(code) || code === 'secret-sealed'
+  return isPutOff(code) || code === 'secret-sealed' || code === 'node-unable'
 }
 
 /** Another node would not fare better. A secret that is not set is waited for before the start is asked for. */

@@ -23,6 +23,7 @@ test('without descriptors a program fails to start, and the journal goes on', ()
   const script = `
     import { openSync } from 'node:fs'
     import { run } from '${source('names/run.ts')}'
+    import { failed } from '${source('runtime/effect-failure.ts')}'
     import { launch } from '${source('runtime/process/launch.ts')}'
     import { openJournal } from '${source('storage/journal.ts')}'
     const journal = await openJournal('${data}')
@@ -32,11 +33,11 @@ test('without descriptors a program fails to start, and the journal goes on', ()
     await journal.write([{ key: 'a', value: 1 }])
     const files = { stdout: file, stderr: file, exit: file }
     for (const start of [() => run(['true']), () => launch({ command: ['true'], env: {}, directory: '/', files })])
-      await start().catch((error) => stdout.write(error.message + '\\n'))`
+      await start().catch((error) => stdout.write(error.message + ' ' + failed(1, error).code + '\\n'))`
   const said = withFewDescriptors(script)
   rmSync(data, { recursive: true })
   assert.is(said.status, 0, said.stderr)
-  assert.match(said.stdout, /^spawn true EMFILE\ncould not be started: .* EMFILE\n$/)
+  assert.match(said.stdout, /^spawn true EMFILE .*\ncould not be started: .* EMFILE node-unable\n$/)
 })
 
 test('without descriptors no process counts as ended, and its kill waits for them', () => {

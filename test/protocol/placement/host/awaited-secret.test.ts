@@ -29,17 +29,18 @@ for (const type of ['batch', 'service'])
     assert.is(machine.body(id).reason, null)
   })
 
-waiting('a batch whose secrets do not open here has not begun, and another node may try', () => {
-  const tasks = [task(), task({ name: 'other' })]
-  const machine = new Machine()
-  machine.start()
-  machine.putJob(spec({ type: 'batch', tasks, restart: { attempts: 0 } }))
-  machine.step((out) => machine.host.onPlaceRequest(machine.request(), machine.now, out))
-  const refused = { code: 'secret-sealed' }
-  machine.failed(`start-task ${id} server`, refused)
-  machine.failed(`start-task ${id} other`, refused)
-  machine.stopped(id, 'other')
-  assert.equal([machine.body(id).state, machine.body(id).tries], ['failed', 0])
-})
+for (const code of ['secret-sealed', 'node-unable'])
+  waiting(`a batch that meets ${code} here has not begun, and another node may try`, () => {
+    const tasks = [task(), task({ name: 'other' })]
+    const machine = new Machine()
+    machine.start()
+    machine.putJob(spec({ type: 'batch', tasks, restart: { attempts: 0 } }))
+    machine.step((out) => machine.host.onPlaceRequest(machine.request(), machine.now, out))
+    const refused = { code }
+    machine.failed(`start-task ${id} server`, refused)
+    machine.failed(`start-task ${id} other`, refused)
+    machine.stopped(id, 'other')
+    assert.equal([machine.body(id).state, machine.body(id).tries], ['failed', 0])
+  })
 
 waiting.run()
