@@ -1,7 +1,7 @@
 /**
  * Decides for which records a replica has room, so that one author cannot take it all.
  *
- * Each author may have a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
+ * Each author may have about a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
  * this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  */
 import type { MemberId } from '../../base/id.ts'

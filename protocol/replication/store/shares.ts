@@ -18,11 +18,11 @@ export interface Use {
  * A member stops writing for its clients at the first of these parts of a replica, and the others refuse its records at
  * the second. The gap has room for the records of its tasks, and for the error of a count.
  */
-export const shareMax = { written: 0.25, taken: 0.3 } as const
-/** Deletions are small, and go after a day. So a member may write 112,000 of them in that time. */
+export const shareMax = { written: 0.24, taken: 0.28 } as const
+/** Deletions are small, and go after a day. So a member may write 108,000 of them in that time. */
 const deletionCounts = 2 / 3
-/** A count may be out of date by this part of a replica. That is 6,000 changes for 300,000 records to look at. */
-const countedEvery = 0.02
+/** A count may be out of date by this part of a replica. That is 3,000 changes for 300,000 records to look at. */
+const countedEvery = 0.01
 
 export interface SharesInit {
   held(): Iterable<ReplicaRecord>

@@ -47,7 +47,7 @@ function smallRoom() {
 rooms('each author may have its share, and all together a tenth more than all', () => {
   const { room, held, fill } = smallRoom()
   const taken = ['a', 'b', 'c', 'd', 'e'].map((author) => fill(() => variable(author)))
-  for (const count of taken.slice(0, 2)) assert.ok(count >= 30 && count <= 32, `${taken}`)
+  for (const count of taken.slice(0, 2)) assert.ok(count >= 28 && count <= 30, `${taken}`)
   assert.equal([held.length, taken[4]], [110, 0])
   for (const gone of held.splice(0, 20)) room.note(gone, -1)
   assert.ok(fill(() => variable('a')) >= 18)
