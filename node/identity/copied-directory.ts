@@ -3,10 +3,14 @@
  * original. Their pids and control groups may exist on this machine, and an agent that took the tasks for its own
  * would end them. So the copy forgets them, and gives its control groups another name.
  *
+ * A copy that keeps the identity on the same machine takes the place of the original, as after a restore or a move to
+ * another disk. It keeps the name, so it ends the original's tasks, which work in the old directory, before it starts
+ * them anew. The lock of the identity lets it get so far only if the original's agent is gone.
+ *
  * A copy has another inode than the original. A directory that is only renamed keeps its inode.
  */
 import { randomBytes } from 'node:crypto'
-import { readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { readFile, readlink, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { readBootId } from '../runtime/process-identity.ts'
 import { readRecords, taskPaths } from '../runtime/task-directory.ts'
@@ -16,25 +20,33 @@ interface Note {
   readonly inode: string
   /** Name for the control groups. */
   readonly groups: string
+  /** Both are missing in notes of older agents. The lock of an identity counts within one network namespace. */
+  readonly self?: string
+  readonly network?: string
 }
 
-/** Returns the name for the control groups of this directory's tasks: `self`, unless the directory is a copy. */
+/** Returns the name for the control groups of this directory's tasks: `self`, unless they were another's. */
 export async function detectCopy(directory: string, self: string): Promise<string> {
   const file = join(directory, 'place.json')
   const inode = String((await stat(directory, { bigint: true })).ino)
+  const network = await readlink('/proc/self/ns/net').catch(() => '')
   const note = await readNote(file)
-  if (note?.inode === inode) return note.groups
-  if (note !== undefined) await forgetTasks(directory)
-  const groups = note === undefined ? self : randomBytes(6).toString('hex')
+  const isCopy = note !== undefined && note.inode !== inode
+  if (isCopy) await forgetTasks(directory)
+  const isOwn = isCopy
+    ? note.self === self && note.network === network
+    : (note?.self ?? self) === self
+  const groups = isOwn ? (note?.groups ?? self) : randomBytes(6).toString('hex')
+  const text = JSON.stringify({ inode, groups, self, network } satisfies Note)
   // If the disk is full, the next start writes the note.
-  await writeFile(file, JSON.stringify({ inode, groups } satisfies Note)).catch(() => undefined)
+  if (text !== JSON.stringify(note)) await writeFile(file, text).catch(() => undefined)
   return groups
 }
 
 async function readNote(file: string): Promise<Note | undefined> {
   try {
-    const { inode, groups } = JSON.parse(await readFile(file, 'utf8')) as Partial<Note>
-    return inode === undefined || groups === undefined ? undefined : { inode, groups }
+    const note = JSON.parse(await readFile(file, 'utf8')) as Partial<Note>
+    return note.inode === undefined || note.groups === undefined ? undefined : (note as Note)
   } catch {
     return undefined
   }

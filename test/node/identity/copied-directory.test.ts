@@ -1,0 +1,37 @@
+/** Whoever has the name of the control groups ends the tasks in them that it does not know. */
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { detectCopy } from '../../../node/identity/copied-directory.ts'
+
+const test = suite('copied data directories')
+const root = mkdtempSync(join(tmpdir(), 'starling-copied-'))
+const original = join(root, 'original')
+test.after(() => rmSync(root, { recursive: true }))
+
+async function copyOf(name: string): Promise<string> {
+  mkdirSync(original, { recursive: true })
+  assert.is(await detectCopy(original, 'first'), 'first')
+  cpSync(original, join(root, name), { recursive: true })
+  return join(root, name)
+}
+
+test('a copy with the same identity takes over the groups, until it gets another identity', async () => {
+  const copy = await copyOf('moved')
+  assert.is(await detectCopy(copy, 'first'), 'first')
+  const own = await detectCopy(copy, 'second')
+  assert.is.not(own, 'first')
+  assert.is(await detectCopy(copy, 'second'), own)
+})
+
+test('a copy with another identity, or beyond the reach of its lock, has groups of its own', async () => {
+  assert.is.not(await detectCopy(await copyOf('other'), 'second'), 'first')
+  const far = await copyOf('far')
+  const note = JSON.parse(readFileSync(join(far, 'place.json'), 'utf8'))
+  writeFileSync(join(far, 'place.json'), JSON.stringify({ ...note, network: 'net:[1]' }))
+  assert.is.not(await detectCopy(far, 'first'), 'first')
+})
+
+test.run()
