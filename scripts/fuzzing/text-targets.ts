@@ -1,4 +1,4 @@
-/** Parsers of Starling's own texts: job files, the small languages in their fields, keys, tokens and scenarios. */
+/** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
 import { parseXml } from '../../node/artifacts/maven/xml.ts'
 import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
@@ -8,7 +8,8 @@ import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
 import { formatKeyring, parseKeyring } from '../../node/identity/keyring.ts'
 import { splitDocuments } from '../../node/job-file/documents.ts'
-import { parseJsonJob, parseYamlJob } from '../../node/job-file/text.ts'
+import { parseYamlOf } from '../../node/job-file/positions.ts'
+import { parseJsonJob } from '../../node/job-file/text.ts'
 import { parseJoinToken } from '../../node/join/token.ts'
 import { parseHostPort } from '../../node/network/wire/address.ts'
 import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
@@ -20,8 +21,6 @@ import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
 import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import { readRule } from '../../protocol/routing/traefik-rule.ts'
-import { FileProblem } from '../../sim/base/file-problem.ts'
-import { parseScenario } from '../../sim/scenario/file.ts'
 import { asJson, files, json, ofText, oneOf, type Target } from './target.ts'
 
 const jobFiles = () =>
@@ -69,7 +68,7 @@ export const textTargets: readonly Target[] = [
     ...ofRequest,
     format: json,
   }),
-  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlJob(text)), ofRequest),
+  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlOf({}, text)), ofRequest),
   ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',
@@ -129,15 +128,6 @@ export const textTargets: readonly Target[] = [
     (text) => readPackage('fuzzed.yaml', text),
     {
       isRefusal: oneOf(PackageFailure),
-    },
-  ),
-  ofText(
-    'scenario',
-    () => asJson(...files('sim/scenario/library/*.yaml').map((text) => parse(text))),
-    (text) => parseScenario(text, 'fuzzed.yaml'),
-    {
-      isRefusal: (error) => error instanceof FileProblem,
-      format: json,
     },
   ),
 ]

@@ -1,22 +1,26 @@
 /** A slice of `scripts/fuzz-parsers`, the inputs with which it has found something, and proof that it can find. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { decodeCanonical } from '../../protocol/base/bytes.ts'
+import { messageSchemas } from '../../protocol/contract/codec.ts'
+import { kindOf, kinds } from '../../protocol/records/kinds.ts'
 import { Fuzzer } from '../../scripts/fuzzing/fuzzer.ts'
 import { ofText, type Target } from '../../scripts/fuzzing/target.ts'
 import { targets } from '../../scripts/fuzzing/targets.ts'
+import { said } from '../../scripts/fuzzing/wire-samples.ts'
 
 const fuzz = suite('fuzz-parsers')
 const kindsOf = ({ findings }: Fuzzer) => [...findings.values()].map(({ kind }) => kind)
 
-/** These take milliseconds for an input, and the others microseconds. */
-const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar/
+/** These take most of a millisecond for an input, or more. */
+const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar|zip|trace|apply|owners/
 
 for (const target of targets)
   fuzz(target.name, async () => {
     // The inputs are small, so that none comes near the limit on a slow machine.
     const fuzzer = new Fuzzer(target, { seed: 1, bytesMax: 4096 })
     assert.ok(await fuzzer.acceptsASample())
-    await fuzzer.run(slow.test(target.name) ? 10 : 100)
+    await fuzzer.run(slow.test(target.name) ? 5 : 50)
     const found = [...fuzzer.findings.values()].map(({ kind, detail }) => `${kind}: ${detail}`)
     assert.equal(found, [], `scripts/fuzz-parsers --bytes 4096 ${target.name}`)
   })
@@ -33,7 +37,24 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['marathon-pattern', long('[')],
   ['exec-channels', '{"details":{"causes":[null]}}'],
   ['package', 'a: 1\nb'],
+  ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
+  ['interval', 'PT1S'],
+  ['maven-properties', `a=\${a}\${a}`],
+  ['npmrc', `a=b${long(' ')}c`],
+  ['docker-usage', '{"cpu_stats":{},"memory_stats":{}}'],
 ]
+
+fuzz('each kind of message and of record has a sample', () => {
+  const read = (samples: Uint8Array[]) =>
+    samples.map((each) => decodeCanonical(each) as { type: string; key: string })
+  const types = new Set(read(said().messages).map(({ type }) => type))
+  assert.equal(types, new Set(Object.keys(messageSchemas)))
+  const found = new Set<unknown>(read(said().records).map(({ key }) => kindOf(key)))
+  assert.equal(
+    Object.entries(kinds).flatMap(([name, kind]) => (found.has(kind) ? [] : name)),
+    [],
+  )
+})
 
 fuzz('what it has found is mended', async () => {
   for (const [name, input] of found) {
@@ -41,7 +62,7 @@ fuzz('what it has found is mended', async () => {
       seed: 1,
       bytesMax: 4096,
     })
-    await fuzzer.try([Buffer.from(input)])
+    await fuzzer.try(Buffer.from(input))
     assert.equal(kindsOf(fuzzer), [], `${name}: ${input.slice(0, 20)}`)
   }
 })
@@ -54,7 +75,8 @@ fuzz('it finds a crash, a hang, and a changed prototype', async () => {
     return new Set(kindsOf(fuzzer))
   }
   const spin = () => {
-    for (const start = process.cpuUsage(); process.cpuUsage(start).user < 105_000; );
+    const used = ({ user, system } = process.cpuUsage()) => user + system
+    for (const start = used(); used() - start < 105_000; );
   }
   assert.equal(await findsIn((text) => /"b":(\d)/.exec(text)![1], 200), new Set(['crash']))
   assert.equal(await findsIn(spin, 1), new Set(['hang']))
