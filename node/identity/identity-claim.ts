@@ -3,6 +3,7 @@
  * tasks lost. Before the agent touches any task, it takes a lock on this machine, and asks all agents that it can
  * reach. If two agents with one identity meet later, the one that has run longer goes on, and the other one ends.
  */
+import { readdir, readlink, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { AgentError } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -10,7 +11,7 @@ import { within } from '../base/within.ts'
 
 import type { DuplicateAgent, Network } from '../network/network.ts'
 import type { Identity } from './identity.ts'
-import { type IdentityLock, lockIdentity } from './identity-lock.ts'
+import { type Holder, type IdentityLock, lockIdentity } from './identity-lock.ts'
 
 /** Longer than a handshake on a busy machine takes. A start takes this long only if somebody drops our packets. */
 const askTimeoutMs = 3000
@@ -46,8 +47,18 @@ export class IdentityClaim {
     const { identity, joinedAt } = this.#init
     const onAsked = () => this.#warn('on this machine')
     const lock = await lockIdentity({ identity, joinedAt, onAsked })
-    if ('holder' in lock) throw this.#inUse(lock.holder.at, ` (pid ${lock.holder.pid})`)
+    if ('holder' in lock) throw await this.#heldBy(lock.holder)
     this.#lock = lock
+  }
+
+  /** The journal's own lock keeps a second agent from the same directory, unless somebody has deleted its file. */
+  async #heldBy({ at, pid }: Holder): Promise<AgentError> {
+    const { data } = this.#init
+    if (!(await hasJournalOpen(pid, data))) return this.#inUse(at, ` (pid ${pid})`)
+    return new AgentError(
+      'data-locked',
+      `another agent (pid ${pid}) uses the data directory ${data}`,
+    )
   }
 
   /** Waits until every agent that can be reached has had the time to object. Rejects if one did. */
@@ -84,4 +95,11 @@ export class IdentityClaim {
         `and start it again. To replace the other agent with this one, stop that one${process} first`,
     )
   }
+}
+
+async function hasJournalOpen(pid: number, data: string): Promise<boolean> {
+  const journal = join(await realpath(data), 'journal/')
+  const numbers = await readdir(`/proc/${pid}/fd`).catch(() => [])
+  const files = numbers.map((fd) => readlink(`/proc/${pid}/fd/${fd}`).catch(() => ''))
+  return (await Promise.all(files)).some((file) => file.startsWith(journal))
 }

@@ -185,7 +185,7 @@ export class Journal implements Store {
 
   /** To set a time waits for a file system that hangs, as the writes of tasks and guards do, and needs no fsync. */
   async #probe(): Promise<void> {
-    await utimes(pidFile(this.#directory), new Date(), new Date()).catch(() => undefined)
+    await utimes(this.#directory, new Date(), new Date()).catch(() => undefined)
     await this.#rewriteIfLost().catch((error) => this.#fail(error))
   }
 

@@ -18,18 +18,23 @@ function withFewDescriptors(script: string) {
   return spawnSync('/bin/sh', limited, { encoding: 'utf8' })
 }
 
-test('without descriptors a program fails to start, and the journal goes on', () => {
+test('without descriptors a program fails to start, but the journal and what runs go on', () => {
   const data = mkdtempSync(join(tmpdir(), 'starling-scarce-'))
   const script = `
     import { openSync } from 'node:fs'
     import { run } from '${source('names/run.ts')}'
     import { launch } from '${source('runtime/process/launch.ts')}'
+    import { sizeOf } from '${source('volumes/sizes.ts')}'
+    import { isRunning, readProcess } from '${source('runtime/process-identity.ts')}'
     import { openJournal } from '${source('storage/journal.ts')}'
     const journal = await openJournal('${data}')
     const { stdout } = process
+    const self = readProcess(process.pid)
     const file = { path: '/dev/null', fd: openSync('/dev/null', 'a') }
     try { for (;;) openSync('/dev/null', 'r') } catch {}
     await journal.write([{ key: 'a', value: 1 }])
+    if (!isRunning(self)) throw new Error('a process that runs was taken for ended')
+    await sizeOf('${data}')
     const files = { stdout: file, stderr: file, exit: file }
     for (const start of [() => run(['true']), () => launch({ command: ['true'], env: {}, directory: '/', files })])
       await start().catch((error) => stdout.write(error.message + '\\n'))`

@@ -2,9 +2,12 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { pino } from 'pino'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { detectCopy } from '../../../node/identity/copied-directory.ts'
+import { openDataDirectory } from '../../../node/identity/data-directory.ts'
+import { IdentityClaim } from '../../../node/identity/identity-claim.ts'
 
 const test = suite('copied data directories')
 const root = mkdtempSync(join(tmpdir(), 'starling-copied-'))
@@ -32,6 +35,20 @@ test('a copy with another identity, or beyond the reach of its lock, has groups 
   const note = JSON.parse(readFileSync(join(far, 'place.json'), 'utf8'))
   writeFileSync(join(far, 'place.json'), JSON.stringify({ ...note, network: 'net:[1]' }))
   assert.is.not(await detectCopy(far, 'first'), 'first')
+})
+
+test('a second agent on the very same directory is not told to empty it', async () => {
+  const data = join(root, 'same')
+  const { identity, journal } = await openDataDirectory({ data, key: undefined, join: [] })
+  const init = { identity, logger: pino({ enabled: false }), joinedAt: () => 'here:1', onLost() {} }
+  const first = new IdentityClaim({ ...init, data })
+  await first.lock()
+  const refusalAt = (data: string) => new IdentityClaim({ ...init, data }).lock().catch(String)
+  const [same, other] = [await refusalAt(data), await refusalAt(root)]
+  first.release()
+  await journal.close()
+  assert.match(String(same), 'uses the data directory')
+  assert.match(String(other), 'is a copy')
 })
 
 test.run()
