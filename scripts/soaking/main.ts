@@ -9,7 +9,7 @@ import { Soak } from './soak.ts'
 const usage = `usage: scripts/soak [OPTIONS] [FAULT...]
 
 Runs real agents under random faults while users change jobs. It fails if a promise breaks, an agent ends by itself,
-or memory, descriptors or disk grow. It needs Linux, and root for the faults of the network and for a full disk.
+or memory, descriptors or disk grow. It needs Linux, and root for the faults of the network, the engine and a full disk.
 
   --agents N    (10)
   --minutes N   of faults in all; the rests come on top (60)
