@@ -1,8 +1,8 @@
 /**
  * Decides for which records a replica has room, so that one author cannot take it all.
  *
- * Each author may have about a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records that
- * this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
+ * Each author may have about a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records
+ * that this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  */
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -80,7 +80,8 @@ export class Room {
   }
 
   #fullFor(use: keyof typeof shareMax, author: MemberId, isDeletion: boolean): Full | undefined {
-    if (this.#partOf(this.#all) >= fullAt[isDeletion ? 'deletion' : 'value'][use]) return 'replica-full'
+    if (this.#partOf(this.#all) >= fullAt[isDeletion ? 'deletion' : 'value'][use])
+      return 'replica-full'
     return this.#shares.of(author, isDeletion) >= shareMax[use] ? 'share-full' : undefined
   }
 
