@@ -19,7 +19,7 @@ export interface Use {
  * the second. The gap has room for the records of its tasks, and for the error of a count.
  */
 export const shareMax = { written: 0.24, taken: 0.28 } as const
-/** Deletions are small, and go after a day. So a member may write 108,000 of them in that time. */
+/** Each job and task of a framework leaves deletions for a day. So a member may write more of those, 108,000. */
 const deletionCounts = 2 / 3
 /** A count may be out of date by this part of a replica. That is 3,000 changes for 300,000 records to look at. */
 const countedEvery = 0.01
