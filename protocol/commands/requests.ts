@@ -161,7 +161,7 @@ export class Requests {
 const refusals = {
   'storage-failed': refusal(
     'storage-failed',
-    'the disk of this node refuses writes (is it full?); nothing was changed',
+    'the disk of this node refuses writes (is it full or read-only?); nothing was changed',
   ),
   overloaded: refusal(
     'overloaded',
