@@ -17,10 +17,7 @@ const longest = [
   'sim/encoding',
   'sim/fuzz/seeds',
 ]
-/**
- * Only `--all` runs these, so that `npm test` stays within ten minutes on two cores. They take long, and cheaper files
- * test the same parts.
- */
+/** Only `--all` runs these. They take long, and `npm test` is above its ten minutes on two cores even without them. */
 const long = [
   'e2e/duplicate-agents',
   'e2e/exec/cp',

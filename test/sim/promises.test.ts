@@ -53,7 +53,7 @@ promises('each fault and each knob had effect in some run', () => {
   }
   for (const count of ['sent', 'lost', 'cut'] as const)
     assert.ok(sum((outcome) => outcome.network[count]) > 0, count)
-  assert.ok(sum((outcome) => outcome.acknowledged) > 20 * seeds.length)
+  assert.ok(sum((outcome) => outcome.acknowledged) > (isEvery ? 20 : 15) * seeds.length)
 })
 
 promises('the same seed gives the same trace, also with encoded messages', () => {

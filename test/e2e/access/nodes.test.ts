@@ -170,7 +170,7 @@ nodes('a key is rotated while one node is off, which fetches it on its return', 
   second.start()
   await sees(first, 3)
   await isRotated(first)
-  assert.equal(keyringOf(second).keys, keys)
+  await until(() => `${keyringOf(second).keys}` === `${keys}`, 'n2 has saved the key', boundMs)
   const isSealed = async () =>
     (await ask<{ items: Secret[] }>(second, 'GET /v1/secrets')).items[0]!.key === keyName(keys[0])
   await until(isSealed, 'the secret is sealed anew', boundMs, 200)
