@@ -53,6 +53,7 @@ function report(result: Result): void {
 
 const filter = process.argv[2]
 if (filter === '--all') process.env.EVERY_SEED = '1'
+if (filter === undefined) process.env.PROPERTY_SEED ??= '1'
 const isChosen = (file: string) =>
   filter === undefined ? !isLong(file) : filter === '--all' || file.includes(filter)
 const files = globSync('test/**/*.test.ts').filter(isChosen)

@@ -5,6 +5,7 @@
 import { writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import './property-seed.ts'
 
 export interface Outcome {
   readonly output: string

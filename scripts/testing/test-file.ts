@@ -23,12 +23,14 @@ export const timeLimitMs = 1_200_000
 const lingerMs = 20_000
 const outputCharacters = 200_000
 const ticksPerSecond = 100
+const propertySeed = new URL('./property-seed.ts', import.meta.url).href
 /** Of the files that have ended. */
 let countedCpuSeconds = 0
 
 export async function runTestFile(file: string, isBackground: boolean): Promise<Result> {
   const startedAt = performance.now()
-  const child = spawn(process.execPath, ['--no-warnings', file], {
+  const seeded = readFileSync(file, 'utf8').includes('fast-check') ? ['--import', propertySeed] : []
+  const child = spawn(process.execPath, ['--no-warnings', ...seeded, file], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { NODE_COMPILE_CACHE: compileCache, ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' },
   })

@@ -195,6 +195,8 @@ const line = fc
     fc.nat({ max: 9 }),
   )
   .map(([slot, on, state, old, ended, id]) => `${slot}@${on} ${state}${old}${ended} id=${id}${on}`)
+/** A member has one record for each allocation, so no two lines have the same slot and id. */
+const lines = fc.uniqueArray(line, { maxLength: 12, selector: (each) => placed(each, 0).body.id })
 const jobs = fc
   .record({
     count: fc.nat({ max: 5 }),
@@ -208,7 +210,7 @@ const jobs = fc
 
 rules('what was done is not done again', () => {
   fc.assert(
-    fc.property(jobs, fc.array(line, { maxLength: 12 }), (of, written) => {
+    fc.property(jobs, lines, (of, written) => {
       const first = plan(of, written)
       const moved = first.replace.filter(({ stopsOld }) => stopsOld === 'first')
       const beside = first.replace.filter(({ stopsOld }) => stopsOld !== 'first')
@@ -226,7 +228,7 @@ rules('what was done is not done again', () => {
 
 rules('never more placements than slots, none beside a live one, each slot in one bucket', () => {
   fc.assert(
-    fc.property(jobs, fc.array(line, { maxLength: 12 }), (of, written) => {
+    fc.property(jobs, lines, (of, written) => {
       const found = plan(of, written)
       const placedSlots = found.place.map(({ slot }) => slot)
       assert.is(new Set(placedSlots).size, placedSlots.length)
