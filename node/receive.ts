@@ -17,11 +17,9 @@ export function receive(
   driver: Driver,
   penalize: Network['penalize'],
 ): Pick<NetworkHandlers, 'onMessage' | 'onGossip'> {
-  let calm: Allowance | undefined = new Allowance(agentLimits.calmWeight)
+  const calm = new Allowance(agentLimits.calmWeight)
   const note = (weight: number) => {
-    if (calm === undefined || calm.take(weight, performance.now())) return
-    calm = undefined
-    collectSooner()
+    if (!calm.take(weight, performance.now())) collectSooner()
   }
   const pass = (event: Event) => {
     const weight = weightOf(event)

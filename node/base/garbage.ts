@@ -46,13 +46,24 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
   setInterval(() => void look(), lookEveryMs).unref()
 }
 
+/** The flags are taken back so long after the last call, because they slow the agent down. */
+const frugalMs = 60_000
+/** To collect more than this at once could stop the agent for a second. */
+const quicklyCollectedBytes = 256 * 1024 * 1024
+let frugal: NodeJS.Timeout | undefined
+
 /**
- * V8 lets a busy heap grow to four times what it holds before it collects. From now on it may grow by a quarter, which
- * costs more collections. V8 sets the next limit when it collects, so it has to collect once now.
+ * V8 lets a busy heap grow to four times what it holds before it collects. For the next minute it may grow by a tenth,
+ * and V8 gives free pages back. V8 sets the next limit when it collects, so it has to collect once now.
  */
 export function collectSooner(): void {
-  setFlagsFromString('--heap-growing-percent=25')
-  void collect('regular')
+  if (frugal !== undefined) return void frugal.refresh()
+  setFlagsFromString('--heap-growing-percent=10 --optimize-for-size')
+  if (heldBytes() < quicklyCollectedBytes) void collect('regular')
+  frugal = setTimeout(() => {
+    frugal = undefined
+    setFlagsFromString('--heap-growing-percent=0 --no-optimize-for-size')
+  }, frugalMs).unref()
 }
 
 /** Linux counts that for the main thread. */

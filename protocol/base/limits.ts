@@ -23,7 +23,12 @@ export const limits = {
   /** What these may take of the memory, by `weightOf`: 300,000 × 3.5 KiB. The heap of Node.js ends at 2 or 4 GiB. */
   replicaWeight: 1024 * mib,
   /**
-   * The same for the records of one author that this version cannot read. All authors together have twice as much.
+   * What the records of one author may take, with their indexes. An idle agent has 115 MiB and a flood leaves 60 MiB of
+   * garbage, so one member cannot take an agent past 300. This holds some 80,000 variables or deletions.
+   */
+  shareWeight: 108 * mib,
+  /**
+   * A limit like `replicaWeight` for the records of one author that this version cannot read. All authors together have twice as much.
    * That is 10,000 jobs of 3 KiB that a later version writes while this node waits for its upgrade.
    */
   unreadableWeight: 32 * mib,

@@ -57,9 +57,12 @@ export function objectsIn(value: unknown): number {
   return count
 }
 
+/** One such sign makes a text take two bytes for each of its signs. */
+const wide = /[\u0100-\uffff]/
+
 /** Estimates the bytes of memory that a decoded value takes. The same value has the same weight on every member. */
 export function weightOf(value: unknown): number {
-  if (typeof value === 'string') return 24 + value.length
+  if (typeof value === 'string') return 24 + (wide.test(value) ? 2 : 1) * value.length
   if (typeof value !== 'object' || value === null) return 8
   if (value instanceof Uint8Array) return objectsPerByteString * objectBytes + value.length
   let weight = objectBytes

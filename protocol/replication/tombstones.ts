@@ -20,7 +20,7 @@ import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { OutageLog } from './outage/outage-log.ts'
 import type { Entry } from './store/entry.ts'
-import { type Dot, dotOf, isSameDot, type ReplicaRecord } from './store/record.ts'
+import { type Dot, isSameDot, type ReplicaRecord } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
 
 export interface TombstonesInit {
@@ -126,7 +126,8 @@ export class Tombstones {
     const tombstone = expired?.body === null ? expired : versions.find(({ body }) => body === null)!
     const known = this.#arrivals.get(key)
     if (known !== undefined && isSameDot(known, tombstone)) return known.at
-    this.#arrivals.set(key, { ...dotOf(tombstone), at: now })
+    // A spread would make an object of twice the size.
+    this.#arrivals.set(key, { author: tombstone.author, counter: tombstone.counter, at: now })
     return now
   }
 

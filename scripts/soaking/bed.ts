@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Config } from '../../protocol/base/config.ts'
 import { NetBed, whyNoNetBed } from '../../test/e2e/beds/network.ts'
 import { startEngine, whyNoEngine } from '../../test/node/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
@@ -20,8 +21,9 @@ export class Bed {
   readonly engineLinks = new Map<LocalAgent, EngineLink>()
   readonly #disks: string[] = []
   readonly #enginePath: string | undefined
+  readonly #settingsFile: string
 
-  constructor(agents: number) {
+  constructor(agents: number, protocol: Partial<Config>) {
     // This comes before the cluster's own handler, which removes the directories.
     process.once('exit', () => {
       for (const agent of this.cluster.agents) agent.child?.kill('SIGKILL')
@@ -32,6 +34,8 @@ export class Bed {
     this.#enginePath = whyNoEngine() === undefined ? startEngine().socketPath : undefined
     const runtime = this.hasEngine ? 'auto' : 'process'
     this.cluster = new LocalCluster({ agents, runtime, ...capacity, ...this.network?.options })
+    this.#settingsFile = join(this.cluster.directory, 'settings.yaml')
+    writeFileSync(this.#settingsFile, JSON.stringify({ protocol }))
     for (let i = 1; i <= agents; i++) {
       const data = join(this.cluster.directory, `n${i}`)
       mkdirSync(data)
@@ -55,7 +59,7 @@ export class Bed {
   async addAgent(): Promise<void> {
     const data = join(this.cluster.directory, `n${this.agents.length + 1}`)
     const link = this.#enginePath && new EngineLink(`${data}.sock`, this.#enginePath)
-    const agent = await this.cluster.add([], {
+    const agent = await this.cluster.add(['--config', this.#settingsFile], {
       DOCKER_HOST: `unix://${data}.sock`,
       SOAK_FAULT_FILE: `${data}.fault`,
       NODE_OPTIONS: `--no-warnings --import=${new URL('./inside.ts', import.meta.url)}`,

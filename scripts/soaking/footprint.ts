@@ -8,25 +8,30 @@ export interface Footprint {
   readonly memoryMiB: number
   readonly descriptors: number
   readonly diskMiB: number
+  /** Of its replica. They grow until the first deletions are forgotten, so they are only shown. */
+  readonly records: number
 }
 
 /**
  * What may come on top of a quarter more. The heap grows in steps, clients keep some connections open, and LevelDB
  * gathers four tables of 1 MiB before it compacts them.
  */
-const slack: Footprint = { memoryMiB: 16, descriptors: 8, diskMiB: 8 }
+const slack = { memoryMiB: 16, descriptors: 8, diskMiB: 8 }
 
-export function footprintOf({ pid, data }: LocalAgent): Footprint {
+export async function footprintOf(agent: LocalAgent): Promise<Footprint> {
+  const { pid, data } = agent
+  const metrics = await (await agent.request('GET', '/metrics')).text()
   const kib = Number.parseInt(spawnSync('du', ['-sk', data], { encoding: 'utf8' }).stdout, 10)
   return {
     memoryMiB: Math.round(residentMiB(pid)),
     descriptors: readdirSync(`/proc/${pid}/fd`).length,
     diskMiB: Math.round(kib / 102.4) / 10,
+    records: Number(/^starling_records (\d+)/m.exec(metrics)?.[1]),
   }
 }
 
 export function growths(name: string, first: Footprint, last: Footprint): string[] {
-  return (Object.keys(slack) as (keyof Footprint)[])
+  return (Object.keys(slack) as (keyof typeof slack)[])
     .filter((what) => last[what] > 1.25 * first[what] + slack[what])
     .map((what) => `${what} of ${name} has grown from ${first[what]} to ${last[what]}`)
 }

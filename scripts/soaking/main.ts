@@ -15,6 +15,7 @@ or memory, descriptors or disk grow. It needs Linux, and root for the faults of 
   --minutes N   of faults in all; the rests come on top (60)
   --rounds N    how often the faults pause and the cluster has to come to rest (one in 5 minutes, and at least 2)
   --every N     seconds between two faults, on average (3)
+  --forget N    minutes after which agents forget a deletion; their default of 1440 would hide a leak for a day (10)
   --seed N      (1)
   --out DIR     where logs and snapshots are written after a failure (.starling/soak)
 
@@ -28,6 +29,7 @@ const { values, positionals } = commandLine(usage, {
     minutes: { type: 'string', default: '60' },
     rounds: { type: 'string' },
     every: { type: 'string', default: '3' },
+    forget: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
     out: { type: 'string', default: '.starling/soak' },
   },
@@ -42,13 +44,14 @@ const rounds = wholeNumber(
   10_000,
 )
 const everyMs = 1000 * wholeNumber(usage, 'every', values.every, 1, 600)
+const tombstoneTtlMs = 60_000 * wholeNumber(usage, 'forget', values.forget, 10, 1440)
 const seed = wholeNumber(usage, 'seed', values.seed, 0, 2 ** 31)
 for (const given of positionals)
   if (!faults.some(({ name }) => name === given)) wrongUsage(usage, `no fault is called ${given}`)
 
 const say = (line: string) =>
   process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`)
-const bed = new Bed(agents)
+const bed = new Bed(agents, { tombstoneTtlMs })
 for (let i = 0; i < agents; i++) await bed.addAgent()
 await bed.cluster.whole()
 const possible = faults

@@ -103,10 +103,12 @@ export class Soak {
     }
     const ms = await until(isAtRest, 'rest', restMs, 1000).catch(() => this.#note(left))
     if (ms === undefined || this.broken.size > 0) return
-    const footprints = bed.agents.map(footprintOf)
+    const footprints = await Promise.all(bed.agents.map(footprintOf))
     this.#footprints.push(footprints)
     const all = (what: keyof Footprint) => footprints.map((each) => each[what]).join(' ')
-    say(`round ${round}: at rest after ${Math.round(ms / 1000)} s`)
+    say(
+      `round ${round}: at rest after ${Math.round(ms / 1000)} s, with ${footprints[0]!.records} records`,
+    )
     say(
       `  memory ${all('memoryMiB')} MiB, descriptors ${all('descriptors')}, disk ${all('diskMiB')} MiB`,
     )

@@ -1,7 +1,7 @@
 /**
  * Decides for which records a replica has room, so that one author cannot take it all.
  *
- * Each author may have about a quarter of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records
+ * Each author has a share of it (shares.ts), which is enough to submit 10,000 jobs to one node. Records
  * that this version cannot read have much less room: only a later version writes them, and only until all are upgraded.
  */
 import type { MemberId } from '../../base/id.ts'
@@ -12,10 +12,10 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kindOf } from '../../records/kinds.ts'
 import type { ReplicaRecord } from './record.ts'
-import { Shares, shareMax, type Use } from './shares.ts'
+import { Shares, shareFullAt } from './shares.ts'
 
 export type RoomLimits = {
-  readonly [name in 'records' | 'replicaWeight' | 'unreadableWeight']: number
+  readonly [name in 'records' | 'replicaWeight' | 'shareWeight' | 'unreadableWeight']: number
 }
 
 export type Full = 'replica-full' | 'share-full'
@@ -35,15 +35,15 @@ const measure = sharedOfRecord((record: ReplicaRecord) => {
 export class Room {
   readonly #shares: Shares
   readonly #max: RoomLimits
-  #all: Use = { records: 0, weight: 0 }
+  #all = { records: 0, weight: 0 }
   #unreadable = 0
   readonly #unreadableBy = new SparseMap<MemberId, number>()
 
   constructor(held: () => Iterable<ReplicaRecord>, max: RoomLimits = limits) {
     this.#shares = new Shares({
+      size: max.shareWeight,
       held,
       weightOf: (record) => measure(record).weight,
-      partOf: (use) => this.#partOf(use),
     })
     this.#max = max
   }
@@ -79,10 +79,10 @@ export class Room {
     return this.#fullFor('written', self, isDeletion)
   }
 
-  #fullFor(use: keyof typeof shareMax, author: MemberId, isDeletion: boolean): Full | undefined {
-    if (this.#partOf(this.#all) >= fullAt[isDeletion ? 'deletion' : 'value'][use])
-      return 'replica-full'
-    return this.#shares.of(author, isDeletion) >= shareMax[use] ? 'share-full' : undefined
+  #fullFor(use: 'written' | 'taken', author: MemberId, isDeletion: boolean): Full | undefined {
+    const kind = isDeletion ? 'deletion' : 'value'
+    if (this.#usedPart() >= fullAt[kind][use]) return 'replica-full'
+    return this.#shares.of(author) >= shareFullAt[kind][use] ? 'share-full' : undefined
   }
 
   #admitsUnreadable(record: ReplicaRecord): boolean {
@@ -92,7 +92,8 @@ export class Room {
     return (own < max && this.#unreadable < 2 * max) || measure(record).isReadable
   }
 
-  #partOf({ records, weight }: Use): number {
+  #usedPart(): number {
+    const { records, weight } = this.#all
     return Math.max(records / this.#max.records, weight / this.#max.replicaWeight)
   }
 }

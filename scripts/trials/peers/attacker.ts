@@ -26,8 +26,6 @@ export interface Attack {
   readonly isHeavy?: true
   /** It leaves records or members behind, so the next attack gets a new cluster. */
   readonly leavesTraces?: true
-  /** An agent is known not to withstand it. The trial shows its figures, and does not count it. */
-  readonly isOpen?: true
   /** Throws if the agent does not show that it has met the attack as it should. */
   run(attacker: Attacker): Promise<unknown>
 }

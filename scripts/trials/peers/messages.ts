@@ -164,18 +164,21 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('a sync of a million variables', 1e6, 256, (a, i) =>
     a.unsigned(kinds.variable.key(`v${i}`), variable(a)),
   ),
-  {
-    ...recordFlood('a million deletions of keys that never were', 1e6, 256, (a, i) =>
-      a.unsigned(kinds.variable.key(`v${i}`), null),
-    ),
-    isOpen: true,
-  },
-  {
-    ...recordFlood('a gigabyte of variables', 64_000, 24, (a, i) =>
-      a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),
-    ),
-    isOpen: true,
-  },
+  recordFlood('a million deletions of keys that never were', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), null),
+  ),
+  recordFlood('a gigabyte of variables', 64_000, 24, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),
+  ),
+  recordFlood('variables that take two bytes of memory for each sign', 64_000, 24, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a, '€'.padEnd(16_000, 'x'))),
+  ),
+  recordFlood('variables that fill a share by number and by size at once', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(500))),
+  ),
+  recordFlood('variables and deletions in turns', 1e6, 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), i % 2 === 0 ? null : variable(a)),
+  ),
   {
     name: '200,000 members that do not exist, told to a node that has just joined',
     ...{ isHeavy: true, leavesTraces: true },

@@ -18,22 +18,20 @@ export async function tryPeers(): Promise<boolean> {
   for (const attack of chosen) {
     cluster ??= await startCluster()
     const isPassed = await judge(attack, cluster)
-    if (isPassed && !attack.isOpen) passed++
+    if (isPassed) passed++
     if (isPassed && !attack.leavesTraces) continue
     cluster.endAtOnce()
     cluster = undefined
   }
   await cluster?.stop()
-  const counted = chosen.filter(({ isOpen }) => !isOpen).length
-  const open = `${chosen.length - counted} more are known to do harm`
-  process.stdout.write(`${passed} of ${counted} attacks were withstood, and ${open}\n`)
+  process.stdout.write(`${passed} of ${chosen.length} attacks were withstood\n`)
   if (isChosen('a poisoned record')) {
     const crashes = (await survivePoison(3)).join(', ')
     process.stdout.write(
       `three agents have set a poisoned record aside, after ${crashes} crashes\n`,
     )
   }
-  return passed === counted
+  return passed === chosen.length
 }
 
 async function startCluster(): Promise<LocalCluster> {
@@ -61,7 +59,7 @@ async function judge(attack: Attack, cluster: LocalCluster): Promise<boolean> {
   if (victim.taskPids().join() !== tasks) failures.push('its task was stopped')
   if (witness.log().includes(`${victim.name} is down`)) failures.push('it was declared dead')
   const figures = `${peakMiB.toFixed(0).padStart(4)} MiB ${slowestMs.toFixed(0).padStart(6)} ms`
-  const verdict = attack.isOpen ? 'open  ' : failures.length === 0 ? 'ok    ' : 'FAILED'
+  const verdict = failures.length === 0 ? 'ok    ' : 'FAILED'
   process.stdout.write(`${verdict} ${figures}  ${[attack.name, ...failures].join('; ')}\n`)
   return failures.length === 0
 }

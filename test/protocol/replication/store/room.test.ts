@@ -29,9 +29,11 @@ const variable = (author: string, value = '') =>
   record(author, `variable/v${counter}`, { value, setBy: author })
 const unknown = (author: string) => record(author, `later/${counter}`, 'x'.repeat(9700))
 
-function smallRoom() {
+/** The usual share holds 29 variables. */
+function smallRoom(shareWeight = 38_000) {
   const held: ReplicaRecord[] = []
-  const room = new Room(() => held, { records: 100, replicaWeight: 1e6, unreadableWeight: 50_000 })
+  const max = { records: 100, replicaWeight: 1e6, shareWeight, unreadableWeight: 50_000 }
+  const room = new Room(() => held, max)
   /** Returns how many were taken. */
   const fill = (make: () => ReplicaRecord) => {
     const before = held.length
@@ -64,12 +66,23 @@ rooms('a member refuses its clients before others refuse it, and can still delet
 
 rooms('large records fill a share sooner', () => {
   const { room, fill } = smallRoom()
-  assert.ok(fill(() => variable('a', 'x'.repeat(16_000))) < 25)
-  assert.ok(room.admits(variable('b')))
+  const plain = fill(() => variable('a', 'x'.repeat(4000)))
+  const wide = fill(() => variable('b', '€'.padEnd(4000, 'x')))
+  assert.equal([plain, wide], [8, 5])
+  assert.ok(room.admits(variable('c')))
+})
+
+rooms('values and deletions fill the same share', () => {
+  const { fill } = smallRoom()
+  fill(() => variable('a'))
+  assert.is(
+    fill(() => record('a', `variable/v${counter}`, null)),
+    0,
+  )
 })
 
 rooms('what cannot be read has little room, also under many names', () => {
-  const { room, fill } = smallRoom()
+  const { room, fill } = smallRoom(1e6)
   const taken = ['a', 'b', 'c'].map((author) => fill(() => unknown(author)))
   assert.equal(taken, [5, 5, 0])
   assert.not(room.admits(record('c', 'variable/malformed', {})))
