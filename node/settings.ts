@@ -4,16 +4,16 @@
  * wrong value.
  */
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { parse } from 'yaml'
 import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
 import { isIsolating } from '../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../protocol/records/policy.ts'
 import { isInstalled } from './base/version.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
+import { readYamlFile } from './config/yaml-file.ts'
 import { isLoopback } from './http/auth.ts'
 import { type IngressSettings, ingressSettings } from './ingress/settings.ts'
 import type { JoinToken } from './join/token.ts'
@@ -237,7 +237,7 @@ export function readSettings(flags: Flags, env: Environment): Settings {
 
 function readFile(file: string): SettingsFile {
   if (!existsSync(file)) throw invalid(`there is no settings file ${file}`)
-  const content = parseYaml(file)
+  const content = readYamlFile(file, (why) => invalid(`${file}: ${why}`))
   if (typeof content !== 'object' || content === null || Array.isArray(content))
     throw invalid(`${file}: settings are expected, one \`name: value\` a line`)
   const unknown = Object.keys(content).find(
@@ -245,16 +245,6 @@ function readFile(file: string): SettingsFile {
   )
   if (unknown !== undefined) throw invalid(`${file}: there is no setting ${unknown}`)
   return content as SettingsFile
-}
-
-function parseYaml(file: string): unknown {
-  try {
-    return parse(readFileSync(file, 'utf8')) ?? {}
-  } catch (error) {
-    // The other lines of the parser's message show the place as a drawing.
-    const [what] = (error as Error).message.split('\n')
-    throw invalid(`${file}: ${what!.replace(/:$/, '')}`)
-  }
 }
 
 function find(

@@ -133,6 +133,7 @@ const whyShape: Shape = {
             nodeId: memberId,
             score: optional(measured),
             refusal: optional(anyText),
+            trouble: optional(anyText),
           }),
           100_000,
         ),
@@ -155,11 +156,12 @@ export function toWhy({ job, steward, note, slots }: WhyView, nameOf: (member: s
       ...(member !== undefined && { node: nameOf(member), nodeId: member }),
       ...(reason !== undefined && { reason }),
       ...(until !== undefined && { until }),
-      candidates: candidates.map(({ member: nodeId, score, refusal }) => ({
+      candidates: candidates.map(({ member: nodeId, score, refusal, trouble }) => ({
         node: nameOf(nodeId),
         nodeId,
         ...(score !== undefined && { score }),
         ...(refusal !== undefined && { refusal }),
+        ...(trouble !== undefined && { trouble }),
       })),
     })),
   }

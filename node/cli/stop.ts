@@ -174,7 +174,10 @@ async function isStopping(client: Client, job: string): Promise<boolean> {
 
 /** The runs of the job that have not ended, if it has runs. */
 async function runsUnderWay(client: Client, job: string): Promise<string[]> {
-  // A job that the agent cannot read has no list, and can still be deleted. The deletion tells of any other failure.
-  const runs = await client.list<Run>(`${jobPath(job)}/runs`).catch(() => [])
+  const runs = await client.list<Run>(`${jobPath(job)}/runs`).catch((error) => {
+    // A job that the agent cannot read has no list, and can still be deleted.
+    if (error instanceof CommandFailure && error.status === 404) return []
+    throw error
+  })
   return runs.filter(({ state }) => state === 'pending' || state === 'running').map(({ id }) => id)
 }

@@ -2,7 +2,6 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { parse } from 'yaml'
 import {
   check,
   dictionary,
@@ -18,6 +17,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import { folderSchema } from '../access/access-tokens.ts'
 import { AgentError } from '../base/errors.ts'
+import { readYamlFile } from '../config/yaml-file.ts'
 import { outletLimits } from './send/limits.ts'
 import { eventTypes } from './webhooks/event.ts'
 import { keyOf } from './webhooks/signature.ts'
@@ -114,14 +114,7 @@ export type LogsConfig = Infer<typeof logsSchema>
 /** Throws an AgentError that names what is wrong. */
 export function readOutlets(file: string): OutletsConfig {
   const refuse = (why: string) => new AgentError('setting-invalid', `--outlets ${file}: ${why}`)
-  let content: unknown
-  try {
-    content = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) ?? {}
-  } catch (error) {
-    // The other lines would show the text of the file.
-    throw refuse((error as Error).message.split('\n')[0]!)
-  }
-  const checked = check(outletsSchema, content)
+  const checked = check(outletsSchema, readYamlFile(file, refuse))
   if (!checked.ok)
     throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
   const trust = <T extends { ca?: string | undefined }>(outlet: T): T => {

@@ -56,7 +56,8 @@ export class DiskWatch extends Chore {
   }
 }
 
-const hungDisk =
+/** The command `doctor` knows a hung disk by this text. */
+export const hungDisk =
   'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
 
 /** What the node's record and `/readyz` both say of the disk. */

@@ -28,7 +28,7 @@ export const limits = {
    */
   shareWeight: 108 * mib,
   /**
-   * A limit like `replicaWeight` for the records of one author that this version cannot read. All authors together have twice as much.
+   * What the records of one author may take if this version cannot read them. All authors together have twice as much.
    * That is 10,000 jobs of 3 KiB that a later version writes while this node waits for its upgrade.
    */
   unreadableWeight: 32 * mib,

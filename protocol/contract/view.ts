@@ -295,6 +295,8 @@ export interface WhyCandidate {
   score: number | undefined
   /** What is missing, such as `cpu: needs 2000, 500 free`, `label.zone = a: is b`, `draining` or `down`. */
   refusal: string | undefined
+  /** The first trouble of a member that fits. It may decline for that reason, which only it can know. */
+  trouble?: string
 }
 
 /** A secret as this member holds it: whoever has the key can open it. */

@@ -11,14 +11,12 @@ const lookEveryMs = 5000
 
 export class ScheduleLag {
   /** How far the time of schedules is behind the cluster's. Never negative. */
-  ms: Millis
+  ms: Millis = 0
+  /** What most machines said at the last look. `ms` follows it when it has been steady. */
+  seenMs: Millis = 0
   #differsSince: Millis | undefined
   /** Undefined while there is no lag. */
   #nextLookAt: Millis | undefined
-
-  constructor(ms: Millis = 0) {
-    this.ms = ms
-  }
 
   deadline(): Millis | undefined {
     return this.#nextLookAt
@@ -32,6 +30,7 @@ export class ScheduleLag {
   look(machinesAhead: () => readonly Millis[], isNew: boolean, now: Millis): boolean {
     if (this.#nextLookAt !== undefined && now < this.#nextLookAt) return false
     const lagMs = lagOf(machinesAhead())
+    this.seenMs = lagMs
     this.#nextLookAt = lagMs === 0 && this.ms === 0 ? undefined : now + lookEveryMs
     if (lagMs === this.ms) {
       this.#differsSince = undefined

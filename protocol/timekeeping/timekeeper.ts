@@ -158,7 +158,7 @@ export class Timekeeper {
 
   /** How far a machine is ahead of most others that is so far ahead of the cluster's time; 0 while it is right. */
   aheadOfMost(aheadMs: Millis): Millis {
-    const ms = aheadMs + this.#lag.ms
+    const ms = aheadMs + this.#lag.seenMs
     return Math.abs(ms) > this.#toleranceMs ? ms : 0
   }
 

@@ -1,7 +1,5 @@
 /** The file of `--oidc`: which provider of OpenID Connect people log in with, and what each of them may do then. */
 
-import { readFileSync } from 'node:fs'
-import { parse } from 'yaml'
 import { limits } from '../../../protocol/base/limits.ts'
 import {
   boolean,
@@ -24,6 +22,7 @@ import {
 } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { AgentError } from '../../base/errors.ts'
+import { readYamlFile } from '../../config/yaml-file.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { folderSchema, ttlSchema } from '../access-tokens.ts'
@@ -69,14 +68,7 @@ export type Claims = { readonly [name: string]: unknown }
 /** Throws an AgentError that names what is wrong. */
 export function readLoginSettings(file: string): LoginSettings {
   const refuse = (why: string) => new AgentError('setting-invalid', `--oidc ${file}: ${why}`)
-  let content: unknown
-  try {
-    content = parse(readFileSync(file, 'utf8'))
-  } catch (error) {
-    // The other lines would show the text of the file, which may have the secret in it.
-    throw refuse((error as Error).message.split('\n')[0]!)
-  }
-  const checked = check(loginSchema, content)
+  const checked = check(loginSchema, readYamlFile(file, refuse))
   if (checked.ok) return checked.value
   throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
 }

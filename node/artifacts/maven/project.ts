@@ -114,13 +114,16 @@ function propertiesOf(lineage: readonly Element[], name: string): Map<string, st
 
 /** A version or a name has a few. Without a limit, 32 properties that each name the next twice would have 2^32. */
 const fillsMax = 256
+/** Nor is any of those so long. Each of the fills would copy a long value again. */
+const valueMax = 1024
 
 export function fillProperties(text: string, properties: ReadonlyMap<string, string>): string {
   let fills = 0
   const fill = (part: string): string =>
     part.replace(/\$\{([^${}]+)\}/g, (all, name: string) => {
       const value = properties.get(name)
-      return value === undefined || ++fills > fillsMax ? all : fill(value)
+      if (value === undefined || value.length > valueMax) return all
+      return ++fills > fillsMax ? all : fill(value)
     })
   return fill(text)
 }

@@ -10,8 +10,10 @@ const entities: { readonly [name: string]: string } = {
   ...{ amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" },
 }
 
-/** Comments and declarations, CDATA, closing and opening tags, and the text between them. */
-/** What is not closed ends with the text. Otherwise its end would be looked for again from each later sign. */
+/**
+ * These are comments and declarations, CDATA, closing and opening tags, and the text between them. What is not closed
+ * ends with the text. Otherwise its end would be looked for again from each later sign.
+ */
 const tokens = new RegExp(
   [
     /<!--[\s\S]*?(?:-->|$)|<[?!](?!\[CDATA\[)[^>]*>?/,

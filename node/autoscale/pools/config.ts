@@ -1,8 +1,7 @@
 /**
  * Reads the file of `--pools`. It is a setting of an agent and no record, since its hook runs with the agent's rights.
  */
-import { readFileSync } from 'node:fs'
-import { parse } from 'yaml'
+
 import {
   boolean,
   check,
@@ -17,6 +16,7 @@ import {
 } from '../../../protocol/base/schema.ts'
 import { poolsFields } from '../../../protocol/placement/pools/pool.ts'
 import { AgentError } from '../../base/errors.ts'
+import { readYamlFile } from '../../config/yaml-file.ts'
 
 export const poolsFileFields = {
   /** A program with its first arguments. */
@@ -36,13 +36,7 @@ export type PoolsFile = Infer<typeof poolsFileSchema>
 /** Throws an AgentError that names what is wrong. */
 export function readPoolsFile(file: string): PoolsFile {
   const refuse = (why: string) => new AgentError('setting-invalid', `--pools ${file}: ${why}`)
-  let content: unknown
-  try {
-    content = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) ?? {}
-  } catch (error) {
-    throw refuse((error as Error).message.split('\n')[0]!)
-  }
-  const checked = check(poolsFileSchema, content)
+  const checked = check(poolsFileSchema, readYamlFile(file, refuse))
   if (checked.ok) return checked.value
   throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
 }

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { printable } from '../../base/printable.ts'
 import type { Finding, Report } from '../../doctor/rules/facts.ts'
+import { hungDisk } from '../../storage/disk-watch.ts'
 import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { CommandFailure, Ended } from '../failure.ts'
@@ -43,7 +44,7 @@ async function ask(client: Client): Promise<Report> {
     const { body } = await client.ask({ path: '/readyz', signal })
     troubles = troublesIn(body)
     // The examination would wait for the disk.
-    if (troubles[0]?.startsWith('the disk does not answer')) return await onlyTroubles(troubles)
+    if (troubles.includes(hungDisk)) return await onlyTroubles(troubles)
     signal = AbortSignal.timeout(reportMs)
     return (await client.ask({ path: '/v1/doctor', signal })).body as Report
   } catch (error) {

@@ -108,10 +108,10 @@ function alike(slots: readonly Slot[]): Slot[][] {
 
 function showCandidates(slots: readonly Slot[]): string {
   const numbers = slots.map(({ slot }) => slot).join(', ')
-  const rows = slots[0]!.candidates.map(({ node, score, refusal }) => [
+  const rows = slots[0]!.candidates.map(({ node, score, refusal, trouble }) => [
     node,
     score === undefined ? '-' : String(score),
-    refusal ?? 'fits',
+    refusal ?? (trouble === undefined ? 'fits' : `fits, but ${trouble}`),
   ])
   const head = `\nslot${slots.length === 1 ? '' : 's'} ${numbers}, the lowest score first:\n`
   return head + table(['NODE', 'SCORE', 'MISSING'], rows)

@@ -340,7 +340,8 @@ function explainCandidate(
       ? slotSearch.portProblem(member, slot, ({ body }) => body.id === held?.body.id)
       : describeRefusal(refusal, candidate, slotSearch.requirements.need)
   const score = words === undefined ? slotSearch.score(candidate, slot) : undefined
-  return { member, score, refusal: words }
+  const trouble = words === undefined ? seen.node?.troubles?.[0] : undefined
+  return { member, score, refusal: words, ...(trouble !== undefined && { trouble }) }
 }
 
 function isLiveOne({ body }: Placed): boolean {

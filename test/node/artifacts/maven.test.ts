@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { dependenciesOf } from '../../../node/artifacts/maven/dependencies.ts'
+import { fillProperties } from '../../../node/artifacts/maven/project.ts'
 
 const maven = suite('maven')
 const home = mkdtempSync(join(tmpdir(), 'starling-maven-'))
@@ -116,6 +117,11 @@ maven('a range is refused, and the refusal says what to do', async () => {
   const failure = String(await dependenciesOf(['g:a:1'], machine).catch(String))
   assert.match(failure, /g:a:1 asks for g:b in version \[1,2\): add that package to the artifacts/)
   assert.equal(await dependenciesOf(['g:a:1', 'g:b:1'], machine), [])
+})
+
+maven('a long property that names itself is not copied again and again', () => {
+  const value = `\${a}${'x'.repeat(16_000)}`
+  assert.is(fillProperties(value, new Map([['a', value]])), value)
 })
 
 maven.run()

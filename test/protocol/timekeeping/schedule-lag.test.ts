@@ -184,4 +184,18 @@ lag('only the machine whose clock is still wrong is told so', () => {
   assert.equal(wrong(), [0, 0, 0])
 })
 
+lag('the wrong clock of an earlier life does not make right clocks look wrong', () => {
+  const agents = begun(0)
+  agents.setClock('b', -2 * hour)
+  agents.advance(10 * second)
+  agents.kill('b')
+  agents.start('b', {}, 0)
+  agents.advance(15 * second)
+  const shown = agents.core('b').view().nodes()
+  assert.equal(
+    shown.map(({ clockAheadMs }) => clockAheadMs),
+    [0, 0, 0],
+  )
+})
+
 lag.run()

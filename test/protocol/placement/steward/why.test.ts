@@ -41,6 +41,15 @@ why('a job that fits nowhere: a reason for each node', () => {
   ])
 })
 
+why('a node that fits is shown with its trouble, for which it may decline', () => {
+  const stage = Stage.of(1)
+  stage.addNode('m2', { name: 'n2', troubles: ['the disk refuses writes'] })
+  stage.putJob(spec({ count: 1 }))
+  const { candidates } = stage.steward.evaluator.why('web', stage.now)!.slots[0]!
+  const troubles = candidates.map(({ member, trouble }) => `${member}: ${trouble}`)
+  assert.equal(troubles.sort(), ['m1: undefined', 'm2: the disk refuses writes'])
+})
+
 why('every member explains alike what the records tell', () => {
   const first = Stage.of(4)
   const second = new Stage({ self: 'm2', like: first })
