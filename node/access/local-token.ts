@@ -9,9 +9,9 @@ import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type Infer, list, object, text } from '../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../base/note-file.ts'
+import { readNote, writeNote } from '../base/json/note-file.ts'
 
-const noteSchema = object(
+export const noteSchema = object(
   {
     token: text({ max: 256 }),
     /** Each is a `HOST:PORT` at which the agent itself listens. The token is sent to no other. */

@@ -10,6 +10,7 @@
  * Tasks share the large files with this directory (files/share.ts). One that runs as root could write into them, so a
  * file that has changed since is not used again. That shows in its time: every kept file has the same one.
  */
+
 import { randomBytes } from 'node:crypto'
 import {
   chmod,
@@ -24,6 +25,7 @@ import {
   writeFile,
 } from 'node:fs/promises'
 import { join } from 'node:path'
+import { anyNumber, anyText, having, many, readJson } from '../base/json/shapes.ts'
 import { isUnchanged, summarize, type TreeSummary } from '../files/share.ts'
 import { Arrival, type Places, type Supply, type Underway } from './arrival.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -150,10 +152,10 @@ export class ArtifactStore {
     return { sha256, path, bytes: size + (unpacked?.bytes ?? 0), usedAt: atimeMs }
   }
 
-  /** Undefined if the file is no archive, or was not unpacked. */
+  /** Undefined if the file is no archive, or was not unpacked, or if a power cut has torn its list. */
   async #summaryOf(sha256: string): Promise<TreeSummary | undefined> {
     const text = await readFile(`${this.#place('trees', sha256)}.json`, 'utf8').catch(() => '')
-    return text === '' ? undefined : (JSON.parse(text) as TreeSummary)
+    return readJson(text, summarySchema)
   }
 
   /** Tasks that run keep what they have of it. */
@@ -172,6 +174,11 @@ async function keep({ incoming, kept }: Places): Promise<void> {
   await utimes(incoming, Date.now() / 1000, keptSince)
   await rename(incoming, kept)
 }
+
+export const summarySchema = having({
+  bytes: anyNumber,
+  shared: many(having({ path: anyText, size: anyNumber, changedAt: anyNumber })),
+})
 
 /** The list goes first, since it says that the tree is complete. */
 async function removeTree(tree: string): Promise<void> {

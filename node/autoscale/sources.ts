@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import type { QueueSource, Source } from '../../protocol/records/job/autoscale.ts'
+import type { Source } from '../../protocol/records/job/autoscale.ts'
 import { httpFor } from '../base/http.ts'
 import { proxySource } from '../base/proxied.ts'
 
@@ -27,8 +27,12 @@ export async function readSource(source: Source, around: Surroundings): Promise<
   const signal = AbortSignal.timeout(answerMs)
   const asked = { base, user: source.user, password, signal }
   try {
-    if ('promql' in source) return checked(await queryResult(source.promql, asked))
-    return checked(await (isRedis ? listLength(source.list!, asked) : numberAt(source, asked)))
+    if ('promql' in source) {
+      const query = new URLSearchParams({ query: source.promql })
+      return queryResultIn(await get(`/api/v1/query?${query}`, asked))
+    }
+    if (isRedis) return listLengthIn(await askRedis(source.list!, asked))
+    return numberIn(await get(source.path!, asked), source.field)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     const why = signal.aborted ? `it has not answered in ${answerMs / 1000} s` : (code ?? message)
@@ -65,11 +69,10 @@ interface Asked {
   readonly signal: AbortSignal
 }
 
-async function queryResult(promql: string, asked: Asked): Promise<unknown> {
-  const query = new URLSearchParams({ query: promql })
-  const answer = parsed(await get(`/api/v1/query?${query}`, asked))
+export function queryResultIn(text: string): number {
+  const answer = parsed(text)
   const result = childAt(answer, 'data.result')
-  if (childAt(answer, 'data.resultType') === 'scalar') return childAt(result, '1')
+  if (childAt(answer, 'data.resultType') === 'scalar') return checked(childAt(result, '1'))
   if (!Array.isArray(result)) throw new Error('its answer is not that of Prometheus')
   if (result.length > 1)
     throw new Error(`the query gives ${result.length} series: put sum( ) around it`)
@@ -78,15 +81,20 @@ async function queryResult(promql: string, asked: Asked): Promise<unknown> {
     throw new Error('the query gives no series: add `or vector(0)` if that means no load')
   if (childAt(answer, 'isPartial') === true || childAt(answer, 'warnings.0') !== undefined)
     throw new Error('its answer has warnings, and may be incomplete')
-  return childAt(result, '0.value.1')
+  return checked(childAt(result, '0.value.1'))
 }
 
-async function numberAt({ path, field }: QueueSource, asked: Asked): Promise<unknown> {
-  const text = await get(path!, asked)
-  if (field === undefined) return text
+export function numberIn(text: string, field: string | undefined): number {
+  if (field === undefined) return checked(text)
   const found = childAt(parsed(text), field)
   if (found === undefined) throw new Error(`its answer has no field ${field}`)
-  return found
+  return checked(found)
+}
+
+export function listLengthIn(text: string): number {
+  const [, refusal] = /^-([A-Z]{1,16})\b/m.exec(text) ?? []
+  if (refusal !== undefined) throw new Error(`it answers with the error ${refusal}`)
+  return checked(/^:(\d+)\r$/m.exec(text)?.[1])
 }
 
 function parsed(text: string): unknown {
@@ -129,7 +137,7 @@ async function get(path: string, { base, user, password, signal }: Asked): Promi
   }
 }
 
-async function listLength(list: string, { base, user, password, signal }: Asked): Promise<string> {
+async function askRedis(list: string, { base, user, password, signal }: Asked): Promise<string> {
   const database = base.pathname.slice(1)
   const commands = [
     ...(password === undefined ? [] : [['AUTH', ...(user ? [user] : []), password]]),
@@ -140,10 +148,7 @@ async function listLength(list: string, { base, user, password, signal }: Asked)
   const host = base.hostname.replace(/^\[|\]$/g, '')
   const socket = connect({ host, port: Number(base.port || 6379), signal, ...sourceFor(base) })
   socket.write(commands.map((words) => `*${words.length}\r\n${words.map(word).join('')}`).join(''))
-  const text = await readUntil(socket, (read) => read.split('\r\n').length > commands.length)
-  const [, refusal] = /^-([A-Z]{1,16})\b/m.exec(text) ?? []
-  if (refusal !== undefined) throw new Error(`it answers with the error ${refusal}`)
-  return /^:(\d+)\r$/m.exec(text)?.[1] ?? ''
+  return await readUntil(socket, (read) => read.split('\r\n').length > commands.length)
 }
 
 /** The stream is closed afterwards. */

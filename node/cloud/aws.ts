@@ -2,9 +2,11 @@
  * Asks the metadata service of Amazon EC2 in version 2, and calls `DescribeInstances` with the role of the instance.
  * The variables that name other endpoints are those of Amazon's own tools.
  */
+import type { Infer } from '../../protocol/base/schema.ts'
 import { childOf, parseXml, textOf } from '../artifacts/maven/xml.ts'
+import { anyText, having } from '../base/json/shapes.ts'
 import type { Cloud } from './cloud.ts'
-import { ask, askJson, type Service } from './request.ts'
+import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
   name: 'the metadata service of AWS',
@@ -47,15 +49,20 @@ export const aws: Cloud = {
       ...{ 'Filter.2.Name': 'instance-state-name', 'Filter.2.Value.1': 'running' },
     })
     for (;;) {
-      const page = parseXml(await askApi(region, keys, query))
-      yield (childOf(page, 'reservationSet')?.children ?? [])
-        .flatMap((reservation) => childOf(reservation, 'instancesSet')?.children ?? [])
-        .flatMap((instance) => textOf(instance, 'privateIpAddress') ?? [])
-      const next = textOf(page, 'nextToken')
+      const { addresses, next } = readInstances(await askApi(region, keys, query))
+      yield addresses
       if (next === undefined) return
       query.set('NextToken', next)
     }
   },
+}
+
+export function readInstances(body: string) {
+  const page = parseXml(body)
+  const addresses = (childOf(page, 'reservationSet')?.children ?? [])
+    .flatMap((reservation) => childOf(reservation, 'instancesSet')?.children ?? [])
+    .flatMap((instance) => textOf(instance, 'privateIpAddress') ?? [])
+  return { addresses, next: textOf(page, 'nextToken') }
 }
 
 async function isEnding(): Promise<boolean> {
@@ -63,11 +70,8 @@ async function isEnding(): Promise<boolean> {
   return (await read('spot/instance-action', { ifMissing: '' })) !== ''
 }
 
-interface Credentials {
-  readonly AccessKeyId: string
-  readonly SecretAccessKey: string
-  readonly Token: string
-}
+const credentialsSchema = having({ AccessKeyId: anyText, SecretAccessKey: anyText, Token: anyText })
+type Credentials = Infer<typeof credentialsSchema>
 
 /** Version 2 of the metadata service answers only those who have asked it for a token. */
 async function openSession() {
@@ -82,7 +86,7 @@ async function openSession() {
     async credentials() {
       const roles = `${base}/meta-data/iam/security-credentials/`
       const name = (await ask(role, roles, { headers })).trim()
-      return await askJson<Credentials>(role, roles + name, { headers })
+      return readAnswer(role, await ask(role, roles + name, { headers }), credentialsSchema)
     },
   }
 }

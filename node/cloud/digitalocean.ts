@@ -3,9 +3,10 @@
  * takes a token from the environment. The metadata service does not tell the size, and there are no zones and no spot
  * machines.
  */
+import { anyText, having, many, maybe } from '../base/json/shapes.ts'
 import { JoinFailure } from '../network/join/problem.ts'
 import type { Cloud } from './cloud.ts'
-import { ask, askJson, type Service } from './request.ts'
+import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
   name: 'the metadata service of DigitalOcean',
@@ -19,13 +20,15 @@ const api: Service = {
   isMetadata: false,
 }
 
-interface Page {
-  readonly droplets: readonly {
-    readonly status: string
-    readonly networks: { readonly v4?: readonly { type: string; ip_address: string }[] }
-  }[]
-  readonly links?: { readonly pages?: { readonly next?: string } }
-}
+const networkSchema = having({ type: anyText, ip_address: anyText })
+const dropletSchema = having({
+  status: anyText,
+  networks: maybe(having({ v4: maybe(many(networkSchema)) })),
+})
+const pageSchema = having({
+  droplets: many(dropletSchema),
+  links: maybe(having({ pages: maybe(having({ next: maybe(anyText) })) })),
+})
 
 export const digitalOcean: Cloud = {
   async describe() {
@@ -40,12 +43,18 @@ export const digitalOcean: Cloud = {
     const url = `${base}/v2/droplets?tag_name=${encodeURIComponent(tag)}&per_page=200`
     const headers = { authorization: `Bearer ${token}` }
     for (let page = 1; ; page++) {
-      const { droplets, links } = await askJson<Page>(api, `${url}&page=${page}`, { headers })
-      yield droplets
-        .filter(({ status }) => status === 'active')
-        .flatMap(({ networks }) => networks.v4?.find(({ type }) => type === 'private') ?? [])
-        .map((network) => network.ip_address)
-      if (links?.pages?.next === undefined) return
+      const { addresses, next } = readDroplets(await ask(api, `${url}&page=${page}`, { headers }))
+      yield addresses
+      if (next === undefined) return
     }
   },
+}
+
+export function readDroplets(body: string) {
+  const { droplets, links } = readAnswer(api, body, pageSchema)
+  const addresses = droplets
+    .filter(({ status }) => status === 'active')
+    .flatMap(({ networks }) => networks?.v4?.find(({ type }) => type === 'private') ?? [])
+    .map((network) => network.ip_address)
+  return { addresses, next: links?.pages?.next }
 }

@@ -2,8 +2,9 @@
  * Asks the metadata service of Google Compute Engine, and lists the project's instances with the service account of
  * this one. The variables that name other endpoints are those of Google's own tools.
  */
+import { anyText, having, many, mapOf, maybe } from '../base/json/shapes.ts'
 import type { Cloud } from './cloud.ts'
-import { ask, askJson, type Service } from './request.ts'
+import { ask, readAnswer, type Service } from './request.ts'
 
 const metadata: Service = {
   name: 'the metadata service of GCE',
@@ -18,16 +19,16 @@ const api: Service = {
   isMetadata: false,
 }
 
-interface Instance {
-  readonly tags?: { readonly items?: readonly string[] }
-  readonly networkInterfaces?: readonly { readonly networkIP?: string }[]
-}
-
-interface Page {
+const tokenSchema = having({ access_token: anyText })
+const instanceSchema = having({
+  tags: maybe(having({ items: maybe(many(anyText)) })),
+  networkInterfaces: maybe(many(having({ networkIP: maybe(anyText) }))),
+})
+const pageSchema = having({
   /** The instances are listed by zone. */
-  readonly items?: { readonly [zone: string]: { readonly instances?: readonly Instance[] } }
-  readonly nextPageToken?: string
-}
+  items: maybe(mapOf(having({ instances: maybe(many(instanceSchema)) }))),
+  nextPageToken: maybe(anyText),
+})
 
 export const gce: Cloud = {
   async describe() {
@@ -48,22 +49,29 @@ export const gce: Cloud = {
     const given = process.env.CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE
     const base = (given ?? 'https://compute.googleapis.com/compute/v1').replace(/\/$/, '')
     const url = `${base}/projects/${await read('project/project-id')}/aggregated/instances`
-    const { access_token } = JSON.parse(await read('instance/service-accounts/default/token'))
+    const token = await read('instance/service-accounts/default/token')
+    const { access_token } = readAnswer(metadata, token, tokenSchema)
     const headers = { authorization: `Bearer ${access_token}` }
     const query = new URLSearchParams({
       ...{ filter: 'status = RUNNING', maxResults: '200', returnPartialSuccess: 'true' },
       fields: 'nextPageToken,items/*/instances(tags/items,networkInterfaces/networkIP)',
     })
     for (;;) {
-      const { items = {}, nextPageToken } = await askJson<Page>(api, `${url}?${query}`, { headers })
-      yield Object.values(items)
-        .flatMap(({ instances = [] }) => instances)
-        .filter(({ tags }) => tags?.items?.includes(tag))
-        .flatMap(({ networkInterfaces }) => networkInterfaces?.[0]?.networkIP ?? [])
-      if (nextPageToken === undefined) return
-      query.set('pageToken', nextPageToken)
+      const { addresses, next } = readZones(await ask(api, `${url}?${query}`, { headers }), tag)
+      yield addresses
+      if (next === undefined) return
+      query.set('pageToken', next)
     }
   },
+}
+
+export function readZones(body: string, tag: string) {
+  const { items = {}, nextPageToken } = readAnswer(api, body, pageSchema)
+  const addresses = Object.values(items)
+    .flatMap(({ instances = [] }) => instances)
+    .filter(({ tags }) => tags?.items?.includes(tag))
+    .flatMap(({ networkInterfaces }) => networkInterfaces?.[0]?.networkIP ?? [])
+  return { addresses, next: nextPageToken }
 }
 
 function read(path: string): Promise<string> {

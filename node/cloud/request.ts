@@ -1,7 +1,10 @@
 /** Sends a request to a cloud's metadata service or to its API, and explains a failure. */
+
 import { once } from 'node:events'
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
+import type { Schema } from '../../protocol/base/schema.ts'
 import { httpFor } from '../base/http.ts'
+import { readJson } from '../base/json/shapes.ts'
 import { JoinFailure } from '../network/join/problem.ts'
 
 export interface Service {
@@ -36,13 +39,11 @@ export async function ask(service: Service, url: string, request: Request = {}):
   throw new JoinFailure(`${service.name} answers with status ${status}`, service.advice)
 }
 
-export async function askJson<T>(service: Service, url: string, request?: Request): Promise<T> {
-  const body = await ask(service, url, request)
-  try {
-    return JSON.parse(body)
-  } catch {
-    throw new JoinFailure(`${service.name} answers with something else than JSON`, service.advice)
-  }
+/** Throws a JoinFailure if the body has another shape. */
+export function readAnswer<T>(service: Service, body: string, schema: Schema<T>): T {
+  const answer = readJson(body, schema)
+  if (answer !== undefined) return answer
+  throw new JoinFailure(`${service.name} gives an answer that cannot be read`, service.advice)
 }
 
 async function send({ isMetadata }: Service, url: string, { method, headers }: Request) {

@@ -2,11 +2,11 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Infer, integer, object, text } from '../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../base/note-file.ts'
+import { readNote, writeNote } from '../base/json/note-file.ts'
 
 const messageMax = 4096
 
-const endSchema = object(
+export const endSchema = object(
   /** `code` is that of an AgentError, or `bug`. */
   { at: integer(0, 8.64e15), code: text({ max: 64 }), message: text({ max: messageMax }) },
   { keepUnknown: true },

@@ -7,14 +7,28 @@
  * ```
  * Secrets stay sealed there.
  */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AllocationId } from '../../protocol/base/id.ts'
+import { optional, refine } from '../../protocol/base/schema.ts'
 import type { GivenValue, GivenValues } from '../../protocol/contract/effect.ts'
+import { sealedSchema } from '../../protocol/records/secret.ts'
+import { readNote } from '../base/json/note-file.ts'
+import { anyText, having, mapOf } from '../base/json/shapes.ts'
 import type { Secrets } from '../secrets/secrets.ts'
 
 const nothing: GivenValues = {}
+
+export const givenSchema = mapOf(
+  refine(
+    having({ value: optional(anyText), sealed: optional(sealedSchema) }),
+    (given, path, complain) => {
+      if ((given.value ?? given.sealed) === undefined) complain(path, 'must have a value')
+    },
+  ),
+)
 
 export class GivenSettings {
   readonly #directory: string
@@ -53,12 +67,8 @@ export class GivenSettings {
 
   /** A key of the cluster that was replaced since then opens nothing here afterwards. */
   #read(allocation: AllocationId): GivenValues {
-    let written: GivenValues
-    try {
-      written = JSON.parse(readFileSync(this.#pathOf(allocation), 'utf8'))
-    } catch {
-      return nothing
-    }
+    const written = readNote(this.#pathOf(allocation), givenSchema) as GivenValues | undefined
+    if (written === undefined) return nothing
     const renewed = Object.fromEntries(
       Object.entries(written).map(([name, value]) => [name, this.#renewed(name, value)]),
     )

@@ -9,6 +9,7 @@
  *
  * Rejected: a file system of our own for each task. Only root can make one, and it would outlive a killed agent.
  */
+
 import { lstatSync, mkdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs'
 import {
   chmod,
@@ -23,6 +24,7 @@ import {
 } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { anyText, mapOf, readJson } from '../base/json/shapes.ts'
 import { requireUser, type User } from '../runtime/command.ts'
 import { type FileLink, RuntimeFailure, type TaskRef, type TextFile } from '../runtime/runtime.ts'
 
@@ -33,6 +35,7 @@ const tmpfs = 0x01021994
  * short secret can find out the secret.
  */
 type Digests = { readonly [path: string]: string }
+export const digestsSchema = mapOf(anyText)
 
 export class SecretFiles {
   readonly #memory: string
@@ -98,7 +101,7 @@ export class SecretFiles {
     const known = this.#noted.get(own)
     if (known !== undefined) return known
     const written = await readFile(join(own, 'digests'), 'utf8').catch(() => '{}')
-    return JSON.parse(written) as Digests
+    return readJson(written, digestsSchema) ?? {}
   }
 
   /** At once, since the next start of the task may follow. */

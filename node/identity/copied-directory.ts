@@ -9,47 +9,42 @@
  *
  * A copy has another inode than the original. A directory that is only renamed keeps its inode.
  */
+
 import { randomBytes } from 'node:crypto'
-import { readFile, readlink, rm, stat, writeFile } from 'node:fs/promises'
+import { readlink, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Infer } from '../../protocol/base/schema.ts'
+import { readNote } from '../base/json/note-file.ts'
+import { anyText, having, maybe } from '../base/json/shapes.ts'
 import { readBootId } from '../runtime/process-identity.ts'
 import { readRecords, taskPaths } from '../runtime/task-directory.ts'
 
 /** The content of `place.json`. */
-interface Note {
-  readonly inode: string
+export const placeSchema = having({
+  inode: anyText,
   /** Name for the control groups. */
-  readonly groups: string
+  groups: anyText,
   /** Both are missing in notes of older agents. The lock of an identity counts within one network namespace. */
-  readonly self?: string
-  readonly network?: string
-}
+  self: maybe(anyText),
+  network: maybe(anyText),
+})
 
 /** Returns the name for the control groups of this directory's tasks: `self`, unless they were another's. */
 export async function detectCopy(directory: string, self: string): Promise<string> {
   const file = join(directory, 'place.json')
   const inode = String((await stat(directory, { bigint: true })).ino)
   const network = await readlink('/proc/self/ns/net').catch(() => '')
-  const note = await readNote(file)
+  const note = readNote(file, placeSchema)
   const isCopy = note !== undefined && note.inode !== inode
   if (isCopy) await forgetTasks(directory)
   const isOwn = isCopy
     ? note.self === self && note.network === network
     : (note?.self ?? self) === self
   const groups = isOwn ? (note?.groups ?? self) : randomBytes(6).toString('hex')
-  const text = JSON.stringify({ inode, groups, self, network } satisfies Note)
+  const text = JSON.stringify({ inode, groups, self, network } satisfies Infer<typeof placeSchema>)
   // If the disk is full, the next start writes the note.
   if (text !== JSON.stringify(note)) await writeFile(file, text).catch(() => undefined)
   return groups
-}
-
-async function readNote(file: string): Promise<Note | undefined> {
-  try {
-    const note = JSON.parse(await readFile(file, 'utf8')) as Partial<Note>
-    return note.inode === undefined || note.groups === undefined ? undefined : (note as Note)
-  } catch {
-    return undefined
-  }
 }
 
 /** Keeps the records of earlier boots. Those tasks do not run any more, and how they ended is still of interest. */

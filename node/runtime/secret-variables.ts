@@ -45,7 +45,9 @@ export function hideSecrets(
   text: string,
   { env, secretVariables = [] }: Pick<Recorded, 'env' | 'secretVariables'>,
 ): string {
-  const values = secretVariables.map((variable) => env[variable] ?? '')
+  const values = secretVariables.map((variable) =>
+    Object.hasOwn(env, variable) ? env[variable]! : '',
+  )
   return values
     .flatMap((value) => [value, ...value.split(/\r?\n/)])
     .filter((value) => value.length >= hiddenMin)

@@ -14,11 +14,14 @@
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
  * belongs to a task that never ran. After a crash of the machine no task runs anyway.
  */
+
 import { readFileSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { integer, nullable, text } from '../../protocol/base/schema.ts'
 import { agentUser, type Wish } from '../../protocol/placement/fit/policy/rules.ts'
 import { canBeIsolated } from '../../protocol/placement/fit/policy/wishes.ts'
+import { anyNumber, anyText, having, many, mapOf, maybe, readJson } from '../base/json/shapes.ts'
 import type { User } from './command.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
@@ -67,6 +70,22 @@ export interface TaskRecord extends TaskRef {
   readonly startedAt: number
 }
 
+const texts = many(anyText)
+const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
+const name = text({ max: Infinity, pattern: safeName })
+/** A signal to the group of a lower pid would reach the agent itself, or all processes. */
+const identitySchema = having({ pid: integer(2, 2 ** 31), startTicks: anyNumber })
+
+/** It asks for little, because a task whose record is refused gets ended. */
+const recordSchema = having({
+  ...{ format: integer(1, 1), allocation: name, task: name, bootId: anyText, directory: anyText },
+  ...{ wrapper: identitySchema, command: identitySchema, cgroups: texts },
+  ...{ ports: mapOf(anyNumber), env: mapOf(anyText), memory: anyNumber, startedAt: anyNumber },
+  user: nullable(having({ uid: anyNumber, gid: anyNumber })),
+  ...{ secretVariables: maybe(texts), mounts: maybe(texts), fence: maybe(texts) },
+  ...{ userName: maybe(anyText), resolverFile: maybe(anyText), stopSignal: maybe(anyText) },
+})
+
 /** What a task that runs has, in the terms of a policy. */
 export function wishesIn({ userName, user, mounts }: TaskRecord): Wish[] {
   const value = userName ?? (user ? `${user.uid}:${user.gid}` : agentUser)
@@ -78,8 +97,6 @@ export function wishesIn({ userName, user, mounts }: TaskRecord): Wish[] {
 export function takesAnyUser({ userName, user }: TaskRecord): boolean {
   return userName === undefined ? !user || user.uid === 65534 : canBeIsolated(userName)
 }
-
-const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
 
 export function allocationDirectory(dataDir: string, allocation: string): string {
   if (!safeName.test(allocation))
@@ -114,12 +131,12 @@ export async function writeRecord(paths: TaskPaths, record: TaskRecord): Promise
 
 /** Resolves with undefined if the task never ran. */
 export async function readRecord(paths: TaskPaths): Promise<TaskRecord | undefined> {
-  try {
-    const record = JSON.parse(await readFile(paths.state, 'utf8')) as TaskRecord
-    return record.format === 1 ? withSecrets(record) : undefined
-  } catch {
-    return undefined
-  }
+  const record = parseRecord(await readFile(paths.state, 'utf8').catch(() => ''))
+  return record && withSecrets(record)
+}
+
+export function parseRecord(json: string): TaskRecord | undefined {
+  return readJson(json, recordSchema) as TaskRecord | undefined
 }
 
 export async function readRecords(dataDir: string): Promise<TaskRecord[]> {

@@ -6,16 +6,19 @@ import { join } from 'node:path'
 import { boolean, type Infer, list, natural, object, text } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { type Suspect, suspectsOf } from '../../protocol/replication/set-aside.ts'
+import { readNote, writeNote } from '../base/json/note-file.ts'
 import { agentLimits } from '../base/limits.ts'
 import { named } from '../base/named.ts'
-import { readNote, writeNote } from '../base/note-file.ts'
 import { version } from '../base/version.ts'
 
 const againWithinMs = 3_600_000
 
 const name = text({ max: 512 })
 const entrySchema = object({ key: name, dot: name, crashedAt: natural, isSetAside: boolean() })
-const noteSchema = object({ version: name, records: list(entrySchema, agentLimits.suspects) })
+export const noteSchema = object({
+  version: name,
+  records: list(entrySchema, agentLimits.suspects),
+})
 
 export class SetAside {
   readonly #file: string

@@ -2,11 +2,11 @@
 import { join } from 'node:path'
 import { type Infer, natural, object, optional, text } from '../../protocol/base/schema.ts'
 import { attemptSchema } from '../../protocol/records/upgrade.ts'
-import { readNote, writeNote } from '../base/note-file.ts'
+import { readNote, writeNote } from '../base/json/note-file.ts'
 
 const path = text({ max: 4096 })
 
-const noteSchema = object(
+export const noteSchema = object(
   {
     attempt: attemptSchema,
     /** This is there while a version is tried. `from` and `to` are the directories of the two versions. */

@@ -15,6 +15,7 @@
  * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy
  * of the new content.
  */
+
 import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { MemberId } from '../../protocol/base/id.ts'
@@ -27,6 +28,7 @@ import { roleOf } from '../../protocol/records/job/role.ts'
 import { copiedEveryDefault, copiesOf, type VolumeSpec } from '../../protocol/records/job/volume.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { Chore } from '../base/chore.ts'
+import { anyNumber, anyText, having, many, readJson } from '../base/json/shapes.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import { packInto } from './archive.ts'
 import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
@@ -238,9 +240,12 @@ export function continued(chain: readonly Archive[]): readonly Archive[] {
   return rest.reduce((sum, { bytes }) => sum + bytes, 0) > first.bytes ? [] : chain
 }
 
+export const chainSchema = many(having({ sha256: anyText, bytes: anyNumber }))
+
+/** A damaged chain counts as none, so the next archive has all files. */
 async function readChain(path: string): Promise<Archive[]> {
   const written = await readFile(path, 'utf8').catch(() => '[]')
-  return JSON.parse(written) as Archive[]
+  return readJson(written, chainSchema) ?? []
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -42,6 +42,17 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['maven-properties', `a=\${a}\${a}`],
   ['npmrc', `a=b${long(' ')}c`],
   ['docker-usage', '{"cpu_stats":{},"memory_stats":{}}'],
+  ['pypi-html', long('<a ')],
+  ['pypi-html', '<a href="//[">a-1.zip</a>'],
+  ['pypi-json', '{"files":[{}]}'],
+  ['cloud-gce', '{"items":{"a":null}}'],
+  ['cloud-digitalocean', '{}'],
+  ['docker-container', '{"Id":"a"}'],
+  ['docker-list', '[{"Id":"a","Labels":null}]'],
+  ['docker-image', '{"Id":"a","Config":{"Env":[1]}}'],
+  ['docker-login', '{"auths":null}'],
+  ['cosign', '[{}]'],
+  ['task-state', '{"format":1,"secretVariables":1}'],
 ]
 
 fuzz('each kind of message and of record has a sample', () => {

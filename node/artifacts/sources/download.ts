@@ -43,13 +43,13 @@ async function get(location: Location, env: Environment, redirects = 0): Promise
   if (statusCode === 200 || (statusCode === 206 && isRest(answer, headers.range))) return answer
   answer.resume()
   // Nothing may be left of the file, or the server has its own idea of a range.
-  if (statusCode === 416 || statusCode === 206)
+  if ((statusCode === 416 || statusCode === 206) && headers.range !== undefined)
     return await get({ url, headers: { ...headers, range: undefined } }, env, redirects + 1)
   const target = answer.headers.location
   if (statusCode < 300 || statusCode > 399 || target === undefined)
     throw refused(location, statusCode)
-  const next = new URL(target, url)
-  if (redirects === redirectsMax || !/^https?:$/.test(next.protocol))
+  const next = URL.parse(target, url)
+  if (redirects >= redirectsMax || next === null || !/^https?:$/.test(next.protocol))
     throw refused(location, statusCode)
   const { accept, range } = headers
   // Credentials are for the server that they were given for.

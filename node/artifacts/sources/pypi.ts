@@ -1,6 +1,8 @@
 /** Files of Python packages. The index comes from the settings of this machine's pip. */
+
 import { join } from 'node:path'
-import { getText, type Location } from './download.ts'
+import { anyText, having, many, maybe, readJson } from '../../base/json/shapes.ts'
+import { getText, type Location, shown } from './download.ts'
 import { ArtifactFailure } from './failure.ts'
 import { asDirectory, readSettings, valueIn } from './settings-files.ts'
 import type { Machine } from './sources.ts'
@@ -8,6 +10,15 @@ import type { Machine } from './sources.ts'
 const publicIndex = 'https://pypi.org/simple/'
 /** An index has two forms: the newer one is JSON, and the older one is a page of links. */
 const accept = 'application/vnd.pypi.simple.v1+json, text/html;q=0.1'
+
+/** No file system has longer names, and the patterns below need the square of a name's length. */
+const nameLengthMax = 255
+
+const pageSchema = having({
+  files: many(
+    having({ filename: anyText, url: anyText, hashes: having({ sha256: maybe(anyText) }) }),
+  ),
+})
 
 interface IndexFile {
   readonly name: string
@@ -23,15 +34,32 @@ export async function locatePypi(
 ): Promise<Location> {
   const [name = '', version = ''] = coordinates.split('==')
   const url = `${indexOf(machine)}${name.toLowerCase().replace(/[-_.]+/g, '-')}/`
-  const { text, type } = await getText({ url, headers: { accept } }, machine.env)
-  const files = /json/.test(type) ? filesInJson(text) : linksIn(text)
+  const page = await getText({ url, headers: { accept } }, machine.env)
+  const found = fileIn({ ...page, url }, version, sha256)
+  if (found !== undefined) return { url: found }
+  const what = sha256 === undefined ? 'file for this machine' : `file with the SHA-256 ${sha256}`
+  throw new ArtifactFailure('artifact-missing', `${name} ${version} has no ${what} on PyPI`)
+}
+
+/** Returns the URL of the file, if the page has it. Throws an ArtifactFailure if the page makes no sense. */
+export function fileIn(
+  { url, type, text }: { readonly url: string; readonly type: string; readonly text: string },
+  version: string,
+  sha256: string | undefined,
+): string | undefined {
+  const unreadable = () =>
+    new ArtifactFailure('artifact-unreachable', `${shown(url)} is no index of Python packages`)
+  const listed = /json/.test(type) ? filesInJson(text) : linksIn(text)
+  if (listed === undefined) throw unreadable()
+  const files = listed.filter(({ name }) => name.length <= nameLengthMax)
   const found =
     sha256 === undefined
       ? bestFor(process.arch, filesOf(version, files))
       : files.find((file) => file.sha256 === sha256)
-  if (found !== undefined) return { url: new URL(found.url, url).href }
-  const what = sha256 === undefined ? 'file for this machine' : `file with the SHA-256 ${sha256}`
-  throw new ArtifactFailure('artifact-missing', `${name} ${version} has no ${what} on PyPI`)
+  if (found === undefined) return undefined
+  const link = URL.parse(found.url, url)
+  if (link === null || !/^https?:$/.test(link.protocol)) throw unreadable()
+  return link.href
 }
 
 function indexOf({ env, home }: Machine): string {
@@ -41,16 +69,16 @@ function indexOf({ env, home }: Machine): string {
   return asDirectory(env.PIP_INDEX_URL ?? set ?? publicIndex)
 }
 
-function filesInJson(body: string): IndexFile[] {
-  const { files } = JSON.parse(body) as {
-    files: { filename: string; url: string; hashes: { sha256?: string } }[]
-  }
-  return files.map(({ filename: name, url, hashes }) => ({ name, url, sha256: hashes.sha256 }))
+function filesInJson(body: string): IndexFile[] | undefined {
+  const files = readJson(body, pageSchema)?.files
+  return files?.map(({ filename: name, url, hashes }) => ({ name, url, sha256: hashes.sha256 }))
 }
 
+/** A tag that is not closed ends with the page. Otherwise its end would be looked for again from each later sign. */
 function linksIn(page: string): IndexFile[] {
-  return [...page.matchAll(/<a [^>]*href="([^"]+)"[^>]*>([^<]*)</g)].map(([, href, name]) => {
-    const url = href!.replaceAll('&amp;', '&')
+  return [...page.matchAll(/<a ([^>]*)>?([^<]*)/g)].flatMap(([, attributes, name]) => {
+    const url = /href="([^"]+)"/.exec(attributes!)?.[1]?.replaceAll('&amp;', '&')
+    if (url === undefined) return []
     return { name: name!.trim(), url, sha256: /#sha256=([0-9a-f]{64})/.exec(url)?.[1] }
   })
 }

@@ -81,13 +81,21 @@ export class StoredCertificates {
   }
 }
 
-function parse(text: string): Certificate | string {
+/** Returns the certificates and the key, or what is wrong with the text. */
+export function blocksIn(text: string): { chain: string[]; key: string } | string {
   const blocks = [...text.matchAll(pemBlock)]
   const chain = blocks.filter(([, kind]) => kind === 'CERTIFICATE').map(([block]) => block)
   const key = blocks.find(([, kind]) => kind!.endsWith('PRIVATE KEY'))?.[0]
   if (chain.length === 0 || key === undefined)
     return 'must have a certificate and its key in PEM, without a password'
   if (key.includes('BEGIN ENCRYPTED')) return 'must have its key without a password'
+  return { chain, key }
+}
+
+function parse(text: string): Certificate | string {
+  const blocks = blocksIn(text)
+  if (typeof blocks === 'string') return blocks
+  const { chain, key } = blocks
   try {
     const [parsed, secret] = [chain.map((each) => new X509Certificate(each)), createPrivateKey(key)]
     const at = parsed.findIndex((each) => each.checkPrivateKey(secret))

@@ -4,7 +4,7 @@
  */
 import { dictionary } from '../../../protocol/base/schema.ts'
 import { Fifo } from '../../base/fifo.ts'
-import { readNote, writeNote } from '../../base/note-file.ts'
+import { readNote, writeNote } from '../../base/json/note-file.ts'
 import { taskKey } from '../../runtime/runtime.ts'
 import { outletLimits } from '../send/limits.ts'
 import { pause, sendBatch, type Tally } from '../send/tally.ts'
@@ -21,7 +21,7 @@ interface Queued extends Piece {
 const { batchBytes, batchPauseMs } = outletLimits
 /** A batch that is not full waits so long for more lines. */
 const gatherMs = 1000
-const noteSchema = dictionary(cursorSchema, 1_000_000)
+export const noteSchema = dictionary(cursorSchema, 1_000_000)
 
 export class Outbox {
   /** The keys are those of `taskKey`. */

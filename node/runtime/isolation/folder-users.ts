@@ -6,7 +6,7 @@
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { integer, list, object, text } from '../../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../../base/note-file.ts'
+import { readNote, writeNote } from '../../base/json/note-file.ts'
 import type { User } from '../command.ts'
 import { RuntimeFailure } from '../runtime.ts'
 
@@ -15,7 +15,7 @@ const [firstUid, lastUid] = [0x70000000, 0x7ffdffff]
 /** A folder keeps its user for good. At 50 bytes each, the file is then 5 MB. */
 const foldersMax = 100_000
 
-const noteSchema = list(
+export const noteSchema = list(
   object({ folder: text({ max: 1024 }), uid: integer(firstUid, lastUid) }),
   foldersMax,
 )

@@ -4,11 +4,15 @@
  * restart of the agent, loses no unit and gives none twice.
  */
 import { dictionary, type Infer, literal, object, text } from '../../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../../base/note-file.ts'
+import { readNote, writeNote } from '../../base/json/note-file.ts'
 import { RuntimeFailure, taskKey } from '../runtime.ts'
 
 const name = text({ max: 512 })
-const holderSchema = object({ allocation: name, task: name, kind: literal('process', 'docker') })
+export const holderSchema = object({
+  allocation: name,
+  task: name,
+  kind: literal('process', 'docker'),
+})
 export type Holder = Infer<typeof holderSchema>
 
 export type MayRun = (holder: Holder) => Promise<boolean>

@@ -167,6 +167,19 @@ sources('a file in HDFS comes by way of the active name node, and of no proxy', 
   }
 })
 
+sources('a server that wants no range at all, or leads to no URL, has refused', async () => {
+  const server = await startSource(Buffer.alloc(0))
+  try {
+    for (const status of [416, 302]) {
+      server.answer = (response) => void response.writeHead(status, { location: '//[' }).end()
+      const failure = await digestOfSource(server.url, { env: {}, home }).catch(String)
+      assert.match(String(failure), `with status ${status}`)
+    }
+  } finally {
+    server.close()
+  }
+})
+
 sources('the name of the file follows from the source', () => {
   assert.is(fileNameOf(maven), 'postgresql-42.7.4.jar')
   assert.is(fileNameOf('hdfs://hdfs/models/a#1.zip'), 'a#1.zip')

@@ -1,10 +1,12 @@
 /** The requests that we send to the engine. Each has a time limit, and fails with a RuntimeFailure. */
+
 import type { Agent } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import Docker from 'dockerode'
 import { http } from '../../../base/http.ts'
 import { describeExit, killedCode } from '../../exit.ts'
 import { bytesPerMib, type RuntimeFailure, type TaskExit } from '../../runtime.ts'
+import { readContainer, readContainers, readImage } from './answers.ts'
 import { engineFailure, statusOf, withinTime } from './failure.ts'
 import { labelFilter } from './labels.ts'
 
@@ -90,7 +92,8 @@ export async function inspect(
   docker: Docker,
   idOrName: string,
 ): Promise<Docker.ContainerInspectInfo | undefined> {
-  return await ask('inspect-failed', docker.getContainer(idOrName).inspect().catch(unlessMissing))
+  const answer = docker.getContainer(idOrName).inspect()
+  return await ask('inspect-failed', answer.then(readContainer, unlessMissing))
 }
 
 /** Undefined when there is no such image. */
@@ -99,7 +102,10 @@ export async function inspectImage(
   idOrName: string,
 ): Promise<Docker.ImageInspectInfo | undefined> {
   if (!imageName.test(idOrName)) return undefined
-  return await ask('inspect-failed', docker.getImage(idOrName).inspect().catch(unlessMissing))
+  return await ask(
+    'inspect-failed',
+    docker.getImage(idOrName).inspect().then(readImage, unlessMissing),
+  )
 }
 
 function unlessMissing(error: unknown): undefined {
@@ -152,7 +158,7 @@ export async function listOurs(
   allocation?: string,
 ): Promise<Docker.ContainerInfo[]> {
   const filters = { label: labelFilter(node, allocation) }
-  return await ask('list-failed', docker.listContainers({ all: true, filters }))
+  return readContainers(await ask('list-failed', docker.listContainers({ all: true, filters })))
 }
 
 /** Resolves once the container has ended, or if there was none. */

@@ -3,7 +3,9 @@
  * again, after ever longer pauses. Events are lost meanwhile, so after each new connection all containers must be
  * looked at.
  */
+
 import type Docker from 'dockerode'
+import { anyText, having, mapOf, maybe, readJson } from '../../../base/json/shapes.ts'
 import type { TaskRef } from '../../runtime.ts'
 import { labelFilter, readLabels } from './labels.ts'
 
@@ -17,12 +19,13 @@ export interface EngineEventsOptions {
 const retryMinMs = 50
 const retryMaxMs = 5000
 
-interface DieEvent {
-  /** The container. Its labels are among the attributes. */
-  readonly Actor?: {
-    readonly ID?: string
-    readonly Attributes?: { readonly [name: string]: string }
-  }
+/** The actor is the container. Its labels are among the attributes. */
+const eventSchema = having({ Actor: having({ ID: anyText, Attributes: maybe(mapOf(anyText)) }) })
+
+/** Returns undefined if the engine has died within the line. All containers are looked at after the next connection. */
+export function readEvent(line: string): { id: string; task: TaskRef | undefined } | undefined {
+  const actor = readJson(line, eventSchema)?.Actor
+  return actor && { id: actor.ID, task: readLabels(actor.Attributes) }
 }
 
 export class EngineEvents {
@@ -70,12 +73,8 @@ export class EngineEvents {
   }
 
   #onLine(line: string): void {
-    try {
-      const { Actor } = JSON.parse(line) as DieEvent
-      if (Actor?.ID) this.#options.onEnded(Actor.ID, readLabels(Actor.Attributes))
-    } catch {
-      // The engine has died in the middle of the line. All containers are looked at after the next connection.
-    }
+    const ended = readEvent(line)
+    if (ended !== undefined) this.#options.onEnded(ended.id, ended.task)
   }
 
   #retry(): void {

@@ -4,7 +4,7 @@
  */
 import type Docker from 'dockerode'
 import { type Infer, list, natural, object, text } from '../../../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../../../base/note-file.ts'
+import { readNote, writeNote } from '../../../base/json/note-file.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { statusOf } from '../engine/failure.ts'
 
@@ -13,7 +13,7 @@ const imagesMax = 10_000
 const saveUseMs = 10 * 60_000
 const names = list(text({ max: 1024 }), imagesMax)
 
-const imageSchema = object({
+export const imageSchema = object({
   id: text({ max: 256 }),
   /** The tags that came with it, as the engine writes them. */
   tags: names,

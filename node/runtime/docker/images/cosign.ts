@@ -1,5 +1,7 @@
 /** Asks an installed `cosign` whether a key has signed an image. It knows both ways in which signatures are stored. */
+
 import { execFile } from 'node:child_process'
+import { anyText, having, many, maybe, readJson } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { Login } from './login.ts'
 
@@ -9,12 +11,10 @@ const timeoutMs = 60_000
 /** cosign 3 also takes any attestation of the key, which may as well say that the image has failed its tests. */
 const signatureTypes = ['cosign container image signature', 'https://sigstore.dev/cosign/sign/v1']
 
-interface Claim {
-  readonly critical: {
-    readonly type: string
-    readonly image: { readonly 'docker-manifest-digest': string }
-  }
-}
+const imageSchema = having({ 'docker-manifest-digest': maybe(anyText) })
+const claimsSchema = many(
+  having({ critical: having({ type: maybe(anyText), image: maybe(imageSchema) }) }),
+)
 
 export interface Question {
   /** A repository with a digest. */
@@ -27,10 +27,16 @@ export interface Question {
 
 /** Resolves if the signature is good. Otherwise it rejects with the reason. */
 export async function requireSignature(question: Question): Promise<void> {
-  const isOurs = ({ critical: { type, image } }: Claim) =>
-    signatureTypes.includes(type) && question.pinned.endsWith(`@${image['docker-manifest-digest']}`)
-  const claims: Claim[] = JSON.parse(await verify(question))
-  if (!claims.some(isOurs)) throw new Error('what the key has signed is no signature of the image')
+  if (!signsImage(await verify(question), question.pinned))
+    throw new Error('what the key has signed is no signature of the image')
+}
+
+/** `printed` is the answer of cosign. */
+export function signsImage(printed: string, pinned: string): boolean {
+  return (readJson(printed, claimsSchema) ?? []).some(
+    ({ critical: { type = '', image } }) =>
+      signatureTypes.includes(type) && pinned.endsWith(`@${image?.['docker-manifest-digest']}`),
+  )
 }
 
 function verify({ pinned, keyFile, auth, isInsecure }: Question): Promise<string> {

@@ -7,7 +7,10 @@ import { withTag } from './name.ts'
 /** Resolves with undefined if the engine does not have the image. */
 export async function factsOf(docker: Docker, name: string): Promise<ImageFacts | undefined> {
   const found = await inspectImage(docker, withTag(name))
-  if (found === undefined) return undefined
+  return found && factsIn(found)
+}
+
+export function factsIn(found: Docker.ImageInspectInfo): ImageFacts {
   const { ExposedPorts, Volumes, Entrypoint, Cmd, Env, Healthcheck } = (found.Config ??
     {}) as Partial<Docker.ContainerInspectInfo['Config']>
   return {

@@ -2,11 +2,14 @@
  * Finds what `docker login` has stored for the user of the agent. The engine knows nothing of that: each client sends
  * it with its pull. The file is read for each pull, so a login needs no restart.
  */
+
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type Docker from 'dockerode'
+import type { Infer } from '../../../../protocol/base/schema.ts'
+import { anyText, having, mapOf, maybe, readJson } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { TaskStart } from '../../runtime.ts'
 import { ask } from '../engine/engine.ts'
@@ -19,11 +22,14 @@ export interface Login {
   readonly advice: string
 }
 
-interface Config {
-  readonly auths?: { readonly [server: string]: NonNullable<Login['auth']> }
-  readonly credHelpers?: { readonly [server: string]: string }
-  readonly credsStore?: string
-}
+const configSchema = having({
+  auths: maybe(mapOf(maybe(having({ auth: maybe(anyText) })))),
+  credHelpers: maybe(mapOf(anyText)),
+  credsStore: maybe(anyText),
+})
+type Config = Infer<typeof configSchema>
+
+const helperSchema = having({ Username: maybe(anyText), Secret: maybe(anyText) })
 
 const helperTimeoutMs = 30_000
 const howToLogIn =
@@ -67,7 +73,7 @@ export async function storedLogin(
 
 /** A task may not name a helper, since the agent would run that program. */
 async function givenAuth(docker: Docker, image: string, text: string): Promise<Login['auth']> {
-  const { auths = {} } = parse<Config>(text, 'it')
+  const { auths = {} } = parseConfig(text)
   const server = await serverOf(docker, image)
   // People write the default registry by its short name, too.
   const short = server.includes('index.docker.io') && auths['docker.io']
@@ -78,16 +84,13 @@ async function readConfig(file: string): Promise<Config | undefined> {
   const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw new Error(`it cannot be read (${error.code})`)
   })
-  return text ? parse(text, 'it') : undefined
+  return text ? parseConfig(text) : undefined
 }
 
-/** The parser's own message would quote the text, which has passwords. */
-function parse<T>(text: string, what: string): T {
-  try {
-    return JSON.parse(text)
-  } catch {
-    throw new Error(`${what} is not JSON`)
-  }
+export function parseConfig(text: string): Config {
+  const config = readJson(text, configSchema)
+  if (config === undefined) throw new Error('it is not the JSON that `docker login` writes')
+  return config
 }
 
 /** The login of the default registry is stored under a URL, which the engine tells. */
@@ -102,7 +105,11 @@ async function serverOf(docker: Docker, image: string): Promise<string> {
 async function authIn(config: Config, server: string): Promise<Login['auth']> {
   const helper = entryFor(server, config.credHelpers) ?? config.credsStore
   if (helper) return await askHelper(`docker-credential-${helper}`, server)
-  const { auth = '', ...others } = entryFor(server, config.auths) ?? {}
+  return writtenAuth(config, server)
+}
+
+export function writtenAuth({ auths }: Config, server: string): Login['auth'] {
+  const { auth = '', ...others } = entryFor(server, auths) ?? {}
   const [, username, password] = /^(.*?):(.*)$/s.exec(Buffer.from(auth, 'base64').toString()) ?? []
   const found = { ...others, ...(username !== undefined && { username, password }) }
   return Object.keys(found).length > 0 ? { ...found, serveraddress: server } : undefined
@@ -133,10 +140,9 @@ async function askHelper(helper: string, server: string): Promise<Login['auth']>
     })
     stdin?.on('error', () => undefined).end(server)
   })
-  const { Username, Secret } = parse<{ Username?: string; Secret?: string }>(
-    said,
-    `the answer of ${helper}`,
-  )
+  const answer = readJson(said, helperSchema)
+  if (answer === undefined) throw new Error(`the answer of ${helper} cannot be read`)
+  const { Username, Secret } = answer
   if (!Secret) return undefined
   const who =
     Username === '<token>' ? { identitytoken: Secret } : { username: Username, password: Secret }

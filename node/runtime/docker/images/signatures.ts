@@ -9,7 +9,7 @@ import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { type Infer, list, object, text } from '../../../../protocol/base/schema.ts'
-import { readNote, writeNote } from '../../../base/note-file.ts'
+import { readNote, writeNote } from '../../../base/json/note-file.ts'
 import type { NodePolicy } from '../../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart } from '../../runtime.ts'
 import { ask, imageName, inspectImage } from '../engine/engine.ts'
@@ -23,7 +23,7 @@ const resolveTimeoutMs = 60_000
 
 const name = text({ max: 1024 })
 /** `asked` is the name in the job, `pinned` the repository with the digest, and `key` the SHA-256 of the key's file. */
-const verifiedSchema = object({ asked: name, pinned: name, key: name })
+export const verifiedSchema = object({ asked: name, pinned: name, key: name })
 type Verified = Infer<typeof verifiedSchema>
 
 /** The registry has not said what the tag stands for. */

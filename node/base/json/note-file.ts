@@ -1,12 +1,12 @@
 /** Small files of JSON in which an agent notes something for the next one. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { check, type Schema } from '../../protocol/base/schema.ts'
+import type { Schema } from '../../../protocol/base/schema.ts'
+import { readJson } from './shapes.ts'
 
 /** Returns undefined if the file is missing or damaged, as it can be after a power cut. */
 export function readNote<T>(file: string, schema: Schema<T>): T | undefined {
   try {
-    const checked = check(schema, JSON.parse(readFileSync(file, 'utf8')))
-    return checked.ok ? checked.value : undefined
+    return readJson(readFileSync(file, 'utf8'), schema)
   } catch {
     return undefined
   }

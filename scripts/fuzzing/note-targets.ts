@@ -1,0 +1,94 @@
+/** Readers of what an agent has put away and gets back: the notes on its disk, cursors of pages, and certificates. */
+import { noteSchema as localToken } from '../../node/access/local-token.ts'
+import { summarySchema } from '../../node/artifacts/store.ts'
+import { endSchema } from '../../node/doctor/last-end.ts'
+import { givenSchema } from '../../node/documents/given-settings.ts'
+import { digestsSchema } from '../../node/documents/secret-files.ts'
+import { page } from '../../node/http/page.ts'
+import { RequestProblem } from '../../node/http/problem.ts'
+import { placeSchema } from '../../node/identity/copied-directory.ts'
+import { rosterSchema } from '../../node/identity/roster.ts'
+import { blocksIn } from '../../node/ingress/certificates/stored.ts'
+import { noteSchema as logCursors } from '../../node/outlets/logs/outbox.ts'
+import { imageSchema } from '../../node/runtime/docker/images/brought.ts'
+import { verifiedSchema } from '../../node/runtime/docker/images/signatures.ts'
+import { noteSchema as folderUsers } from '../../node/runtime/isolation/folder-users.ts'
+import { holderSchema } from '../../node/runtime/resources/table.ts'
+import { hideSecrets } from '../../node/runtime/secret-variables.ts'
+import { parseRecord, takesAnyUser, wishesIn } from '../../node/runtime/task-directory.ts'
+import { noteSchema as setAside } from '../../node/storage/set-aside.ts'
+import { noteSchema as upgrade } from '../../node/upgrade/note.ts'
+import { chainSchema } from '../../node/volumes/copies.ts'
+import { check, type Schema } from '../../protocol/base/schema.ts'
+import { samplesOf } from './schema-samples.ts'
+import { accepted, asJson, json, ofJson, ofText, oneOf, type Target } from './target.ts'
+
+/** All these notes have one reader, which checks a file against its schema. */
+const notes = new Map<unknown, Schema<unknown>>(
+  Object.entries({
+    ...{ place: placeSchema, roster: rosterSchema, end: endSchema, setAside, upgrade, localToken },
+    ...{ given: givenSchema, digests: digestsSchema, tree: summarySchema, chain: chainSchema },
+    ...{
+      image: imageSchema,
+      verified: verifiedSchema,
+      loan: holderSchema,
+      folderUsers,
+      logCursors,
+    },
+  }),
+)
+
+/** An input has the name of a note, and its content. */
+function noteSamples(): unknown[] {
+  return [...notes].map(([name, schema]) => {
+    const sample = samplesOf(schema).at(-1)
+    if (sample === undefined) throw new Error(`the note ${name} has no sample`)
+    return [name, sample]
+  })
+}
+
+function readNamedNote(input: unknown): unknown {
+  const [name, note] = Array.isArray(input) ? input : []
+  const schema = notes.get(name)
+  return schema && accepted(check(schema, note))
+}
+
+const identity = { pid: 2, startTicks: 1 }
+const record = {
+  ...{ format: 1, allocation: 'a', task: 'b', bootId: 'c', wrapper: identity, command: identity },
+  ...{ cgroups: [], ports: {}, env: {}, directory: '/', user: null, memory: 0, startedAt: 1 },
+}
+const records = [
+  { ...record, cgroups: ['/a'], ports: { a: 1 }, env: { A: 'abcd' }, secretVariables: ['A'] },
+  { ...record, user: { uid: 1, gid: 1 }, userName: 'a', mounts: ['a'] },
+]
+
+function readTaskState(text: string): unknown {
+  const read = parseRecord(text)
+  return read && [wishesIn(read), takesAnyUser(read), hideSecrets('abcd', read)]
+}
+
+const keys = [
+  ['a', 1],
+  ['a', 2],
+  ['b', 1],
+]
+const pageAfter = (cursor?: string) => page(keys, (key) => key, { limit: 1, cursor }, String)
+
+const block = (kind: string) => `-----BEGIN ${kind}-----\nMA==\n-----END ${kind}-----\n`
+
+export const noteTargets: readonly Target[] = [
+  ofJson('notes', noteSamples, readNamedNote),
+  ofText('task-state', asJson(...records), readTaskState, { format: json }),
+  ofText('page-cursor', () => [pageAfter().cursor!], pageAfter, {
+    isRefusal: oneOf(RequestProblem),
+    format: {
+      decode: (bytes) => json.decode(Buffer.from(bytes.toString(), 'base64url')),
+      encode: (value) => Buffer.from(Buffer.from(json.encode(value)).toString('base64url')),
+    },
+  }),
+  // What is inside of the blocks is read by node:crypto.
+  ofText('pem', [block('CERTIFICATE') + block('EC PRIVATE KEY')], (text) =>
+    [blocksIn(text)].find((blocks) => typeof blocks === 'object'),
+  ),
+]
