@@ -66,7 +66,8 @@ class ScriptedEngine {
       this.onInspect = undefined
       await onInspect?.()
       say(200, answer)
-    } else say(200, [])
+    } else if (method === 'GET' && /\/images\/.+\/json/.test(url)) say(200, { Id: 'x' })
+    else say(200, [])
   }
 }
 
