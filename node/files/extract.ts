@@ -5,7 +5,7 @@
  */
 import { spawn } from 'node:child_process'
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
-import { Readable } from 'node:stream'
+import { PassThrough, Readable } from 'node:stream'
 import { createGunzip, createZstdDecompress } from 'node:zlib'
 import { type Entry, openPromise } from 'yauzl'
 import { readEntries, type Visit } from './entries.ts'
@@ -99,11 +99,25 @@ export function zipEntries(archive: string, target: string): Read {
     for await (const entry of zip.eachEntry()) {
       if (isConda && !condaFiles.test(entry.fileName)) continue
       requireRoom(target, entry.uncompressedSize)
-      const content = await zip.openReadStreamPromise(entry)
-      if (isConda) await visitTar(expand(content, 'zstd'), target, visit)
-      else await visit(await headerOf(entry, content), content)
+      const packed = await zip.openReadStreamPromise(entry)
+      const content = keepingErrors(packed)
+      try {
+        if (isConda) await visitTar(expand(content, 'zstd'), target, visit)
+        else await visit(await headerOf(entry, content), content)
+      } finally {
+        packed.destroy()
+      }
     }
   }
+}
+
+/**
+ * yauzl tells of broken content as soon as it sees it, and does not tell again. That would end the process if nobody
+ * reads yet, or if nobody ever does, as with a directory. This stream keeps the error for its reader.
+ */
+function keepingErrors(packed: Readable): Readable {
+  const content = new PassThrough().on('error', () => undefined)
+  return packed.on('error', (error) => content.destroy(error)).pipe(content)
 }
 
 async function hasEntry(archive: string, name: RegExp): Promise<boolean> {

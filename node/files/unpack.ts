@@ -220,9 +220,10 @@ class Place {
 
 /** All that comes. If the archive breaks off, that is not enough. */
 function bytesOf(content: Readable): Promise<Buffer> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const parts: Buffer[] = []
-    const finish = () => resolve(Buffer.concat(parts))
+    const finish = () => (content.errored ? reject(content.errored) : resolve(Buffer.concat(parts)))
+    if (content.errored) return finish()
     content.on('data', (part) => parts.push(part))
     content.once('end', finish).once('close', finish)
   })

@@ -59,6 +59,7 @@ interface Body {
 function checkBody({ key, body }: Body, path: string, complain: Complain): void {
   if (body === null) return
   const at = join(path, 'body')
+  if (hasInfinity(body)) return complain(at, 'has a number that is too large')
   if (canonicalLength(body as Value) > limits.recordBodyBytes) return complain(at, 'is too large')
   const kind = kindOf(key)
   if (kind === undefined || kind.isConfidential) return
@@ -66,6 +67,12 @@ function checkBody({ key, body }: Body, path: string, complain: Complain): void 
   if (checked.ok) return
   for (const issue of checked.issues)
     complain(issue.path === '' ? at : join(at, issue.path), issue.message)
+}
+
+/** JSON reads 1e999 as infinity, which no record can have. */
+function hasInfinity(value: unknown): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value)
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasInfinity)
 }
 
 const snapshotRecordSchema = refine(recordShape, checkBody)

@@ -118,6 +118,21 @@ extracting('a zip file keeps programs and links', async () => {
   assert.is(statSync(join(target!, 'a/run')).mode & 0o777, 0o755)
 })
 
+extracting('broken content that nobody reads in a zip file does not end the process', async () => {
+  const broken = (name: string) => {
+    const others = Array.from({ length: 20 }, (_, i) => ({ name: `file-${i}`, content: 'x' }))
+    const zip = zipOf([{ name }, ...others])
+    // Deflate has no block of this type.
+    zip[30 + name.length] = 0x07
+    return zip
+  }
+  writeFileSync(archive!, broken('file'))
+  assert.match(String(await extractHere().catch(String)), 'invalid block type')
+  writeFileSync(archive!, broken('directory/'))
+  await extractHere()
+  assert.is(readFileSync(join(target!, 'file-19'), 'utf8'), 'x')
+})
+
 extracting('a link may leave a directory of the archive, if it stays in the archive', async () => {
   const entries = [
     { name: './up', content: 'lib/../bin/tool', mode: 0o120777 },

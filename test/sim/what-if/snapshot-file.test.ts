@@ -58,6 +58,14 @@ files('each wrong field is told with its path', () => {
   }
 })
 
+files('a number beyond all bounds is refused', () => {
+  const text = sound.replace('"body":{', '"body":{"later":[1e999],')
+  assert.is(
+    complaintOf(() => parseSnapshot(text, 'x')),
+    'x: records[0].body has a number that is too large',
+  )
+})
+
 files('one that is cut off says so, wherever it is cut', () => {
   const lines = JSON.stringify(JSON.parse(sound), null, 1)
   for (let cut = 1; cut < lines.length - 2; cut += 97)
