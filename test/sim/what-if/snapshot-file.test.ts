@@ -59,7 +59,9 @@ files('each wrong field is told with its path', () => {
 })
 
 files('a number beyond all bounds is refused', () => {
-  const text = sound.replace('"body":{', '"body":{"later":[1e999],')
+  const snapshot = JSON.parse(sound)
+  snapshot.records[0].body.later = ['infinity']
+  const text = JSON.stringify(snapshot).replace('"infinity"', '1e999')
   assert.is(
     complaintOf(() => parseSnapshot(text, 'x')),
     'x: records[0].body has a number that is too large',
