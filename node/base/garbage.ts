@@ -22,6 +22,10 @@ const calmShare = 0.05
 /** With 5 s for each look, 0.2 s / 60 s = 0.3 % of a core at worst. */
 const looksBetween = 12
 const worthBytes = 4 * 1024 * 1024
+/** An idle agent holds a third of this. More may be a member's share that fills slowly, so garbage has to go sooner. */
+const largeBytes = 128 * 1024 * 1024
+/** To collect more than this at once could stop the agent for a second. A cluster with so much is left to V8. */
+const quicklyCollectedBytes = 256 * 1024 * 1024
 
 /** To be called once in a process. `waitedMs` returns for how long it has waited for a processor. */
 export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): void {
@@ -37,6 +41,7 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
     const hadToWait = waitedMs() - waited > usedMs
     waited = waitedMs()
     looksLeft -= 1
+    if (heldBytes() > largeBytes && heldBytes() < quicklyCollectedBytes) collectSooner()
     if (hadToWait || usedMs > calmShare * lookEveryMs) return
     if (looksLeft > 0 || heldBytes() < heldAtLast + worthBytes) return
     looksLeft = looksBetween
@@ -48,8 +53,6 @@ export function collectWhenCalm(lookEveryMs = 5000, waitedMs = readWaitedMs): vo
 
 /** The flags are taken back so long after the last call, because they slow the agent down. */
 const frugalMs = 60_000
-/** To collect more than this at once could stop the agent for a second. */
-const quicklyCollectedBytes = 256 * 1024 * 1024
 let frugal: NodeJS.Timeout | undefined
 
 /**

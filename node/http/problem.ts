@@ -63,7 +63,7 @@ export const problems: { readonly [code in ApiProblemCode]: Meaning } = {
   'runtime-failed': { status: 503, title: 'The runtime of the node cannot tell' },
   'prediction-failed': { status: 503, title: 'There is no prediction' },
   'timed-out': { status: 504, title: 'Another agent did not answer in time' },
-  'storage-failed': { status: 507, title: 'The disk refuses writes' },
+  'storage-failed': { status: 507, title: 'The write cannot be stored' },
 }
 
 export const problemType = 'application/problem+json'

@@ -174,7 +174,8 @@ const refusals = {
   ),
   'share-full': refusal(
     'storage-failed',
-    'this node has written its share of the records that a cluster can hold; nothing was changed, ask another node',
+    'this node has written its share of the records that a cluster can hold; nothing was changed. ' +
+      'Ask another node, or delete large jobs or variables, whose room is free an hour later',
   ),
 }
 

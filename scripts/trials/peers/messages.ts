@@ -42,6 +42,19 @@ function recordFlood(name: string, count: number, each: number, make: RecordMake
   }
 }
 
+/** Fills a share at about 1.5 MiB a second, which an agent does not take for a flood. */
+function recordTrickle(name: string, each: number, make: RecordMaker): Attack {
+  const run = async (a: Attacker) => {
+    for (let i = 0; i < 240 && (await a.count('limit-reached')) === 0; i++) {
+      for (let part = 0; part < 8; part++)
+        await a.send(replicate(...times(each, (k) => make(a, (8 * i + part) * each + k))))
+      await sleep(1000)
+    }
+    if ((await a.count('limit-reached')) === 0) throw new Error('its share is not full')
+  }
+  return { name, isHeavy: true, leavesTraces: true, run }
+}
+
 const dense = () => times<Value>(15_000, () => ({ a: 0 }))
 
 type RecordMaker = (a: Attacker, i: number) => unknown
@@ -178,6 +191,12 @@ export const messageAttacks: readonly Attack[] = [
   ),
   recordFlood('variables and deletions in turns', 1e6, 256, (a, i) =>
     a.unsigned(kinds.variable.key(`v${i}`), i % 2 === 0 ? null : variable(a)),
+  ),
+  recordTrickle('large variables that come slowly', 12, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),
+  ),
+  recordTrickle('deletions that come slowly', 256, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), null),
   ),
   {
     name: '200,000 members that do not exist, told to a node that has just joined',
