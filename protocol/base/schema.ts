@@ -45,6 +45,11 @@ function complain(issues: Issue[], path: string, message: string): void {
   if (issues.length < issuesMax) issues.push({ path, message })
 }
 
+/** Whether all that was read since there were `before` issues is well formed. A full list cannot tell that. */
+export function isSoundSince(before: number, issues: readonly Issue[]): boolean {
+  return issues.length === before && before < issuesMax
+}
+
 function tooFew(min: number, what: string): string {
   return min === 1 ? 'must not be empty' : `must have at least ${min} ${what}`
 }
@@ -311,7 +316,8 @@ export function refine<T>(
     read(value, path, issues) {
       const before = issues.length
       const read = schema.read(value, path, issues)
-      if (issues.length === before) rule(read, path, (at, message) => complain(issues, at, message))
+      if (isSoundSince(before, issues))
+        rule(read, path, (at, message) => complain(issues, at, message))
       return read
     },
   }

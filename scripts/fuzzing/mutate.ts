@@ -209,11 +209,18 @@ export class Mutator {
     if (typeof part === 'number')
       return random.pick([part + 1, part - 1, -part, part * 1000, `${part}`])
     if (!isContainer(part)) return [part]
-    if (Array.isArray(part)) return kind < 5 ? part.slice(1) : [...part, ...part]
+    if (Array.isArray(part)) return this.#changedList(part, kind)
     const entries = Object.entries(part)
     if (kind < 5) return Object.fromEntries(entries.toSpliced(random.below(entries.length + 1), 1))
     const added = kind < 6 ? { [random.pick(oddKeys)!]: foreign() } : random.pick(other.containers)
     return { ...part, ...added }
+  }
+
+  /** Checks stop counting at 32 issues, so some lists get more odd items than that. */
+  #changedList(list: readonly unknown[], kind: number): unknown[] {
+    if (kind < 5) return list.slice(1)
+    if (!this.#random.chance(1, 4)) return [...list, ...list]
+    return [...Array(40).fill(this.#random.pick(oddValues)), ...list]
   }
 
   /** A number below `limit`, more often a small one. */

@@ -3,7 +3,7 @@
  * `1.5s`) into microseconds, shares (`0.1%`) into parts per million, and bandwidths (`10Gbit`) into bytes a second. A
  * scenario keeps the text, as a job does, so that it can be written as it was read.
  */
-import { integer, type Schema, text } from '../../protocol/base/schema.ts'
+import { integer, isSoundSince, type Schema, text } from '../../protocol/base/schema.ts'
 
 const durationText = '([0-9]{1,9})(?:\\.([0-9]{1,3}))?(us|ms|s|m|h)'
 const durationPattern = new RegExp(`^${durationText}$`)
@@ -70,7 +70,7 @@ export function counts(min: number, max: number): Schema<number | string> {
       if (typeof value === 'number') return one.read(value, path, issues)
       const before = issues.length
       const read = range.read(value, path, issues)
-      if (issues.length > before) return read
+      if (!isSoundSince(before, issues)) return read
       const bounds = countRange(read)
       if (bounds.min < min) issues.push({ path, message: `must be at least ${min}` })
       if (bounds.max > max) issues.push({ path, message: `must be at most ${max}` })
@@ -86,7 +86,7 @@ function ordered(schema: Schema<string>, range: (text: string) => Range): Schema
     read(value, path, issues) {
       const before = issues.length
       const read = schema.read(value, path, issues)
-      if (issues.length > before) return read
+      if (!isSoundSince(before, issues)) return read
       const { min, max } = range(read)
       if (min > max) issues.push({ path, message: `goes from ${read}: the first is the larger` })
       return read

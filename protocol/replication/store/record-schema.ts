@@ -5,6 +5,7 @@ import { objectsIn, oneCopy } from '../../base/memory.ts'
 import {
   anything,
   bytes,
+  isSoundSince,
   natural,
   nullable,
   object,
@@ -52,6 +53,6 @@ export const recordSchema: Schema<ReplicaRecord> = {
   read(value, path, issues) {
     const before = issues.length
     const record = recordAsSent.read(value, path, issues)
-    return issues.length === before ? inReadForm(withPackedSignature(record)) : record
+    return isSoundSince(before, issues) ? inReadForm(withPackedSignature(record)) : record
   },
 }

@@ -76,6 +76,9 @@ export const messageAttacks: readonly Attack[] = [
   refused('a record of 400 KiB', 'malformed', (a) =>
     replicate(a.record(kinds.variable.key('fat'), variable(a, 'x'.repeat(400 * 1024)))),
   ),
+  refused('more broken records than a check tells of', 'malformed', () =>
+    replicate(...times(60, () => null)),
+  ),
   refused('lists that are 400,000 deep', 'malformed', () => Buffer.alloc(400_000, 0x81)),
   refused('a list that claims four billion items', 'malformed', () =>
     Buffer.from('9affffffff00', 'hex'),

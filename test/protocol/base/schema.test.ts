@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { encodeCanonical } from '../../../protocol/base/bytes.ts'
 import {
   boolean,
   bytes,
@@ -18,6 +19,7 @@ import {
   union,
   withDefault,
 } from '../../../protocol/base/schema.ts'
+import { decodeMessage } from '../../../protocol/contract/codec.ts'
 import { jobSchema } from '../../../protocol/records/job/job.ts'
 
 const schema = suite('base/schema')
@@ -121,6 +123,12 @@ schema('no value makes a check throw, or pass the prototype on', () => {
   const checked = check(jobSchema, hostile)
   assert.not.ok(checked.ok)
   assert.is(({} as { x?: unknown }).x, undefined)
+})
+
+schema('no rule sees a broken value, also after more issues than are told', () => {
+  const broken = Array(60).fill(null)
+  assert.not(check(jobSchema, { id: 'web', tasks: broken }).ok)
+  assert.not(decodeMessage(encodeCanonical({ type: 'replicate', id: 1, records: broken })).ok)
 })
 
 schema.run()
