@@ -2,6 +2,7 @@
  * Decides what has to be done about one slot of a job: nothing, place it, replace its allocation, wait, or regard it as
  * over. This depends only on the records and on the pending requests of the steward.
  */
+import { earliest } from '../../base/deadline.ts'
 import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import { durationMs } from '../../records/job/duration.ts'
@@ -132,10 +133,17 @@ function judge(facts: SlotAllocations, input: JobFacts, stop: AllocationToStop[]
     return { type: 'complete', slot }
   if (asked.has(slot)) return waiting(slot, 'asked')
   if (live.length > 0) return judgeLive(facts, input, stop)
-  if (remaining.length > 0) return waiting(slot, 'stopping')
+  if (remaining.length > 0) return waitingForEnd(facts, input)
   const failed = failedForGood(job, placed, (each) => statusOf(each.member).type === 'lost')
   if (failed !== undefined) return { type: 'failed', slot, placed: failed }
   return judgeEmpty(facts, input)
+}
+
+/** A member that is away never tells of the end, so the steward has to look again when that member is given up. */
+function waitingForEnd({ slot, remaining }: SlotAllocations, { statusOf }: JobFacts): Verdict {
+  const statuses = remaining.map(({ member }) => statusOf(member))
+  const until = earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
+  return waiting(slot, 'stopping', until)
 }
 
 /** The work of a batch's slot is done once an allocation of it has completed, as long as the job stays the same. */
@@ -153,7 +161,8 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   if (isHere(winner)) stop.push(...losersOf(winner, live.filter(isHere), input))
   const chosen = isHere(winner) ? winner : (winnerOf(job, live.filter(isHere), records) ?? winner)
   const memberStatus = statusOf(chosen.member)
-  if (memberStatus.type !== 'here' && isChangingHands(job, facts)) return waiting(slot, 'stopping')
+  if (memberStatus.type !== 'here' && isChangingHands(job, facts))
+    return waitingForEnd(facts, input)
   if (memberStatus.type === 'suspect') return waiting(slot, 'suspect')
   if (memberStatus.type === 'away') return waiting(slot, 'away', memberStatus.until)
   const isUpToDate = isCurrent(job, chosen.body)
@@ -191,7 +200,7 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
     return waiting(slot, 'draining')
   // Either the new allocation is being given up, or only one may run. Nothing else is tried until it has ended.
   const isGivenUp = remaining.some((each) => isStoppingNew(job, each))
-  if ((!isUpToDate && isGivenUp) || isChangingHands(job, facts)) return waiting(slot, 'stopping')
+  if ((!isUpToDate && isGivenUp) || isChangingHands(job, facts)) return waitingForEnd(facts, input)
   if (isLeftBehind(old, input))
     return {
       type: 'outdated',

@@ -6,6 +6,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import { Agents } from '../worlds/agents.ts'
+import { task } from '../worlds/machine.ts'
 
 const strictSlots = suite('protocol/placement/strict-slots')
 const second = 1000
@@ -66,6 +67,18 @@ strictSlots('if its node is lost, others wait until it has surely ended there', 
   assert.is(slot!.reason, `${before} may still run it`)
   agents.advance(8 * second)
   assert.is(agents.tasks().length, 1)
+})
+
+strictSlots('it moves also if its node is lost while it stops for a new version', () => {
+  const agents = start()
+  const before = host(agents)
+  const others = othersThan(before)
+  agents.stopTaskMs = 8 * second
+  agents.submit(others[0]!, { id: 'one', singleton: true, tasks: [task({ revision: '2' })] })
+  agents.advance(2 * second)
+  agents.network.partition([before], others)
+  agents.advance(4 * leaseMs)
+  assert.ok(others.includes(host(agents)), host(agents))
 })
 
 strictSlots('a minority stops it, the majority starts it, and it stays there afterwards', () => {

@@ -24,7 +24,6 @@ const crash = 'crash'
 /** With `['spoil', '90000', '7']` it ends soon if it is started 90 s after the beginning or later. */
 const spoil = 'spoil'
 const spoiledMs = '200'
-const stopTaskMs = 5
 const sendMs = { 'send-volumes': 1500, 'fetch-files': 20_000 }
 
 interface Agent {
@@ -65,6 +64,7 @@ export class Agents {
   readonly starts: Start[] = []
   readonly volumes = new VolumeContents()
   readonly network: Network
+  stopTaskMs = 5
   readonly #agents = new Map<MemberId, Agent>()
   #seed: number
   #lastRequest = 0
@@ -335,7 +335,7 @@ export class Agents {
     const { id, allocation } = effect
     if (effect.type === 'stop-task') {
       const { task, delayMs } = effect
-      return this.#after(delayMs + stopTaskMs, member, ({ tasks }) => {
+      return this.#after(delayMs + this.stopTaskMs, member, ({ tasks }) => {
         this.network.print(`${member} stops ${slotOf(allocation)}`)
         tasks.delete(`${allocation}/${task}`)
         this.tell(member, { type: 'task-stopped', id, allocation, task, exitCode: 143 })

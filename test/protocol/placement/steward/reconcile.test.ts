@@ -20,6 +20,7 @@ rules('a slot of a service', () => {
     ['it runs', {}, ['0@a running+'], 'keep 0 on a'],
     ['it starts', {}, ['0@a pending'], 'keep 0 on a'],
     ['it stops', {}, ['0@a stopping'], 'wait 0 stopping'],
+    ['it stops, and its member is away', {}, ['0@away stopping'], 'wait 0 stopping 5000'],
     ['it was asked to stop', {}, ['0@a running+'], 'wait 0 stopping', { stopping: ['web.0.a'] }],
     ['it was stopped by hand', {}, ['0@a complete'], 'place 0'],
     ['its member is suspect', {}, ['0@shaky running+'], 'wait 0 suspect'],
