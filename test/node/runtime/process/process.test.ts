@@ -78,10 +78,10 @@ test(
 
 /** Ends its worker itself, as celery does, and leaves another one behind. */
 const manager = `
+  trap 'sleep 0.3; touch end; wait $worker; exit 6' TERM
   sh -c 'trap "echo signalled >signalled" TERM; echo 1 >up; while [ ! -e end ]; do sleep 0.05; done' &
   worker=$!
   sh -c 'echo $$ >left; exec sleep 1000' &
-  trap 'sleep 0.3; touch end; wait $worker; exit 6' TERM
   while :; do sleep 0.05; done`
 
 for (const life of ['the agent that has started it', 'the next agent'])
