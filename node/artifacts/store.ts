@@ -152,7 +152,7 @@ export class ArtifactStore {
     return { sha256, path, bytes: size + (unpacked?.bytes ?? 0), usedAt: atimeMs }
   }
 
-  /** Undefined if the file is no archive, or was not unpacked, or if a power cut has torn its list. */
+  /** Returns undefined if the file is no archive or was not unpacked, or if a power cut has torn its list. */
   async #summaryOf(sha256: string): Promise<TreeSummary | undefined> {
     const text = await readFile(`${this.#place('trees', sha256)}.json`, 'utf8').catch(() => '')
     return readJson(text, summarySchema)

@@ -126,7 +126,7 @@ export class Tombstones {
     const tombstone = expired?.body === null ? expired : versions.find(({ body }) => body === null)!
     const known = this.#arrivals.get(key)
     if (known !== undefined && isSameDot(known, tombstone)) return known.at
-    // A spread would make an object of twice the size.
+    // A spread would make a larger object, and each deletion has one.
     this.#arrivals.set(key, { author: tombstone.author, counter: tombstone.counter, at: now })
     return now
   }

@@ -8,7 +8,7 @@ export interface Footprint {
   readonly memoryMiB: number
   readonly descriptors: number
   readonly diskMiB: number
-  /** Of its replica. They grow until the first deletions are forgotten, so they are only shown. */
+  /** Its replica holds so many records. The soak only shows them, because they grow for most of the first hour. */
   readonly records: number
 }
 

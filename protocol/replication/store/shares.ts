@@ -23,7 +23,7 @@ const indexWeight = 850
 const countedEvery = 0.03
 
 export interface SharesInit {
-  /** Of one share, in bytes. */
+  /** One share holds so many bytes. */
   readonly size: number
   held(): Iterable<ReplicaRecord>
   weightOf(record: ReplicaRecord): number
