@@ -2,7 +2,7 @@
 import { createContext, Script } from 'node:vm'
 import { hashText } from '../../protocol/base/hash.ts'
 import { Random } from '../../protocol/base/random.ts'
-import { Mutator, Parts } from './mutate.ts'
+import { Corpus, type Input } from './corpus.ts'
 import type { Target } from './target.ts'
 
 export interface Finding {
@@ -16,10 +16,6 @@ export const hangMs = 100
 const batchMs = 500
 /** A batch that takes longer is broken off, and its last input is looked at alone. */
 const giveUpMs = 10_000
-/** Inputs that were accepted are changed further, which reaches what one change does not. */
-const poolMax = 256
-/** The pool takes no input that has grown by more, or else its inputs would grow and grow. */
-const poolGrowthMax = 64
 /** An input that has grown by more counts as large. */
 const largeGrowth = 1000
 
@@ -32,25 +28,16 @@ export class Fuzzer {
   /** The shortest input for each place that has failed. */
   readonly findings = new Map<string, Finding>()
   readonly target: Target
-  readonly #random: Random
-  readonly #bytesMax: number
-  readonly #mutator: Mutator
   readonly #samples: readonly Buffer[]
-  readonly #values: readonly Parts[]
-  readonly #pool: Buffer[] = []
-  readonly #poolBytesMax: number
+  readonly #corpus: Corpus
   readonly #failed: { input: Buffer; error: unknown }[] = []
-  #pooled = 0
 
   constructor(target: Target, { seed, bytesMax }: { seed: number; bytesMax: number }) {
     this.target = target
-    this.#random = new Random((seed + hashText(target.name)) >>> 0)
-    this.#bytesMax = bytesMax
-    this.#mutator = new Mutator(this.#random, bytesMax)
     const samples = target.samples().map((each) => Buffer.from(each))
     this.#samples = samples.filter(({ length }) => length <= bytesMax)
-    this.#values = this.#samples.map((each) => new Parts(target.format?.decode(each)))
-    this.#poolBytesMax = Math.max(...this.#samples.map(({ length }) => length)) + poolGrowthMax
+    const random = new Random((seed + hashText(target.name)) >>> 0)
+    this.#corpus = new Corpus(this.#samples, target.format, bytesMax, random)
   }
 
   /** A target that refuses all its samples would show nothing. */
@@ -64,36 +51,36 @@ export class Fuzzer {
     const [end, startedAt] = [this.counts.inputs + inputs, cpuMs()]
     const leftMs = () => 1000 * seconds - (cpuMs() - startedAt)
     while (this.counts.inputs < end && leftMs() > 0)
-      await this.#batch(end, Math.min(batchMs, leftMs()), () => this.#next())
+      await this.#batch(end, Math.min(batchMs, leftMs()), () => this.#corpus.next())
     this.counts.cpuMs += cpuMs() - startedAt
   }
 
-  try(input: Buffer): Promise<void> {
-    return this.#batch(this.counts.inputs + 1, 0, () => input)
+  try(bytes: Buffer): Promise<void> {
+    return this.#batch(this.counts.inputs + 1, 0, () => ({ bytes, firstLength: bytes.length }))
   }
 
-  async #batch(end: number, ms: number, next: () => Buffer): Promise<void> {
-    let input: Buffer = Buffer.alloc(0)
+  async #batch(end: number, ms: number, next: () => Input): Promise<void> {
+    let input: Input = { bytes: Buffer.alloc(0), firstLength: 0 }
     const slow: Buffer[] = []
     const startedAt = performance.now()
     let at = startedAt
     const begin = () => {
       input = next()
-      return this.#read(input)
+      return this.#read(input.bytes)
     }
     /** Returns whether the batch goes on. */
     const finish = (isAccepted: boolean) => {
       const before = at
       at = performance.now()
-      if (at - before > hangMs) slow.push(input)
-      if (isPolluted()) this.#notePollution(input)
+      if (at - before > hangMs) slow.push(input.bytes)
+      if (isPolluted()) this.#notePollution(input.bytes)
       this.#count(input, isAccepted)
       return this.counts.inputs < end && at - startedAt < ms
     }
-    // Most inputs are refused, and the stack of an error costs more than all the rest.
     // A stream can throw where no promise hears it, which would end an agent.
-    const escaped = (error: unknown) => this.#failed.push({ input, error })
+    const escaped = (error: unknown) => this.#failed.push({ input: input.bytes, error })
     if (this.target.isAsync) process.on('uncaughtException', escaped)
+    // Most inputs are refused, and the stack of an error costs more than all the rest.
     const isDone = await withoutStacks(() =>
       this.target.isAsync
         ? withinLimitAsync(async () => {
@@ -109,23 +96,11 @@ export class Fuzzer {
     for (const each of this.#failed.splice(0)) await this.#explain(each)
   }
 
-  #count(input: Buffer, isAccepted: boolean): void {
+  #count(input: Input, isAccepted: boolean): void {
     this.counts.inputs++
-    if (input.length > this.#poolBytesMax + largeGrowth) this.counts.large++
-    if (!isAccepted) return
-    this.counts.accepted++
-    if (input.length <= this.#poolBytesMax) this.#pool[this.#pooled++ % poolMax] = input
-  }
-
-  #next(): Buffer {
-    const [random, { format }] = [this.#random, this.target]
-    if (format !== undefined && random.chance(2, 3)) {
-      const value = this.#mutator.value(random.pick(this.#values)!, random.pick(this.#values)!)
-      const { buffer, byteOffset, length } = format.encode(value)
-      return Buffer.from(buffer, byteOffset, Math.min(length, this.#bytesMax))
-    }
-    const input = (random.chance(1, 2) && random.pick(this.#pool)) || random.pick(this.#samples)!
-    return this.#mutator.bytes(input, random.pick(this.#samples)!)
+    if (input.bytes.length > input.firstLength + largeGrowth) this.counts.large++
+    if (isAccepted) this.counts.accepted++
+    this.#corpus.learn(input, isAccepted)
   }
 
   /** Returns whether the input was accepted. */

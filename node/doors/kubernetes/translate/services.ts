@@ -85,8 +85,11 @@ export function freeNodePort(
 ): number | undefined {
   const { first, count } = usualNodePorts
   const start = hashText(place)
-  const all = Array.from({ length: count }, (_, i) => first + ((start + i) % count))
-  return all.find((port) => !taken.has(port))
+  for (let i = 0; i < count; i++) {
+    const port = first + ((start + i) % count)
+    if (!taken.has(port)) return port
+  }
+  return undefined
 }
 
 /** A server has filled in a free one. A file may lack it. */
