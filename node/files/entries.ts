@@ -1,5 +1,5 @@
 /** Reads a tar archive entry by entry, and says where in a copy each of them belongs. */
-import type { Readable } from 'node:stream'
+import type { Readable, Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { extract, type Headers } from 'tar-stream'
 import { FilesFailure } from './failure.ts'
@@ -11,6 +11,14 @@ export type Visit = (header: Headers, content: Readable) => Promise<void>
 
 /** Each entry waits for the one before it. Rejects if the archive breaks off. */
 export async function readEntries(archive: Readable, visit: Visit): Promise<void> {
+  await parseEntries((parser) => pipeline(archive, parser), visit)
+}
+
+/** `feed` writes the archive to the parser, and settles when the parser has finished or failed. */
+export async function parseEntries(
+  feed: (parser: Writable) => Promise<void>,
+  visit: Visit,
+): Promise<void> {
   const parser = extract()
   let visited: Promise<void> | undefined
   parser.on('entry', (header, content, next) => {
@@ -21,7 +29,7 @@ export async function readEntries(archive: Readable, visit: Visit): Promise<void
     }, next)
   })
   try {
-    await pipeline(archive, parser)
+    await feed(parser)
   } finally {
     // It still tidies up if the archive has broken off.
     await visited?.catch(() => undefined)

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process'
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
 import { PassThrough, Readable } from 'node:stream'
 import { createGunzip, createZstdDecompress } from 'node:zlib'
-import { type Entry, openPromise } from 'yauzl'
+import { type Entry, openPromise, type ZipFile } from 'yauzl'
 import { readEntries, type Visit } from './entries.ts'
 import { FilesFailure } from './failure.ts'
 import { requireRoom, whileThereIsRoom } from './room.ts'
@@ -32,7 +32,8 @@ export async function extract(
   target: string,
   leaveOut: (what: string) => void,
 ): Promise<void> {
-  const read = formOf(archive) === 'zip' ? zipEntries(archive, target) : tarEntries(archive, target)
+  const isZip = formOf(archive) === 'zip'
+  const read = isZip ? zipEntries(() => openPromise(archive), target) : tarEntries(archive, target)
   const unpacking = { target, as: 'into', keepsLinksInside: true, leaveOut } as const
   await unpackEntries((visit) => read(atMost(entriesMax, visit)), unpacking)
 }
@@ -92,10 +93,11 @@ function expandBy(program: 'xz' | 'bzip2', packed: Readable): Readable {
 /** A package of conda has its files in an archive within the archive, beside notes about them. */
 const condaFiles = /^pkg-.+\.tar\.zst$/
 
-export function zipEntries(archive: string, target: string): Read {
+/** It opens the archive twice, because yauzl goes through the entries only once. */
+export function zipEntries(open: () => Promise<ZipFile>, target: string): Read {
   return async (visit) => {
-    const isConda = await hasEntry(archive, condaFiles)
-    const zip = await openPromise(archive)
+    const isConda = await hasEntry(await open(), condaFiles)
+    const zip = await open()
     for await (const entry of zip.eachEntry()) {
       if (isConda && !condaFiles.test(entry.fileName)) continue
       requireRoom(target, entry.uncompressedSize)
@@ -120,9 +122,8 @@ function keepingErrors(packed: Readable): Readable {
   return packed.on('error', (error) => content.destroy(error)).pipe(content)
 }
 
-async function hasEntry(archive: string, name: RegExp): Promise<boolean> {
+async function hasEntry(zip: ZipFile, name: RegExp): Promise<boolean> {
   let isThere = false
-  const zip = await openPromise(archive)
   for await (const { fileName } of zip.eachEntry()) isThere ||= name.test(fileName)
   return isThere
 }

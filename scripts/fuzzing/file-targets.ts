@@ -1,13 +1,14 @@
 /** Decoders of files: those of the journal's LevelDB, and archives. */
-import { dirname } from 'node:path'
-import { Readable } from 'node:stream'
+import type { Writable } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import { crc32, deflateRawSync } from 'node:zlib'
-import { readEntries, type Visit } from '../../node/files/entries.ts'
+import { fromBufferPromise } from 'yauzl'
+import { parseEntries, type Visit } from '../../node/files/entries.ts'
 import { zipEntries } from '../../node/files/extract.ts'
 import { checksumOf, unsnappy } from '../../node/storage/leveldb/bytes.ts'
 import { applyEdit, batchVersions, logRecords } from '../../node/storage/leveldb/log.ts'
 import { blockVersions, tableBlocks } from '../../node/storage/leveldb/table.ts'
-import { halvesOf, scratchFile, type Target } from './target.ts'
+import { halvesOf, type Target } from './target.ts'
 
 const joined = (...parts: (string | Buffer)[]) =>
   Buffer.concat(
@@ -88,14 +89,11 @@ function tarOf(name: string, type: string, content: string): Buffer {
   return Buffer.concat([header, Buffer.from(content.padEnd(512, '\0'))])
 }
 
-/** An archive of a packed file, a directory and a link. */
-function zip(): Buffer {
+type Zipped = readonly [name: string, mode: number, content: string]
+
+/** Only a file with the name `a` is packed. */
+function zipOf(...entries: Zipped[]): Buffer {
   const [files, directory]: [Buffer[], Buffer[]] = [[], []]
-  const entries = [
-    ['a', 0o100644, 'text text text'],
-    ['b/', 0o40755, ''],
-    ['c', 0o120777, 'a'],
-  ] as const
   for (const [name, mode, content] of entries) {
     const packed = name === 'a' ? deflateRawSync(content) : Buffer.from(content)
     const common = joined(
@@ -121,14 +119,31 @@ function zip(): Buffer {
   )
 }
 
+const zips = () => [
+  zipOf(['a', 0o100644, 'text text text']),
+  zipOf(['b/', 0o40755, ''], ['b/c', 0o644, 't']),
+  zipOf(['d', 0o120777, 'a']),
+  zipOf(['e', 0, 't']),
+]
+
 const skip: Visit = async (_, content) => void content.resume()
 const drain: Visit = async ({ type }, content) => {
   if (type === 'file') await content.toArray()
 }
 
+async function readTar(bytes: Buffer): Promise<unknown> {
+  const feed = (parser: Writable) => {
+    const ended = finished(parser)
+    for (const half of halvesOf(bytes)) parser.write(half)
+    parser.end()
+    return ended
+  }
+  await parseEntries(feed, skip)
+  return true
+}
+
 async function readZip(bytes: Buffer): Promise<unknown> {
-  const archive = scratchFile('fuzzed.zip', bytes)
-  await zipEntries(archive, dirname(archive))(drain)
+  await zipEntries(() => fromBufferPromise(bytes), import.meta.dirname)(drain)
   return true
 }
 
@@ -175,8 +190,8 @@ export const fileTargets: readonly Target[] = [
       tarOf('a', '0', 'text'),
       Buffer.concat([tarOf('p', 'x', '12 path=b/c\n'), tarOf('a', '0', 'text')]),
     ],
-    read: (bytes) => readEntries(Readable.from(halvesOf(bytes)), skip).then(() => true),
+    read: readTar,
     ...ofArchive,
   },
-  { name: 'zip', samples: () => [zip()], read: readZip, ...ofArchive },
+  { name: 'zip', samples: zips, read: readZip, ...ofArchive },
 ]
