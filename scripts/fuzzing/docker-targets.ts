@@ -1,6 +1,4 @@
 /** Readers of what Docker's engine answers. */
-import { Readable } from 'node:stream'
-import type Docker from 'dockerode'
 import { labelsOf, readLabels } from '../../node/runtime/docker/engine/labels.ts'
 import { Pull } from '../../node/runtime/docker/images/pull.ts'
 import { LineAssembler } from '../../node/runtime/docker/lines.ts'
@@ -8,7 +6,7 @@ import { FrameReader, isFramed, TerminalReader } from '../../node/runtime/docker
 import { type EngineUsage, groupsIn, readUsage } from '../../node/runtime/docker/usage.ts'
 import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
 import { RuntimeFailure } from '../../node/runtime/runtime.ts'
-import { asJson, halvesOf, ofJson, ofText, oneOf, type Target } from './target.ts'
+import { asJson, type Format, halvesOf, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 function readEngineFrames(bytes: Buffer): unknown {
   const reader = new FrameReader()
@@ -29,11 +27,21 @@ const logs = [
   `${time} a\r\n${time} b\r\n`,
 ]
 
-async function readPull(bytes: Buffer): Promise<unknown> {
-  const engine = { pull: async () => Readable.from([bytes]) } as unknown as Docker
+function readPull(text: string): unknown {
   const pull = new Pull('nginx')
-  await pull.run(engine, { advice: '' })
+  try {
+    for (const line of text.split(/\r\n?|\n/)) pull.take(line)
+  } catch {
+    // A pull takes any error while it reads for a failure of the engine.
+    return undefined
+  }
+  pull.conclude('')
   return pull.progress()
+}
+
+const jsonLines: Format = {
+  decode: (bytes) => JSON.parse(`[${bytes.toString().replaceAll('\n', ',')}]`),
+  encode: (value) => Buffer.from(asJson(...[value].flat()).join('\r\n')),
 }
 
 const progress = asJson(
@@ -63,13 +71,10 @@ export const dockerTargets: readonly Target[] = [
     read: readEngineFrames,
   },
   { name: 'docker-log', samples: () => logs, read: readLog },
-  {
-    name: 'docker-pull',
-    samples: () => [progress.join('\r\n'), '{"error":"denied"}'],
-    read: readPull,
-    isAsync: true,
+  ofText('docker-pull', [progress.join('\r\n'), '{"error":"denied"}'], readPull, {
     isRefusal: oneOf(RuntimeFailure),
-  },
+    format: jsonLines,
+  }),
   // The engine is written in Go, where labels are a map of texts.
   ofJson('docker-labels', [labels], (value) => readLabels(textsIn(value))),
   ofJson(

@@ -51,6 +51,8 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['docker-list', '[{"Id":"a","Labels":null}]'],
   ['docker-image', '{"Id":"a","Config":{"Env":[1]}}'],
   ['docker-login', '{"auths":null}'],
+  ['docker-pull', '{"error":{"toString":1}}'],
+  ['docker-pull', '{"status":"Downloading","progressDetail":{"current":{"toString":1}}}'],
   ['cosign', '[{}]'],
   ['task-state', '{"format":1,"secretVariables":1}'],
 ]

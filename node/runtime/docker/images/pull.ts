@@ -1,6 +1,8 @@
 /** One pull of an image: how far it is, and why it has failed. */
 import { createInterface } from 'node:readline'
 import type Docker from 'dockerode'
+import type { Infer } from '../../../../protocol/base/schema.ts'
+import { anyNumber, anyText, having, maybe, readJson } from '../../../base/json/shapes.ts'
 import { type PullProgress, RuntimeFailure } from '../../runtime.ts'
 import { engineFailure } from '../engine/failure.ts'
 import type { Login } from './login.ts'
@@ -8,14 +10,15 @@ import type { Login } from './login.ts'
 /** A large image on a slow line takes hours, so only a pull that stands still is given up. */
 const silenceMaxMinutes = 10
 
-interface Line {
+const [maybeText, maybeNumber] = [maybe(anyText), maybe(anyNumber)]
+const lineSchema = having({
   /** The layer. */
-  readonly id?: string
-  readonly status?: string
-  readonly progressDetail?: { readonly current?: number; readonly total?: number }
+  id: maybeText,
+  status: maybeText,
+  progressDetail: maybe(having({ current: maybeNumber, total: maybeNumber })),
   /** The engine answers with status 200 even when a pull fails. */
-  readonly error?: string
-}
+  error: maybeText,
+})
 
 interface Layer {
   readonly received: number
@@ -29,6 +32,7 @@ export class Pull {
   readonly #layers = new Map<string, Layer>()
   readonly #begunAt = performance.now()
   readonly #end = new AbortController()
+  #refusal: string | undefined
 
   constructor(image: string) {
     this.#image = image
@@ -54,39 +58,52 @@ export class Pull {
 
   /** Rejects with a RuntimeFailure. */
   async run(docker: Docker, { auth, advice }: Login): Promise<void> {
-    const refusal = await this.#read(docker, auth).catch((error) => {
-      if (this.#end.signal.aborted) return String(this.#end.signal.reason)
-      const failure = engineFailure(error, 'image-missing')
-      if (failure.code !== 'image-missing') throw failure
-      return failure.message.replace(/^\(HTTP code \d+\) [^-]*- /, '')
+    await this.#read(docker, auth).catch((error) => {
+      this.#refusal = this.#refusalBy(error)
     })
+    this.conclude(advice)
+  }
+
+  /** Takes a line of the engine's answer. It throws if the line has an unknown form. */
+  take(text: string): void {
+    const line = readJson(text || '{}', lineSchema)
+    if (line === undefined) throw new Error('a line about a pull has an unknown form')
+    this.#refusal = line.error ?? this.#refusal
+    this.#count(line)
+  }
+
+  /** Throws a RuntimeFailure if the engine has refused. */
+  conclude(advice: string): void {
+    const refusal = this.#refusal
     if (refusal === undefined) return
     const isDenied = /unauthorized|denied|forbidden|auth credentials|authentication/i.test(refusal)
     const message = `image ${this.#image} could not be pulled: ${refusal}${isDenied ? `; ${advice}` : ''}`
     throw new RuntimeFailure('image-missing', message, true)
   }
 
-  /** Resolves with the refusal, if there is one. */
-  async #read(docker: Docker, authconfig: Login['auth']): Promise<string | undefined> {
+  #refusalBy(error: unknown): string {
+    if (this.#end.signal.aborted) return String(this.#end.signal.reason)
+    const failure = engineFailure(error, 'image-missing')
+    if (failure.code !== 'image-missing') throw failure
+    return failure.message.replace(/^\(HTTP code \d+\) [^-]*- /, '')
+  }
+
+  async #read(docker: Docker, authconfig: Login['auth']): Promise<void> {
     const giveUp = () => this.cancel(`nothing came for ${silenceMaxMinutes} minutes`)
     const silence = setTimeout(giveUp, silenceMaxMinutes * 60_000).unref()
     try {
       const options = { abortSignal: this.#end.signal, ...(authconfig && { authconfig }) }
       const input = await docker.pull(this.#image, options)
-      let refusal: string | undefined
       for await (const text of createInterface({ input })) {
         silence.refresh()
-        const line: Line = JSON.parse(text || '{}')
-        refusal = line.error ?? refusal
-        this.#count(line)
+        this.take(text)
       }
-      return refusal
     } finally {
       clearTimeout(silence)
     }
   }
 
-  #count({ id = '', status, progressDetail }: Line): void {
+  #count({ id = '', status, progressDetail }: Infer<typeof lineSchema>): void {
     if (status === 'Pulling fs layer') this.#layers.set(id, { received: 0 })
     else if (status === 'Downloading')
       this.#layers.set(id, { received: progressDetail?.current ?? 0, size: progressDetail?.total })
