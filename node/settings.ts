@@ -20,6 +20,7 @@ import type { JoinToken } from './join/token.ts'
 import type { HostPort } from './network/wire/address.ts'
 import { policySettings, readPolicy } from './runtime/policy/settings.ts'
 import { usualPorts } from './runtime/ports.ts'
+import { withGpus } from './runtime/resources/offer.ts'
 import {
   type ResourceSettings,
   readResources,
@@ -222,6 +223,7 @@ export const settingTable = {
 
 export type SettingName = keyof typeof settingTable
 const names = Object.keys(settingTable) as SettingName[]
+const variables = new Map(names.map((name) => [name, variableOf(name)]))
 
 /** The names are those of `settingTable`, and `config`. */
 export type Flags = { readonly [name: string]: string | undefined }
@@ -230,6 +232,12 @@ type SettingsFile = { readonly [name: string]: unknown }
 
 /** Throws an AgentError `setting-invalid` that names what is wrong. */
 export function readSettings(flags: Flags, env: Environment): Settings {
+  const settings = givenSettings(flags, env)
+  return { ...settings, offer: withGpus(settings.offer) }
+}
+
+/** These lack the GPUs that are found on the machine. */
+export function givenSettings(flags: Flags, env: Environment): Settings {
   const fileName = flags.config ?? env.STARLING_CONFIG
   const file = fileName === undefined ? {} : readFile(fileName)
   return settle((name) => find(name, flags, env, file, fileName ?? ''), file.protocol)
@@ -256,7 +264,7 @@ function find(
 ): Given | undefined {
   const flag = flags[name]
   if (flag !== undefined) return { text: flag, from: `--${name}` }
-  const variable = variableOf(name)
+  const variable = variables.get(name)!
   const text = env[variable] ?? ''
   if (text !== '' && !isForClients(name, text)) return { text, from: variable }
   const value = file[name]

@@ -17,7 +17,7 @@ import {
   taskToken,
 } from '../../node/identity/task-token.ts'
 import { readOutlets } from '../../node/outlets/config.ts'
-import { readSettings } from '../../node/settings.ts'
+import { givenSettings, readSettings } from '../../node/settings.ts'
 import { check, object } from '../../protocol/base/schema.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
 import { matchesImage } from '../../protocol/placement/fit/policy/images.ts'
@@ -46,9 +46,11 @@ const flags = {
 
 /** Each line is an option and its value. */
 function readFlags(text: string): unknown {
-  const pairs = text.split('\n').map((line) => line.split(' ', 2))
-  const { config: _, ...given } = Object.fromEntries(pairs)
-  return readSettings(given, {})
+  // An object with a prototype would get a new shape for each changed name, which is slow.
+  const given: { [name: string]: string | undefined } = Object.create(null)
+  for (const [name = '', value] of text.split('\n').map((line) => line.split(' ', 2)))
+    if (name !== 'config') given[name] = value
+  return givenSettings(given, {})
 }
 
 function flagSamples(): string[] {

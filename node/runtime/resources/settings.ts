@@ -10,7 +10,7 @@ import {
 import { millicoresPerCore } from '../../../protocol/records/job/resources.ts'
 import { AgentError } from '../../base/errors.ts'
 import type { Given } from '../../setting-values.ts'
-import { coresIn, machineCores, type Offer, parseCores, type Unit, withGpus } from './offer.ts'
+import { coresIn, machineCores, type Offer, parseCores, type Unit } from './offer.ts'
 
 export const resourceSettings = {
   'cpu-overcommit': {
@@ -51,7 +51,7 @@ export function readResources(
   if (cores !== undefined && cores.text !== 'none') offer.set(ownCores, readCores(cores))
   return {
     cpuOvercommit: readFactor(given('cpu-overcommit')),
-    offer: withGpus(offer),
+    offer,
     missingDevices: missing.map(({ name }) => name),
   }
 }
