@@ -1,15 +1,17 @@
 /** Parsers of the simulator's files: scenarios, traces, snapshots and jobs. */
-import { dirname } from 'node:path'
 import { parse } from 'yaml'
 import { examineSnapshot } from '../../node/doctor/snapshot.ts'
 import { snapshotFormat } from '../../protocol/contract/snapshot.ts'
 import { FileProblem } from '../../sim/base/file-problem.ts'
 import { parseExpectation } from '../../sim/scenario/expectation.ts'
 import { parseScenario } from '../../sim/scenario/file.ts'
-import { readTrace } from '../../sim/trace/trace.ts'
+import { readAlibabaDlrm } from '../../sim/trace/alibaba-dlrm.ts'
+import { readAlibabaGpu } from '../../sim/trace/alibaba-gpu.ts'
+import { readSwf } from '../../sim/trace/swf.ts'
+import type { Open } from '../../sim/trace/table.ts'
 import { parseJobFile } from '../../sim/what-if/job-file.ts'
 import { parseSnapshot } from '../../sim/what-if/snapshot-file.ts'
-import { asJson, files, json, ofJson, ofText, scratchFile, type Target } from './target.ts'
+import { asJson, files, json, ofJson, ofText, type Target } from './target.ts'
 import { cbor, said } from './wire-samples.ts'
 
 const ofFile = { isRefusal: (error: unknown) => error instanceof FileProblem }
@@ -41,14 +43,24 @@ function snapshots(): object[] {
 }
 
 /** A trace of several files is one text, with a form feed between them. */
-function traceTarget(name: string, format: string, ...names: string[]): Target {
-  const sample = () => [names.flatMap((each) => files(`test/sim/trace/sample/${each}`)).join('\f')]
-  const read = (text: string) => {
-    const texts = text.split('\f')
-    const paths = names.map((each, i) => scratchFile(each, texts[i] ?? ''))
-    return readTrace(format, dirname(paths[0]!))
+function traceTarget(name: string, read: (open: Open) => unknown, ...names: string[]): Target {
+  const samples = () => {
+    const tables = names.map((each) =>
+      files(`test/sim/trace/sample/${each}`)[0]!.trim().split('\n'),
+    )
+    // A sample has the head and two rows of each file, which is enough for an order and a repeated name.
+    const cut = ([head, ...rows]: string[], i: number) =>
+      `${head}\n${rows[i % rows.length]}\n${rows[(i + 1) % rows.length]}\n`
+    return tables
+      .at(-1)!
+      .slice(1)
+      .map((_, i) => tables.map((lines) => cut(lines, i)).join('\f'))
   }
-  return ofText(name, sample, read, ofFile)
+  const readText = (text: string) => {
+    const texts = text.split('\f')
+    return read((path) => ({ path, text: texts[names.indexOf(path)] ?? '' }))
+  }
+  return ofText(name, samples, readText, ofFile)
 }
 
 export const simTargets: readonly Target[] = [
@@ -79,11 +91,11 @@ export const simTargets: readonly Target[] = [
   ofJson('snapshot-doctor', snapshots, (value) =>
     [examineSnapshot(value)].find((report) => !('wrong' in report)),
   ),
-  traceTarget('trace-swf', 'swf', 'log.swf'),
-  traceTarget('trace-dlrm', 'alibaba-dlrm-2025', 'disaggregated_DLRM_trace.csv'),
+  traceTarget('trace-swf', readSwf, 'log.swf'),
+  traceTarget('trace-dlrm', readAlibabaDlrm, 'disaggregated_DLRM_trace.csv'),
   traceTarget(
     'trace-gpu',
-    'alibaba-gpu-2023',
+    readAlibabaGpu,
     'openb_node_list_all_node.csv',
     'openb_pod_list_default.csv',
   ),

@@ -6,8 +6,7 @@
  * The trace has neither machines nor classes. The machines are assumed to be just large enough for its largest
  * instance, and the applications with even numbers count as urgent.
  */
-import { join } from 'node:path'
-import { type Row, readTable } from './table.ts'
+import { type Open, type Row, readTable } from './table.ts'
 import type { Trace, TraceTask } from './trace.ts'
 
 const file = 'disaggregated_DLRM_trace.csv'
@@ -16,14 +15,14 @@ const columns = [
   ...['creation_time', 'deletion_time'],
 ]
 const machine = { cpu: 192_000, memory: 1_048_576, devices: 2, model: 'any' }
-const machines = 2000
+const members = Array.from({ length: 2000 }, (_, i) => ({ ...machine, name: `machine-${i}` }))
 
-export function readAlibabaDlrm(directory: string): Trace {
-  const tasks = readTable(join(directory, file), columns)
+export function readAlibabaDlrm(open: Open): Trace {
+  const tasks = readTable(open(file), columns)
     .filter((row) => row.text('creation_time') !== '' && row.text('deletion_time') !== '')
     .map(taskOf)
   return {
-    members: Array.from({ length: machines }, (_, i) => ({ ...machine, name: `machine-${i}` })),
+    members,
     tasks: tasks.sort((a, b) => a.arrivalMs - b.arrivalMs || (a.name < b.name ? -1 : 1)),
   }
 }

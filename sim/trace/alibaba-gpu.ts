@@ -6,8 +6,7 @@
  * does not say when it was scheduled, to its deletion, and at least a second. Each is urgent unless its quality of
  * service is best effort. The phase is not used.
  */
-import { join } from 'node:path'
-import { type Row, readTable } from './table.ts'
+import { type Open, type Row, readTable, type TraceFile } from './table.ts'
 import type { Trace, TraceMember, TraceTask } from './trace.ts'
 
 const nodeFile = 'openb_node_list_all_node.csv'
@@ -25,14 +24,14 @@ const podColumns = [
   'scheduled_time',
 ]
 
-export function readAlibabaGpu(directory: string): Trace {
+export function readAlibabaGpu(open: Open): Trace {
   return {
-    members: readMembers(join(directory, nodeFile)),
-    tasks: readTasks(join(directory, podFile)),
+    members: readMembers(open(nodeFile)),
+    tasks: readTasks(open(podFile)),
   }
 }
 
-function readMembers(file: string): TraceMember[] {
+function readMembers(file: TraceFile): TraceMember[] {
   const seen = new Set<string>()
   return readTable(file, nodeColumns).map((row) => {
     const member = memberOf(row)
@@ -41,7 +40,7 @@ function readMembers(file: string): TraceMember[] {
   })
 }
 
-function readTasks(file: string): TraceTask[] {
+function readTasks(file: TraceFile): TraceTask[] {
   const seen = new Set<string>()
   const tasks = readTable(file, podColumns).map((row) => {
     const task = taskOf(row)

@@ -6,9 +6,8 @@
  * The jobs of queue 0 are interactive, and count as urgent. In a log without queues those of the groups with even
  * numbers do.
  */
-import { join } from 'node:path'
 import { BrokenTrace } from './broken-trace.ts'
-import { contentOf } from './table.ts'
+import type { Open } from './table.ts'
 import type { Trace, TraceTask } from './trace.ts'
 
 const cores = 8
@@ -17,9 +16,8 @@ const processorsMax = 1_000_000
 
 const sizeOf = (count: number) => ({ cpu: count * 1000, memory: count * 1024, devices: 0 })
 
-export function readSwf(directory: string): Trace {
-  const file = join(directory, 'log.swf')
-  const content = contentOf(file)
+export function readSwf(open: Open): Trace {
+  const { path: file, text: content } = open('log.swf')
   const processors = Number(/^; *MaxProcs: *(\d+)/m.exec(content)?.[1])
   if (!(processors > 0 && processors <= processorsMax))
     throw new BrokenTrace(
@@ -35,7 +33,8 @@ export function readSwf(directory: string): Trace {
     throw new BrokenTrace(file, i + 1, `is no job of ${fields} numbers that fits the machine`)
   })
   const members = Array.from({ length: Math.ceil(processors / cores) }, (_, i) => ({
-    ...{ name: `machine-${i}`, model: '' },
+    name: `machine-${i}`,
+    model: '',
     ...sizeOf(cores),
   }))
   return { members, tasks: tasks.sort((a, b) => a.arrivalMs - b.arrivalMs) }
@@ -49,8 +48,10 @@ function tasksOf(numbers: readonly number[]): TraceTask[] {
   return Array.from({ length }, (_, i) => ({
     name: `job-${id}-${i}`,
     ...sizeOf(Math.min(cores, processors - i * cores)),
-    ...{ shareMilli: 0, models: [] },
-    ...{ arrivalMs: Math.round(submitted * 1000), durationMs: Math.round(seconds * 1000) },
+    shareMilli: 0,
+    models: [],
+    arrivalMs: Math.round(submitted * 1000),
+    durationMs: Math.round(seconds * 1000),
     isUrgent: queue < 0 ? group % 2 === 0 : queue === 0,
   }))
 }

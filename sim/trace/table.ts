@@ -3,10 +3,19 @@
  * field. An error names the file and the line. A CSV library was rejected: one `split` is all that this format needs.
  */
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { BrokenTrace } from './broken-trace.ts'
 
 /** Enough for a million tasks of 100 B, which fit into memory. */
 const fileBytesMax = 128 * 1024 * 1024
+
+export interface TraceFile {
+  readonly path: string
+  readonly text: string
+}
+
+/** Returns the file of a trace that has this name. */
+export type Open = (name: string) => TraceFile
 
 export class Row {
   readonly #file: string
@@ -44,8 +53,8 @@ export class Row {
 }
 
 /** Returns the rows below the header. The table must have these columns, and may have others. */
-export function readTable(file: string, columns: readonly string[]): Row[] {
-  const lines = contentOf(file).split(/\r?\n/)
+export function readTable({ path: file, text }: TraceFile, columns: readonly string[]): Row[] {
+  const lines = text.split(/\r?\n/)
   if (lines.at(-1) === '') lines.pop()
   const header = lines[0]?.split(',') ?? []
   const missing = columns.find((column) => !header.includes(column))
@@ -61,7 +70,14 @@ function rowOf(file: string, line: number, header: readonly string[], text: stri
   return new Row(file, line, header, fields)
 }
 
-export function contentOf(file: string): string {
+export function filesIn(directory: string): Open {
+  return (name) => {
+    const path = join(directory, name)
+    return { path, text: contentOf(path) }
+  }
+}
+
+function contentOf(file: string): string {
   try {
     const bytes = readFileSync(file)
     if (bytes.length <= fileBytesMax) return bytes.toString('utf8')

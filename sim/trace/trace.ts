@@ -7,6 +7,7 @@ import { readAlibabaDlrm } from './alibaba-dlrm.ts'
 import { readAlibabaGpu } from './alibaba-gpu.ts'
 import { BrokenTrace } from './broken-trace.ts'
 import { readSwf } from './swf.ts'
+import { filesIn, type Open } from './table.ts'
 
 /** The thousandths of one whole device. */
 export const deviceMilli = 1000
@@ -50,7 +51,7 @@ export interface Trace {
   readonly tasks: readonly TraceTask[]
 }
 
-const readers: { readonly [name: string]: (directory: string) => Trace } = {
+const readers: { readonly [name: string]: (open: Open) => Trace } = {
   'alibaba-gpu-2023': readAlibabaGpu,
   'alibaba-dlrm-2025': readAlibabaDlrm,
   swf: readSwf,
@@ -65,7 +66,7 @@ export function readTrace(name: string, directory: string, speedUp = 1): Trace {
   }
   if (!(speedUp > 0 && speedUp <= 1e9))
     throw new BrokenTrace(directory, undefined, `a speed-up of ${speedUp} is not above 0`)
-  return spedUp(read(directory), speedUp)
+  return spedUp(read(filesIn(directory)), speedUp)
 }
 
 function spedUp({ members, tasks }: Trace, speedUp: number): Trace {
