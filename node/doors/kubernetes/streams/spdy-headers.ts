@@ -30,6 +30,8 @@ export const dictionary = Buffer.concat([...words.split(',').map(withLength), Bu
 const blockBytes = 16 * 1024
 /** So far back zlib may refer. */
 const windowBytes = 32 * 1024
+/** zlib would take 16 KiB for the output of each block, however small that is. */
+const chunkSize = 256
 const flushed = { finishFlush: constants.Z_SYNC_FLUSH }
 
 /** Returns the function that reads one block after the other. It throws if a block is damaged or too large. */
@@ -39,7 +41,7 @@ export function headerReader(): (block: Buffer) => Map<string, string> {
     // The stream begins with two bytes, and with the checksum of the dictionary if a flag in them says so.
     const start = window !== undefined ? 0 : block.readUInt8(1) & 0x20 ? 6 : 2
     window ??= dictionary
-    const options = { ...flushed, dictionary: window, maxOutputLength: blockBytes }
+    const options = { ...flushed, chunkSize, dictionary: window, maxOutputLength: blockBytes }
     const plain = inflateRawSync(block.subarray(start), options)
     window = Buffer.concat([window, plain]).subarray(-windowBytes)
     return parse(plain)
