@@ -49,11 +49,12 @@ const moment = Date.UTC(2026, 11, 18)
 const key = new Uint8Array(32).fill(7)
 const hex = (digits: number) => 'a1'.repeat(digits / 2)
 
+/** A text that begins with `Z` is a schedule in UTC. Only there may an interval begin at a time with an offset. */
 function readSchedule(times: typeof cronTimes): (text: string) => unknown {
   return (text) => {
     let timetable: ReturnType<typeof times>
     try {
-      timetable = times(text, 'Europe/Berlin')
+      timetable = text.startsWith('Z') ? times(text.slice(1), 'UTC') : times(text, 'Europe/Berlin')
     } catch {
       // The schema of a job shows the message of any error. What follows runs in the core, where none is caught.
       return undefined
@@ -72,12 +73,24 @@ export const textTargets: readonly Target[] = [
   ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',
-    ['*/5 1-3 * JAN,MAR MON-FRI', '0 30 2 L * *', '@daily', '0 0 * * 5#2'],
+    [
+      '*/5 1-3 * JAN,MAR MON-FRI',
+      '0 30 2 L * *',
+      '@daily',
+      '0 0 * * 5#2',
+      'Z0 9-17/2 1,15 * *',
+      'Z@hourly',
+    ],
     readSchedule(cronTimes),
   ),
   ofText(
     'interval',
-    ['10m', 'R5/2026-12-18T03:00:00/P1M2DT3H', 'R/2026-01-31T00:00Z/PT90S'],
+    [
+      '10m',
+      'R5/2026-12-18T03:00:00/P1M2DT3H',
+      'ZR/2026-01-31T00:00Z/PT90S',
+      'ZR9/2024-02-29T12:00+05:30/P1Y1W',
+    ],
     readSchedule(intervalTimes),
   ),
   ofText(

@@ -13,6 +13,8 @@ export function cronTimes(expression: string, timezone: string): Timetable {
   // The library would take fewer fields, with other meanings.
   const isShort = expression.trim().split(/\s+/).length < 5 && !expression.startsWith('@')
   if (isShort) throw new Error(fieldsNeeded)
+  // The library would take a text with a colon for one date, and read some of those in the machine's own time zone.
+  if (expression.includes(':')) throw new Error(`has a colon, but ${fieldsNeeded}`)
   try {
     return timesOf(expression, timezone, '5-or-6-parts')
   } catch (error) {

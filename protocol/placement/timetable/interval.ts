@@ -42,10 +42,13 @@ export function intervalTimes(text: string, timezone: string): Timetable {
   const interval = parse(text, timezone)
   const stepMs = lengthOf(interval.period)
   if (stepMs < leastMs) throw new Error('must be at least 1s')
+  const start = interval.times > 0 ? momentAt(interval.begin, timezone) : undefined
+  // A time zone is slow to ask, and a period without months and days counts all its times from the beginning.
+  const inZone = (local: Millis) => (local === interval.begin ? start : momentAt(local, timezone))
   const time = (n: number): Millis | undefined =>
-    n < 0 || n >= interval.times ? undefined : timeOf(interval, n, timezone)
+    n < 0 || n >= interval.times ? undefined : timeOf(interval, n, inZone)
   // The beginning is a local time. A guess from that would be wrong by as many steps as fit into the zone's offset.
-  const first = time(0) ?? interval.begin
+  const first = start ?? interval.begin
   /** The number of the first time after the moment. */
   const numberAfter = (moment: Millis): number => {
     let n = Math.max(0, Math.floor((moment - first) / stepMs) - 3)
@@ -105,14 +108,22 @@ function lengthOf({ months, days, ms }: Period): Millis {
   return months * monthMs + days * dayMs + ms
 }
 
-function timeOf({ begin, period }: Interval, n: number, timezone: string): Millis | undefined {
+function timeOf(
+  { begin, period }: Interval,
+  n: number,
+  inZone: (local: Millis) => Millis | undefined,
+): Millis | undefined {
   const { months, days, ms } = period
   const local = plusMonths(begin, n * months) + n * days * dayMs
   // A time that no `Date` can hold is NaN, and fails this comparison, too.
   if (!(local + n * ms < endOfTimes)) return undefined
-  // The library misreads early years. Such a beginning only tells the time of day.
-  const moment = local < 0 ? local : momentOf(local, timezone)
+  const moment = inZone(local)
   return moment === undefined ? undefined : moment + n * ms
+}
+
+/** The library misreads early years. Such a beginning only tells the time of day. */
+function momentAt(local: Millis, timezone: string): Millis | undefined {
+  return local < 0 ? local : momentOf(local, timezone)
 }
 
 /** A month that has no such day gives its last one. */

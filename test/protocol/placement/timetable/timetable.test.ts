@@ -103,6 +103,7 @@ timetables('looking back finds the same times as looking forward', () => {
 const wrong: [schedule: ScheduleSpec, path: string, message: RegExp][] = [
   [{ cron: '0 3 * *' }, 'cron', /needs five fields/],
   [{ cron: '0 0 3 * * * 2026' }, 'cron', /needs five fields.* A sixth in front/],
+  [{ cron: 'Dec 18 2099 03:00 EST' }, 'cron', /has a colon/],
   [{ cron: '@every 5m' }, 'cron', /write every: 5m/],
   [{ cron: '@fortnightly' }, 'cron', /is none of @yearly, /],
   [{ cron: '0 3 * * sunday' }, 'cron', /three letters, such as sun$/],
