@@ -25,7 +25,7 @@ import {
   writeFile,
 } from 'node:fs/promises'
 import { join } from 'node:path'
-import { anyNumber, anyText, having, many, readJson } from '../base/json/shapes.ts'
+import { anyNumber, having, many, readJson, unlimitedText } from '../base/json/shapes.ts'
 import { isUnchanged, summarize, type TreeSummary } from '../files/share.ts'
 import { Arrival, type Places, type Supply, type Underway } from './arrival.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -177,7 +177,7 @@ async function keep({ incoming, kept }: Places): Promise<void> {
 
 export const summarySchema = having({
   bytes: anyNumber,
-  shared: many(having({ path: anyText, size: anyNumber, changedAt: anyNumber })),
+  shared: many(having({ path: unlimitedText, size: anyNumber, changedAt: anyNumber })),
 })
 
 /** The list goes first, since it says that the tree is complete. */

@@ -4,7 +4,7 @@
  */
 import type { Infer } from '../../protocol/base/schema.ts'
 import { childOf, parseXml, textOf } from '../artifacts/maven/xml.ts'
-import { anyText, having } from '../base/json/shapes.ts'
+import { having, unlimitedText } from '../base/json/shapes.ts'
 import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
@@ -70,7 +70,11 @@ async function isEnding(): Promise<boolean> {
   return (await read('spot/instance-action', { ifMissing: '' })) !== ''
 }
 
-const credentialsSchema = having({ AccessKeyId: anyText, SecretAccessKey: anyText, Token: anyText })
+const credentialsSchema = having({
+  AccessKeyId: unlimitedText,
+  SecretAccessKey: unlimitedText,
+  Token: unlimitedText,
+})
 type Credentials = Infer<typeof credentialsSchema>
 
 /** Version 2 of the metadata service answers only those who have asked it for a token. */

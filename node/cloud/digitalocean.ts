@@ -3,7 +3,7 @@
  * takes a token from the environment. The metadata service does not tell the size, and there are no zones and no spot
  * machines.
  */
-import { anyText, having, many, maybe } from '../base/json/shapes.ts'
+import { having, many, maybe, unlimitedText } from '../base/json/shapes.ts'
 import { JoinFailure } from '../network/join/problem.ts'
 import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
@@ -20,14 +20,14 @@ const api: Service = {
   isMetadata: false,
 }
 
-const networkSchema = having({ type: anyText, ip_address: anyText })
+const networkSchema = having({ type: unlimitedText, ip_address: unlimitedText })
 const dropletSchema = having({
-  status: anyText,
+  status: unlimitedText,
   networks: maybe(having({ v4: maybe(many(networkSchema)) })),
 })
 const pageSchema = having({
   droplets: many(dropletSchema),
-  links: maybe(having({ pages: maybe(having({ next: maybe(anyText) })) })),
+  links: maybe(having({ pages: maybe(having({ next: maybe(unlimitedText) })) })),
 })
 
 export const digitalOcean: Cloud = {

@@ -2,7 +2,7 @@
  * Asks the metadata service of Google Compute Engine, and lists the project's instances with the service account of
  * this one. The variables that name other endpoints are those of Google's own tools.
  */
-import { anyText, having, many, mapOf, maybe } from '../base/json/shapes.ts'
+import { having, many, mapOf, maybe, unlimitedText } from '../base/json/shapes.ts'
 import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
@@ -19,15 +19,15 @@ const api: Service = {
   isMetadata: false,
 }
 
-const tokenSchema = having({ access_token: anyText })
+const tokenSchema = having({ access_token: unlimitedText })
 const instanceSchema = having({
-  tags: maybe(having({ items: maybe(many(anyText)) })),
-  networkInterfaces: maybe(many(having({ networkIP: maybe(anyText) }))),
+  tags: maybe(having({ items: maybe(many(unlimitedText)) })),
+  networkInterfaces: maybe(many(having({ networkIP: maybe(unlimitedText) }))),
 })
 const pageSchema = having({
   /** The instances are listed by zone. */
   items: maybe(mapOf(having({ instances: maybe(many(instanceSchema)) }))),
-  nextPageToken: maybe(anyText),
+  nextPageToken: maybe(unlimitedText),
 })
 
 export const gce: Cloud = {

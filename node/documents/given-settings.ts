@@ -16,14 +16,14 @@ import { optional, refine } from '../../protocol/base/schema.ts'
 import type { GivenValue, GivenValues } from '../../protocol/contract/effect.ts'
 import { sealedSchema } from '../../protocol/records/secret.ts'
 import { readNote } from '../base/json/note-file.ts'
-import { anyText, having, mapOf } from '../base/json/shapes.ts'
+import { having, mapOf, unlimitedText } from '../base/json/shapes.ts'
 import type { Secrets } from '../secrets/secrets.ts'
 
 const nothing: GivenValues = {}
 
 export const givenSchema = mapOf(
   refine(
-    having({ value: optional(anyText), sealed: optional(sealedSchema) }),
+    having({ value: optional(unlimitedText), sealed: optional(sealedSchema) }),
     (given, path, complain) => {
       if ((given.value ?? given.sealed) === undefined) complain(path, 'must have a value')
     },

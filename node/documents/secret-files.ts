@@ -24,7 +24,7 @@ import {
 } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
-import { anyText, mapOf, readJson } from '../base/json/shapes.ts'
+import { mapOf, readJson, unlimitedText } from '../base/json/shapes.ts'
 import { requireUser, type User } from '../runtime/command.ts'
 import { type FileLink, RuntimeFailure, type TaskRef, type TextFile } from '../runtime/runtime.ts'
 
@@ -35,7 +35,7 @@ const tmpfs = 0x01021994
  * short secret can find out the secret.
  */
 type Digests = { readonly [path: string]: string }
-export const digestsSchema = mapOf(anyText)
+export const digestsSchema = mapOf(unlimitedText)
 
 export class SecretFiles {
   readonly #memory: string

@@ -15,18 +15,18 @@ import { readlink, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Infer } from '../../protocol/base/schema.ts'
 import { readNote } from '../base/json/note-file.ts'
-import { anyText, having, maybe } from '../base/json/shapes.ts'
+import { having, maybe, unlimitedText } from '../base/json/shapes.ts'
 import { readBootId } from '../runtime/process-identity.ts'
 import { readRecords, taskPaths } from '../runtime/task-directory.ts'
 
 /** The content of `place.json`. */
 export const placeSchema = having({
-  inode: anyText,
+  inode: unlimitedText,
   /** Name for the control groups. */
-  groups: anyText,
+  groups: unlimitedText,
   /** Both are missing in notes of older agents. The lock of an identity counts within one network namespace. */
-  self: maybe(anyText),
-  network: maybe(anyText),
+  self: maybe(unlimitedText),
+  network: maybe(unlimitedText),
 })
 
 /** Returns the name for the control groups of this directory's tasks: `self`, unless they were another's. */

@@ -21,7 +21,15 @@ import { join } from 'node:path'
 import { integer, nullable, text } from '../../protocol/base/schema.ts'
 import { agentUser, type Wish } from '../../protocol/placement/fit/policy/rules.ts'
 import { canBeIsolated } from '../../protocol/placement/fit/policy/wishes.ts'
-import { anyNumber, anyText, having, many, mapOf, maybe, readJson } from '../base/json/shapes.ts'
+import {
+  anyNumber,
+  having,
+  many,
+  mapOf,
+  maybe,
+  readJson,
+  unlimitedText,
+} from '../base/json/shapes.ts'
 import type { User } from './command.ts'
 import type { ProcessIdentity } from './process-identity.ts'
 import { RuntimeFailure, type TaskRef } from './runtime.ts'
@@ -70,7 +78,7 @@ export interface TaskRecord extends TaskRef {
   readonly startedAt: number
 }
 
-const texts = many(anyText)
+const texts = many(unlimitedText)
 const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
 const name = text({ max: Infinity, pattern: safeName })
 /** A signal to the group of a lower pid would reach the agent itself, or all processes. */
@@ -78,12 +86,27 @@ const identitySchema = having({ pid: integer(2, 2 ** 31), startTicks: anyNumber 
 
 /** It asks for little, because a task whose record is refused gets ended. */
 const recordSchema = having({
-  ...{ format: integer(1, 1), allocation: name, task: name, bootId: anyText, directory: anyText },
+  ...{
+    format: integer(1, 1),
+    allocation: name,
+    task: name,
+    bootId: unlimitedText,
+    directory: unlimitedText,
+  },
   ...{ wrapper: identitySchema, command: identitySchema, cgroups: texts },
-  ...{ ports: mapOf(anyNumber), env: mapOf(anyText), memory: anyNumber, startedAt: anyNumber },
+  ...{
+    ports: mapOf(anyNumber),
+    env: mapOf(unlimitedText),
+    memory: anyNumber,
+    startedAt: anyNumber,
+  },
   user: nullable(having({ uid: anyNumber, gid: anyNumber })),
   ...{ secretVariables: maybe(texts), mounts: maybe(texts), fence: maybe(texts) },
-  ...{ userName: maybe(anyText), resolverFile: maybe(anyText), stopSignal: maybe(anyText) },
+  ...{
+    userName: maybe(unlimitedText),
+    resolverFile: maybe(unlimitedText),
+    stopSignal: maybe(unlimitedText),
+  },
 })
 
 /** What a task that runs has, in the terms of a policy. */

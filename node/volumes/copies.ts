@@ -28,7 +28,7 @@ import { roleOf } from '../../protocol/records/job/role.ts'
 import { copiedEveryDefault, copiesOf, type VolumeSpec } from '../../protocol/records/job/volume.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { Chore } from '../base/chore.ts'
-import { anyNumber, anyText, having, many, readJson } from '../base/json/shapes.ts'
+import { anyNumber, having, many, readJson, unlimitedText } from '../base/json/shapes.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import { packInto } from './archive.ts'
 import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
@@ -240,7 +240,7 @@ export function continued(chain: readonly Archive[]): readonly Archive[] {
   return rest.reduce((sum, { bytes }) => sum + bytes, 0) > first.bytes ? [] : chain
 }
 
-export const chainSchema = many(having({ sha256: anyText, bytes: anyNumber }))
+export const chainSchema = many(having({ sha256: unlimitedText, bytes: anyNumber }))
 
 /** A damaged chain counts as none, so the next archive has all files. */
 async function readChain(path: string): Promise<Archive[]> {

@@ -26,17 +26,7 @@ import { wishesOfFound } from '../../node/runtime/docker/permission.ts'
 import { RuntimeFailure } from '../../node/runtime/runtime.ts'
 import { variablesOf } from '../../node/runtime/secret-variables.ts'
 import { filesIn } from '../../node/upgrade/release.ts'
-import { asJson, json, ofJson, ofText, oneOf, type Target } from './target.ts'
-
-/** A target whose reader parses the JSON itself. */
-function ofAnswer(
-  name: string,
-  samples: unknown[],
-  read: (text: string) => unknown,
-  ...refusals: object[]
-): Target {
-  return ofText(name, asJson(...samples), read, { format: json, isRefusal: oneOf(...refusals) })
-}
+import { ofAnswer, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 const sha256 = 'a1'.repeat(32)
 

@@ -21,7 +21,7 @@ import { noteSchema as upgrade } from '../../node/upgrade/note.ts'
 import { chainSchema } from '../../node/volumes/copies.ts'
 import { check, type Schema } from '../../protocol/base/schema.ts'
 import { samplesOf } from './schema-samples.ts'
-import { accepted, asJson, json, ofJson, ofText, oneOf, type Target } from './target.ts'
+import { accepted, json, ofAnswer, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 /** All these notes have one reader, which checks a file against its schema. */
 const notes = new Map<unknown, Schema<unknown>>(
@@ -79,7 +79,7 @@ const block = (kind: string) => `-----BEGIN ${kind}-----\nMA==\n-----END ${kind}
 
 export const noteTargets: readonly Target[] = [
   ofJson('notes', noteSamples, readNamedNote),
-  ofText('task-state', asJson(...records), readTaskState, { format: json }),
+  ofAnswer('task-state', records, readTaskState),
   ofText('page-cursor', () => [pageAfter().cursor!], pageAfter, {
     isRefusal: oneOf(RequestProblem),
     format: {

@@ -63,6 +63,16 @@ export function ofJson(
   return ofText(name, texts, readText, { format: json, ...(isRefusal && { isRefusal }) })
 }
 
+/** A target whose reader parses the JSON itself. It may refuse with errors of the classes `refusals`. */
+export function ofAnswer(
+  name: string,
+  samples: unknown[],
+  read: (text: string) => unknown,
+  ...refusals: object[]
+): Target {
+  return ofText(name, asJson(...samples), read, { format: json, isRefusal: oneOf(...refusals) })
+}
+
 /** The texts of the files of this checkout that fit the pattern. */
 export function files(pattern: string): string[] {
   const paths = globSync(join(import.meta.dirname, '../..', pattern)).sort()

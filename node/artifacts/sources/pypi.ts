@@ -1,7 +1,7 @@
 /** Files of Python packages. The index comes from the settings of this machine's pip. */
 
 import { join } from 'node:path'
-import { anyText, having, many, maybe, readJson } from '../../base/json/shapes.ts'
+import { having, many, maybe, readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { getText, type Location, shown } from './download.ts'
 import { ArtifactFailure } from './failure.ts'
 import { asDirectory, readSettings, valueIn } from './settings-files.ts'
@@ -16,7 +16,11 @@ const nameLengthMax = 255
 
 const pageSchema = having({
   files: many(
-    having({ filename: anyText, url: anyText, hashes: having({ sha256: maybe(anyText) }) }),
+    having({
+      filename: unlimitedText,
+      url: unlimitedText,
+      hashes: having({ sha256: maybe(unlimitedText) }),
+    }),
   ),
 })
 

@@ -25,7 +25,7 @@ export function readJson<T>(json: string, schema: Schema<T>): T | undefined {
   return checked.ok ? checked.value : undefined
 }
 
-export const anyText = text({ max: Infinity })
+export const unlimitedText = text({ max: Infinity })
 
 export const anyNumber: Schema<number> = {
   json: { type: 'number' },

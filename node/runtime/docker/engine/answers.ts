@@ -3,43 +3,43 @@ import type Docker from 'dockerode'
 import { boolean, check, type Schema } from '../../../../protocol/base/schema.ts'
 import {
   anyNumber,
-  anyText,
   having,
   many,
   mapOf,
   maybe,
   orElse,
+  unlimitedText,
 } from '../../../base/json/shapes.ts'
 import { RuntimeFailure } from '../../runtime.ts'
 
-const [text, number, flag] = [maybe(anyText), maybe(anyNumber), maybe(boolean())]
-const texts = maybe(many(anyText))
-const textMap = maybe(mapOf(anyText))
-const Labels = orElse(mapOf(anyText), {})
+const [text, number, flag] = [maybe(unlimitedText), maybe(anyNumber), maybe(boolean())]
+const texts = maybe(many(unlimitedText))
+const textMap = maybe(mapOf(unlimitedText))
+const Labels = orElse(mapOf(unlimitedText), {})
 const Healthcheck = maybe(having({ Test: texts }))
 
 const containerSchema = having({
-  Id: anyText,
+  Id: unlimitedText,
   State: having({
     ...{ Running: boolean(), OOMKilled: flag, Pid: number, ExitCode: anyNumber },
     ...{ StartedAt: text, FinishedAt: text },
   }),
   Config: having({
-    ...{ Image: orElse(anyText, ''), User: text, WorkingDir: text },
-    ...{ Env: orElse(many(anyText), []), Labels, Healthcheck },
+    ...{ Image: orElse(unlimitedText, ''), User: text, WorkingDir: text },
+    ...{ Env: orElse(many(unlimitedText), []), Labels, Healthcheck },
   }),
   HostConfig: having({
     ...{ Memory: number, NetworkMode: text, CapAdd: texts, SecurityOpt: texts, Sysctls: textMap },
-    Devices: maybe(many(having({ PathOnHost: anyText }))),
+    Devices: maybe(many(having({ PathOnHost: unlimitedText }))),
     LogConfig: maybe(having({ Type: text, Config: textMap })),
   }),
-  Mounts: orElse(many(having({ Source: orElse(anyText, '') })), []),
+  Mounts: orElse(many(having({ Source: orElse(unlimitedText, '') })), []),
 })
 
-const listSchema = many(having({ Id: anyText, State: text, Created: number, Labels }))
+const listSchema = many(having({ Id: unlimitedText, State: text, Created: number, Labels }))
 
 const imageSchema = having({
-  Id: anyText,
+  Id: unlimitedText,
   RepoDigests: texts,
   Config: maybe(having({ Entrypoint: texts, Cmd: texts, Env: texts, Healthcheck })),
 })

@@ -5,7 +5,7 @@
  */
 
 import type Docker from 'dockerode'
-import { anyText, having, mapOf, maybe, readJson } from '../../../base/json/shapes.ts'
+import { having, mapOf, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import type { TaskRef } from '../../runtime.ts'
 import { labelFilter, readLabels } from './labels.ts'
 
@@ -20,7 +20,9 @@ const retryMinMs = 50
 const retryMaxMs = 5000
 
 /** The actor is the container. Its labels are among the attributes. */
-const eventSchema = having({ Actor: having({ ID: anyText, Attributes: maybe(mapOf(anyText)) }) })
+const eventSchema = having({
+  Actor: having({ ID: unlimitedText, Attributes: maybe(mapOf(unlimitedText)) }),
+})
 
 /** Returns undefined if the engine has died within the line. All containers are looked at after the next connection. */
 export function readEvent(line: string): { id: string; task: TaskRef | undefined } | undefined {

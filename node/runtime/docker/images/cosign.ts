@@ -1,7 +1,7 @@
 /** Asks an installed `cosign` whether a key has signed an image. It knows both ways in which signatures are stored. */
 
 import { execFile } from 'node:child_process'
-import { anyText, having, many, maybe, readJson } from '../../../base/json/shapes.ts'
+import { having, many, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { Login } from './login.ts'
 
@@ -11,9 +11,9 @@ const timeoutMs = 60_000
 /** cosign 3 also takes any attestation of the key, which may as well say that the image has failed its tests. */
 const signatureTypes = ['cosign container image signature', 'https://sigstore.dev/cosign/sign/v1']
 
-const imageSchema = having({ 'docker-manifest-digest': maybe(anyText) })
+const imageSchema = having({ 'docker-manifest-digest': maybe(unlimitedText) })
 const claimsSchema = many(
-  having({ critical: having({ type: maybe(anyText), image: maybe(imageSchema) }) }),
+  having({ critical: having({ type: maybe(unlimitedText), image: maybe(imageSchema) }) }),
 )
 
 export interface Question {

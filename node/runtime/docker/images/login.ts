@@ -9,7 +9,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type Docker from 'dockerode'
 import type { Infer } from '../../../../protocol/base/schema.ts'
-import { anyText, having, mapOf, maybe, readJson } from '../../../base/json/shapes.ts'
+import { having, mapOf, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { TaskStart } from '../../runtime.ts'
 import { ask } from '../engine/engine.ts'
@@ -23,13 +23,13 @@ export interface Login {
 }
 
 const configSchema = having({
-  auths: maybe(mapOf(maybe(having({ auth: maybe(anyText) })))),
-  credHelpers: maybe(mapOf(anyText)),
-  credsStore: maybe(anyText),
+  auths: maybe(mapOf(maybe(having({ auth: maybe(unlimitedText) })))),
+  credHelpers: maybe(mapOf(unlimitedText)),
+  credsStore: maybe(unlimitedText),
 })
 type Config = Infer<typeof configSchema>
 
-const helperSchema = having({ Username: maybe(anyText), Secret: maybe(anyText) })
+const helperSchema = having({ Username: maybe(unlimitedText), Secret: maybe(unlimitedText) })
 
 const helperTimeoutMs = 30_000
 const howToLogIn =
