@@ -5,6 +5,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate as breathe } from 'node:timers/promises'
+import { anyNumber, having, many, maybe, readJson, unlimitedText } from '../base/json/shapes.ts'
 import { accessLimits } from '../base/limits.ts'
 import { LogFile } from '../base/log-file.ts'
 
@@ -25,6 +26,12 @@ export interface AuditEntry {
   /** 101 for a shell that was asked for, and 0 if the client left before the answer. The change may have been made. */
   readonly status: number
 }
+
+export const auditFields = {
+  ...{ at: anyNumber, who: unlimitedText, id: maybe(unlimitedText), from: unlimitedText },
+  ...{ method: unlimitedText, path: unlimitedText, names: many(unlimitedText), status: anyNumber },
+}
+const entrySchema = having(auditFields)
 
 const pathLength = 512
 const namesKept = 8
@@ -64,7 +71,7 @@ export class AuditLog {
       if (found.length >= count) break
       const lines = (await readFile(file, 'utf8').catch(emptyIfMissing)).split('\n')
       for (let i = lines.length - 1; i >= 0 && found.length < count; i--) {
-        const entry = parse(lines[i]!)
+        const entry = auditEntryIn(lines[i]!)
         if (entry !== undefined && isWanted(entry)) found.push(entry)
         if (i % linesAtOnce === 0) await breathe()
       }
@@ -78,10 +85,7 @@ function emptyIfMissing(error: NodeJS.ErrnoException): string {
   throw error
 }
 
-function parse(line: string): AuditEntry | undefined {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
+/** Returns undefined for a line that is torn or damaged. */
+export function auditEntryIn(line: string): AuditEntry | undefined {
+  return readJson(line, entrySchema)
 }

@@ -4,7 +4,9 @@ import { loginSchema, readLoginSettings } from '../../node/access/login/rules.ts
 import { jsonReader, jsonWriter } from '../../node/api/lines/json.ts'
 import type { Line } from '../../node/api/lines/line.ts'
 import { fillProperties } from '../../node/artifacts/maven/project.ts'
-import { valueIn } from '../../node/artifacts/sources/settings-files.ts'
+import { aliasIn } from '../../node/artifacts/sources/conda.ts'
+import { mirrorIn } from '../../node/artifacts/sources/maven.ts'
+import { asDirectory, valueIn } from '../../node/artifacts/sources/settings-files.ts'
 import { poolsFileFields, readPoolsFile } from '../../node/autoscale/pools/config.ts'
 import { itemSchema } from '../../node/backup/items.ts'
 import { AgentError } from '../../node/base/errors.ts'
@@ -115,6 +117,22 @@ function readProperties(text: string): unknown {
   return fillProperties(pairs[0]![1] ?? '', new Map(pairs))
 }
 
+/** A closing tag may have any name, and a short one is read faster. */
+const mirrors = [
+  '<s><mirrors><m><mirrorOf>*,a</><url>a/</>',
+  `<s><mirrors><m><mirrorOf>*</><url/></></><servers><s><username/><password>\${env.A}`,
+].map((text) => text.replaceAll('</>', '</a>'))
+
+function readMirror(text: string): unknown {
+  const mirror = mirrorIn([text], { A: 'a' })
+  return mirror && asDirectory(mirror.url)
+}
+
+function readAlias(text: string): unknown {
+  const alias = aliasIn(text)
+  return alias && asDirectory(alias)
+}
+
 export const agentTargets: readonly Target[] = [
   ofText('settings-flags', flagSamples, readFlags, ofSetting),
   settingsFile(
@@ -161,6 +179,8 @@ export const agentTargets: readonly Target[] = [
     },
   ),
   ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties),
+  ofText('maven-settings', mirrors, readMirror),
+  ofText('condarc', ['a: [b]\nchannel_alias: "https://a/b/" # c\n'], readAlias),
   ofText('npmrc', ['; a\n[global]\nregistry = https://example.com/a \nb=c\n'], (text) =>
     valueIn(text, 'registry'),
   ),

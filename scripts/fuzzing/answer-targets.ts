@@ -9,20 +9,30 @@ import { JoinFailure } from '../../node/network/join/problem.ts'
 import {
   readContainer,
   readContainers,
+  readDistribution,
+  readExec,
   readImage,
+  readImages,
+  readInfo,
+  readVersion,
+  readVolume,
 } from '../../node/runtime/docker/engine/answers.ts'
 import { exitOf } from '../../node/runtime/docker/engine/engine.ts'
 import { readEvent } from '../../node/runtime/docker/engine/events.ts'
+import { engineFailure } from '../../node/runtime/docker/engine/failure.ts'
 import {
   allocationOf,
   isHolder,
   readLabels,
   tasksAmong,
 } from '../../node/runtime/docker/engine/labels.ts'
+import { tagsOf } from '../../node/runtime/docker/images/brought.ts'
 import { signsImage } from '../../node/runtime/docker/images/cosign.ts'
 import { factsIn } from '../../node/runtime/docker/images/facts.ts'
+import { idleProgram } from '../../node/runtime/docker/images/idle-program.ts'
 import { parseConfig, writtenAuth } from '../../node/runtime/docker/images/login.ts'
-import { wishesOfFound } from '../../node/runtime/docker/permission.ts'
+import { namesAnImage } from '../../node/runtime/docker/images/nameless.ts'
+import { wishesBehind, wishesOfFound } from '../../node/runtime/docker/permission.ts'
 import { RuntimeFailure } from '../../node/runtime/runtime.ts'
 import { variablesOf } from '../../node/runtime/secret-variables.ts'
 import { filesIn } from '../../node/upgrade/release.ts'
@@ -129,7 +139,8 @@ function readDescription(answer: unknown): unknown {
 
 function readList(answer: unknown): unknown {
   const listed = readContainers(answer)
-  return [tasksAmong(listed, 'a'), listed.filter(isHolder).map(allocationOf)]
+  const volumes = listed.map(({ Mounts }) => Mounts.map(({ Name }) => Name))
+  return [tasksAmong(listed, 'a'), listed.filter(isHolder).map(allocationOf), volumes]
 }
 
 const image = {
@@ -142,10 +153,55 @@ const claim = {
 }
 const ofEngine = oneOf(RuntimeFailure)
 
+const infos = [
+  { DockerRootDir: '/a', IndexServerAddress: 'a', RegistryConfig: null },
+  { RegistryConfig: { IndexConfigs: { a: { Official: true, Secure: false } } } },
+]
+const volumes = [
+  { Labels: { 'starling.folder': '/a' }, Options: null },
+  { Labels: null, Options: { o: 'bind', device: '/a' } },
+]
+const mount = { source: 'a', readOnly: false }
+const execs = [
+  { Running: true, ExitCode: null, Pid: 2 },
+  { Running: false, ExitCode: 1 },
+]
+const images = [[{ Id: 'a', RepoTags: ['a:1'] }], [{ Id: 'a', RepoTags: null }]]
+
+/** The engine's client puts the body of a refusal into its error. */
+const readRefusal = (json: unknown) => engineFailure({ statusCode: 500, message: '', json }, 'a')
+
+const imageLists = ['[{"RepoTags":null}]', '[{"repoTag\\u0073": [ ]}]', '{"a.ref.nam":1}']
+const isNameless = (text: string) =>
+  ['manifest.json', 'index.json'].every((file) => !namesAnImage(file, text)) || undefined
+
 const engineTargets = [
   ofJson('docker-container', containers, readDescription, ofEngine),
-  ofJson('docker-list', [[{ Id: 'a', State: 'running', Labels }]], readList, ofEngine),
+  ofJson(
+    'docker-list',
+    [[{ Id: 'a', State: 'running', Labels }], [{ Id: 'a', Mounts: [{ Name: 'a' }] }]],
+    readList,
+    ofEngine,
+  ),
   ofJson('docker-image', [image], (answer) => factsIn(readImage(answer)), ofEngine),
+  ofJson('docker-images', images, (answer) => readImages(answer).map(tagsOf), ofEngine),
+  ofJson('docker-info', infos, readInfo, ofEngine),
+  ofJson(
+    'docker-version',
+    [{ Arch: 'amd64' }],
+    (answer) => idleProgram(readVersion(answer).Arch),
+    ofEngine,
+  ),
+  ofJson(
+    'docker-volume',
+    volumes,
+    (answer) => wishesBehind(readVolume(answer), mount, '/'),
+    ofEngine,
+  ),
+  ofJson('docker-exec', execs, readExec, ofEngine),
+  ofJson('docker-digest', [{ Descriptor: { digest: 'sha256:a1' } }], readDistribution, ofEngine),
+  ofJson('docker-refusal', [{ message: 'error setting rlimit' }], readRefusal),
+  ofText('image-file-names', imageLists, isNameless),
   ofAnswer('docker-event', [{ Actor: { ID: 'a', Attributes: Labels } }], readEvent),
   ofAnswer(
     'docker-login',

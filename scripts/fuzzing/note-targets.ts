@@ -1,4 +1,5 @@
-/** Readers of what an agent has put away and gets back: the notes on its disk, cursors of pages, and certificates. */
+/** Readers of what an agent has put away and gets back: notes and logs on its disk, cursors, and certificates. */
+import { auditEntryIn } from '../../node/access/audit-log.ts'
 import { noteSchema as localToken } from '../../node/access/local-token.ts'
 import { summarySchema } from '../../node/artifacts/store.ts'
 import { endSchema } from '../../node/doctor/last-end.ts'
@@ -10,6 +11,7 @@ import { placeSchema } from '../../node/identity/copied-directory.ts'
 import { rosterSchema } from '../../node/identity/roster.ts'
 import { blocksIn } from '../../node/ingress/certificates/stored.ts'
 import { noteSchema as logCursors } from '../../node/outlets/logs/outbox.ts'
+import { changeIn } from '../../node/outlets/webhooks/queue.ts'
 import { imageSchema } from '../../node/runtime/docker/images/brought.ts'
 import { verifiedSchema } from '../../node/runtime/docker/images/signatures.ts'
 import { noteSchema as folderUsers } from '../../node/runtime/isolation/folder-users.ts'
@@ -20,6 +22,7 @@ import { noteSchema as setAside } from '../../node/storage/set-aside.ts'
 import { noteSchema as upgrade } from '../../node/upgrade/note.ts'
 import { chainSchema } from '../../node/volumes/copies.ts'
 import { check, type Schema } from '../../protocol/base/schema.ts'
+import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { samplesOf } from './schema-samples.ts'
 import { accepted, json, ofAnswer, ofJson, ofText, oneOf, type Target } from './target.ts'
 
@@ -68,6 +71,24 @@ function readTaskState(text: string): unknown {
   return read && [wishesIn(read), takesAnyUser(read), hideSecrets('abcd', read)]
 }
 
+const audited = {
+  at: 1,
+  who: 'a',
+  id: 'b',
+  from: '',
+  method: 'PUT',
+  path: '/',
+  names: ['a/b'],
+  status: 0,
+}
+const readAudited = (line: string) => auditEntryIn(line)?.names.some((name) => isWithin('a', name))
+
+const queued = [
+  'a',
+  { id: 'a', at: 1, first: null, body: '' },
+  { id: 'a', at: 1, first: 'b', deathOf: 'c', excusedUntil: 2, body: '' },
+]
+
 const keys = [
   ['a', 1],
   ['a', 2],
@@ -80,6 +101,8 @@ const block = (kind: string) => `-----BEGIN ${kind}-----\nMA==\n-----END ${kind}
 export const noteTargets: readonly Target[] = [
   ofJson('notes', noteSamples, readNamedNote),
   ofAnswer('task-state', records, readTaskState),
+  ofAnswer('audit-log', [audited], readAudited),
+  ofAnswer('webhook-queue', queued, changeIn),
   ofText('page-cursor', () => [pageAfter().cursor!], pageAfter, {
     isRefusal: oneOf(RequestProblem),
     format: {

@@ -1,4 +1,4 @@
-/** Reads the plain XML of Maven's project files: elements and text. Attributes mean nothing there, and are left out. */
+/** Reads the plain XML of Maven's files: elements and text. Attributes mean nothing there, and are left out. */
 
 export interface Element {
   readonly name: string

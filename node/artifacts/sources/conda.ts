@@ -10,8 +10,12 @@ const publicServer = 'https://conda.anaconda.org/'
 export function locateConda(coordinates: string, { env, home }: Machine): Location {
   const files = [env.CONDARC, join(home, '.condarc'), join(home, '.mambarc'), '/etc/conda/.condarc']
   const alias = readSettings(...files)
-    .map((text) => /^channel_alias:\s*['"]?([^\s'"#]+)/m.exec(text)?.[1])
+    .map(aliasIn)
     .find(Boolean)
   const server = asDirectory(env.CONDA_CHANNEL_ALIAS ?? alias ?? publicServer)
   return { url: server + coordinates.split('/').map(encodeURIComponent).join('/') }
+}
+
+export function aliasIn(settings: string): string | undefined {
+  return /^channel_alias:\s*['"]?([^\s'"#]+)/m.exec(settings)?.[1]
 }

@@ -1,5 +1,6 @@
 /** Files of Maven repositories. Mirrors and their credentials come from the `settings.xml` of this machine. */
 import { join } from 'node:path'
+import { childOf, type Element, parseXml } from '../maven/xml.ts'
 import type { Location } from './download.ts'
 import { asDirectory, fillVariables, readSettings } from './settings-files.ts'
 import type { Machine } from './sources.ts'
@@ -26,42 +27,32 @@ export function locateMaven(coordinates: string, machine: Machine): Location {
 function mirrorOfCentral({ env, home }: Machine): Location | undefined {
   const installed = env.MAVEN_HOME && join(env.MAVEN_HOME, 'conf/settings.xml')
   const files = readSettings(join(home, '.m2/settings.xml'), installed, '/etc/maven/settings.xml')
-  const texts = files.map((text) => fillVariables(text.replace(/<!--[\s\S]*?-->/g, ''), env))
-  const mirror = texts.flatMap((text) => elements(text, 'mirror')).find(isForCentral)
-  const url = mirror && child(mirror, 'url')
-  if (mirror === undefined || url === undefined) return undefined
-  const id = child(mirror, 'id')
-  const servers = texts.flatMap((text) => elements(text, 'server'))
-  const server = servers.find((each) => child(each, 'id') === id)
-  const [name, password] = [child(server ?? '', 'username'), child(server ?? '', 'password')]
+  return mirrorIn(files, env)
+}
+
+/** `files` are texts of `settings.xml`. A mirror may have its password in another one of them. */
+export function mirrorIn(files: readonly string[], env: Machine['env']): Location | undefined {
+  const settings = files.map(parseXml)
+  const all = (list: string) => settings.flatMap((each) => childOf(each, list)?.children ?? [])
+  const field = (element: Element | undefined, name: string) => {
+    const found = childOf(element, name)
+    return found && fillVariables(found.text.trim(), env)
+  }
+  const mirror = all('mirrors').find((each) => isForCentral(field(each, 'mirrorOf')))
+  const url = field(mirror, 'url')
+  if (url === undefined) return undefined
+  const id = field(mirror, 'id')
+  const server = all('servers').find((each) => field(each, 'id') === id)
+  const [name, password] = [field(server, 'username'), field(server, 'password')]
   if (name === undefined || password === undefined) return { url }
   const credentials = Buffer.from(`${name}:${password}`).toString('base64')
   return { url, headers: { authorization: `Basic ${credentials}` } }
 }
 
-function isForCentral(mirror: string): boolean {
-  const patterns = (child(mirror, 'mirrorOf') ?? '').split(',').map((each) => each.trim())
+function isForCentral(mirrorOf = ''): boolean {
+  const patterns = mirrorOf.split(',').map((each) => each.trim())
   return (
     !patterns.includes('!central') &&
     patterns.some((pattern) => ['*', 'external:*', 'central'].includes(pattern))
   )
-}
-
-/** What is in each element of this name. */
-function elements(text: string, name: string): string[] {
-  const found = text.matchAll(new RegExp(`<${name}>([\\s\\S]*?)</${name}>`, 'g'))
-  return [...found].map(([, inside]) => inside!)
-}
-
-const entities: { readonly [name: string]: string } = {
-  amp: '&',
-  lt: '<',
-  gt: '>',
-  quot: '"',
-  apos: "'",
-}
-
-function child(text: string, name: string): string | undefined {
-  const inside = elements(text, name)[0]?.trim()
-  return inside?.replace(/&(amp|lt|gt|quot|apos);/g, (_, entity: string) => entities[entity]!)
 }

@@ -32,5 +32,5 @@ export function fillVariables(
 
 /** The address with exactly one slash at its end. */
 export function asDirectory(url: string): string {
-  return `${url.replace(/\/+$/, '')}/`
+  return `${url.replace(/(?<!\/)\/+$/, '')}/`
 }

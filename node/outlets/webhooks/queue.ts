@@ -3,7 +3,7 @@
  * once, so it outlasts a killed agent. There is no fsync: against a power cut, other agents keep the event.
  */
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { check } from '../../../protocol/base/schema.ts'
+import { readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { outletLimits } from '../send/limits.ts'
 import type { Tally } from '../send/tally.ts'
 import type { HookEvent } from './event.ts'
@@ -37,10 +37,9 @@ export class EventQueue {
     this.#tally = tally
     this.#bounds = bounds
     for (const line of linesOf(file)) {
-      const event = check(hookEventSchema, line)
-      if (typeof line === 'string') this.#settle(line)
-      else if (event.ok)
-        this.#waiting.set(event.value.id, { event: event.value, dueAt: 0, tries: 0 })
+      const change = changeIn(line)
+      if (typeof change === 'string') this.#settle(change)
+      else if (change) this.#waiting.set(change.id, { event: change, dueAt: 0, tries: 0 })
     }
     this.#write(() => this.#rewrite())
   }
@@ -109,15 +108,15 @@ export class EventQueue {
   }
 }
 
-/** A line that a power cut has torn is left out. */
-function linesOf(file: string): unknown[] {
-  const attempt = <T>(read: () => T): T[] => {
-    try {
-      return [read()]
-    } catch {
-      return []
-    }
+function linesOf(file: string): string[] {
+  try {
+    return readFileSync(file, 'utf8').split('\n')
+  } catch {
+    return []
   }
-  const lines = attempt(() => readFileSync(file, 'utf8').split('\n')).flat()
-  return lines.flatMap((line) => attempt(() => JSON.parse(line)))
+}
+
+/** A line has an event, or the id of one that is settled. Returns undefined for one that a power cut has torn. */
+export function changeIn(line: string): HookEvent | string | undefined {
+  return line.startsWith('"') ? readJson(line, unlimitedText) : readJson(line, hookEventSchema)
 }

@@ -3,7 +3,7 @@ import type Docker from 'dockerode'
 import { BoundedOutput, outputBytesMax } from '../execute.ts'
 import type { ExecResult } from '../runtime.ts'
 import { kill } from '../task-processes.ts'
-import { ask } from './engine/engine.ts'
+import { ask, inspectExec } from './engine/engine.ts'
 import { isOfContainer } from './first-process.ts'
 import { FrameReader } from './output.ts'
 
@@ -18,10 +18,10 @@ export async function executeInside(
   const stream = await ask('exec-failed', exec.start({}))
   const output = new BoundedOutput(outputBytesMax)
   if (await readWithin(stream, output, timeoutMs)) {
-    const { ExitCode } = await ask('exec-failed', exec.inspect())
+    const { ExitCode } = await inspectExec(exec)
     return { exitCode: ExitCode, output: output.text() }
   }
-  const { Pid } = await ask('exec-failed', exec.inspect())
+  const { Pid } = await inspectExec(exec)
   // The engine has no request that ends a command, so we kill the process ourselves.
   if (isOfContainer(Pid, container)) kill(Pid, 'SIGKILL')
   return { exitCode: null, output: `${output.text()}no end within ${timeoutMs} ms` }

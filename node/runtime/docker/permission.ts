@@ -13,7 +13,8 @@ import { realPathOf } from '../policy/guarded-paths.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { type Lent, RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { lentPermissions } from './container.ts'
-import { ask, inspect } from './engine/engine.ts'
+import type { EngineVolume } from './engine/answers.ts'
+import { infoOf, inspect } from './engine/engine.ts'
 import { folderLabel } from './engine/labels.ts'
 import { provideVolume } from './engine/volumes.ts'
 import { isNameOfFile } from './images/name.ts'
@@ -31,18 +32,26 @@ export async function requirePermission(
   if (mounts.length === 0) return
   const named = mounts.filter(({ source }) => !source.startsWith('/'))
   const behind = await Promise.all(named.map((mount) => wishesOfVolume(docker, mount, job)))
-  const { DockerRootDir } = await ask<{ DockerRootDir?: string }>('inspect-failed', docker.info())
+  const { DockerRootDir } = await infoOf(docker)
   await policy.require([...wishes, ...behind.flat()], DockerRootDir ? [DockerRootDir] : [])
 }
 
 /** A volume belongs to the folder of the job that first asks for it. One that a person has made belongs to none. */
 async function wishesOfVolume(
   docker: Docker,
-  { source, readOnly }: DockerSpec['mounts'][number],
+  mount: DockerSpec['mounts'][number],
   job: string,
 ): Promise<Wish[]> {
   const folder = `/${folderOf(job)}`
-  const { Labels, Options } = await provideVolume(docker, source, { [folderLabel]: folder })
+  const volume = await provideVolume(docker, mount.source, { [folderLabel]: folder })
+  return wishesBehind(volume, mount, folder)
+}
+
+export function wishesBehind(
+  { Labels, Options }: EngineVolume,
+  { source, readOnly }: Pick<DockerSpec['mounts'][number], 'source' | 'readOnly'>,
+  folder: string,
+): Wish[] {
   const isOfOthers = (Labels?.[folderLabel] ?? folder) !== folder
   const device = /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
   return [

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { killedCode } from '../exit.ts'
 import { type Client, endSession, type Session, sessionMarker } from '../session.ts'
-import { ask } from './engine/engine.ts'
+import { ask, inspectExec } from './engine/engine.ts'
 import { FrameReader } from './output.ts'
 
 export async function converseInside(
@@ -68,7 +68,7 @@ export async function passOn(stream: Duplex, session: Client): Promise<boolean> 
 /** The engine notes the exit code a moment after the output has ended, and forgets it with the container. */
 async function exitCodeOf(exec: Docker.Exec): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    const found = await ask('exec-failed', exec.inspect()).catch(() => undefined)
+    const found = await inspectExec(exec).catch(() => undefined)
     if (found === undefined) break
     if (!found.Running && found.ExitCode !== null) return found.ExitCode
     await delay(100)

@@ -6,7 +6,8 @@ import { statfs } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { TidyPolicy } from '../runtime.ts'
-import { ask, inspect, isLocal, listOurs } from './engine/engine.ts'
+import { readContainers } from './engine/answers.ts'
+import { ask, infoOf, inspect, isLocal, listOurs } from './engine/engine.ts'
 import { allocationOf } from './engine/labels.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import type { BroughtImage } from './images/brought.ts'
@@ -66,7 +67,9 @@ export class Tidier {
     const { docker } = this.#init
     const { brought } = this.#init.images
     if (brought.all().length === 0) return []
-    const containers = await ask('list-failed', docker.listContainers({ all: true }))
+    const containers = readContainers(
+      await ask('list-failed', docker.listContainers({ all: true })),
+    )
     brought.markUsed(new Set(containers.map(({ ImageID }) => ImageID)), now)
     return brought.all().filter(({ usedAt }) => now - usedAt >= freshMs)
   }
@@ -96,7 +99,7 @@ export class Tidier {
   async #freeBytes(): Promise<number> {
     const { docker } = this.#init
     if (!isLocal(docker)) return Infinity
-    this.#root ??= String((await ask('info-failed', docker.info())).DockerRootDir)
+    this.#root ??= (await infoOf(docker)).DockerRootDir ?? ''
     return await statfs(this.#root).then(
       ({ bavail, bsize }) => bavail * bsize,
       () => Infinity,

@@ -27,7 +27,7 @@ maven.before(async () => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   mkdirSync(join(home, '.m2'))
   const mirror = `<mirror><id>own</id><mirrorOf>*</mirrorOf><url>${url}</url></mirror>`
-  writeFileSync(join(home, '.m2/settings.xml'), mirror)
+  writeFileSync(join(home, '.m2/settings.xml'), `<settings><mirrors>${mirror}</mirrors></settings>`)
 })
 maven.after(() => {
   server.closeAllConnections()

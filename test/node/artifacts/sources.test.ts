@@ -41,8 +41,10 @@ const cases: { readonly [what: string]: Case } = {
   'a jar by a mirror with a password': {
     source: maven,
     file: '.m2/settings.xml',
-    text: `<settings><!-- ${mirror('https://old/', '*')} -->${mirror('https://repo/all', '*')}
-      <server><id>m</id><username>me</username><password>\${env.WORD}&amp;self</password></server></settings>`,
+    text: `<?xml version="1.0"?><settings xmlns="http://maven.apache.org/SETTINGS/1.2.0">
+      <mirrors><!-- ${mirror('https://old/', '*')} -->${mirror('https://repo/all', '*')}</mirrors><servers>
+      <server><id>m</id><username>me</username><password>\${env.WORD}&amp;self</password></server>
+      </servers></settings>`,
     env: { WORD: 'it' },
     url: `https://repo/all/${jar}`,
     authorization: basic,
@@ -50,7 +52,8 @@ const cases: { readonly [what: string]: Case } = {
   'a jar beside a mirror for others': {
     source: maven,
     file: '.m2/settings.xml',
-    text: mirror('https://repo/', '*,!central') + mirror('https://snapshots/', 'snapshots'),
+    text: `<settings><mirrors>${mirror('https://repo/', '*,!central')}
+      ${mirror('https://snapshots/', 'snapshots')}</mirrors></settings>`,
     url: `https://repo.maven.apache.org/maven2/${jar}`,
   },
   'a package of conda': {

@@ -1,6 +1,12 @@
 /** Checks the engine's descriptions and lists. Its client passes on whatever has come, even if that is no JSON. */
 import type Docker from 'dockerode'
-import { boolean, check, type Schema } from '../../../../protocol/base/schema.ts'
+import {
+  boolean,
+  check,
+  type Infer,
+  text as limitedText,
+  type Schema,
+} from '../../../../protocol/base/schema.ts'
 import {
   anyNumber,
   having,
@@ -36,13 +42,44 @@ const containerSchema = having({
   Mounts: orElse(many(having({ Source: orElse(unlimitedText, '') })), []),
 })
 
-const listSchema = many(having({ Id: unlimitedText, State: text, Created: number, Labels }))
+const listSchema = many(
+  having({
+    ...{ Id: unlimitedText, State: text, Created: number, Labels },
+    Mounts: orElse(many(having({ Name: text })), []),
+  }),
+)
 
 const imageSchema = having({
-  Id: unlimitedText,
-  RepoDigests: texts,
-  Config: maybe(having({ Entrypoint: texts, Cmd: texts, Env: texts, Healthcheck })),
+  ...{ Id: unlimitedText, RepoDigests: texts, RepoTags: texts },
+  Config: maybe(having({ Entrypoint: texts, Cmd: texts, Env: texts, Shell: texts, Healthcheck })),
 })
+
+const imagesSchema = many(having({ Id: unlimitedText, RepoTags: texts }))
+
+const registrySchema = having({ Official: flag, Secure: flag })
+const infoSchema = having({
+  DockerRootDir: text,
+  IndexServerAddress: orElse(unlimitedText, ''),
+  RegistryConfig: maybe(having({ IndexConfigs: maybe(mapOf(maybe(registrySchema))) })),
+})
+
+const versionSchema = having({ Arch: unlimitedText })
+
+const volumeSchema = having({ Labels: textMap, Options: textMap })
+
+/** A command has no exit code while it runs. */
+const execSchema = having({
+  Running: flag,
+  ExitCode: orElse(anyNumber, null),
+  Pid: orElse(anyNumber, 0),
+})
+
+/** It comes from a registry, and becomes a part of the name of an image. */
+const digest = limitedText({ max: 256, pattern: /^[\w.+-]+:[\w=-]+$/, hint: 'must be a digest' })
+const distributionSchema = having({ Descriptor: having({ digest }) })
+
+export type EngineInfo = Infer<typeof infoSchema>
+export type EngineVolume = Infer<typeof volumeSchema>
 
 export function readContainer(answer: unknown): Docker.ContainerInspectInfo {
   return read(containerSchema, answer, 'inspect-failed')
@@ -54,6 +91,30 @@ export function readContainers(answer: unknown): Docker.ContainerInfo[] {
 
 export function readImage(answer: unknown): Docker.ImageInspectInfo {
   return read(imageSchema, answer, 'inspect-failed')
+}
+
+export function readImages(answer: unknown): Infer<typeof imagesSchema> {
+  return read(imagesSchema, answer, 'list-failed')
+}
+
+export function readInfo(answer: unknown): EngineInfo {
+  return read(infoSchema, answer, 'info-failed')
+}
+
+export function readVersion(answer: unknown): Infer<typeof versionSchema> {
+  return read(versionSchema, answer, 'info-failed')
+}
+
+export function readVolume(answer: unknown): EngineVolume {
+  return read(volumeSchema, answer, 'create-failed')
+}
+
+export function readExec(answer: unknown): Infer<typeof execSchema> {
+  return read(execSchema, answer, 'exec-failed')
+}
+
+export function readDistribution(answer: unknown): Infer<typeof distributionSchema> {
+  return read(distributionSchema, answer, 'image-missing')
 }
 
 function read<T>(schema: Schema<unknown>, answer: unknown, code: string): T {

@@ -6,7 +6,14 @@ import Docker from 'dockerode'
 import { http } from '../../../base/http.ts'
 import { describeExit, killedCode } from '../../exit.ts'
 import { bytesPerMib, type RuntimeFailure, type TaskExit } from '../../runtime.ts'
-import { readContainer, readContainers, readImage } from './answers.ts'
+import {
+  type EngineInfo,
+  readContainer,
+  readContainers,
+  readExec,
+  readImage,
+  readInfo,
+} from './answers.ts'
 import { engineFailure, statusOf, withinTime } from './failure.ts'
 import { labelFilter } from './labels.ts'
 
@@ -85,6 +92,14 @@ export async function whyNoAnswer(docker: Docker): Promise<RuntimeFailure | unde
     () => undefined,
     (error) => engineFailure(error, 'ping-failed'),
   )
+}
+
+export async function infoOf(docker: Docker): Promise<EngineInfo> {
+  return readInfo(await ask('info-failed', docker.info()))
+}
+
+export async function inspectExec(exec: Docker.Exec) {
+  return readExec(await ask('exec-failed', exec.inspect()))
 }
 
 /** Undefined when there is no such container. */

@@ -5,7 +5,7 @@ import { RuntimeFailure } from '../../runtime.ts'
 interface EngineError extends Error {
   /** HTTP status. Undefined when there was no answer. */
   readonly statusCode?: number
-  readonly json?: { readonly message?: string } | null
+  readonly json?: { readonly message?: unknown } | null
   readonly code?: string
   readonly syscall?: string
 }
@@ -17,7 +17,7 @@ export function statusOf(error: unknown): number | undefined {
 
 function engineMessage(error: unknown): string {
   const { json, message } = error as EngineError
-  return (json?.message ?? message).trim()
+  return (typeof json?.message === 'string' ? json.message : message).trim()
 }
 
 /** The engine's words for these mistakes do not say what to do. */

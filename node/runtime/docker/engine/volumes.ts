@@ -2,6 +2,7 @@
 import { readdir } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { RuntimeFailure, type VolumeMount } from '../../runtime.ts'
+import { type EngineVolume, readVolume } from './answers.ts'
 import { ask, isRunningState, listOurs, removeContainer } from './engine.ts'
 import { statusOf } from './failure.ts'
 
@@ -20,7 +21,7 @@ export async function provideVolume(
   docker: Docker,
   Name: string,
   Labels: { readonly [label: string]: string },
-): Promise<Docker.VolumeInspectInfo> {
+): Promise<EngineVolume> {
   requireName(Name)
   const look = () => docker.getVolume(Name).inspect()
   const make = async (error: unknown) => {
@@ -29,7 +30,7 @@ export async function provideVolume(
     // Another task may have made it meanwhile, and then it has the labels of that one.
     return await look()
   }
-  return await ask('create-failed', look().catch(make))
+  return readVolume(await ask('create-failed', look().catch(make)))
 }
 
 /**

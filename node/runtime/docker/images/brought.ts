@@ -5,6 +5,7 @@
 import type Docker from 'dockerode'
 import { type Infer, list, natural, object, text } from '../../../../protocol/base/schema.ts'
 import { readNote, writeNote } from '../../../base/json/note-file.ts'
+import { readImages } from '../engine/answers.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { statusOf } from '../engine/failure.ts'
 
@@ -44,7 +45,7 @@ export class BroughtImages {
 
   /** Lets `bring` put an image of this name into the engine, and notes what of it was not there before. */
   async note(name: string, bring: () => Promise<void>): Promise<void> {
-    const before = await ask('list-failed', this.#docker.listImages())
+    const before = readImages(await ask('list-failed', this.#docker.listImages()))
     const isOurs = (id: string, tag: string) => this.#images.get(id)?.tags.includes(tag)
     const foreign = before.flatMap((each) => tagsOf(each).filter((tag) => !isOurs(each.Id, tag)))
     await bring()
@@ -99,6 +100,6 @@ export class BroughtImages {
   }
 }
 
-function tagsOf({ RepoTags }: { readonly RepoTags?: string[] | undefined }): string[] {
+export function tagsOf({ RepoTags }: { readonly RepoTags?: string[] | undefined }): string[] {
   return (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>')
 }

@@ -34,7 +34,7 @@ const address = 0x40_0000
 
 /** Returns an ELF file with one segment. The comments have the names that the fields have in elf(5). */
 export function idleProgram(processor: string): Buffer {
-  const known = processors[processor]
+  const known = Object.hasOwn(processors, processor) ? processors[processor] : undefined
   if (known === undefined) {
     const message = `network: group needs amd64 or arm64, and this node has ${processor}: write network: host`
     throw new RuntimeFailure('network-failed', message, true)

@@ -10,6 +10,7 @@ import {
   RuntimeFailure,
   type TaskStart,
 } from '../../runtime.ts'
+import { readVersion } from '../engine/answers.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { BroughtImages } from './brought.ts'
 import { factsOf } from './facts.ts'
@@ -96,7 +97,7 @@ export class Images {
   /** Resolves with the name of an image that has nothing but `idleCommand`. */
   idle(): Promise<string> {
     return this.#provide('starling-network:1', async (name) => {
-      const { Arch } = await ask('network-failed', this.#docker.version())
+      const { Arch } = readVersion(await ask('network-failed', this.#docker.version()))
       const archive = pack()
       archive.entry({ name: idleCommand.slice(1), mode: 0o555 }, idleProgram(Arch))
       archive.finalize()

@@ -12,7 +12,7 @@ import type { Infer } from '../../../../protocol/base/schema.ts'
 import { having, mapOf, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { TaskStart } from '../../runtime.ts'
-import { ask } from '../engine/engine.ts'
+import { infoOf } from '../engine/engine.ts'
 import { registryOf } from './name.ts'
 
 export interface Login {
@@ -96,7 +96,7 @@ export function parseConfig(text: string): Config {
 /** The login of the default registry is stored under a URL, which the engine tells. */
 async function serverOf(docker: Docker, image: string): Promise<string> {
   const host = registryOf(image)
-  const { IndexServerAddress, RegistryConfig } = await ask('info-failed', docker.info())
+  const { IndexServerAddress, RegistryConfig } = await infoOf(docker)
   return host === undefined || RegistryConfig?.IndexConfigs?.[host]?.Official
     ? IndexServerAddress
     : host

@@ -8,10 +8,13 @@ import { text } from 'node:stream/consumers'
 import { readEntries } from '../../../files/entries.ts'
 import { RuntimeFailure } from '../../runtime.ts'
 
-/** The files in which the formats of Docker and OCI have names, and what a name looks like there. */
+/**
+ * The files in which the formats of Docker and OCI have names, and what a name looks like there. The engine takes any
+ * case of a key by the rules of Unicode, as the flags `iu` do. So `ſ` stands for `s`.
+ */
 const naming = new Map([
-  ['manifest.json', /"repotags"\s*:(?!\s*(null|\[\s*\]))/],
-  ['index.json', /image\.name|ref\.name/],
+  ['manifest.json', /"repotags"\s*:(?!\s*(null|\[\s*\]))/iu],
+  ['index.json', /image\.name|ref\.name/iu],
   ['repositories', /"/],
 ])
 /** These files list the layers, at 300 bytes each, and an image has at most 127. */
@@ -30,19 +33,16 @@ async function lookForNames(path: string): Promise<void> {
   const beginning = await text(createReadStream(path, { end: 3 }))
   if (!/^(?!BZh)[ -~]{4}$/.test(beginning)) throw new Error('the file is no plain tar archive')
   await readEntries(createReadStream(path), async ({ name, type, size = 0 }, content) => {
-    const form = naming.get(basename(name))
+    const file = basename(name)
     const isOdd = /(^|\/)\.\.(\/|$)|\/\.\/*$/.test(name)
-    if (form === undefined && !isOdd) return
-    if (isOdd || type !== 'file' || size > listBytesMax || form!.test(plain(await text(content))))
+    if (!naming.has(file) && !isOdd) return
+    if (isOdd || type !== 'file' || size > listBytesMax || namesAnImage(file, await text(content)))
       throw new Error(`its ${name} could take the name of another image`)
   })
 }
 
-/** The engine reads JSON with escapes, and takes any case of a key. */
-function plain(json: string): string {
+/** `file` is one of those in `naming`. The engine reads its JSON with escapes. */
+export function namesAnImage(file: string, json: string): boolean {
   const letter = (_: string, code: string) => String.fromCharCode(Number.parseInt(code, 16))
-  return json
-    .replace(/\\u([0-9a-f]{4})/gi, letter)
-    .normalize('NFKC')
-    .toLowerCase()
+  return naming.get(file)!.test(json.replace(/\\u([0-9a-f]{4})/gi, letter))
 }

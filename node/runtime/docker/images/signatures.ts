@@ -12,7 +12,8 @@ import { type Infer, list, object, text } from '../../../../protocol/base/schema
 import { readNote, writeNote } from '../../../base/json/note-file.ts'
 import type { NodePolicy } from '../../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart } from '../../runtime.ts'
-import { ask, imageName, inspectImage } from '../engine/engine.ts'
+import { readDistribution } from '../engine/answers.ts'
+import { ask, imageName, infoOf, inspectImage } from '../engine/engine.ts'
 import { requireSignature } from './cosign.ts'
 import { givenLogin, storedLogin } from './login.ts'
 import { registryOf, repositoryOf, withTag } from './name.ts'
@@ -91,7 +92,7 @@ export class Signatures {
     const { auth } = givenLogin(task) ?? (await storedLogin(this.#docker, asked, task.logins))
     const digest = asked.split('@')[1] ?? (await this.#resolve(asked, auth))
     const pinned = `${repositoryOf(asked)}@${digest}`
-    const { RegistryConfig } = await ask('info-failed', this.#docker.info())
+    const { RegistryConfig } = await infoOf(this.#docker)
     const isInsecure = RegistryConfig?.IndexConfigs?.[registryOf(asked) ?? '']?.Secure === false
     const reasons: string[] = []
     for (const keyFile of this.#policy.keysFor(asked))
@@ -108,9 +109,11 @@ export class Signatures {
 
   async #resolve(asked: string, authconfig: object | undefined): Promise<string> {
     const asking = this.#docker.getImage(asked).distribution({ authconfig } as object)
-    const found = await ask('image-missing', asking, resolveTimeoutMs).catch((error: Error) => {
-      throw new Unresolved(`its registry does not tell its digest: ${error.message}`)
-    })
+    const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
+      (error: Error) => {
+        throw new Unresolved(`its registry does not tell its digest: ${error.message}`)
+      },
+    )
     return found.Descriptor.digest
   }
 
