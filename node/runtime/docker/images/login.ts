@@ -9,10 +9,10 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type Docker from 'dockerode'
 import type { Infer } from '../../../../protocol/base/schema.ts'
-import { anyText, having, mapOf, maybe, readJson } from '../../../base/json/shapes.ts'
+import { having, mapOf, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import type { TaskStart } from '../../runtime.ts'
-import { ask } from '../engine/engine.ts'
+import { infoOf } from '../engine/engine.ts'
 import { registryOf } from './name.ts'
 
 export interface Login {
@@ -23,13 +23,13 @@ export interface Login {
 }
 
 const configSchema = having({
-  auths: maybe(mapOf(maybe(having({ auth: maybe(anyText) })))),
-  credHelpers: maybe(mapOf(anyText)),
-  credsStore: maybe(anyText),
+  auths: maybe(mapOf(maybe(having({ auth: maybe(unlimitedText) })))),
+  credHelpers: maybe(mapOf(unlimitedText)),
+  credsStore: maybe(unlimitedText),
 })
 type Config = Infer<typeof configSchema>
 
-const helperSchema = having({ Username: maybe(anyText), Secret: maybe(anyText) })
+const helperSchema = having({ Username: maybe(unlimitedText), Secret: maybe(unlimitedText) })
 
 const helperTimeoutMs = 30_000
 const howToLogIn =
@@ -96,7 +96,7 @@ export function parseConfig(text: string): Config {
 /** The login of the default registry is stored under a URL, which the engine tells. */
 async function serverOf(docker: Docker, image: string): Promise<string> {
   const host = registryOf(image)
-  const { IndexServerAddress, RegistryConfig } = await ask('info-failed', docker.info())
+  const { IndexServerAddress, RegistryConfig } = await infoOf(docker)
   return host === undefined || RegistryConfig?.IndexConfigs?.[host]?.Official
     ? IndexServerAddress
     : host
