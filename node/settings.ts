@@ -232,20 +232,28 @@ type SettingsFile = { readonly [name: string]: unknown }
 
 /** Throws an AgentError `setting-invalid` that names what is wrong. */
 export function readSettings(flags: Flags, env: Environment): Settings {
-  const settings = givenSettings(flags, env)
+  const name = flags.config ?? env.STARLING_CONFIG
+  const file = name === undefined ? undefined : { name, content: readFile(name) }
+  const settings = givenSettings(flags, env, file)
   return { ...settings, offer: withGpus(settings.offer) }
 }
 
 /** These lack the GPUs that are found on the machine. */
-export function givenSettings(flags: Flags, env: Environment): Settings {
-  const fileName = flags.config ?? env.STARLING_CONFIG
-  const file = fileName === undefined ? {} : readFile(fileName)
-  return settle((name) => find(name, flags, env, file, fileName ?? ''), file.protocol)
+export function givenSettings(
+  flags: Flags,
+  env: Environment,
+  file: { readonly name: string; readonly content: unknown } = { name: '', content: {} },
+): Settings {
+  const written = settingsIn(file.content, file.name)
+  return settle((name) => find(name, flags, env, written, file.name), written.protocol)
 }
 
-function readFile(file: string): SettingsFile {
+function readFile(file: string): unknown {
   if (!existsSync(file)) throw invalid(`there is no settings file ${file}`)
-  const content = readYamlFile(file, (why) => invalid(`${file}: ${why}`))
+  return readYamlFile(file, (why) => invalid(`${file}: ${why}`))
+}
+
+function settingsIn(content: unknown, file: string): SettingsFile {
   if (typeof content !== 'object' || content === null || Array.isArray(content))
     throw invalid(`${file}: settings are expected, one \`name: value\` a line`)
   const unknown = Object.keys(content).find(

@@ -67,7 +67,11 @@ export class PackageFailure extends Error {
 }
 
 export function readPackage(source: string, written: string): Package {
-  const checked = check(packageSchema, yamlOf(source, written))
+  return checkPackage(source, yamlOf(source, written))
+}
+
+export function checkPackage(source: string, given: unknown): Package {
+  const checked = check(packageSchema, given)
   if (checked.ok) return checked.value
   const issues = checked.issues.map(({ path, message }) => `${path} ${message}`)
   throw new PackageFailure(`${source} is no package: ${issues.slice(0, 5).join('; ')}`)

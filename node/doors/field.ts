@@ -13,6 +13,8 @@ export interface Origin {
   readonly path: string
   /** Where relative paths in the value begin. */
   readonly directory: string
+  /** The tag of YAML that is written before the value, such as `!reset`. */
+  readonly tag?: string | undefined
 }
 
 /** Numbers and booleans are texts, as they were written. Only the reader knows what they are meant to be. */

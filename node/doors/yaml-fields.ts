@@ -10,17 +10,10 @@ const depthMax = 64
 
 export interface YamlSource extends Pick<Origin, 'file' | 'directory'> {
   readonly text: string
-  /** Sees each field once, with the tag that is written before it. What it returns takes the place of the field. */
-  readonly revise?: (field: Field, tag: string | undefined) => Field
 }
 
 /** Throws an UnreadableFile if the text is no YAML, or its aliases expand without measure. */
-export function readFields({
-  text,
-  file,
-  directory,
-  revise = (field) => field,
-}: YamlSource): Field {
+export function readFields({ text, file, directory }: YamlSource): Field {
   const lineCounter = new LineCounter()
   const document = parseWithoutStacks(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
@@ -59,22 +52,22 @@ export function readFields({
 
   const fieldOf = (written: Node | null, at: Node | null, path: string, depth: number): Field => {
     const node = resolved(written, depth)
-    const origin = { file, directory, path, line: lineAt(at?.range?.[0]) }
+    const origin = { file, directory, path, line: lineAt(at?.range?.[0]), tag: node?.tag }
     if (isSeq(node)) {
       const items = (node.items as Node[]).map((each, i) =>
         fieldOf(each, each, `${path}[${i}]`, depth + 1),
       )
-      return revise(new Field(origin, items), node.tag)
+      return new Field(origin, items)
     }
     if (!isMap(node)) {
       const value = isScalar(node) && node.value !== null ? (node.source ?? '') : null
-      return revise(new Field(origin, value), node?.tag)
+      return new Field(origin, value)
     }
     const entries = new Map<string, Field>()
     for (const [name, key, value] of pairsOf(node, depth))
       if (!entries.has(name))
         entries.set(name, fieldOf(value, key, path === '' ? name : `${path}.${name}`, depth + 1))
-    return revise(new Field(origin, entries), node.tag)
+    return new Field(origin, entries)
   }
   return fieldOf(document.contents, document.contents, '', 0)
 }

@@ -3,7 +3,6 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import {
-  check,
   dictionary,
   type Infer,
   list,
@@ -17,7 +16,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import { folderSchema } from '../access/access-tokens.ts'
 import { AgentError } from '../base/errors.ts'
-import { readYamlFile } from '../config/yaml-file.ts'
+import { readCheckedFile } from '../config/yaml-file.ts'
 import { outletLimits } from './send/limits.ts'
 import { eventTypes } from './webhooks/event.ts'
 import { keyOf } from './webhooks/signature.ts'
@@ -101,7 +100,7 @@ function distinct<T extends { name: string }>(item: Schema<T>, max: number): Sch
   return withDefault(schema, [])
 }
 
-const outletsSchema = object({
+export const outletsSchema = object({
   webhooks: distinct(webhookSchema, outletLimits.webhooks),
   logs: distinct(logsSchema, outletLimits.logOutlets),
   traces: optional(object(receiver)),
@@ -114,16 +113,13 @@ export type LogsConfig = Infer<typeof logsSchema>
 /** Throws an AgentError that names what is wrong. */
 export function readOutlets(file: string): OutletsConfig {
   const refuse = (why: string) => new AgentError('setting-invalid', `--outlets ${file}: ${why}`)
-  const checked = check(outletsSchema, readYamlFile(file, refuse))
-  if (!checked.ok)
-    throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
+  const { webhooks, logs, traces } = readCheckedFile(file, outletsSchema, refuse)
   const trust = <T extends { ca?: string | undefined }>(outlet: T): T => {
     if (outlet.ca === undefined) return outlet
     const ca = readCertificates(resolve(dirname(file), outlet.ca))
     if (ca === undefined) throw refuse(`ca ${outlet.ca} must be a file of certificates in PEM`)
     return { ...outlet, ca }
   }
-  const { webhooks, logs, traces } = checked.value
   return {
     webhooks: webhooks.map(trust),
     logs: logs.map(trust),

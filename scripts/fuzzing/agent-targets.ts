@@ -1,13 +1,13 @@
 /** Parsers of what an agent is given besides jobs: settings, tokens, backups, and texts of other programs. */
 import { idIn } from '../../node/access/access-tokens.ts'
-import { loginSchema, readLoginSettings } from '../../node/access/login/rules.ts'
+import { loginSchema } from '../../node/access/login/rules.ts'
 import { jsonReader, jsonWriter } from '../../node/api/lines/json.ts'
 import type { Line } from '../../node/api/lines/line.ts'
 import { fillProperties } from '../../node/artifacts/maven/project.ts'
 import { aliasIn } from '../../node/artifacts/sources/conda.ts'
 import { mirrorIn } from '../../node/artifacts/sources/maven.ts'
 import { asDirectory, valueIn } from '../../node/artifacts/sources/settings-files.ts'
-import { poolsFileFields, readPoolsFile } from '../../node/autoscale/pools/config.ts'
+import { poolsFileSchema } from '../../node/autoscale/pools/config.ts'
 import { itemSchema } from '../../node/backup/items.ts'
 import { AgentError } from '../../node/base/errors.ts'
 import { tokenIn } from '../../node/http/auth.ts'
@@ -18,23 +18,14 @@ import {
   taskNamedBy,
   taskToken,
 } from '../../node/identity/task-token.ts'
-import { readOutlets } from '../../node/outlets/config.ts'
-import { givenSettings, readSettings } from '../../node/settings.ts'
-import { check, object } from '../../protocol/base/schema.ts'
+import { outletsSchema } from '../../node/outlets/config.ts'
+import { givenSettings } from '../../node/settings.ts'
+import { check, type Schema } from '../../protocol/base/schema.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
 import { matchesImage } from '../../protocol/placement/fit/policy/images.ts'
 import { readBundle } from '../../protocol/records/bundle.ts'
 import { samplesOf } from './schema-samples.ts'
-import {
-  accepted,
-  asJson,
-  json,
-  ofJson,
-  ofText,
-  oneOf,
-  scratchFile,
-  type Target,
-} from './target.ts'
+import { accepted, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 /** `devices` is left out, since a changed pattern could search the whole disk. */
 const flags = {
@@ -61,14 +52,7 @@ function flagSamples(): string[] {
 
 const ofSetting = { isRefusal: oneOf(AgentError) }
 
-function settingsFile(
-  name: string,
-  samples: () => unknown[],
-  read: (file: string) => unknown,
-): Target {
-  const readText = (text: string) => read(scratchFile('settings.yaml', text))
-  return ofText(name, () => asJson(...samples()), readText, { ...ofSetting, format: json })
-}
+const checkedBy = (schema: Schema<unknown>) => (value: unknown) => accepted(check(schema, value))
 
 const url = 'https://example.com/a'
 const outlets = {
@@ -137,14 +121,15 @@ function readAlias(text: string): unknown {
 
 export const agentTargets: readonly Target[] = [
   ofText('settings-flags', flagSamples, readFlags, ofSetting),
-  settingsFile(
-    'settings-yaml',
-    () => [{ ...flags, join: ['a.example:1'], labels: { zone: 'a' }, protocol: {} }],
-    (config) => readSettings({ config }, {}),
+  ofJson(
+    'settings-file',
+    [{ ...flags, join: ['a.example:1'], labels: { zone: 'a' }, protocol: {} }],
+    (content) => givenSettings({}, {}, { name: 'fuzzed.yaml', content }),
+    ofSetting.isRefusal,
   ),
-  settingsFile('outlets-yaml', () => [outlets], readOutlets),
-  settingsFile('pools-yaml', () => samplesOf(object(poolsFileFields)), readPoolsFile),
-  settingsFile('login-yaml', logins, readLoginSettings),
+  ofJson('settings-outlets', [outlets], checkedBy(outletsSchema)),
+  ofJson('settings-pools', () => samplesOf(poolsFileSchema), checkedBy(poolsFileSchema)),
+  ofJson('settings-login', logins, checkedBy(loginSchema)),
   ofText('token-header', headers, (text) => {
     const token = tokenIn({ authorization: text, 'sec-websocket-protocol': text })
     return token === undefined ? undefined : (idIn(token) ?? token)
@@ -159,11 +144,7 @@ export const agentTargets: readonly Target[] = [
     [accounts.sign({ namespace: 'a', name: 'b', expiresAt: 1000 })],
     (token) => accounts.claimsIn(token),
   ),
-  ofJson(
-    'backup-item',
-    () => samplesOf(itemSchema),
-    (value) => accepted(check(itemSchema, value)),
-  ),
+  ofJson('backup-item', () => samplesOf(itemSchema), checkedBy(itemSchema)),
   ofText('bundle', ['{"user":"shop","key.der":{"base64":"MIIB"}}', 'parts 2 a1'], (text) =>
     [readBundle('a', () => text)].find((bundle) => typeof bundle === 'object'),
   ),

@@ -18,6 +18,12 @@ export const deployment = {
   },
 }
 
+/** It is small, and has a set and a list with keys. */
+export const service = {
+  ...{ apiVersion: 'v1', kind: 'Service', metadata: { finalizers: ['a'] } },
+  spec: { ports: [{ port: 80, name: 'a' }] },
+}
+
 const containers = [
   { name: 'main', env: [{ name: 'A', $patch: 'delete' }] },
   { ...container, name: 'other' },

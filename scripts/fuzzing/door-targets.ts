@@ -4,28 +4,30 @@ import { deflateSync, constants as zlib } from 'node:zlib'
 import { parse, parseAllDocuments } from 'yaml'
 import { readEnvFile } from '../../node/doors/compose/project/env-file.ts'
 import { interpolate } from '../../node/doors/compose/project/interpolate.ts'
-import { loadProject } from '../../node/doors/compose/project/project.ts'
+import { loadProject, projectIn } from '../../node/doors/compose/project/project.ts'
 import { shellWords } from '../../node/doors/compose/shell-words.ts'
 import { translateStack } from '../../node/doors/compose/translate.ts'
-import { UnreadableFile } from '../../node/doors/conversion.ts'
+import { type Conversion, UnreadableFile } from '../../node/doors/conversion.ts'
+import { Field } from '../../node/doors/field.ts'
 import {
   parseFieldSelector,
   parseLabelSelector,
 } from '../../node/doors/kubernetes/objects/selectors.ts'
 import { applyObject } from '../../node/doors/kubernetes/patch/apply.ts'
+import { managedFieldsOf, readOwners } from '../../node/doors/kubernetes/patch/owners.ts'
 import { patchObject } from '../../node/doors/kubernetes/patch/patch.ts'
 import { recordUpdate } from '../../node/doors/kubernetes/patch/update.ts'
 import { decodeBody } from '../../node/doors/kubernetes/schema/body.ts'
 import { checkFields } from '../../node/doors/kubernetes/schema/check.ts'
-import type { JsonObject } from '../../node/doors/kubernetes/schema/json.ts'
+import type { Json, JsonObject } from '../../node/doors/kubernetes/schema/json.ts'
 import { canonicalQuantity } from '../../node/doors/kubernetes/schema/quantity.ts'
 import { StatusError } from '../../node/doors/kubernetes/schema/status-error.ts'
 import { SpdyServer } from '../../node/doors/kubernetes/streams/spdy.ts'
 import { dictionary, headerReader } from '../../node/doors/kubernetes/streams/spdy-headers.ts'
 import { convertManifest } from '../../node/doors/kubernetes/translate/convert.ts'
 import { convertNomad } from '../../node/doors/nomad/convert.ts'
-import { compose, deployment, patches } from './door-samples.ts'
-import { asJson, files, halvesOf, json, ofText, oneOf, type Target } from './target.ts'
+import { compose, deployment, patches, service } from './door-samples.ts'
+import { asJson, files, halvesOf, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 /** Paths in fuzzed files are looked for here, where there is nothing. */
 const directory = '/nonexistent/shop'
@@ -40,9 +42,14 @@ const manifests = () =>
 
 const bodyOf = (text: string) => decodeBody(Buffer.from(text), 'application/json')
 
+/** A patch that changed its argument would throw. */
+const unchangeable: JsonObject = JSON.parse(JSON.stringify(deployment), (_, each) =>
+  Object.freeze(each),
+)
+
 function patchTarget(name: string, type: string, samples: unknown[]): Target {
   const read = (text: string) =>
-    patchObject(deployment, structuredClone(deployment), bodyOf(text), `application/${type}+json`)
+    patchObject(deployment, unchangeable, bodyOf(text), `application/${type}+json`)
   return ofText(name, asJson(...samples), read, { ...ofKubernetes, format: json })
 }
 
@@ -100,10 +107,44 @@ let applied: JsonObject | undefined
 const live = () => (applied ??= applyObject(deployment, undefined, deployment, writer))
 
 /** A client may write the owners of fields itself, and the next apply then reads them. */
-function applyAfterUpdate(text: string): unknown {
-  const { object } = checkFields(deployment, bodyOf(text), 'Ignore')
-  const updated = recordUpdate(deployment, live(), object, { ...writer, manager: 'b' })
-  return applyObject(deployment, updated, deployment, { ...writer, manager: 'kubectl' })
+function applyAfterOwners(text: string): unknown {
+  const { object } = checkFields(service, withOwners(bodyOf(text)), 'Ignore')
+  if (readOwners(object).length === 0) return undefined
+  const updated = recordUpdate(service, service, object, { ...writer, manager: 'b' })
+  return applyObject(service, updated, lesserService, { ...writer, force: text.length % 2 === 0 })
+}
+
+const withOwners = (managedFields: Json) => ({
+  ...service,
+  metadata: { ...service.metadata, managedFields },
+})
+const lesserService = { ...service, metadata: {}, spec: { ports: [{ port: 80, name: 'b' }] } }
+const owners = () =>
+  ['a', 'b'].map((manager) =>
+    managedFieldsOf(applyObject(service, undefined, service, { ...writer, manager })),
+  )
+
+/** Excerpts must not get so small that nothing is left to translate. */
+const withJobs = (conversion: Conversion) => (conversion.jobs.length > 0 ? conversion : undefined)
+
+/** Makes of a value what `readFields` makes of its YAML. */
+function fieldOf(value: unknown, path: string): Field {
+  const origin = { file: 'compose.yaml', directory, path, line: 1 }
+  if (value === null || typeof value !== 'object')
+    return new Field(origin, value === null ? null : String(value))
+  const inner = (each: unknown, key: string | number) => fieldOf(each, `${path}.${key}`)
+  if (Array.isArray(value)) return new Field(origin, value.map(inner))
+  return new Field(
+    origin,
+    new Map(Object.entries(value).map(([key, each]) => [key, inner(each, key)])),
+  )
+}
+
+/** Whatever file it names has the same content. */
+function readComposeFields(value: unknown): unknown {
+  const document = fieldOf(value, '')
+  const sources = { files: ['/compose.yaml'], directory, variables, parse: () => document }
+  return translateStack(projectIn(sources, {}), { home: 'n1' })
 }
 
 function readCompose(input: string): unknown {
@@ -117,10 +158,15 @@ function readCompose(input: string): unknown {
 }
 
 export const doorTargets: readonly Target[] = [
-  ofText('kubernetes-manifest', manifests, (text) => convertManifest([bodyOf(text)].flat()), {
-    ...ofKubernetes,
-    format: json,
-  }),
+  ofText(
+    'kubernetes-manifest',
+    manifests,
+    (text) => withJobs(convertManifest([bodyOf(text)].flat())),
+    {
+      ...ofKubernetes,
+      format: json,
+    },
+  ),
   {
     name: 'kubernetes-protobuf',
     samples: () => [protobufPod()],
@@ -141,7 +187,7 @@ export const doorTargets: readonly Target[] = [
       }),
     { ...ofKubernetes, format: json },
   ),
-  ofText('kubernetes-owners', () => asJson(live()), applyAfterUpdate, {
+  ofText('kubernetes-owners', () => asJson(...owners()), applyAfterOwners, {
     ...ofKubernetes,
     format: json,
   }),
@@ -166,11 +212,8 @@ export const doorTargets: readonly Target[] = [
     isRefusal: () => true,
   },
   { name: 'kubernetes-spdy-frames', samples: () => [spdyFrames()], read: serveSpdy, isAsync: true },
-  ofText('compose-yaml', [compose], readCompose, ofFile),
-  ofText('compose-fields', asJson(parse(compose, { merge: true })), readCompose, {
-    ...ofFile,
-    format: json,
-  }),
+  ofText('whole-compose', [compose], readCompose, ofFile),
+  ofJson('compose-values', [parse(compose, { merge: true })], readComposeFields, ofFile.isRefusal),
   ofText(
     'compose-env',
     ['# a\nexport A=1\nB="two\\n$A" # b\nC=\'3\n4\'\nD\n'],
@@ -184,7 +227,7 @@ export const doorTargets: readonly Target[] = [
   ofText(
     'nomad',
     () => files('test/node/doors/nomad/*.hcl'),
-    (text) => convertNomad({ file: 'fuzzed.hcl', text, directory }),
+    (text) => withJobs(convertNomad({ file: 'fuzzed.hcl', text, directory })),
     ofFile,
   ),
 ]

@@ -4,17 +4,25 @@ import { examineSnapshot } from '../../node/doctor/snapshot.ts'
 import { snapshotFormat } from '../../protocol/contract/snapshot.ts'
 import { FileProblem } from '../../sim/base/file-problem.ts'
 import { parseExpectation } from '../../sim/scenario/expectation.ts'
-import { parseScenario } from '../../sim/scenario/file.ts'
+import { scenarioIn } from '../../sim/scenario/file.ts'
 import { readAlibabaDlrm } from '../../sim/trace/alibaba-dlrm.ts'
 import { readAlibabaGpu } from '../../sim/trace/alibaba-gpu.ts'
 import { readSwf } from '../../sim/trace/swf.ts'
 import type { Open } from '../../sim/trace/table.ts'
-import { parseJobFile } from '../../sim/what-if/job-file.ts'
 import { parseSnapshot } from '../../sim/what-if/snapshot-file.ts'
 import { asJson, files, json, ofJson, ofText, type Target } from './target.ts'
 import { cbor, said } from './wire-samples.ts'
 
 const ofFile = { isRefusal: (error: unknown) => error instanceof FileProblem }
+
+const complaint = () => new FileProblem('fuzzed.yaml', 'is wrong')
+
+/** The check places each member in a rack, so the samples have few members. */
+function scenarios(): object[] {
+  return files('sim/scenario/library/*.yaml')
+    .map((text) => parse(text))
+    .map((each) => ({ ...each, members: { ...each.members, count: 12 } }))
+}
 
 const forDoctor = { cordoned: false, draining: false, clockAheadMs: 0 }
 
@@ -64,23 +72,14 @@ function traceTarget(name: string, read: (open: Open) => unknown, ...names: stri
 }
 
 export const simTargets: readonly Target[] = [
-  ofText(
+  ofJson(
     'scenario',
-    () => asJson(...files('sim/scenario/library/*.yaml').map((text) => parse(text))),
-    (text) => parseScenario(text, 'fuzzed.yaml'),
-    {
-      ...ofFile,
-      format: json,
-    },
+    scenarios,
+    (data) => scenarioIn({ data, complaint }, (same) => same),
+    ofFile.isRefusal,
   ),
   ofText('sim-expectation', ['detection.p99 <= 3.5s'], (text) =>
     [parseExpectation(text)].find((read) => !('reason' in read)),
-  ),
-  ofText(
-    'sim-job-yaml',
-    () => files('node/job-file/examples/*.yaml'),
-    (text) => parseJobFile(text, 'fuzzed.yaml'),
-    ofFile,
   ),
   ofText(
     'snapshot',

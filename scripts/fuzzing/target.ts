@@ -1,6 +1,5 @@
 /** What the fuzzer has to know of a decoder or a parser. */
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** Turns values into the bytes of a format, and back. */
@@ -90,15 +89,3 @@ export const halvesOf = (bytes: Buffer) => [
 /** The value of a check or a decoding, if that has gone well. */
 export const accepted = <T>(read: { ok: true; value: T } | { ok: false }) =>
   read.ok ? read.value : undefined
-
-let scratch: string | undefined
-
-/** Writes a file for a reader that takes only paths. Its directory is removed when the process ends. */
-export function scratchFile(name: string, content: string | Uint8Array): string {
-  if (scratch === undefined) {
-    scratch = mkdtempSync(join(tmpdir(), 'starling-fuzz-'))
-    process.once('exit', () => rmSync(scratch!, { recursive: true, force: true }))
-  }
-  writeFileSync(join(scratch, name), content)
-  return join(scratch, name)
-}

@@ -10,11 +10,12 @@ import { simTargets } from './sim-targets.ts'
 import type { Target } from './target.ts'
 import { textTargets } from './text-targets.ts'
 import { wireTargets } from './wire-targets.ts'
+import { yamlTargets } from './yaml-targets.ts'
 
 export const targets: readonly Target[] = [
   ...[wireTargets, fileTargets, dockerTargets, textTargets],
   ...[agentTargets, simTargets, doorTargets, dcosTargets],
-  ...[answerTargets, noteTargets],
+  ...[answerTargets, noteTargets, yamlTargets],
 ].flat()
 
 /** A pattern that needs the square of its input's length shows at this size, and YAML stays below 100 ms. */

@@ -1,14 +1,14 @@
 /** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
 import { parseXml } from '../../node/artifacts/maven/xml.ts'
-import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
+import { checkPackage, PackageFailure } from '../../node/catalog/package.ts'
+import { render } from '../../node/catalog/render.ts'
 import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'
 import { parseJson } from '../../node/http/json.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
 import { formatKeyring, parseKeyring } from '../../node/identity/keyring.ts'
 import { splitDocuments } from '../../node/job-file/documents.ts'
-import { parseYamlOf } from '../../node/job-file/positions.ts'
 import { parseJsonJob } from '../../node/job-file/text.ts'
 import { parseJoinToken } from '../../node/join/token.ts'
 import { parseHostPort } from '../../node/network/wire/address.ts'
@@ -21,9 +21,9 @@ import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
 import { intervalTimes } from '../../protocol/placement/timetable/interval.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import { readRule } from '../../protocol/routing/traefik-rule.ts'
-import { asJson, files, json, ofText, oneOf, type Target } from './target.ts'
+import { asJson, files, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 
-const jobFiles = () =>
+export const jobFiles = () =>
   files('node/job-file/examples/*.yaml').flatMap((file) =>
     splitDocuments(file).map(({ text }) => text),
   )
@@ -40,7 +40,7 @@ const documentedJobs = () =>
 const jobs = () => asJson(...jobFiles().map((text) => parse(text)), ...documentedJobs())
 const ofRequest = { isRefusal: oneOf(RequestProblem) }
 
-function checkedJob(given: unknown): unknown {
+export function checkedJob(given: unknown): unknown {
   const checked = check(jobSchema, given)
   return checked.ok ? checked.value : undefined
 }
@@ -63,13 +63,22 @@ function readSchedule(times: typeof cronTimes): (text: string) => unknown {
   }
 }
 
+const packageSample = parse(`
+  { package: a, version: '1', description: a, licence: MIT, ready: 'at {package.base}',
+    options: {
+      size: { type: integer, default: 2, min: 1, max: 9, needs: mode, description: a },
+      mode: { type: text, default: a, pattern: '[a-z]+', fixed: a, description: a } },
+    values: { a: { sum: [size, { most: [1, 2] }] }, b: { whether: 1 }, c: { id: name }, d: { text: a } },
+    secrets: ['{package.name}-key'],
+    jobs: [{ id: '{package.name}', labels: { a: b }, count: '{package.size}',
+      tasks: [{ env: { A: 1 }, ports: [{ if: name, name: a }], args: [{ if: base, then: a }] }] }] }`)
+
 export const textTargets: readonly Target[] = [
   ofText('json', jobs, parseJson, ofRequest),
   ofText('job-json', jobs, (text) => checkedJob(parseJsonJob(text)), {
     ...ofRequest,
     format: json,
   }),
-  ofText('job-yaml', jobFiles, (text) => checkedJob(parseYamlOf({}, text)), ofRequest),
   ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',
@@ -135,13 +144,11 @@ export const textTargets: readonly Target[] = [
   ofText('what-if-words', ['s web=5', 'a 3:cpu=4000,memory=8192', 'k n1,n2', 'r 3'], readChanges, {
     isRefusal: oneOf(WrongWords),
   }),
-  ofText(
+  ofJson(
     'package',
-    () => files('node/catalog/packages/*.yaml'),
-    (text) => readPackage('fuzzed.yaml', text),
-    {
-      isRefusal: oneOf(PackageFailure),
-    },
+    [packageSample],
+    (value) => render(checkPackage('fuzzed.yaml', value), 'shop/web', {}),
+    oneOf(PackageFailure),
   ),
 ]
 

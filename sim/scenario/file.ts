@@ -3,7 +3,7 @@ import { stringify } from 'yaml'
 import { check } from '../../protocol/base/schema.ts'
 import { FileProblem } from '../base/file-problem.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
-import { contentOf, type ProblemAt, parseYamlFile } from '../base/yaml-file.ts'
+import { contentOf, type ProblemAt, parseYamlFile, type YamlFile } from '../base/yaml-file.ts'
 import { inconsistencies } from './consistency.ts'
 import { type Scenario, scenarioSchema } from './shape.ts'
 
@@ -26,7 +26,10 @@ export function parseScenario(
   file: string,
   override: Overrides = (same) => same,
 ): Scenario {
-  const { data, complaint } = parseYamlFile(content, problemOf(file))
+  return scenarioIn(parseYamlFile(content, problemOf(file)), override)
+}
+
+export function scenarioIn({ data, complaint }: YamlFile, override: Overrides): Scenario {
   const checked = check(scenarioSchema, data)
   if (!checked.ok) throw complaint(checked.issues[0]!)
   const scenario = override(checked.value)

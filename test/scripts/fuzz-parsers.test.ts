@@ -13,7 +13,7 @@ const fuzz = suite('fuzz-parsers')
 const kindsOf = ({ findings }: Fuzzer) => [...findings.values()].map(({ kind }) => kind)
 
 /** These take most of a millisecond for an input, or more. */
-const slow = /yaml|package|scenario|compose-fields|nomad|manifest|tar|zip|trace|apply|owners/
+const slow = /^whole-|compose-values|nomad|manifest|owners/
 
 for (const target of targets)
   fuzz(target.name, async () => {
@@ -36,7 +36,7 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['kubernetes-labels', `${long('label,')}b`],
   ['marathon-pattern', long('[')],
   ['exec-channels', '{"details":{"causes":[null]}}'],
-  ['package', 'a: 1\nb'],
+  ['whole-package', 'a: 1\nb'],
   ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
   ['interval', 'PT1S'],
   ['maven-properties', `a=\${a}\${a}`],

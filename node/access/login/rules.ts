@@ -3,7 +3,6 @@
 import { limits } from '../../../protocol/base/limits.ts'
 import {
   boolean,
-  check,
   type Infer,
   list,
   literal,
@@ -22,7 +21,7 @@ import {
 } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { AgentError } from '../../base/errors.ts'
-import { readYamlFile } from '../../config/yaml-file.ts'
+import { readCheckedFile } from '../../config/yaml-file.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { folderSchema, ttlSchema } from '../access-tokens.ts'
@@ -68,9 +67,7 @@ export type Claims = { readonly [name: string]: unknown }
 /** Throws an AgentError that names what is wrong. */
 export function readLoginSettings(file: string): LoginSettings {
   const refuse = (why: string) => new AgentError('setting-invalid', `--oidc ${file}: ${why}`)
-  const checked = check(loginSchema, readYamlFile(file, refuse))
-  if (checked.ok) return checked.value
-  throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
+  return readCheckedFile(file, loginSchema, refuse)
 }
 
 /**

@@ -4,7 +4,6 @@
 
 import {
   boolean,
-  check,
   type Infer,
   join,
   list,
@@ -16,7 +15,7 @@ import {
 } from '../../../protocol/base/schema.ts'
 import { poolsFields } from '../../../protocol/placement/pools/pool.ts'
 import { AgentError } from '../../base/errors.ts'
-import { readYamlFile } from '../../config/yaml-file.ts'
+import { readCheckedFile } from '../../config/yaml-file.ts'
 
 export const poolsFileFields = {
   /** A program with its first arguments. */
@@ -26,17 +25,18 @@ export const poolsFileFields = {
   ...poolsFields,
 }
 
-const poolsFileSchema = refine(object(poolsFileFields), ({ hook, dryRun }, path, complain) => {
-  if (hook === undefined && !dryRun)
-    complain(join(path, 'hook'), 'is required, unless dryRun is true')
-})
+export const poolsFileSchema = refine(
+  object(poolsFileFields),
+  ({ hook, dryRun }, path, complain) => {
+    if (hook === undefined && !dryRun)
+      complain(join(path, 'hook'), 'is required, unless dryRun is true')
+  },
+)
 
 export type PoolsFile = Infer<typeof poolsFileSchema>
 
 /** Throws an AgentError that names what is wrong. */
 export function readPoolsFile(file: string): PoolsFile {
   const refuse = (why: string) => new AgentError('setting-invalid', `--pools ${file}: ${why}`)
-  const checked = check(poolsFileSchema, readYamlFile(file, refuse))
-  if (checked.ok) return checked.value
-  throw refuse(checked.issues.map(({ path, message }) => `${path} ${message}`).join('; '))
+  return readCheckedFile(file, poolsFileSchema, refuse)
 }

@@ -47,15 +47,21 @@ const readings = 5
 
 function fromHcl(source: NomadSource): Field | undefined {
   let known = new Map<string, Field>()
+  let usesNames = false
   const lookUp = (expression: string) => {
     const [, path] = /^file\("(.*)"\)$/.exec(expression) ?? []
     if (path !== undefined) return fileAt(source, path)
     const [kind, name, ...deeper] = expression.split('.')
+    usesNames ||= kind === 'var' || kind === 'local'
     const found = known.get(`${kind}.${name}`)?.copy()
     return deeper.length === 0 ? found : found?.get(deeper[0]!, ...deeper.slice(1))
   }
-  for (let i = 1; i < readings; i++) known = namesIn(readHcl({ ...source, lookUp }), source)
-  return block(readHcl({ ...source, lookUp }), 'job')
+  let document = readHcl({ ...source, lookUp })
+  for (let i = 1; usesNames && i < readings; i++) {
+    known = namesIn(document, source)
+    document = readHcl({ ...source, lookUp })
+  }
+  return block(document, 'job')
 }
 
 function namesIn(document: Field, { variables = new Map() }: NomadSource): Map<string, Field> {

@@ -153,9 +153,12 @@ class HclReader {
 
   /** Skips blanks and comments, and returns the next character, or an empty text at the end. */
   #next(skipsLines = false): string {
-    do this.#take(blanks)
-    while (skipsLines && this.#take(/\n/y) !== undefined)
-    return this.#source.text.charAt(this.#at)
+    const { text } = this.#source
+    for (;;) {
+      if (' \t\r/#'.includes(text.charAt(this.#at))) this.#take(blanks)
+      if (!skipsLines || text[this.#at] !== '\n') return text.charAt(this.#at)
+      this.#take(/\n/y)
+    }
   }
 
   #take(form: RegExp): string | undefined {
@@ -165,8 +168,8 @@ class HclReader {
   #match(form: RegExp): RegExpExecArray | undefined {
     form.lastIndex = this.#at
     const found = form.exec(this.#source.text) ?? undefined
-    this.#at += found?.[0].length ?? 0
-    this.#line += (found?.[0] ?? '').split('\n').length - 1
+    for (const end = this.#at + (found?.[0].length ?? 0); this.#at < end; this.#at++)
+      if (this.#source.text[this.#at] === '\n') this.#line++
     return found
   }
 

@@ -8,12 +8,26 @@ import { type Entries, type Field, notesIn } from '../../field.ts'
 import { readFields } from '../../yaml-fields.ts'
 import { readEnvFile } from './env-file.ts'
 import { interpolate, type Variables } from './interpolate.ts'
-import { merged, mergeTags, normalized, withoutReset } from './merge.ts'
+import { merged, normalized, withoutReset } from './merge.ts'
 
 /** 50,000 fields of 80 bytes each. */
 const fileBytesMax = 4 * 1024 * 1024
 /** Files that include or extend each other. A longer chain is a circle. */
 const chainMax = 16
+
+/** Returns the fields of a file as they are written. Their relative paths begin in `directory`. */
+export type Parse = (file: string, directory: string) => Field
+
+/** Parses each file once, since a project needs it several times. `texts` has those that are not on the disk. */
+export function parserOf(texts: ReadonlyMap<string, string>): Parse {
+  const parsed = new Map<string, Field>()
+  return (file, directory) => {
+    const key = `${directory}\0${file}`
+    const source = () => ({ text: texts.get(file) ?? readText(file), file: shown(file), directory })
+    if (!parsed.has(key)) parsed.set(key, readFields(source()))
+    return parsed.get(key)!
+  }
+}
 
 export interface Sources {
   /** Absolute paths. Later files are laid over earlier ones. */
@@ -21,8 +35,7 @@ export interface Sources {
   /** Where their relative paths begin. */
   readonly directory: string
   readonly variables: Variables
-  /** The texts of files that are not on the disk, such as standard input. */
-  readonly texts?: ReadonlyMap<string, string> | undefined
+  readonly parse: Parse
 }
 
 /** Throws an UnreadableFile if a file is missing or no YAML. What is wrong with single fields is noted on them. */
@@ -67,20 +80,26 @@ export function withEnvFiles(given: Variables, files: readonly string[], directo
   return known
 }
 
-export function readDocument(file: string, { directory, variables, texts }: Sources): Field {
-  const revise = (field: Field, tag: string | undefined) => {
-    if (tag !== undefined) mergeTags.set(field.origin, tag)
-    if (typeof field.value !== 'string') return field
-    const { text, unset, problem } = interpolate(field.value, variables)
-    for (const name of unset) field.remark(`The variable ${name} is not set, so it is left empty.`)
-    if (problem !== undefined) field.remark(problem, true)
-    return field.with(text)
-  }
-  const text = texts?.get(file) ?? readText(file)
-  const document = readFields({ text, file: shown(file), directory, revise })
+export function readDocument(file: string, { directory, variables, parse }: Sources): Field {
+  const document = interpolated(parse(file, directory), variables)
   if (!document.isMap)
     throw new UnreadableFile(`${shown(file)} is no Compose file: it has no fields`)
   return mapServices(document, normalized)
+}
+
+/** Returns a copy, in whose texts the variables are filled in. */
+function interpolated(field: Field, variables: Variables): Field {
+  const { value } = field
+  const inner = (each: Field) => interpolated(each, variables)
+  if (value === null) return field.copy()
+  if (Array.isArray(value)) return field.with(value.map(inner))
+  if (typeof value !== 'string')
+    return field.with(new Map([...(value as Entries)].map(([key, each]) => [key, inner(each)])))
+  const { text, unset, problem } = interpolate(value, variables)
+  const filled = field.with(text)
+  for (const name of unset) filled.remark(`The variable ${name} is not set, so it is left empty.`)
+  if (problem !== undefined) filled.remark(problem, true)
+  return filled
 }
 
 function mapServices(document: Field, change: (service: Field) => Field): Field {
@@ -127,7 +146,7 @@ function withIncluded(document: Field, sources: Sources, chain: number): Field {
       throw new UnreadableFile(`${document.origin.file}: include needs a path`)
     const [directory = dirname(files[0]!)] = option('project_directory')
     const variables = withEnvFiles(sources.variables, option('env_file'), directory)
-    const other = readDocuments({ files, directory, variables }, chain + 1)
+    const other = readDocuments({ ...sources, files, directory, variables }, chain + 1)
     const entries: Entries = new Map([...other.entries()].filter(([key]) => key !== 'name'))
     return other.with(entries)
   })

@@ -1,8 +1,5 @@
 /** Lays one Compose file, or one service, over another, as https://compose-spec.io describes under "Merge". */
-import { childrenOf, type Entries, Field, type Origin } from '../../field.ts'
-
-/** The fields before which `!reset` or `!override` is written. Copies of a field share its origin. */
-export const mergeTags = new WeakMap<Origin, string>()
+import { childrenOf, type Entries, Field } from '../../field.ts'
 
 /** These may be written as lists or as maps. `NAME=value` in a list is split at these signs. */
 const listsForMaps: { readonly [name: string]: RegExp | null } = {
@@ -45,7 +42,7 @@ function toPair(item: Field, sign: RegExp | null): [string, Field] {
 /** `names` lead from the top of the file to the two fields. */
 export function merged(base: Field | undefined, over: Field, names: readonly string[]): Field {
   const inService = names[0] === 'services' && names.length > 2 ? names.at(-1)! : ''
-  const isReplaced = mergeTags.get(over.origin) === '!override' || replaced.includes(inService)
+  const isReplaced = over.origin.tag === '!override' || replaced.includes(inService)
   if (base === undefined || isReplaced) return over
   if (over.value === null && (base.isMap || base.isList)) return base
   if (base.isList && over.isList) {
@@ -60,7 +57,7 @@ export function merged(base: Field | undefined, over: Field, names: readonly str
 }
 
 function isReset({ origin }: Field): boolean {
-  return mergeTags.get(origin) === '!reset'
+  return origin.tag === '!reset'
 }
 
 /** If several items of a list have the same key, the last one counts. */

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { basename, delimiter, dirname, join, resolve } from 'node:path'
 import { UnreadableFile } from '../../conversion.ts'
 import type { Field } from '../../field.ts'
-import { readDocument, readDocuments, withEnvFiles } from './documents.ts'
+import { parserOf, readDocument, readDocuments, type Sources, withEnvFiles } from './documents.ts'
 import type { Variables } from './interpolate.ts'
 
 /** What people say on the command line, as they would to Docker Compose. */
@@ -44,9 +44,17 @@ export function loadProject(options: ProjectOptions): Project {
   const named = absolute(options.files?.length ? options.files : listed()?.split(delimiter))
   const files = named.length > 0 ? named : findFiles(workingDirectory)
   const directory = dirname(files[0]!)
-  const texts = input === undefined ? undefined : new Map([[absolute(['-'])[0]!, input]])
-  const given = withEnvFiles(environment, envFiles, directory)
-  const sources = { files, directory, variables: given, texts }
+  const parse = parserOf(new Map(input === undefined ? [] : [[absolute(['-'])[0]!, input]]))
+  const variables = withEnvFiles(environment, envFiles, directory)
+  return projectIn({ files, directory, variables, parse }, options)
+}
+
+/** Reads the files that were found. It throws like `loadProject`. */
+export function projectIn(
+  sources: Sources,
+  options: Pick<ProjectOptions, 'name' | 'profiles' | 'services'>,
+): Project {
+  const { files, directory, variables: given } = sources
   const written = files.map((file) => readDocument(file, sources).get('name')?.text())
   const name = projectName(
     options.name ||
