@@ -7,10 +7,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { check } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { grantSchema } from '../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { readJson } from '../base/json/shapes.ts'
 import { accessLimits } from '../base/limits.ts'
 import { forwardedHeader, isProxied } from '../base/proxied.ts'
 import { writeForTask } from '../http/answer-for-task.ts'
@@ -274,9 +274,9 @@ function admitTask(request: FastifyRequest, reply: FastifyReply, { forTasks }: A
   throw new RequestProblem('forbidden', 'a task may only read services, jobs and nodes')
 }
 
-function readGrant(text: string) {
-  const checked = check(grantSchema, JSON.parse(text))
-  if (checked.ok) return checked.value
+export function readGrant(text: string) {
+  const grant = readJson(text, grantSchema)
+  if (grant !== undefined) return grant
   throw new RequestProblem('forbidden', 'this agent cannot read the grant of that token')
 }
 

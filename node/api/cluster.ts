@@ -1,6 +1,6 @@
 /** The cluster at a glance, and what monitoring asks of this agent: whether it is up and ready, and its figures. */
 
-import { json as readJson } from 'node:stream/consumers'
+import { text as readText } from 'node:stream/consumers'
 import type { MemberId } from '../../protocol/base/id.ts'
 import {
   boolean,
@@ -19,6 +19,7 @@ import { listOf } from '../http/page.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
+import { apiIn } from './cluster/answers.ts'
 import type { Failures } from './cluster/failure-counts.ts'
 import { type FailureCounting, periodsKept, worstJobs } from './cluster/failure-counts.ts'
 import { OtherAgents } from './cluster/other-agents.ts'
@@ -240,6 +241,5 @@ export function otherAgentsOf(backend: Backend): OtherAgents {
 async function readApi(backend: Backend, member: MemberId): Promise<string | undefined> {
   const limit = AbortSignal.timeout(agentsTimeoutMs)
   const answer = await ask(backend, member, '/v1/cluster', limit, agentsTimeoutMs)
-  const { api } = (await readJson(answer)) as { api?: unknown }
-  return typeof api === 'string' && URL.canParse(api) ? api : undefined
+  return apiIn(await readText(answer))
 }

@@ -3,7 +3,7 @@
  * cordon them, and give them labels, while their agents run.
  */
 
-import { json as readJson } from 'node:stream/consumers'
+import { text as readText } from 'node:stream/consumers'
 import type { MemberId } from '../../protocol/base/id.ts'
 import {
   boolean,
@@ -28,7 +28,8 @@ import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
 import type { Backend } from './backend.ts'
-import { listWatchers, type Watcher } from './cluster/watchers.ts'
+import { findingIn } from './cluster/answers.ts'
+import { listWatchers } from './cluster/watchers.ts'
 import { findGoneNodes, findNode } from './find.ts'
 import { ask, wasForwarded } from './proxy.ts'
 import {
@@ -171,12 +172,9 @@ async function askWatcher(
   try {
     const path = `/v1/nodes/${member}/watchers`
     const answer = await ask(backend, observer, path, signal, watcherTimeoutMs)
-    const { items } = (await readJson(answer)) as { items?: readonly Watcher[] }
-    const { state, silentMs, deadInMs } = items?.[0] ?? {}
-    if (state === undefined || silentMs === undefined) return undefined
-    return { state, silentMs, ...(deadInMs !== undefined && { deadInMs }) }
+    return findingIn(await readText(answer))
   } catch {
-    // It is down itself, or its release is older and has no such route.
+    // It is down itself.
     return undefined
   }
 }

@@ -10,7 +10,9 @@ import { text as readText } from 'node:stream/consumers'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
+import type { Schema } from '../../protocol/base/schema.ts'
 import { http } from '../base/http.ts'
+import { readJson } from '../base/json/shapes.ts'
 import { usageLimits } from '../base/limits.ts'
 import { passOn } from '../base/pass-on.ts'
 import { forwardedHeader } from '../base/proxied.ts'
@@ -239,8 +241,9 @@ export interface Answers<T> {
 }
 
 /** Asked of many agents. */
-interface Question {
+interface Question<T> {
   readonly path: string
+  readonly schema: Schema<T>
   readonly method?: 'GET' | 'DELETE'
   /** What to do where more nodes would have to be asked than are. */
   readonly instead: string
@@ -250,7 +253,7 @@ interface Question {
 export async function askNodes<T>(
   backend: Backend,
   members: readonly MemberId[],
-  question: Question,
+  question: Question<T>,
   signal: AbortSignal,
 ): Promise<Answers<T>> {
   const { nodesAsked, nodesAskedAtOnce } = usageLimits
@@ -270,7 +273,7 @@ export async function askNodes<T>(
 async function askNode<T>(
   backend: Backend,
   member: MemberId,
-  { path, method = 'GET' }: Question,
+  { path, schema, method = 'GET' }: Question<T>,
   signal: AbortSignal,
 ): Promise<{ answer: T } | { missing: Missing }> {
   const state = backend.view().memberState(member)
@@ -279,8 +282,9 @@ async function askNode<T>(
   try {
     const answer = await ask(backend, member, path, signal, answerTimeoutMs, { method })
     const text = await readText(answer)
-    if (answer.statusCode === 200) return { answer: JSON.parse(text) as T }
-    return refuse('its agent is older and does not tell')
+    if (answer.statusCode !== 200) return refuse('its agent is older and does not tell')
+    const read = readJson(text, schema)
+    return read === undefined ? refuse('its answer cannot be read') : { answer: read }
   } catch (error) {
     return refuse((error as Error).message)
   }

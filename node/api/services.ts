@@ -17,6 +17,7 @@ import { serviceName } from '../names/dns/full-names.ts'
 import { type FoundEndpoint, ServiceLookup } from '../services/lookup.ts'
 import { nearestFirst } from '../services/nearest.ts'
 import type { Backend } from './backend.ts'
+import { endpointsIn } from './cluster/answers.ts'
 import { nodeNames } from './find.ts'
 import { ask, wasForwarded } from './proxy.ts'
 import { meantService, noService } from './services/find-service.ts'
@@ -189,12 +190,6 @@ async function askMember(
   const signal = AbortSignal.timeout(timeoutMs)
   const path = `/v1/services/${encodeURIComponent(name)}`
   const answer = await ask(backend, member, path, signal, timeoutMs)
-  const body = JSON.parse((await readBytes(answer, answerBytesMax)).toString())
-  return serviceSchema
-    .read(body, '', [])
-    .endpoints.filter(({ nodeId }) => nodeId === member)
-    .map(({ node, nodeId, protocol, weight = 1, standby = false, ...rest }) => ({
-      ...{ ...rest, weight, isUdp: protocol === 'udp', isStandby: standby },
-      ...{ member: nodeId, nodeName: node },
-    }))
+  const endpoints = endpointsIn((await readBytes(answer, answerBytesMax)).toString()) ?? []
+  return endpoints.filter((each) => each.member === member)
 }

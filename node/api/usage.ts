@@ -17,6 +17,7 @@ import { time } from '../http/time-parameter.ts'
 import { taskKey } from '../runtime/runtime.ts'
 import { readUsage, runningTasks } from '../usage/own-usage.ts'
 import type { Backend } from './backend.ts'
+import { usageAnswer } from './cluster/answers.ts'
 import { findAllocation, findNode, nodeName } from './find.ts'
 import { elsewhere, explain } from './logs.ts'
 import { askNodes, forward, type Missing, wasForwarded } from './proxy.ts'
@@ -236,7 +237,11 @@ async function readOthers(
   const members = new Set(wanted.map(({ member }) => member))
   members.delete(backend.self)
   const query = since === undefined ? '' : `?since=${new Date(since).toISOString()}`
-  const question = { path: `/v1/usage${query}`, instead: 'name a job, a folder or a node' }
+  const question = {
+    path: `/v1/usage${query}`,
+    schema: usageAnswer,
+    instead: 'name a job, a folder or a node',
+  }
   const { answers, missing } = await askNodes<Usage>(backend, [...members], question, signal)
   const ids = new Set(wanted.map(({ body }) => body.id))
   const items = answers.flatMap(({ items }) => items)

@@ -7,6 +7,7 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import { callerOf } from '../access/caller.ts'
 import { viewFor, visibleFiles } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
+import { holdingsAnswer, removalAnswer } from '../api/cluster/answers.ts'
 import { findJob, nodeName } from '../api/find.ts'
 import { askNodes, type Missing, wasForwarded } from '../api/proxy.ts'
 import { anyText, whole } from '../api/shapes.ts'
@@ -124,7 +125,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
       const ownPulls = (engine?.pulls() ?? []).map((each) => ({ node, ...each }))
       if (wasForwarded(request)) return { items: own, pulls: ownPulls, missing: [] }
       const path = '/v1/artifacts'
-      const question = { path, instead: 'name a job' }
+      const question = { path, schema: holdingsAnswer, instead: 'name a job' }
       const others = membersFor(view, job).filter((member) => member !== backend.self)
       const { answers, missing } = await askNodes<Holdings>(
         backend,
@@ -210,7 +211,12 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
       const own = isHere ? [nodeName(view, backend.self)] : []
       if (wasForwarded(request)) return { nodes: own, missing: [] }
       const path = `/v1/artifacts/${sha256}`
-      const question = { method: 'DELETE', path, instead: 'ask each node' } as const
+      const question = {
+        method: 'DELETE',
+        path,
+        schema: removalAnswer,
+        instead: 'ask each node',
+      } as const
       const others = membersFor(view, undefined).filter((member) => member !== backend.self)
       const { answers, missing } = await askNodes<RemovedArtifact>(
         backend,

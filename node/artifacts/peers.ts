@@ -10,6 +10,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { http } from '../base/http.ts'
+import { having, readJson, unlimitedText } from '../base/json/shapes.ts'
 import { passOn } from '../base/pass-on.ts'
 import { fileType } from '../http/archive.ts'
 import type { Network } from '../network/network.ts'
@@ -207,7 +208,13 @@ export const behindHeader = 'x-starling-behind'
 
 async function problemIn(answer: IncomingMessage, from: string): Promise<Error> {
   const code = artifactProblems.find((each) => each === answer.headers[problemHeader])
-  const { detail = '' } = JSON.parse(await textOf(answer)) as { detail?: string }
+  const detail = detailIn(await textOf(answer)) ?? ''
   if (code !== undefined) return new ArtifactFailure(code, detail)
   return new Error(`${from} cannot send it: ${detail}`)
+}
+
+const problemSchema = having({ detail: unlimitedText })
+
+export function detailIn(problem: string): string | undefined {
+  return readJson(problem, problemSchema)?.detail
 }

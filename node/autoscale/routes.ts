@@ -7,32 +7,43 @@ import type { Backend } from '../api/backend.ts'
 import { findJob, nodeName } from '../api/find.ts'
 import { ask, wasForwarded } from '../api/proxy.ts'
 import { anyText, measured, whole } from '../api/shapes.ts'
+import { having, many, readJson } from '../base/json/shapes.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
 
-const autoscaleSchema = object({
+const countFields = {
   job: anyText,
   count: whole,
   /** The bounds that hold now, and whether a schedule has set them. */
   min: whole,
   max: whole,
   scheduled: boolean(),
-  /** When and why the count last changed. */
-  last: optional(object({ at: whole, node: anyText, reason: anyText })),
   /** How many instances the load asks for at this moment. It is missing if the steward does not answer. */
   wanted: optional(whole),
-  readings: list(
-    object({
-      metric: literal(...metrics),
-      target: whole,
-      /** It is the average of the instances for `cpu` and `memory`, and else that of the whole job. */
-      value: optional(measured),
-      trouble: optional(anyText),
-      /** It says the same to a person. */
-      text: anyText,
-    }),
-    metrics.length,
-  ),
+}
+/** When and why the count last changed. */
+const lastFields = { at: whole, node: anyText, reason: anyText }
+const readingFields = {
+  metric: literal(...metrics),
+  target: whole,
+  /** It is the average of the instances for `cpu` and `memory`, and else that of the whole job. */
+  value: optional(measured),
+  trouble: optional(anyText),
+  /** It says the same to a person. */
+  text: anyText,
+}
+
+const autoscaleSchema = object({
+  ...countFields,
+  last: optional(object(lastFields)),
+  readings: list(object(readingFields), metrics.length),
+})
+
+/** The steward may be of a later release, which tells more. */
+export const autoscaleAnswer = having({
+  ...countFields,
+  last: optional(having(lastFields)),
+  readings: many(having(readingFields)),
 })
 
 export type Autoscale = Infer<typeof autoscaleSchema>
@@ -70,7 +81,7 @@ export async function readAutoscale(backend: Backend, id: JobId): Promise<Autosc
     const path = `/v1/jobs/${encodeURIComponent(id)}/autoscale`
     const answer = await ask(backend, steward, path, AbortSignal.timeout(stewardMs), stewardMs)
     const text = await readText(answer)
-    return answer.statusCode === 200 ? JSON.parse(text) : own
+    return readJson(text, autoscaleAnswer) ?? own
   } catch {
     return own
   }

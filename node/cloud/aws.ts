@@ -3,7 +3,7 @@
  * The variables that name other endpoints are those of Amazon's own tools.
  */
 import type { Infer } from '../../protocol/base/schema.ts'
-import { childOf, parseXml, textOf } from '../artifacts/maven/xml.ts'
+import { childOf, parseXml, textOf } from '../artifacts/sources/xml.ts'
 import { having, unlimitedText } from '../base/json/shapes.ts'
 import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'

@@ -4,11 +4,13 @@
  * against clients of all agents. If the steward cannot be reached, the agent that was asked writes by itself.
  */
 
+import { unescape as percentDecoded } from 'node:querystring'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type MemberId, stampAt } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
+import { anything } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
@@ -17,6 +19,7 @@ import { noteSubjects, subjectsOf } from '../access/gate.ts'
 import type { Backend } from '../api/backend.ts'
 import { askIfThere, wasForwarded } from '../api/proxy.ts'
 import { carersOf } from '../artifacts/peers.ts'
+import { many, readJson } from '../base/json/shapes.ts'
 import { RequestProblem } from '../http/problem.ts'
 
 interface Call {
@@ -74,9 +77,13 @@ export async function throughSteward(
   const steward = stewardOf(backend.view(), call.namespace ?? '')
   const answer = steward === backend.self ? undefined : await askInformed(call, steward, manner)
   if (answer === undefined || declined.includes(answer.status)) return await write()
-  await arrivalOf(call, JSON.parse(answer.headers[writtenHeader]?.[0] ?? '[]'))
+  await arrivalOf(call, writtenIn(answer.headers[writtenHeader]?.[0] ?? '[]'))
   const [subjects] = answer.headers[subjectsHeader] ?? []
-  if (subjects) noteSubjects(request, subjects.split(',').map(decodeURIComponent))
+  if (subjects)
+    noteSubjects(
+      request,
+      subjects.split(',').map((name) => percentDecoded(name)),
+    )
   for (const name of returnedHeaders) {
     const values = answer.headers[name]
     if (values !== undefined) reply.header(name, values.length === 1 ? values[0] : values)
@@ -169,10 +176,19 @@ async function asSteward({ backend, request, reply }: Call, write: () => unknown
   return answer
 }
 
+const pairsSchema = many(many(anything()))
+
+/** The write has been made, so what cannot be read here is left out and fails no request. */
+export function writtenIn(header: string): Written {
+  return (readJson(header, pairsSchema) ?? []).flatMap<Written[number]>(([key, stamp]) =>
+    typeof key === 'string' && typeof stamp === 'number' ? [[percentDecoded(key), stamp]] : [],
+  )
+}
+
 /** Gossip brings the records within milliseconds. If it does not, the write is made all the same. */
 async function arrivalOf({ backend }: Call, written: Written): Promise<void> {
   const isHere = ([key, stamp]: Written[number]) =>
-    (backend.view().record(decodeURIComponent(key))?.stamp ?? 0) >= stamp
+    (backend.view().record(key)?.stamp ?? 0) >= stamp
   const endsAt = performance.now() + arrivalMs
   while (!written.every(isHere) && performance.now() < endsAt) await sleep(5)
 }

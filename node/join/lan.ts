@@ -92,7 +92,7 @@ function questionOf(cluster: string): Buffer {
   return Buffer.from(encode({ type: 'query', questions: [{ type: 'SRV', name: nameOf(cluster) }] }))
 }
 
-function portsIn(packet: Buffer): number[] {
+export function portsIn(packet: Buffer): number[] {
   try {
     const [first] = decode(packet).answers ?? []
     return first?.type === 'SRV' && first.data.port ? [first.data.port] : []

@@ -56,10 +56,10 @@ function readAnswer(stream: ClientHttp2Stream, done: (output: string) => void): 
     length += bytes.length
     if (length > answerMax) done('the answer is not one of the health service')
   })
-  stream.once('end', () => done(describe(headers, Buffer.concat(parts))))
+  stream.once('end', () => done(describeAnswer(headers, Buffer.concat(parts))))
 }
 
-function describe(headers: IncomingHttpHeaders, answer: Buffer): string {
+export function describeAnswer(headers: IncomingHttpHeaders, answer: Buffer): string {
   const status = headers['grpc-status']
   if (status === undefined) return `no gRPC server: HTTP status ${headers[':status']}`
   if (status !== '0') return `gRPC status ${status}: ${decode(headers['grpc-message'])}`

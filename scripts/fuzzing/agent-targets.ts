@@ -11,6 +11,8 @@ import { poolsFileFields, readPoolsFile } from '../../node/autoscale/pools/confi
 import { itemSchema } from '../../node/backup/items.ts'
 import { AgentError } from '../../node/base/errors.ts'
 import { tokenIn } from '../../node/http/auth.ts'
+import { ifMatchOf } from '../../node/http/preconditions.ts'
+import { RequestProblem } from '../../node/http/problem.ts'
 import { AccountTokens } from '../../node/identity/account-token.ts'
 import {
   derivedTaskToken,
@@ -19,6 +21,7 @@ import {
   taskToken,
 } from '../../node/identity/task-token.ts'
 import { readOutlets } from '../../node/outlets/config.ts'
+import { contextOf } from '../../node/outlets/traces/context.ts'
 import { readSettings } from '../../node/settings.ts'
 import { check, object } from '../../protocol/base/schema.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
@@ -177,6 +180,14 @@ export const agentTargets: readonly Target[] = [
       const [pattern = '', image = ''] = text.split(' ', 2)
       return matchesImage(pattern.slice(0, 256), image.slice(0, 1024)) || undefined
     },
+  ),
+  ofText('header-if-match', [' "3-a1" ', '*'], (text) => ifMatchOf({ 'if-match': text }), {
+    isRefusal: oneOf(RequestProblem),
+  }),
+  ofText(
+    'header-trace',
+    [`00-${'a1'.repeat(16)}-${'b2'.repeat(8)}-01`],
+    (text) => contextOf({ traceparent: text, tracestate: text })?.parentId,
   ),
   ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties),
   ofText('maven-settings', mirrors, readMirror),

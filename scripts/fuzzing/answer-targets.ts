@@ -1,10 +1,13 @@
-/** Readers of what other programs answer: registries, clouds, queues, Prometheus, Docker's engine and cosign. */
+/** Readers of what other programs answer: registries, clouds, queues, Docker's engine, providers of logins, tasks. */
+import { inStandardWords, whyOf } from '../../node/access/login/answers.ts'
+import { grantFor, loginSchema } from '../../node/access/login/rules.ts'
 import { ArtifactFailure } from '../../node/artifacts/sources/failure.ts'
 import { fileIn } from '../../node/artifacts/sources/pypi.ts'
 import { listLengthIn, numberIn, queryResultIn } from '../../node/autoscale/sources.ts'
 import { readInstances } from '../../node/cloud/aws.ts'
 import { readDroplets } from '../../node/cloud/digitalocean.ts'
 import { readZones } from '../../node/cloud/gce.ts'
+import { RequestProblem } from '../../node/http/problem.ts'
 import { JoinFailure } from '../../node/network/join/problem.ts'
 import {
   readContainer,
@@ -33,9 +36,12 @@ import { idleProgram } from '../../node/runtime/docker/images/idle-program.ts'
 import { parseConfig, writtenAuth } from '../../node/runtime/docker/images/login.ts'
 import { namesAnImage } from '../../node/runtime/docker/images/nameless.ts'
 import { wishesBehind, wishesOfFound } from '../../node/runtime/docker/permission.ts'
+import { describeAnswer } from '../../node/runtime/grpc-check.ts'
+import { firstLineOf } from '../../node/runtime/http-check.ts'
 import { RuntimeFailure } from '../../node/runtime/runtime.ts'
 import { variablesOf } from '../../node/runtime/secret-variables.ts'
 import { filesIn } from '../../node/upgrade/release.ts'
+import { isPlainObject } from '../../protocol/base/schema.ts'
 import { ofAnswer, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 const sha256 = 'a1'.repeat(32)
@@ -212,9 +218,53 @@ const engineTargets = [
   ofAnswer('cosign', [[claim]], (text) => signsImage(text, 'a@b') || undefined),
 ]
 
+const rules = [
+  { group: 'a', role: 'submit', folders: ['a'], hostAccess: true },
+  { user: 'a@b', role: 'read' },
+]
+const login = loginSchema.read({ issuer: 'https://a', clientId: 'a', rules }, '', [])
+const claims = [
+  { email: 'a@b', email_verified: true },
+  { email: 'b', groups: ['a'] },
+]
+
+/** The library passes on only claims that are an object. */
+const readClaims = (said: unknown) => (isPlainObject(said) ? grantFor(login, said) : undefined)
+
+function readLoginError(said: unknown): unknown {
+  const { error, error_description } = Object(said)
+  return whyOf({ name: 'Error', message: '', error, error_description }).trim() || undefined
+}
+
+const loginTargets = [
+  ofJson('login-claims', claims, readClaims, oneOf(RequestProblem)),
+  ofJson(
+    'login-device',
+    [{ user_code: 'a', verification_url: 'b', interval: '5', expires_in: 9 }],
+    inStandardWords,
+  ),
+  ofJson('login-error', [{ error: 'a', error_description: 'b' }], readLoginError),
+]
+
+/** The first byte is the status of gRPC, and the rest is both its message and the content. */
+function readHealth(bytes: Buffer): string {
+  const text = bytes.toString('latin1')
+  return describeAnswer(
+    { 'grpc-status': text[0], 'grpc-message': text.slice(1) },
+    bytes.subarray(1),
+  )
+}
+
+const checkTargets: Target[] = [
+  ofText('check-page', ['<head>a</head><!-- b --><p>c\nd', ' {"a":1}'], firstLineOf),
+  { name: 'check-grpc', samples: () => ['0\0\0\0\0\x02\x08\x01', '5a%20b'], read: readHealth },
+]
+
 export const answerTargets: readonly Target[] = [
   ...registryTargets,
   ...cloudTargets,
   ...loadTargets,
   ...engineTargets,
+  ...loginTargets,
+  ...checkTargets,
 ]

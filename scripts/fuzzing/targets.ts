@@ -5,6 +5,7 @@ import { dcosTargets } from './dcos-targets.ts'
 import { dockerTargets } from './docker-targets.ts'
 import { doorTargets } from './door-targets.ts'
 import { fileTargets } from './file-targets.ts'
+import { memberTargets } from './member-targets.ts'
 import { noteTargets } from './note-targets.ts'
 import { simTargets } from './sim-targets.ts'
 import type { Target } from './target.ts'
@@ -14,7 +15,7 @@ import { wireTargets } from './wire-targets.ts'
 export const targets: readonly Target[] = [
   ...[wireTargets, fileTargets, dockerTargets, textTargets],
   ...[agentTargets, simTargets, doorTargets, dcosTargets],
-  ...[answerTargets, noteTargets],
+  ...[answerTargets, noteTargets, memberTargets],
 ].flat()
 
 /** A pattern that needs the square of its input's length shows at this size, and YAML stays below 100 ms. */

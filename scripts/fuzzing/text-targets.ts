@@ -1,6 +1,6 @@
 /** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
-import { parseXml } from '../../node/artifacts/maven/xml.ts'
+import { parseXml } from '../../node/artifacts/sources/xml.ts'
 import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
 import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'
 import { parseJson } from '../../node/http/json.ts'

@@ -4,6 +4,7 @@
  */
 import * as oidc from 'openid-client'
 import { RequestProblem } from '../../http/problem.ts'
+import { inStandardWords, whyOf } from './answers.ts'
 import type { Claims, LoginSettings } from './rules.ts'
 
 /** The page keeps these while its user is at the provider. */
@@ -112,31 +113,18 @@ export class Provider {
   }
 }
 
-/** Google and Azure begin a login of a device with the words of a draft of RFC 8628, which the library refuses. */
 const fetchTolerantly: oidc.CustomFetch = async (url, options) => {
   const answer = await fetch(url, options as RequestInit)
-  const said = (await answer
+  if (!answer.ok) return answer
+  const standard = await answer
     .clone()
     .json()
-    .catch(() => null)) as { [field: string]: unknown } | null
-  if (!answer.ok || said?.user_code === undefined) return answer
-  const numbers = ['interval', 'expires_in'].flatMap((name) =>
-    name in said ? [[name, Number(said[name])]] : [],
-  )
-  return Response.json({
-    verification_uri: said.verification_url,
-    ...said,
-    ...Object.fromEntries(numbers),
-  })
+    .then(inStandardWords, () => undefined)
+  return standard === undefined ? answer : Response.json(standard)
 }
 
 function claimsIn(answer: oidc.TokenEndpointResponseHelpers): Claims {
   const claims = answer.claims()
   if (claims === undefined) throw new Error('the provider has given no ID token')
   return claims
-}
-
-function whyOf(error: Error & { error?: string; error_description?: string }): string {
-  const cause = error.cause instanceof Error ? error.cause.message : undefined
-  return error.error_description ?? error.error ?? cause ?? error.message
 }

@@ -132,7 +132,8 @@ function userIn({ userClaim }: LoginSettings, claims: Claims): string {
       'forbidden',
       `the provider's ID token has no ${userClaim}: the operator has to change scopes or userClaim in --oidc`,
     )
-  if (userClaim === 'email' && String(claims.email_verified ?? true) !== 'true')
+  const verified = claims.email_verified ?? true
+  if (userClaim === 'email' && verified !== true && verified !== 'true')
     throw new RequestProblem(
       'forbidden',
       `the provider has not verified ${user}: do that there first`,

@@ -10,6 +10,7 @@ import { type Route, route, type Shape } from '../../http/route.ts'
 import { signalOf } from '../../http/stream.ts'
 import { time } from '../../http/time-parameter.ts'
 import type { Backend } from '../backend.ts'
+import { auditAnswer } from '../cluster/answers.ts'
 import { findNode, nodeName } from '../find.ts'
 import { askNodes, type Missing, wasForwarded } from '../proxy.ts'
 import { anyText, whole } from '../shapes.ts'
@@ -67,7 +68,7 @@ export function auditRoute(backend: Backend, log: AuditLog): Route {
       const node = nodeName(view, backend.self)
       const own = asked.includes(backend.self) ? await log.read(isWanted, tail) : []
       const others = wasForwarded(request) ? [] : asked.filter((id) => id !== backend.self)
-      const question = { path: request.url, instead: 'name a node' }
+      const question = { path: request.url, schema: auditAnswer, instead: 'name a node' }
       const { answers, missing } = await askNodes<Audit>(backend, others, question, signalOf(reply))
       const items = [
         ...own.map((each) => ({ ...each, node })),

@@ -105,7 +105,11 @@ class Logins {
     wanted?: AccessRole,
     needsHosts?: boolean,
   ): Promise<NewToken> {
-    this.#persons.set(request, printable(String(claims[this.#settings!.userClaim])).slice(0, 128))
+    const user = claims[this.#settings!.userClaim]
+    this.#persons.set(
+      request,
+      typeof user === 'string' ? printable(user).slice(0, 128) : 'nameless',
+    )
     const grant = grantFor(this.#settings!, claims, wanted, needsHosts)
     const own = allAccessTokens(this.#backend.view()).filter(({ name }) => name === grant.name)
     if (own.filter(({ state }) => state === 'valid').length >= accessLimits.loginsPerPerson)

@@ -5,7 +5,7 @@
 import { getText } from '../sources/download.ts'
 import { locateMaven } from '../sources/maven.ts'
 import type { Machine } from '../sources/sources.ts'
-import { childOf, type Element, parseXml, textOf } from './xml.ts'
+import { childOf, type Element, parseXml, textOf } from '../sources/xml.ts'
 
 export interface Dependency {
   readonly group: string

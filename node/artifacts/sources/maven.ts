@@ -1,9 +1,9 @@
 /** Files of Maven repositories. Mirrors and their credentials come from the `settings.xml` of this machine. */
 import { join } from 'node:path'
-import { childOf, type Element, parseXml } from '../maven/xml.ts'
 import type { Location } from './download.ts'
 import { asDirectory, fillVariables, readSettings } from './settings-files.ts'
 import type { Machine } from './sources.ts'
+import { childOf, type Element, parseXml } from './xml.ts'
 
 const central = 'https://repo.maven.apache.org/maven2/'
 

@@ -1,4 +1,6 @@
 /** What allocations use, as any agent tells it. */
+import { createServer } from 'node:http'
+import { duplexPair } from 'node:stream'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { adviceRoutes } from '../../../node/advice/routes.ts'
@@ -93,6 +95,24 @@ usage('of the whole cluster, and who does not answer', async () => {
   assert.equal([await there('node=n2'), await there('job=web'), await there('folder=x')], [1, 2, 0])
   cluster.nodes.find(({ id }) => id === memberNamed('n3'))!.state = 'down'
   assert.is((await near.ask('GET', '/v1/usage')).json.missing[0].reason, 'it is down')
+})
+
+usage('a node whose answer cannot be read is missing, and one that tells more is not', async () => {
+  const ask = async () => (await near.ask('GET', '/v1/usage?node=n2')).json
+  const [told] = (await ask()).items
+  const answerWith = (body: unknown) =>
+    cluster.doors.set(memberNamed('n2'), async () => {
+      const [ours, theirs] = duplexPair()
+      createServer((_, response) => response.end(JSON.stringify(body))).emit('connection', theirs)
+      return ours
+    })
+  answerWith({ items: [{ ...told, later: 1 }], missing: [], later: 1 })
+  assert.equal((await ask()).items, [{ ...told, later: 1 }])
+  answerWith({ items: [null], missing: [] })
+  assert.equal(await ask(), {
+    items: [],
+    missing: [{ node: 'n2', reason: 'its answer cannot be read' }],
+  })
 })
 
 usage('of all tasks of a node together, also of another', async () => {

@@ -1,5 +1,6 @@
 /** What all writes of Marathon have in common: the lock of a deployment, `force`, `dryRun`, and the answer. */
 
+import { having, many, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { emptyHeader } from '../../steward.ts'
 import { type Call, flag, timeText } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
@@ -50,7 +51,13 @@ function requireUnlocked({ site }: Batch, changes: readonly Change[]): void {
 
 /** Whether a refusal names only deployments that do not go on here. A client may have seen them end at this agent. */
 export function isLockOver(site: Site, refusal: Buffer): boolean {
-  const { deployments }: { deployments?: { id: string }[] } = JSON.parse(refusal.toString())
+  const deployments = locksIn(refusal.toString())
   const active = deployments && deploymentsIn(site)
   return deployments?.every(({ id }) => !active!.has(id)) ?? false
+}
+
+const lockedSchema = having({ deployments: many(having({ id: unlimitedText })) })
+
+export function locksIn(refusal: string): { readonly id: string }[] | undefined {
+  return readJson(refusal, lockedSchema)?.deployments
 }

@@ -132,7 +132,7 @@ function fillPod(spec: Fields): void {
 }
 
 function fillContainer(container: Fields): void {
-  const hasVersion = /[:@][^/]*$/.test(container.image) && !/:latest$/.test(container.image)
+  const hasVersion = /[:@][^/:@]*$/.test(container.image) && !/:latest$/.test(container.image)
   fill(container, {
     resources: {},
     imagePullPolicy: hasVersion ? 'IfNotPresent' : 'Always',

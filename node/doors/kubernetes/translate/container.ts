@@ -77,7 +77,7 @@ const pulls = { IfNotPresent: undefined, Always: 'possible', Never: 'never' } as
 
 function readImage(container: Fields, pod: Pod): DockerDraft {
   const image = container.required('image')
-  const isLatest = !/@|:[^/]*$/.test(image) || image.endsWith(':latest')
+  const isLatest = !/@|:[^/:]*$/.test(image) || image.endsWith(':latest')
   const policy = isLatest
     ? container.oneOf('imagePullPolicy', 'Always', 'IfNotPresent', 'Never')
     : container.oneOf('imagePullPolicy', 'IfNotPresent', 'Always', 'Never')

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import * as assert from 'uvu/assert'
+import { namesAnImage } from '../../../../node/runtime/docker/images/nameless.ts'
 import type { TaskStart } from '../../../../node/runtime/runtime.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
 import { containerStart, docker, engine, failureOf, testDocker, withAgent } from './containers.ts'
@@ -34,6 +35,8 @@ testDocker(
   withAgent(async ({ runtime }) => {
     const path = join(dirname(engine.socketPath), 'named.tar')
     const named = await buffer(await docker().getImage(image).get())
+    for (const key of ['REPOTAGS', 'RepoTagſ', 'RepoTag\\u017F'])
+      assert.ok(namesAnImage('manifest.json', `[{"${key}":["a"]}]`), key)
     for (const content of [named, gzipSync(named, { level: 1 })]) {
       writeFileSync(path, content)
       const start = containerStart({ allocation: 'named', args: ['true'] })

@@ -1,0 +1,85 @@
+/** Readers of what agents tell each other by their APIs and by multicast. */
+import { encode } from '@dnsquery/dns-packet'
+import { everything } from '../../node/access/caller.ts'
+import { readGrant } from '../../node/access/gate.ts'
+import { visibleMetrics } from '../../node/access/visible.ts'
+import {
+  apiIn,
+  auditAnswer,
+  endpointsIn,
+  findingIn,
+  holdingsAnswer,
+  removalAnswer,
+  usageAnswer,
+} from '../../node/api/cluster/answers.ts'
+import { detailIn } from '../../node/artifacts/peers.ts'
+import { autoscaleAnswer } from '../../node/autoscale/routes.ts'
+import { readJson } from '../../node/base/json/shapes.ts'
+import { checkupSchema } from '../../node/doctor/rules/facts.ts'
+import { locksIn } from '../../node/doors/dcos/marathon/deploy.ts'
+import { writtenIn } from '../../node/doors/steward.ts'
+import { RequestProblem } from '../../node/http/problem.ts'
+import { portsIn } from '../../node/join/lan.ts'
+import { offerShape, settledShape } from '../../node/outlets/webhooks/offer.ts'
+import type { Schema } from '../../protocol/base/schema.ts'
+import { samplesOf } from './schema-samples.ts'
+import { asJson, json, ofAnswer, ofText, type Target } from './target.ts'
+
+function ofSchema(
+  name: string,
+  schema: Schema<unknown>,
+  samples = () => samplesOf(schema),
+): Target {
+  const read = (text: string) => readJson(text, schema)
+  return ofText(name, () => asJson(...samples()), read, { format: json })
+}
+
+const endpoint = {
+  ...{ allocation: 'a', job: 'b', node: 'c', nodeId: 'd', host: 'e', port: 1 },
+  ...{ healthy: true, tags: [] },
+}
+const services = [
+  { endpoints: [{ ...endpoint, listen: 1, portName: 'a' }] },
+  { endpoints: [{ ...endpoint, protocol: 'udp', standby: true, weight: 2 }] },
+]
+
+const progress = { node: 'a', received: 1, bytesPerSecond: 1 }
+const holding = { sha256: 'a', bytes: 1, usedAt: 1, nodes: [], jobs: [], arriving: [] }
+const holdings = [
+  { items: [{ ...holding, name: 'a', nodes: ['a'] }] },
+  { items: [{ ...holding, arriving: [{ ...progress, from: 'a' }] }] },
+  { items: [], pulls: [{ ...progress, size: 2, image: 'a', jobs: ['a'], isUnpacking: true }] },
+].map((each) => ({ ...each, missing: [] }))
+
+const grant = { name: 'a', ...everything, folders: ['a'] }
+const data = { port: 1, target: 'a' }
+
+export const memberTargets: readonly Target[] = [
+  ofSchema('agent-audit', auditAnswer),
+  ofSchema('agent-usage', usageAnswer),
+  ofSchema('agent-artifacts', holdingsAnswer, () => holdings),
+  ofSchema('agent-removal', removalAnswer),
+  ofSchema('agent-autoscale', autoscaleAnswer),
+  ofSchema('agent-checkup', checkupSchema),
+  ofSchema('agent-offer', offerShape.schema),
+  ofSchema('agent-settled', settledShape.schema),
+  ofAnswer('agent-service', services, endpointsIn),
+  ofAnswer(
+    'agent-watchers',
+    [{ items: [{ state: 'suspect', silentMs: 1, deadInMs: 2 }] }],
+    findingIn,
+  ),
+  ofAnswer('agent-api', [{ api: 'http://a:1' }], apiIn),
+  ofAnswer('agent-problem', [{ detail: 'a' }], detailIn),
+  ofAnswer('agent-locks', [{ deployments: [{ id: 'a' }] }], locksIn),
+  ofAnswer('agent-written', [[['a%2Fb', 1]]], (text) => writtenIn(text)[0]),
+  ofAnswer('agent-grant', [grant], readGrant, RequestProblem),
+  ofText('agent-metrics', ['# a\nb{job_name="a/b"} 1\nb{c="d",job_name="e"} 2\n'], (text) =>
+    visibleMetrics(grant, text),
+  ),
+  {
+    name: 'lan-answer',
+    samples: () => [encode({ type: 'response', answers: [{ type: 'SRV', name: 'a', data }] })],
+    read: (packet) => portsIn(packet)[0],
+  },
+]
