@@ -1,6 +1,6 @@
 /** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
-import { parseXml } from '../../node/artifacts/maven/xml.ts'
+import { parseXml } from '../../node/artifacts/sources/xml.ts'
 import { checkPackage, PackageFailure } from '../../node/catalog/package.ts'
 import { render } from '../../node/catalog/render.ts'
 import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline'
 import type Docker from 'dockerode'
 import type { Infer } from '../../../../protocol/base/schema.ts'
-import { anyNumber, anyText, having, maybe, readJson } from '../../../base/json/shapes.ts'
+import { anyNumber, having, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { type PullProgress, RuntimeFailure } from '../../runtime.ts'
 import { engineFailure } from '../engine/failure.ts'
 import type { Login } from './login.ts'
@@ -10,7 +10,7 @@ import type { Login } from './login.ts'
 /** A large image on a slow line takes hours, so only a pull that stands still is given up. */
 const silenceMaxMinutes = 10
 
-const [maybeText, maybeNumber] = [maybe(anyText), maybe(anyNumber)]
+const [maybeText, maybeNumber] = [maybe(unlimitedText), maybe(anyNumber)]
 const lineSchema = having({
   /** The layer. */
   id: maybeText,
