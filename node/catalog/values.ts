@@ -25,7 +25,7 @@ export function valuesOf(from: Package, name: string, given: Values): Values {
   for (const unknown of Object.keys(given).filter((each) => !Object.hasOwn(from.options, each)))
     throw new PackageFailure(noOption(from, unknown))
   for (const [option, spec] of Object.entries(from.options)) {
-    const value = given[option] ?? (spec.default as OptionValue)
+    const value = Object.hasOwn(given, option) ? given[option]! : (spec.default as OptionValue)
     const problem = valueProblem(spec, value)
     if (problem !== undefined)
       throw new PackageFailure(`the option ${option} ${problem} (${spec.description})`)
@@ -63,9 +63,10 @@ const operations: { readonly [name: string]: (numbers: readonly number[]) => num
 
 function evaluate(expression: unknown, values: Values, of: string): OptionValue {
   if (typeof expression === 'number') return expression
-  if (typeof expression === 'string') return values[expression] ?? expression
+  if (typeof expression === 'string')
+    return Object.hasOwn(values, expression) ? values[expression]! : expression
   const [operation = '', of_ = []] = Object.entries(expression ?? {})[0] ?? []
-  if (operation === 'text') return String(of_)
+  if (operation === 'text' && typeof of_ !== 'object') return String(of_)
   if (operation === 'whether') return Boolean(evaluate(of_, values, of))
   if (operation === 'id') return idOf(String(evaluate(of_, values, of)))
   const compute = Object.hasOwn(operations, operation) ? operations[operation] : undefined
@@ -108,7 +109,11 @@ function fillListed(part: unknown, values: Values): unknown[] {
   if (typeof part !== 'object' || part === null || !Object.hasOwn(part, 'if'))
     return [fill(part, values)]
   const { if: condition, ...rest } = part as { readonly if: unknown; readonly then?: unknown }
-  return valueNamed(String(condition), values) ? [fill(rest.then ?? rest, values)] : []
+  if (typeof condition !== 'string')
+    throw new PackageFailure(
+      `\`if\` must name an option or a value, and is ${JSON.stringify(condition)}`,
+    )
+  return valueNamed(condition, values) ? [fill(rest.then ?? rest, values)] : []
 }
 
 function valueNamed(name: string, values: Values): OptionValue {

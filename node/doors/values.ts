@@ -49,12 +49,13 @@ export function toName(text: string): string {
 
 /** Leaves out what is undefined, and the lists and objects that are empty then. */
 export function pruned<T extends object>(fields: T): Partial<T> {
-  const entries = Object.entries(fields).flatMap(([name, value]) => {
+  const entries: [string, unknown][] = []
+  for (const [name, value] of Object.entries(fields)) {
     const isObject = typeof value === 'object' && value !== null
     const kept = isObject && !Array.isArray(value) ? pruned(value) : value
-    return kept === undefined || (isObject && Object.keys(kept).length === 0) ? [] : [[name, kept]]
-  })
-  return Object.fromEntries(entries)
+    if (isObject ? Object.keys(kept).length > 0 : kept !== undefined) entries.push([name, kept])
+  }
+  return Object.fromEntries(entries) as Partial<T>
 }
 
 /** Refuses the field that a job was made from, if an agent would not take that job. */

@@ -8,7 +8,11 @@ export function nearest(wrong: string, names: readonly string[]): string | undef
 
 /** Returns the name if it is so near that it was probably meant: at most two letters and less than half are wrong. */
 export function misspelt(wrong: string, names: readonly string[]): string | undefined {
-  const name = nearest(wrong, names)
+  const { length } = plain(wrong.slice(0, lengthMax))
+  const name = nearest(
+    wrong,
+    names.filter((each) => Math.abs(plain(each).length - length) <= 2),
+  )
   if (name === undefined) return undefined
   const wrongLetters = distance(wrong, name)
   return wrongLetters <= 2 && wrongLetters < name.length / 2 ? name : undefined

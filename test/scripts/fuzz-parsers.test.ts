@@ -26,6 +26,8 @@ for (const target of targets)
   })
 
 const long = (unit: string) => unit.repeat(65_536 / unit.length)
+const packageWith = (fields: object) =>
+  JSON.stringify({ package: 'a', version: '1', description: 'a', ...fields })
 const found: readonly (readonly [target: string, input: string])[] = [
   ['traefik-rule', long('a')],
   ['traefik-rule', long('(')],
@@ -37,6 +39,18 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['marathon-pattern', long('[')],
   ['exec-channels', '{"details":{"causes":[null]}}'],
   ['whole-package', 'a: 1\nb'],
+  ['package', packageWith({ jobs: [null] })],
+  [
+    'package',
+    packageWith({
+      jobs: [
+        { id: 'a', tasks: 1 },
+        { id: 'b', tasks: [null] },
+      ],
+    }),
+  ],
+  ['package', packageWith({ jobs: [{ if: { toString: 1 } }] })],
+  ['package', packageWith({ jobs: [{ id: 'a' }], values: { a: { text: { toString: 1 } } } })],
   ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
   ['interval', 'PT1S'],
   ['maven-properties', `a=\${a}\${a}`],

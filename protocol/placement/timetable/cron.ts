@@ -15,6 +15,9 @@ export function cronTimes(expression: string, timezone: string): Timetable {
   if (isShort) throw new Error(fieldsNeeded)
   // The library would take a text with a colon for one date, and read some of those in the machine's own time zone.
   if (expression.includes(':')) throw new Error(`has a colon, but ${fieldsNeeded}`)
+  // The two may never meet, and then the library searches through 400 years, day by day.
+  if (/\+[^+]*[#l]/i.test(expression))
+    throw new Error('has + before a day of the week with # or L, which names the day already')
   try {
     return timesOf(expression, timezone, '5-or-6-parts')
   } catch (error) {

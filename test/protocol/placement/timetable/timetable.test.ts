@@ -104,6 +104,7 @@ const wrong: [schedule: ScheduleSpec, path: string, message: RegExp][] = [
   [{ cron: '0 3 * *' }, 'cron', /needs five fields/],
   [{ cron: '0 0 3 * * * 2026' }, 'cron', /needs five fields.* A sixth in front/],
   [{ cron: 'Dec 18 2099 03:00 EST' }, 'cron', /has a colon/],
+  [{ cron: '4 * L * +3#2' }, 'cron', /has \+ before a day of the week/],
   [{ cron: '@every 5m' }, 'cron', /write every: 5m/],
   [{ cron: '@fortnightly' }, 'cron', /is none of @yearly, /],
   [{ cron: '0 3 * * sunday' }, 'cron', /three letters, such as sun$/],
