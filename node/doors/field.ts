@@ -92,7 +92,7 @@ export class Field {
   }
 
   number(): number | undefined {
-    return this.as('a number', (text) => (/^-?(\d+\.?\d*|\.\d+)$/.test(text) ? +text : undefined))
+    return this.as('a number', (text) => (/^-?(\d+(\.\d*)?|\.\d+)$/.test(text) ? +text : undefined))
   }
 
   flag(): boolean | undefined {

@@ -12,7 +12,7 @@ export function millisOf(field: Field | undefined): number | undefined {
   return field?.as('a duration such as 30s or 1m30s', (text) => {
     if (text === '0') return 0
     if (!/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(text)) return undefined
-    const parts = [...text.matchAll(/([\d.]+)([^\d.]+)/g)]
+    const parts = [...text.matchAll(/([\d.]+)([^\d.]+)/gy)]
     return Math.ceil(parts.reduce((sum, [, n, unit]) => sum + Number(n) * unitMs.get(unit!)!, 0))
   })
 }
@@ -43,7 +43,7 @@ export function mibOf(field: Field | undefined): number | undefined {
 /** Makes a name that jobs, tasks, ports, volumes and services may have: `My_DB` becomes `my-db`. */
 export function toName(text: string): string {
   const plain = text.toLowerCase().replace(/[^a-z0-9-]/g, '-')
-  const name = plain.slice(0, 62).replace(/^-+|-+$/g, '')
+  const name = plain.slice(0, 62).replace(/^-+|(?<!-)-+$/g, '')
   return /^\d*$/.test(name) ? `n${name}` : name
 }
 

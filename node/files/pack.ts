@@ -86,7 +86,7 @@ class Packer {
     try {
       await writeEntry(this.#archive, { ...header, type: 'directory' })
       for (let entry = entries.readSync(); entry !== null; entry = entries.readSync()) {
-        const inside = `${path.replace(/\/+$/, '')}/${entry.name}`
+        const inside = `${path.replace(/(?<!\/)\/+$/, '')}/${entry.name}`
         await this.#add(inside, `${header.name}/${entry.name}`).catch((error: Error) => {
           if (this.out.destroyed) throw error
           this.#leaveOut(error.message)

@@ -97,13 +97,13 @@ function placeFor(target: string, name: string, { type }: Headers): Root {
   const found = look(target)
   if (found?.isDirectory()) {
     if (name === '') return { path: target, isOpen: true }
-    return { path: `${target.replace(/\/+$/, '')}/${name}`, isOpen: false }
+    return { path: `${target.replace(/(?<!\/)\/+$/, '')}/${name}`, isOpen: false }
   }
   const refuse = (why: string) => new FilesFailure('copy-impossible', `${target} ${why}`)
   if (found !== undefined && !found.isFile()) throw refuse('is neither a file nor a directory')
   if (type === 'directory') {
     if (found !== undefined) throw refuse('is a file, and a directory cannot take its place')
-    return { path: target.replace(/(.)\/+$/, '$1'), isOpen: false }
+    return { path: target.replace(/(^\/|[^/])\/+$/, '$1'), isOpen: false }
   }
   if (target.endsWith('/')) throw refuse('is no directory')
   return { path: behindLinks(target), isOpen: false }

@@ -81,7 +81,7 @@ const packings = [
 ]
 
 function packingFor(accepted: string | string[] | undefined) {
-  const names = String(accepted ?? '').split(/ *, */)
+  const names = String(accepted ?? '').split(/[ ,]+/)
   return packings.find(({ name }) => names.includes(name))
 }
 

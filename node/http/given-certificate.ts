@@ -38,7 +38,7 @@ export class GivenCertificate {
   /** A client that has asked for an IP address names no server. */
   contextAt(address: string): SecureContext | undefined {
     const { certificate, context } = this.#current()
-    const plain = address.replace(/^::ffff:|%.*$/g, '')
+    const plain = address.replace(/^::ffff:|%.*/g, '')
     return plain === '' || certificate.checkIP(plain) === undefined ? undefined : context
   }
 

@@ -17,7 +17,7 @@ export function time(description: string): Parameter<(now: number) => number> {
       const agoMs = readDuration(text)
       if (agoMs !== undefined) return (now) => now - agoMs
       const time = isoTime(text) ?? ''
-      const at = Date.parse(/T[^Z+-]*$/.test(time) ? `${time}Z` : time)
+      const at = Date.parse(/T[^TZ+-]*$/.test(time) ? `${time}Z` : time)
       return Number.isNaN(at) ? undefined : () => at
     },
   }
@@ -26,7 +26,7 @@ export function time(description: string): Parameter<(now: number) => number> {
 /** The milliseconds of `10m`, `1d` or `3d4h`. Undefined for any other text. */
 export function readDuration(text: string): number | undefined {
   if (!durationPattern.test(text)) return undefined
-  const parts = text.match(/[0-9]+[a-z]+/g) ?? []
+  const parts = text.match(/[0-9]+[a-z]+/gy) ?? []
   const lengthOf = (part: string) =>
     part.endsWith('d') ? 24 * durationMs(part.replace('d', 'h')) : durationMs(part)
   return parts.reduce((sum, part) => sum + lengthOf(part), 0)

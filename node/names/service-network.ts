@@ -141,7 +141,7 @@ export function conflictingRoute(routes: string, range: string): string | undefi
  * `resolv.conf`.
  */
 export function conflictingResolver(config: string, range: AddressRange): string | undefined {
-  const servers = [...config.matchAll(/^\s*nameserver\s+(\d+\.\S+)/gm)].map(([, at]) => at!)
+  const servers = [...config.matchAll(/^[ \t]*nameserver\s+(\d+\.\S+)/gm)].map(([, at]) => at!)
   return servers.find((each) => range.includes(each) && each !== range.resolver)
 }
 

@@ -91,7 +91,7 @@ class Answer {
  * What nobody sees of a page, and its tags. Each of them ends with the text at the latest, so the search takes linear
  * time.
  */
-const markup = /<(head|style|script)\b.*?(?:<\/\1>|$)|<!--.*?(?:-->|$)|<[^>]*(?:>|$)/gis
+const markup = /<(head|style|script)\b.*?(?:<\/\1>|$)|<!--.*?(?:-->|$)|<[^>]*>?/gis
 
 /** The first line that a person would read. JSON is often written in many lines, and taken as one. */
 export function firstLineOf(body: string): string {

@@ -14,7 +14,8 @@ const line = /^([0-9a-f]{64}) [ *](starling-([\w.-]+)-linux-([a-z0-9]+)\.run)\r?
 /** People also name one of the files of a release, where its directory is meant. */
 export function releaseDirectory(from: string): string {
   return (
-    from.replace(/(^|\/)(SHA256SUMS|[^/]+\.(run|deb|rpm))$/, '').replace(/(?<=.)\/+$/, '') || '.'
+    from.replace(/(^|\/)(SHA256SUMS|[^/]+\.(run|deb|rpm))$/, '').replace(/(?<=^\/|[^/])\/+$/, '') ||
+    '.'
   )
 }
 

@@ -29,7 +29,7 @@ export function traefikRoutes(spec: JobSpec): Asked[] {
   const services = spec.services.filter((each) => !isUdp(spec.tasks, each))
   const ofTags = services.flatMap((service) => {
     const pairs = service.tags.map(
-      (tag) => /^([^=]*)=?(.*)$/s.exec(tag)!.slice(1) as [string, string],
+      (tag) => /^([^=]*)=?(.*)/s.exec(tag)!.slice(1) as [string, string],
     )
     return routesIn(pairs, spec, [service])
   })

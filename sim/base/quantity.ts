@@ -147,6 +147,6 @@ export function durationFrom(us: number): string {
 export function shareFrom(ppm: number): string {
   const rest = String(ppm % 10_000)
     .padStart(4, '0')
-    .replace(/0+$/, '')
+    .replace(/0{1,4}$/, '')
   return `${Math.floor(ppm / 10_000)}${rest === '' ? '' : `.${rest}`}%`
 }

@@ -190,7 +190,7 @@ function marksOf({ measured, expectations }: Report, prefix: string) {
     return [{ at: value, name: `${quantile} ${writtenDuration(value)}` }]
   })
   const bounds = expectations.flatMap(({ measure, text }) => {
-    const bound = /([0-9.]+(?:us|ms|s|m|h))$/.exec(text)?.[1]
+    const bound = /(?<![0-9.])([0-9.]+(?:us|ms|s|m|h))$/.exec(text)?.[1]
     if (!measure.startsWith(`${prefix}.`) || bound === undefined) return []
     return [{ at: durationUs(bound), name: `expected ${text.slice(text.search(/[<>=]/))}` }]
   })

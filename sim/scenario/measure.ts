@@ -174,7 +174,7 @@ export function writtenDuration(us: number): string {
 
 /** Writes a whole number such as `1,234,567`. */
 export function grouped(value: number): string {
-  return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ',')
+  return String(Math.round(value)).replace(/\B(?=(\d{3}){1,7}$)/g, ',')
 }
 
 /** Writes a count such as `1 slot` or `1,234 slots`. */
@@ -184,5 +184,5 @@ export function counted(count: number, what: string): string {
 
 function trimmed(value: number, digits: number): string {
   const text = value.toFixed(digits)
-  return text.includes('.') ? text.replace(/\.?0+$/, '') : text
+  return text.includes('.') ? text.replace(/\.?(?<!0)0+$/, '') : text
 }

@@ -16,7 +16,7 @@ export type FindService = (
 const webHdfsPort = 9870
 
 export async function locateHdfs(source: string, findService?: FindService): Promise<Location> {
-  const [, name = '', path = ''] = /^hdfs:\/\/([^/:]+)[^/]*(.*)$/.exec(source) ?? []
+  const [, name = '', path = ''] = /^hdfs:\/\/([^/:]+)[^/]*(.*)/.exec(source) ?? []
   // As in DNS, `hdfs.shop` is the service `hdfs` in the folder `shop`.
   const service = name.split('.').reverse().join('/')
   const found = await findService?.(service)

@@ -19,7 +19,7 @@ const tokens = new RegExp(
     /<!--[\s\S]*?(?:-->|$)|<[?!](?!\[CDATA\[)[^>]*>?/,
     /<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/,
     /<\/([^\s>]+)[^>]*>?/,
-    /<([^\s/>]+)[^>]*?(\/?)(?:>|$)/,
+    /<([^\s/>]+)([^>]*)>?/,
     /([^<]+)/,
   ]
     .map(({ source }) => source)
@@ -31,7 +31,7 @@ const tokens = new RegExp(
 export function parseXml(source: string): Element {
   const root: Element = { name: '', text: '', children: [] }
   const open = [root]
-  for (const [, cdata, closed, opened, isEmpty, text] of source.matchAll(tokens)) {
+  for (const [, cdata, closed, opened, attributes, text] of source.matchAll(tokens)) {
     const current = open.at(-1)!
     if (cdata !== undefined) current.text += cdata
     else if (text !== undefined) current.text += decode(text)
@@ -39,7 +39,7 @@ export function parseXml(source: string): Element {
     else if (opened !== undefined) {
       const element: Element = { name: opened, text: '', children: [] }
       current.children.push(element)
-      if (isEmpty === '') open.push(element)
+      if (!attributes!.endsWith('/')) open.push(element)
     }
   }
   return root.children[0] ?? root

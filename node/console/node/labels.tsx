@@ -81,7 +81,7 @@ function NewLabel({ set, refuse }: NewLabelProps) {
   const [text, setText] = useState('')
   const submit = async (event: Event) => {
     event.preventDefault()
-    const [, label, value] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/.exec(text) ?? []
+    const [, label, value] = /^([^=\s]+)\s*=\s*(.*)/.exec(text.trim()) ?? []
     if (label === undefined) refuse('A label has the form disk=ssd.')
     else if (await set(label, value!)) setText('')
   }

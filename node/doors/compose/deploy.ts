@@ -141,7 +141,7 @@ export function placementOf({ field }: Service) {
 
 function constraintOf(field: Field) {
   const [, name = '', sign, value = ''] =
-    /^\s*(\S+?)\s*(==|!=)\s*(.*?)\s*$/.exec(field.text() ?? '') ?? []
+    /^(\S+?)\s*(==|!=)\s*(.*)/s.exec(field.text()?.trim() ?? '') ?? []
   const attribute = attributeOf(name)
   if (attribute !== undefined) return [{ attribute, operator: sign === '==' ? '=' : '!=', value }]
   if (name === 'node.role') field.warn('No node is a manager here, so the service may run on any.')

@@ -4,6 +4,7 @@
  * what the image exposes, how the other services name this one, and what its own command and sources say of where it
  * listens. A port too many costs one free port of the node.
  */
+import { repositoryOf } from '../../runtime/docker/images/name.ts'
 import type { ImageFacts } from '../../runtime/runtime.ts'
 import type { Port } from './ports.ts'
 import type { Variables } from './project/interpolate.ts'
@@ -35,7 +36,7 @@ const portOfImage = new Map(
 )
 
 export function exposedBy(image: string, facts: ImageFacts | undefined): Port[] {
-  const usual = portOfImage.get(/([^/:@]+)(:[^/@]*)?(@.*)?$/.exec(image)?.[1] ?? '')
+  const usual = portOfImage.get(repositoryOf(image).split('/').at(-1)!)
   if (facts === undefined) return tcp([usual])
   return facts.ports.flatMap((each) => {
     const [, container, protocol] = /^(\d+)\/(tcp|udp)$/.exec(each) ?? []

@@ -122,7 +122,7 @@ class HclReader {
   /** Names that only a node of Nomad knows, such as `${NOMAD_PORT_http}`, stay in the text. */
   #template(origin: Origin, written: string, hasEscapes: boolean): Field {
     const unknowns: string[] = []
-    const parts = /\\(?:u([\da-f]{4})|(.))|([$%])\3\{|[$%]\{\s*([^}]*?)\s*\}/gi
+    const parts = /\\(?:u([\da-f]{4})|(.))|([$%])\3\{|[$%]\{([^{}]*)\}/gi
     const text = written.replace(parts, (all, code, letter, sign, inside) => {
       if (all.startsWith('\\'))
         return hasEscapes
@@ -131,7 +131,7 @@ class HclReader {
             : (escapes[letter] ?? letter)
           : all
       if (sign !== undefined) return `${sign}{`
-      const value: Value | undefined = this.#source.lookUp(inside)?.value
+      const value: Value | undefined = this.#source.lookUp(inside.trim())?.value
       if (typeof value === 'string') return value
       if (!/^\$\{\s*(?!var\.|local\.)[\w.-]+\s*\}$/.test(all)) unknowns.push(all)
       return all

@@ -104,8 +104,8 @@ function templatesOf(task: Field, place: TaskPlace, env: Map<string, string>): T
     const mode = template.get('change_mode')?.oneOf('restart', 'signal', 'noop', 'script')
     const signal = mode === 'signal' ? template.get('change_signal')?.text() : undefined
     if (!template.get('env')?.flag()) return [{ path, text, onChange: signal && 'signal', signal }]
-    for (const [, name, , value] of text.matchAll(/^\s*([\w.-]+)\s*=\s*("?)(.*?)\2\s*$/gm))
-      env.set(name!, value!)
+    for (const [, name, value] of text.matchAll(/^[ \t]*([\w.-]+)[ \t]*=(.*)/gm))
+      env.set(name!, value!.trim().replace(/^"(.*)"$/, '$1'))
     return []
   })
 }
@@ -200,6 +200,6 @@ function artifactOf(artifact: Field, place: TaskPlace) {
   return pruned({
     source,
     sha256,
-    destination: isFile ? destination : destination.replace(/\/*$/, '/'),
+    destination: isFile ? destination : destination.replace(/(?<!\/)\/*$/, '/'),
   })
 }

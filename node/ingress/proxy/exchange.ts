@@ -30,7 +30,7 @@ export interface Exchange {
 }
 
 const lingerMs = 2000
-const absoluteUrl = /^https?:\/\/([^/?]*)\/?(.*)$/i
+const absoluteUrl = /^https?:\/\/([^/?]*)\/?(.*)/i
 
 export class Http1Exchange implements Exchange {
   readonly method: string

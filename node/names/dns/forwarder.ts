@@ -71,7 +71,7 @@ export class Forwarder {
 
 /** What the machine puts behind a name without a dot, in the order in which it tries them. */
 export async function searchListOf({ file }: ResolverFiles): Promise<string[]> {
-  const lines = [...(await textOf(file)).matchAll(/^\s*(?:search|domain)\s+(.*)$/gm)]
+  const lines = [...(await textOf(file)).matchAll(/^[ \t]*(?:search|domain)[ \t](.*)/gm)]
   const domains = (lines.at(-1)?.[1] ?? '').split(/\s+/).map((each) => each.replace(/\.$/, ''))
   return domains.filter((each) => each !== '').slice(0, searchedMax)
 }
@@ -90,7 +90,7 @@ export async function resolversOf({ file, resolved }: ResolverFiles): Promise<st
 }
 
 async function resolversIn(file: string): Promise<string[]> {
-  const found = [...(await textOf(file)).matchAll(/^\s*nameserver\s+(\S+)/gm)].map(
+  const found = [...(await textOf(file)).matchAll(/^[ \t]*nameserver\s+(\S+)/gm)].map(
     ([, address]) => address!,
   )
   return found.filter((each) => isIP(each) > 0)

@@ -65,7 +65,7 @@ function resolvingWith(file: string | undefined, user: User | undefined): string
  */
 function heldBack(env: Variables): Variables {
   const held = Object.entries(env).filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
-  const odd = Object.entries(env).filter(([name]) => /^[\w.-]*[.-][\w.-]*$/.test(name))
+  const odd = Object.entries(env).filter(([name]) => /^\w*[.-][\w.-]*$/.test(name))
   return Object.fromEntries([
     ...odd,
     ...held.map((pair, i) => [`STARLING_HELD_${i}`, pair.join('=')]),

@@ -145,7 +145,9 @@ function checkNamedParts(task: TaskSpec, job: JobSpec, path: string, complain: C
 /** Files are written before the container starts, and a tmpfs is mounted over them when it does. */
 function checkTmpfs({ docker, files = [] }: TaskSpec, path: string, complain: Complain): void {
   for (const { target } of docker?.tmpfs ?? []) {
-    const hidden = files.findIndex((file) => file.path.startsWith(target.replace(/\/*$/, '/')))
+    const hidden = files.findIndex((file) =>
+      file.path.startsWith(target.replace(/(?<!\/)\/*$/, '/')),
+    )
     if (hidden >= 0)
       complain(
         join(path, `files[${hidden}].path`),
@@ -234,7 +236,7 @@ function textsOf(value: unknown, path: string): Text[] {
 
 /** Also finds what is nearly a placeholder. Otherwise that would reach the program as it is, or leave a part behind. */
 const placeholder = /(?<!\\)[{$%#]?\{\s*starling[.:_-]([^{}\s]*)\s*\}/gi
-const bracketed = /[{$%#]*\{\s*starling[.:_-][^{}\s]*\s*\}+/gi
+const bracketed = /(?<![{$%#])[{$%#]*\{\s*starling[.:_-][^{}\s]*\s*\}+/gi
 const variable = /\$(?:(\w+)|\{(\w+)\}|\((\w+)\))/g
 /** An argument is usually a word. If it contains blanks, quotes or brackets, it is written in some language. */
 const signsOfProgram = /[\s"'`$;|<>(){}\\]/

@@ -64,7 +64,7 @@ export function projectIn(
   )
   const variables = new Map(given).set('COMPOSE_PROJECT_NAME', name)
   const document = readDocuments({ ...sources, variables })
-  const profiles = options.profiles ?? variables.get('COMPOSE_PROFILES')?.split(/\s*,\s*/) ?? []
+  const profiles = options.profiles ?? variables.get('COMPOSE_PROFILES')?.match(/[^\s,]+/g) ?? []
   return { name, document, variables, ...choose(document, profiles, options.services ?? []) }
 }
 

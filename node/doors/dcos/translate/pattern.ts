@@ -4,7 +4,7 @@
 const alternativesMax = 128
 /** Eight signs for each one of a pattern. The reader recurses, and takes the square of the length at worst. */
 const expressionMax = 2048
-const token = /\.[*+]|\\d|\\.|\[[^\]]*\]|\(\?:|./gs
+const token = /\.[*+]|\\d|\\.|\[[^[\]]*\]|\(\?:|./gs
 const literalSign = /^[\w./:@ -]$/
 const wildcards: { readonly [token: string]: string } = { '.*': '*', '.+': '?*', '.': '?' }
 

@@ -42,7 +42,7 @@ export function servicesOf(id: string, ports: readonly Port[], notes: Notes) {
   return ports.flatMap(({ path, name: port, service, container, labels }) => {
     const virtual = Object.entries(labels).flatMap(([label, address]) => {
       if (!/^vip(_?\d+)?$/i.test(label)) return []
-      const [, given, listen] = /^\/?([\w./-]*[a-z][\w./-]*):(\d{1,5})$/i.exec(address) ?? []
+      const [, given, listen] = /^\/?([\d_./-]*[a-z][\w./-]*):(\d{1,5})$/i.exec(address) ?? []
       const at = `${path}.labels.${label}`
       if (given === undefined)
         return notes.warn(at, `Starling chooses addresses by itself. Use the name ${own}.`) ?? []

@@ -75,7 +75,7 @@ function qosOf({ containers }: Fields): string {
 
 /** The core advises to set a variable or a secret, where a user of Kubernetes has to create an object. */
 const missingSetting =
-  /(?:secret|variable) (?:\S+\/)?(\S+)\.(secret|configmap) is not set: `[^`]*` sets it/g
+  /(?:secret|variable) (?:\S+\/)?([^\s/]+)\.(secret|configmap) is not set: `[^`]*` sets it/g
 
 /** That takes a search, and mostly all slots of a job wait for the same. So only the first is asked about. */
 export function whyItWaits(state: State, { owner, slot, namespace }: Instance): string {
@@ -88,7 +88,7 @@ export function whyItWaits(state: State, { owner, slot, namespace }: Instance): 
     const known = [fitsNowhere, why?.note].filter(Boolean).join(', and ')
     const said = reason ?? (known || 'it is being placed')
     // A job waits for a claim by naming a variable that nobody sets.
-    const [, claim] = /([^\s/]+)\.persistentvolumeclaim is not set/.exec(said) ?? []
+    const [, claim] = /(?<![^\s/])([^\s/]+)\.persistentvolumeclaim is not set/.exec(said) ?? []
     if (claim === undefined) return said.replace(missingSetting, '$2 "$1" not found')
     return storedClaim(state, namespace, claim) === undefined
       ? `persistentvolumeclaim "${claim}" not found`

@@ -102,7 +102,7 @@ function serviceRemarks(service: JsonObject, jobs: readonly ConvertedJob[]): Rem
   const object = new Fields(service, remarks)
   const folder = jobIdOf('Deployment', namespaceOf(service), '')
   const offers = ({ job }: ConvertedJob) =>
-    String(job.id).replace(/[^/]*$/, '') === folder &&
+    String(job.id).replace(/(?<![^/])[^/]*$/, '') === folder &&
     ((job.services ?? []) as { name: string }[]).some(({ name }) => name === nameOf(object))
   if (object.child('spec').has('selector') && !jobs.some(offers))
     object.warn(

@@ -120,7 +120,7 @@ function scheduled(spec: Fields, name: string): Shape {
   const run = batch(template.child('spec'), name)
   // The server shows no more runs than these say.
   spec.accept('successfulJobsHistoryLimit', 'failedJobsHistoryLimit')
-  const [, zone, times = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(
+  const [, zone, times = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)/s.exec(
     spec.required('schedule').trim(),
   )!
   const [, every] = /^@every\s+(\S+)$/.exec(times) ?? []

@@ -110,7 +110,7 @@ async function authIn(config: Config, server: string): Promise<Login['auth']> {
 
 export function writtenAuth({ auths }: Config, server: string): Login['auth'] {
   const { auth = '', ...others } = entryFor(server, auths) ?? {}
-  const [, username, password] = /^(.*?):(.*)$/s.exec(Buffer.from(auth, 'base64').toString()) ?? []
+  const [, username, password] = /^([^:]*):(.*)/s.exec(Buffer.from(auth, 'base64').toString()) ?? []
   const found = { ...others, ...(username !== undefined && { username, password }) }
   return Object.keys(found).length > 0 ? { ...found, serveraddress: server } : undefined
 }

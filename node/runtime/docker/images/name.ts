@@ -9,7 +9,7 @@ export function withTag(image: string): string {
 
 /** Returns the name without its tag and its digest. */
 export function repositoryOf(image: string): string {
-  return image.replace(/(:[^/@]*)?(@.*)?$/, '')
+  return image.split('@')[0]!.replace(/:[^/:]*$/, '')
 }
 
 const ofFiles = 'starling-pushed:'
@@ -28,5 +28,5 @@ export function imageOf({ image, archive }: DockerSpec): string {
 
 /** Undefined if the name has no host. Then the engine asks its default registry. */
 export function registryOf(image: string): string | undefined {
-  return /^([^/]*[.:][^/]*|localhost)\//.exec(image)?.[1]
+  return /^([^/.:]*[.:][^/]*|localhost)\//.exec(image)?.[1]
 }

@@ -14,7 +14,7 @@ interface ImageName {
 /** Completes a name as Docker does: `nginx` is `docker.io/library/nginx`. */
 function parse(name: string): ImageName {
   const [tagged = '', digest] = name.split('@')
-  const [, host] = /^([^/]*[.:A-Z][^/]*|localhost)\//.exec(tagged) ?? []
+  const [, host] = /^([^/.:A-Z]*[.:A-Z][^/]*|localhost)\//.exec(tagged) ?? []
   const [path = '', tag] = tagged.slice(host === undefined ? 0 : host.length + 1).split(':')
   const registry = host === undefined || host === 'index.docker.io' ? 'docker.io' : host
   const isOfficial = registry === 'docker.io' && !path.includes('/') && path !== '*'
