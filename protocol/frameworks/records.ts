@@ -11,6 +11,7 @@ import type { DocumentBody } from '../records/document.ts'
 import type { Resources } from '../records/job/resources.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Lot } from './room.ts'
+import { contentOf } from './shapes.ts'
 import type { Status } from './status.ts'
 
 export interface Framework {
@@ -98,23 +99,19 @@ export const frameworkName = (key: string): string => `mesos:framework:${key}`
 export const taskName = ({ framework, key }: Launch): string => `mesos:task:${framework}:${key}`
 export const reportName = ({ framework, key }: Launch): string => `mesos:report:${framework}:${key}`
 
-const parsed = remembered(({ text }: DocumentBody): unknown => {
-  try {
-    return JSON.parse(text) ?? undefined
-  } catch {
-    return undefined
-  }
-})
+const parsed = remembered(({ text }: DocumentBody, name: string) => contentOf(name, text))
 
 /** The result is the same object for as long as the document stays the same. */
 export function stored<T>(view: Documents, name: string): T | undefined {
   const body = kinds.document.read(view.record(kinds.document.key(name))?.body ?? null)
-  return body && (parsed(body) as T | undefined)
+  return body && (parsed(body, name) as T | undefined)
 }
 
 /** This looks at all keys. */
 export function storedUnder<T>(view: Documents, prefix: string): T[] {
-  return view.documents(prefix).flatMap(({ body }) => (parsed(body) as T | undefined) ?? [])
+  return view
+    .documents(prefix)
+    .flatMap(({ name, body }) => (parsed(body, name) as T | undefined) ?? [])
 }
 
 /** Returns the change that writes the content as JSON. With null it deletes the document. */

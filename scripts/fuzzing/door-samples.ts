@@ -24,6 +24,37 @@ export const service = {
   spec: { ports: [{ port: 80, name: 'a' }] },
 }
 
+const backend = { service: { name: 'web', port: { number: 80 } } }
+const nginx = (annotations: object) =>
+  Object.fromEntries(
+    Object.entries(annotations).map(([name, value]) => [
+      `nginx.ingress.kubernetes.io/${name}`,
+      value,
+    ]),
+  )
+
+export const ingress = {
+  ...{ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress' },
+  metadata: {
+    ...{ name: 'web', namespace: 'shop' },
+    annotations: nginx({
+      'rewrite-target': '/$2',
+      'ssl-redirect': 'false',
+      'proxy-body-size': '8m',
+    }),
+  },
+  spec: {
+    defaultBackend: backend,
+    tls: [{ hosts: ['a.example'], secretName: 'a' }],
+    rules: [
+      {
+        host: 'a.example',
+        http: { paths: [{ path: '/a(/|$)(.*)', pathType: 'ImplementationSpecific', backend }] },
+      },
+    ],
+  },
+}
+
 const containers = [
   { name: 'main', env: [{ name: 'A', $patch: 'delete' }] },
   { ...container, name: 'other' },

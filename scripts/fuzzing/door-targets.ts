@@ -9,6 +9,7 @@ import { shellWords } from '../../node/doors/compose/shell-words.ts'
 import { translateStack } from '../../node/doors/compose/translate.ts'
 import { type Conversion, UnreadableFile } from '../../node/doors/conversion.ts'
 import { Field } from '../../node/doors/field.ts'
+import type { KubeObject } from '../../node/doors/kubernetes/objects/object.ts'
 import {
   parseFieldSelector,
   parseLabelSelector,
@@ -25,8 +26,9 @@ import { StatusError } from '../../node/doors/kubernetes/schema/status-error.ts'
 import { SpdyServer } from '../../node/doors/kubernetes/streams/spdy.ts'
 import { dictionary, headerReader } from '../../node/doors/kubernetes/streams/spdy-headers.ts'
 import { convertManifest } from '../../node/doors/kubernetes/translate/convert.ts'
+import { readIngress } from '../../node/doors/kubernetes/translate/ingress/ingress.ts'
 import { convertNomad } from '../../node/doors/nomad/convert.ts'
-import { compose, deployment, patches, service } from './door-samples.ts'
+import { compose, deployment, ingress, patches, service } from './door-samples.ts'
 import { asJson, files, halvesOf, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 /** Paths in fuzzed files are looked for here, where there is nothing. */
@@ -191,6 +193,13 @@ export const doorTargets: readonly Target[] = [
     ...ofKubernetes,
     format: json,
   }),
+  ofText(
+    'kubernetes-ingress',
+    asJson(ingress),
+    (text) =>
+      readIngress(checkFields(ingress, bodyOf(text), 'Ignore').object as KubeObject).routes[0],
+    { ...ofKubernetes, format: json },
+  ),
   ofText('kubernetes-quantity', ['1500m', '1.5Gi', '-12e3', '0.25'], canonicalQuantity),
   ofText(
     'kubernetes-labels',

@@ -1,4 +1,4 @@
-/** Readers of what agents tell each other by their APIs and by multicast. */
+/** Readers of what agents tell each other by their APIs, in documents and by multicast. */
 import { encode } from '@dnsquery/dns-packet'
 import { everything } from '../../node/access/caller.ts'
 import { readGrant } from '../../node/access/gate.ts'
@@ -17,13 +17,15 @@ import { autoscaleAnswer } from '../../node/autoscale/routes.ts'
 import { readJson } from '../../node/base/json/shapes.ts'
 import { checkupSchema } from '../../node/doctor/rules/facts.ts'
 import { locksIn } from '../../node/doors/dcos/marathon/deploy.ts'
+import { contentSchema } from '../../node/doors/kubernetes/store/documents.ts'
 import { writtenIn } from '../../node/doors/steward.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { portsIn } from '../../node/join/lan.ts'
 import { offerShape, settledShape } from '../../node/outlets/webhooks/offer.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
+import { contentOf } from '../../protocol/frameworks/shapes.ts'
 import { samplesOf } from './schema-samples.ts'
-import { asJson, json, ofAnswer, ofText, type Target } from './target.ts'
+import { asJson, json, ofAnswer, ofJson, ofText, type Target } from './target.ts'
 
 function ofSchema(
   name: string,
@@ -54,6 +56,12 @@ const holdings = [
 const grant = { name: 'a', ...everything, folders: ['a'] }
 const data = { port: 1, target: 'a' }
 
+const stored = { object: { metadata: { name: 'a' } }, jobs: ['a'], claims: { a: 1 } }
+const mesosDocuments = [
+  { report: { first: 0, statuses: [{ state: 'TASK_RUNNING', source: 'SOURCE_AGENT', at: 1 }] } },
+  { reservation: { key: 'a', member: 'n1', job: 'a', owner: { role: 'a' }, madeAt: 1 } },
+]
+
 export const memberTargets: readonly Target[] = [
   ofSchema('agent-audit', auditAnswer),
   ofSchema('agent-usage', usageAnswer),
@@ -77,6 +85,11 @@ export const memberTargets: readonly Target[] = [
   ofText('agent-metrics', ['# a\nb{job_name="a/b"} 1\nb{c="d",job_name="e"} 2\n'], (text) =>
     visibleMetrics(grant, text),
   ),
+  ofAnswer('document-kubernetes', [stored], (text) => readJson(text, contentSchema)),
+  ofJson('document-mesos', mesosDocuments, (value) => {
+    const [name, content] = Object.entries(value ?? {})[0] ?? ['', null]
+    return contentOf(`mesos:${name}`, JSON.stringify(content))
+  }),
   {
     name: 'lan-answer',
     samples: () => [encode({ type: 'response', answers: [{ type: 'SRV', name: 'a', data }] })],

@@ -22,6 +22,7 @@ import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { Attacker } from '../../scripts/trials/peers/attacker.ts'
 import { attacks } from '../../scripts/trials/peers/attacks.ts'
+import { documentAttacks } from '../../scripts/trials/peers/documents.ts'
 import { keyOf, member, type TestMember } from '../node/network/members.ts'
 import {
   getsThrough,
@@ -253,6 +254,14 @@ harmless('a member sends what is no message', async () => {
 
 for (const attack of attacks.filter(({ isHeavy, leavesTraces }) => !isHeavy && !leavesTraces))
   harmless(`a member attacks: ${attack.name}`, async () => {
+    const attacker = await Attacker.create(victim(), cluster.keyFile)
+    others.push(attacker)
+    await attack.run(attacker)
+  })
+
+// These leave records behind, so they come last.
+for (const attack of documentAttacks)
+  strangers(`a member attacks: ${attack.name}`, async () => {
     const attacker = await Attacker.create(victim(), cluster.keyFile)
     others.push(attacker)
     await attack.run(attacker)

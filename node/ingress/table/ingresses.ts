@@ -3,7 +3,11 @@ import type { EndpointView, ServiceView } from '../../../protocol/contract/servi
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { placeOf, stampIn } from '../../../protocol/routing/claims.ts'
 import { type Fields, namedBy } from '../../doors/kubernetes/objects/object.ts'
-import { documentOf, type Stored } from '../../doors/kubernetes/store/documents.ts'
+import {
+  documentOf,
+  parseDocumentName,
+  type Stored,
+} from '../../doors/kubernetes/store/documents.ts'
 import { readIngress } from '../../doors/kubernetes/translate/ingress/ingress.ts'
 import { nativeNameOf } from '../../doors/kubernetes/translate/names.ts'
 import { isOffer, type Offer, type Refused } from './offer.ts'
@@ -16,16 +20,34 @@ const guarded =
 
 export function offersOfIngresses(documents: Documents, services: Services): (Offer | Refused)[] {
   const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
-  // An earlier release has stored what is refused now. Its paths must not be served by the other objects of its host.
-  const closed = new Set(stored.flatMap(closedBy))
-  const secure = new Set(stored.flatMap(securedBy))
-  return stored
-    .flatMap((each) => offersOf(each, documents, services, secure))
-    .map((each) => {
-      const { kind, name, field } = each
-      const isClosed = isOffer(each) && closed.has(`${folderOf(name)} ${each.place}`)
-      return isClosed ? { kind, name, field, problem: guarded } : each
+  const damaged = new Set<Stored>()
+  // Another member may have stored fields of any type, and this runs where an error would end the agent.
+  const ofAll = <T>(read: (each: Stored) => readonly T[]) =>
+    stored.flatMap((each) => {
+      try {
+        return damaged.has(each) ? [] : read(each)
+      } catch {
+        damaged.add(each)
+        return []
+      }
     })
+  // An earlier release has stored what is refused now. Its paths must not be served by the other objects of its host.
+  const closed = new Set(ofAll(closedBy))
+  const secure = new Set(ofAll(securedBy))
+  const offers = ofAll((each) => offersOf(each, documents, services, secure)).map((each) => {
+    const { kind, name, field } = each
+    const isClosed = isOffer(each) && closed.has(`${folderOf(name)} ${each.place}`)
+    return isClosed ? { kind, name, field, problem: guarded } : each
+  })
+  return [...offers, ...[...damaged].map(refusalOfDamaged)]
+}
+
+function refusalOfDamaged(stored: Stored): Refused {
+  const name = nativeNameOf(
+    parseDocumentName(stored.name) ?? { namespace: 'default', name: stored.name },
+  )
+  const problem = 'the stored object or its Service cannot be read: write both again'
+  return { kind: 'ingress', name, field: 'spec', problem }
 }
 
 function closedBy(stored: Stored): string[] {

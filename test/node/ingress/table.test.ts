@@ -315,4 +315,14 @@ table('the certificate of one Ingress holds for the paths that others add to its
   assert.equal(needs, ['/open false', '/api true', '/ true'])
 })
 
+table('an Ingress with fields of wrong types costs no other its routes', () => {
+  const world = new World()
+  world.store(ingress('sound', { path: '/sound' }))
+  world.store(ingress('damaged', {}, {}, { rules: 1 }))
+  assert.equal(
+    world.rules().map(({ path }) => path),
+    ['/sound'],
+  )
+})
+
 table.run()

@@ -2,15 +2,17 @@
  * What clients have to get back word for word is in replicated documents, as compressed JSON. The document that has the
  * id of a job is that of Kubernetes, so these have names of their own, and one job can have both.
  */
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { millisOf, type Stamp } from '../../../../protocol/base/id.ts'
 import { limits } from '../../../../protocol/base/limits.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
+import type { Schema } from '../../../../protocol/base/schema.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { DocumentBody } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import type { Note } from '../../conversion.ts'
+import { pack, unpack } from '../../packed.ts'
 import { Refusal } from '../http/refusal.ts'
 import type { Written } from '../translate/change.ts'
 import type { Kind } from '../translate/dialect.ts'
@@ -41,21 +43,35 @@ export function nameOf(shelf: Shelf, id: string): string {
   return `dcos:${shelf}:${id}`
 }
 
-const unpacked = remembered(({ text }: DocumentBody): unknown =>
-  JSON.parse(inflateRawSync(Buffer.from(text, 'base64')).toString()),
+const written = { definition: having({}), picture: having({}) }
+const contentSchema = having({
+  ...{ ...written, deployment: unlimitedText, warnings: many(having({})) },
+  ...{ cancelled: maybe(anyNumber), repeated: maybe(anyNumber) },
+  earlier: many(having({ ...written, at: anyNumber })),
+})
+const otherSchemas: { readonly [shelf in Shelf]?: Schema<unknown> } = {
+  group: having({ dependencies: many(unlimitedText), deployment: maybe(unlimitedText) }),
+  cosmos: having({ all: many(having({ name: unlimitedText, uri: unlimitedText })) }),
+}
+
+const unpacked = remembered(({ text }: DocumentBody, shelf: Shelf) =>
+  unpack(text, otherSchemas[shelf] ?? contentSchema),
 )
 
+/** A document that cannot be read counts as missing, and the next write takes its place. */
 export function storedAs<C>(view: ClusterView, shelf: Shelf, id: string): Stored<C> | undefined {
   const record = view.record(kinds.document.key(nameOf(shelf, id)))
   const body = kinds.document.read(record?.body ?? null)
-  return record && body && { stamp: record.stamp, content: unpacked(body) as C }
+  const content = body && unpacked(body, shelf)
+  return content === undefined ? undefined : { stamp: record!.stamp, content: content as C }
 }
 
 export function idsOn(view: ClusterView, shelf: Shelf): string[] {
   const prefix = nameOf(shelf, '')
   return view
     .documents()
-    .flatMap(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : []))
+    .filter(({ name, body }) => name.startsWith(prefix) && unpacked(body, shelf) !== undefined)
+    .map(({ name }) => name.slice(prefix.length))
 }
 
 export function timeOf({ stamp, content }: Stored<Content<unknown>>): number {
@@ -69,10 +85,13 @@ export function put<C extends object>(
   id: string,
   content: (C & { readonly earlier?: readonly unknown[] }) | null,
 ): DocumentChange {
-  const [name, ifStamp] = [nameOf(shelf, id), storedAs(view, shelf, id)?.stamp ?? 0]
+  const name = nameOf(shelf, id)
+  const held = view.record(kinds.document.key(name))
+  const ifStamp = held?.body ? held.stamp : 0
   if (content === null) return { name, body: null, ifStamp }
-  const text = deflateRawSync(JSON.stringify(content)).toString('base64')
-  if (text.length <= limits.documentLength) return { name, body: { text }, ifStamp }
+  const text = pack(content)
+  if (text !== undefined && text.length <= limits.documentLength)
+    return { name, body: { text }, ifStamp }
   const { earlier = [] } = content
   if (earlier.length === 0)
     throw new Refusal(413, `The definition of /${id} is too large. Move long texts into files.`)

@@ -4,12 +4,13 @@
  * joined.
  */
 import { randomBytes } from 'node:crypto'
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { MemberId, Stamp } from '../../../../protocol/base/id.ts'
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView } from '../../../../protocol/contract/view.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import { sealedAs } from '../../../secrets/sealer.ts'
+import { pack, unpack } from '../../packed.ts'
 import type { Fields, KubeObject, Named } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
 
@@ -40,6 +41,14 @@ export interface Content {
   readonly isHidden?: boolean
 }
 
+/** The fields of the object were checked when it was written. These are those by which all objects are told apart. */
+export const contentSchema = having({
+  object: having({ metadata: having({ name: unlimitedText, namespace: maybe(unlimitedText) }) }),
+  revisions: maybe(many(having({ number: anyNumber, hash: unlimitedText, template: having({}) }))),
+  ...{ jobs: maybe(many(unlimitedText)), volumes: maybe(many(unlimitedText)) },
+  claims: maybe(mapOf(anyNumber)),
+})
+
 export interface Stored {
   readonly name: string
   readonly stamp: Stamp
@@ -67,11 +76,8 @@ export function parseDocumentName(document: string): (Named & { plural: string }
 
 /** The answer leaves room for `relabelled`, which is added when the content is written. */
 export function fitsOneRecord(content: Content): boolean {
-  return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }).length <= partLength - 64
-}
-
-function pack(content: Content): string {
-  return deflateRawSync(JSON.stringify(content)).toString('base64')
+  const packed = pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER })
+  return packed !== undefined && packed.length <= partLength - 64
 }
 
 function partNames(id: string, count: number): string[] {
@@ -83,7 +89,10 @@ export class Documents {
   readonly #sealer: Backend['sealer']
   #digest = ''
   #all = new Map<string, Stored>()
+  #sound = new Map<string, Stored>()
   #strayParts: readonly DocumentView[] = []
+  /** These cannot be unpacked. They count as missing, and the next write takes their place. */
+  readonly #damaged = new WeakSet<Stored>()
 
   constructor(sealer: Backend['sealer']) {
     this.#sealer = sealer
@@ -91,7 +100,7 @@ export class Documents {
 
   /** Returns all documents by name. An object whose new parts are still on their way is as it was before. */
   read(view: ClusterView): ReadonlyMap<string, Stored> {
-    if (view.digest() === this.#digest) return this.#all
+    if (view.digest() === this.#digest) return this.#sound
     const records = new Map(view.documents().map((each) => [each.name, each]))
     const all = new Map<string, Stored>()
     for (const record of records.values()) {
@@ -107,7 +116,8 @@ export class Documents {
     )
     this.#digest = view.digest()
     this.#all = all
-    return all
+    this.#sound = new Map([...all].filter(([, stored]) => !this.#damaged.has(stored)))
+    return this.#sound
   }
 
   /** The parts that belonged to no object at the last `read`, as those of a write that has lost to another. */
@@ -117,12 +127,14 @@ export class Documents {
 
   /** Returns the changes that put `content` in the place of `held`. With null they delete it. */
   changes(name: string, content: Content | null, held: Stored | undefined): DocumentChange[] {
-    const ifStamp = held?.stamp ?? 0
+    const known = this.#all.get(name)
+    const ifStamp = (known && this.#damaged.has(known) ? known : held)?.stamp ?? 0
     const dropped = (held?.parts ?? []).map((part) => ({ name: part, body: null }))
     if (content === null) return held ? [{ name, body: null, ifStamp }, ...dropped] : []
     const bodyOf = (of: string, text: string) =>
       content.object.kind === 'Secret' ? this.#sealer.seal(sealedAs(of), text) : { text }
     const packed = pack(content)
+    if (packed === undefined) throw withCode(413, `${name} is too large: make it smaller`)
     if (packed.length <= partLength)
       return [{ name, body: bodyOf(name, packed), ifStamp }, ...dropped]
     const [id, count] = [randomBytes(8).toString('hex'), Math.ceil(packed.length / partLength)]
@@ -140,18 +152,34 @@ export class Documents {
     if (!parts.every((part) => records.has(part))) return undefined
     const pieces = id === undefined ? [record] : parts.map((part) => records.get(part)!)
     let content: Content | undefined
-    return { name, stamp, author, parts, content: () => (content ??= this.#unpack(name, pieces)) }
+    const stored = {
+      name,
+      stamp,
+      author,
+      parts,
+      content: () => (content ??= this.#unpack(name, pieces)),
+    }
+    // Most documents are never asked for, so what is unpacked here is not kept.
+    const text = this.#textOf(pieces)
+    if (text !== undefined && unpack(text, contentSchema) === undefined) this.#damaged.add(stored)
+    return stored
+  }
+
+  /** Returns undefined if no key of this agent opens it. */
+  #textOf(pieces: readonly DocumentView[]): string | undefined {
+    const texts = pieces.map(({ name, body: { key, text } }) =>
+      key === undefined ? text : this.#sealer.open(sealedAs(name), { key, text }),
+    )
+    return texts.includes(undefined) ? undefined : texts.join('')
   }
 
   #unpack(name: string, pieces: readonly DocumentView[]): Content {
-    const texts = pieces.map(({ name: piece, body: { key, text } }) => {
-      const opened = key === undefined ? text : this.#sealer.open(sealedAs(piece), { key, text })
-      if (opened !== undefined) return opened
-      throw withCode(
-        500,
-        `${name} is sealed with key ${key}: give this node the cluster's present key file`,
-      )
-    })
-    return JSON.parse(inflateRawSync(Buffer.from(texts.join(''), 'base64')).toString())
+    const content = unpack(this.#textOf(pieces) ?? '', contentSchema)
+    if (content !== undefined) return content as Content
+    const { key } = pieces[0]!.body
+    throw withCode(
+      500,
+      `${name} is sealed with key ${key}: give this node the cluster's present key file`,
+    )
   }
 }

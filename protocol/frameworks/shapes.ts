@@ -1,0 +1,89 @@
+/**
+ * The forms of the documents of frameworks. Any member can write one, and the core does not look into it. So a document
+ * of another form counts as missing, or else it would stop the work on all frameworks at each agent.
+ */
+import { limits } from '../base/limits.ts'
+import { boolean, check, list, object, optional, type Schema, text } from '../base/schema.ts'
+
+const having = (fields: { [name: string]: Schema<unknown> }) =>
+  object(fields, { keepUnknown: true })
+const many = (item: Schema<unknown>) => list(item, limits.documentLength)
+const words = text({ max: limits.documentLength })
+const fields = having({})
+
+/** JSON has null for a number that is infinite, such as the timeout of a framework that wants none. */
+const number: Schema<unknown> = {
+  json: { type: ['number', 'null'] },
+  read(value, path, issues) {
+    if (typeof value !== 'number' && value !== null)
+      issues.push({ path, message: 'must be a number' })
+    return value
+  },
+}
+const [maybeWords, maybeNumber] = [optional(words), optional(number)]
+
+const owner = having({ role: words, principal: maybeWords, labels: optional(fields) })
+const volume = optional(having({ id: words, size: number, info: fields }))
+const amounts = {
+  resources: having({
+    cpu: number,
+    memory: number,
+    disk: number,
+    gpu: number,
+    devices: optional(fields),
+  }),
+  ports: many(number),
+}
+const launch = {
+  ...{ framework: words, key: words, id: words, member: words, role: words, job: words },
+  ...{ ...amounts, launchedAt: number, info: fields },
+  reserved: optional(many(having({ ...amounts, name: words, owner, volume }))),
+}
+const status = having({
+  ...{ state: words, source: words, at: number, uuid: maybeWords, reason: maybeWords },
+  ...{ message: maybeWords, healthy: optional(boolean()), more: optional(fields) },
+})
+
+const shapes = new Map(
+  Object.entries({
+    used: fields,
+    framework: having({
+      ...{ key: words, id: words, folder: words, roles: many(words), capabilities: many(words) },
+      ...{ failoverMs: number, registeredAt: number, info: fields },
+      ...{ disconnectedAt: maybeNumber, removedAt: maybeNumber },
+      stream: having({ member: words, id: words, since: number }),
+    }),
+    task: having({
+      ...{ ...launch, part: words, stream: maybeWords, deadlineMs: maybeNumber },
+      ...{ acknowledged: number, verdict: optional(status), completedAt: maybeNumber },
+      health: optional(having({ graceMs: number, killAfterMs: maybeNumber })),
+      kill: optional(having({ at: number, graceMs: maybeNumber })),
+      executor: optional(
+        having({
+          id: words,
+          job: maybeWords,
+          group: optional(having({ size: number, place: number })),
+        }),
+      ),
+    }),
+    report: having({ first: number, statuses: many(status) }),
+    executor: having(launch),
+    operation: having({
+      ...{ framework: words, id: words, member: words, at: number, awaits: many(words) },
+      ...{ info: fields, converted: many(fields) },
+      outcome: optional(having({ state: words, message: maybeWords })),
+    }),
+    reservation: having({ key: words, member: words, job: words, owner, madeAt: number, volume }),
+  }),
+)
+
+/** Returns the content of the document with a name such as `mesos:task:…`, or undefined if it has another form. */
+export function contentOf(name: string, json: string): unknown {
+  const shape = shapes.get(name.split(':', 2)[1] ?? '')
+  try {
+    const content: unknown = JSON.parse(json)
+    return shape !== undefined && check(shape, content).ok ? content : undefined
+  } catch {
+    return undefined
+  }
+}
