@@ -2,7 +2,7 @@
 import type { Random } from '../../protocol/base/random.ts'
 import { excerptOf, type Outline, outlineOf } from './excerpt.ts'
 import { Mutator, Parts } from './mutate.ts'
-import type { Format } from './target.ts'
+import { type Format, json } from './target.ts'
 
 /** So many excerpts are kept, and so many inputs that were accepted. A new one takes the place of the oldest. */
 const keptMax = 256
@@ -59,7 +59,8 @@ export class Corpus {
       if (this.#cutting !== undefined) return this.#cutting.next
     }
     const [seed, other] = [this.#drawSeed(), random.pick(this.#samples)!]
-    if (this.#format !== undefined && random.chance(2, 3)) {
+    // Changed bytes of JSON seldom get past the runtime's parser, but we have decoders of our own for other formats.
+    if (this.#format !== undefined && !random.chance(1, this.#format === json ? 8 : 3)) {
       const value = this.#mutator.value(seed.parts, other.parts)
       const { buffer, byteOffset, length } = this.#format.encode(value)
       const bytes = Buffer.from(buffer, byteOffset, Math.min(length, this.#bytesMax))
