@@ -9,7 +9,7 @@ import type { Job } from './placement/job/job.ts'
 import type { Inventory } from './placement/state/inventory.ts'
 import type { Placed } from './placement/state/placed.ts'
 import { ofSlot } from './placement/state/placed-list.ts'
-import { isUdp, portsOfSlot } from './records/job/service.ts'
+import { isUdp, portsOfSlot, slotsWithAddress } from './records/job/service.ts'
 import { jobsOf } from './service-view.ts'
 
 export function viewSlots(
@@ -25,7 +25,8 @@ export function viewSlots(
     const running = inventory
       .allocationsOf(job.id)
       .filter((placed) => placed.body.state === 'running' && !isLost(placed))
-    return Array.from({ length: job.count }, (_, slot) => {
+    // The count has a record of its own, which no schema compares with the job.
+    return Array.from({ length: Math.min(job.count, slotsWithAddress) }, (_, slot) => {
       const placed = whoAnswers(ofSlot(running, slot))
       const endpoints = placed === undefined ? [] : endpointsOf(job, placed, inventory)
       const portsOf = (type: boolean) =>

@@ -114,15 +114,15 @@ function jobsOf(
   nodes: NameTable['nodes'],
   slots: readonly SlotView[],
 ): NameTable['jobs'] {
-  const jobs: { [job: string]: { [slot: string]: NamedSlot } } = {}
-  for (const { member, state, body } of view.allocations()) {
-    if (state !== 'running' || nodes[member] === undefined) continue
-    jobs[body.job] ??= {}
-    jobs[body.job]![body.slot] = { node: member, ports: body.ports }
-  }
+  // An allocation may name any job, also `__proto__`.
+  const jobs = new Map<string, { [slot: string]: NamedSlot }>()
+  const slotsOf = (job: string) => jobs.get(job) ?? jobs.set(job, {}).get(job)!
+  for (const { member, state, body } of view.allocations())
+    if (state === 'running' && nodes[member] !== undefined)
+      slotsOf(body.job)[body.slot] = { node: member, ports: body.ports }
   for (const { job, slot, address } of slots)
-    jobs[job] = { ...jobs[job], [slot]: { node: '', ports: {}, ...jobs[job]?.[slot], address } }
-  return jobs
+    slotsOf(job)[slot] = { node: '', ports: {}, ...slotsOf(job)[slot], address }
+  return Object.fromEntries(jobs)
 }
 
 /** A port without a healthy instance is there as well, so that it need not be opened again after a moment. */
@@ -132,8 +132,13 @@ function instancesAt(
 ): InstancesByPort {
   const found = Object.fromEntries(ports.map((port) => [port, [] as Instance[]]))
   for (const endpoint of endpoints)
-    if (endpoint.healthy) found[endpoint.listen ?? 0]?.push(toInstance(endpoint))
+    if (isCallable(endpoint)) found[endpoint.listen ?? 0]?.push(toInstance(endpoint))
   return found
+}
+
+/** Records may have the port 0, an empty host or a null byte. Node.js throws for these, which would end a proxy. */
+export function isCallable({ healthy, host, port }: EndpointView): boolean {
+  return healthy && port > 0 && host !== '' && !host.includes('\0')
 }
 
 export function toInstance({ member: node, host, port, portName, weight }: EndpointView): Instance {

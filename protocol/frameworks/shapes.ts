@@ -2,6 +2,7 @@
  * The forms of the documents of frameworks. Any member can write one, and the core does not look into it. So a document
  * of another form counts as missing, or else it would stop the work on all frameworks at each agent.
  */
+import { fingerprint } from '../base/hash.ts'
 import { limits } from '../base/limits.ts'
 import { boolean, check, list, object, optional, type Schema, text } from '../base/schema.ts'
 
@@ -9,12 +10,14 @@ const having = (fields: { [name: string]: Schema<unknown> }) =>
   object(fields, { keepUnknown: true })
 const many = (item: Schema<unknown>) => list(item, limits.documentLength)
 const words = text({ max: limits.documentLength })
+/** It becomes part of the names of other documents, and a write with one invalid name is refused as a whole. */
+const key = text({ max: 64, pattern: /^[\w-]+$/ })
 const fields = having({})
 
 /** JSON has null for a number that is infinite, such as the timeout of a framework that wants none. */
 const number: Schema<unknown> = {
   json: { type: ['number', 'null'] },
-  read(value, path, issues) {
+  read: (value, path, issues) => {
     if (typeof value !== 'number' && value !== null)
       issues.push({ path, message: 'must be a number' })
     return value
@@ -35,7 +38,7 @@ const amounts = {
   ports: many(number),
 }
 const launch = {
-  ...{ framework: words, key: words, id: words, member: words, role: words, job: words },
+  ...{ framework: key, key, id: words, member: words, role: words, job: words },
   ...{ ...amounts, launchedAt: number, info: fields },
   reserved: optional(many(having({ ...amounts, name: words, owner, volume }))),
 }
@@ -48,7 +51,7 @@ const shapes = new Map(
   Object.entries({
     used: fields,
     framework: having({
-      ...{ key: words, id: words, folder: words, roles: many(words), capabilities: many(words) },
+      ...{ key, id: words, folder: words, roles: many(words), capabilities: many(words) },
       ...{ failoverMs: number, registeredAt: number, info: fields },
       ...{ disconnectedAt: maybeNumber, removedAt: maybeNumber },
       stream: having({ member: words, id: words, since: number }),
@@ -69,20 +72,34 @@ const shapes = new Map(
     report: having({ first: number, statuses: many(status) }),
     executor: having(launch),
     operation: having({
-      ...{ framework: words, id: words, member: words, at: number, awaits: many(words) },
+      ...{ framework: key, id: words, member: words, at: number, awaits: many(words) },
       ...{ info: fields, converted: many(fields) },
       outcome: optional(having({ state: words, message: maybeWords })),
     }),
-    reservation: having({ key: words, member: words, job: words, owner, madeAt: number, volume }),
+    reservation: having({ key, member: words, job: words, owner, madeAt: number, volume }),
   }),
 )
 
+type Ids = { readonly [field in 'framework' | 'key' | 'id']: string }
+
+/** A document is changed under the name that its content gives. A stray one would cause writes without end. */
+const endings: { readonly [kind: string]: (of: Ids) => string } = {
+  framework: (of) => of.key,
+  task: (of) => `${of.framework}:${of.key}`,
+  executor: (of) => `${of.framework}:${of.key}`,
+  operation: (of) => `${of.framework}:${fingerprint(of.id)}`,
+  reservation: (of) => of.key,
+}
+
 /** Returns the content of the document with a name such as `mesos:task:…`, or undefined if it has another form. */
 export function contentOf(name: string, json: string): unknown {
-  const shape = shapes.get(name.split(':', 2)[1] ?? '')
+  const [, kind = ''] = name.split(':', 2)
+  const shape = shapes.get(kind)
   try {
     const content: unknown = JSON.parse(json)
-    return shape !== undefined && check(shape, content).ok ? content : undefined
+    if (shape === undefined || !check(shape, content).ok) return undefined
+    const ending = endings[kind]?.(content as Ids)
+    return ending === undefined || name === `mesos:${kind}:${ending}` ? content : undefined
   } catch {
     return undefined
   }

@@ -59,7 +59,7 @@ const data = { port: 1, target: 'a' }
 const stored = { object: { metadata: { name: 'a' } }, jobs: ['a'], claims: { a: 1 } }
 const mesosDocuments = [
   { report: { first: 0, statuses: [{ state: 'TASK_RUNNING', source: 'SOURCE_AGENT', at: 1 }] } },
-  { reservation: { key: 'a', member: 'n1', job: 'a', owner: { role: 'a' }, madeAt: 1 } },
+  { 'reservation:a': { key: 'a', member: 'n1', job: 'a', owner: { role: 'a' }, madeAt: 1 } },
 ]
 
 export const memberTargets: readonly Target[] = [

@@ -104,6 +104,9 @@ function describe(step: PoolStep): string {
 }
 
 function run(command: readonly string[]): Promise<string | undefined> {
+  // The name and the host of a node are whatever its record says, and `execFile` throws for this.
+  if (command.some((word) => word.includes('\0')))
+    return Promise.resolve('the hook cannot be given a text with a null byte')
   const [program, ...rest] = withoutOurFiles(command)
   return new Promise((resolve) => {
     const child = execFile(

@@ -1,7 +1,7 @@
 /** Reads the certificates of the ingress from secrets. */
 import { createHash, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
-import { readBundle } from '../../../protocol/records/bundle.ts'
+import { type Bundle, readBundle } from '../../../protocol/records/bundle.ts'
 import type { Backend } from '../../api/backend.ts'
 import type { Certificates } from '../proxy/front.ts'
 import type { SecureHost } from '../table/table.ts'
@@ -68,8 +68,7 @@ export class StoredCertificates {
     const bundle = readBundle(name, (each) => this.valueOf(each))
     if (bundle === 'not set' || bundle === 'incomplete')
       return `the secret ${name} is not set, or cannot be opened here`
-    const text =
-      bundle === 'no bundle' ? this.valueOf(name)! : `${bundle['tls.crt']}\n${bundle['tls.key']}`
+    const text = bundle === 'no bundle' ? this.valueOf(name)! : pemIn(bundle)
     const found = this.#used.get(text) ?? this.#known.get(text) ?? parse(text)
     this.#used.set(text, found)
     return typeof found === 'string' ? `the secret ${name} ${found}` : found
@@ -79,6 +78,13 @@ export class StoredCertificates {
     const secret = this.#backend.view().secret(name)
     return secret && this.#backend.sealer.open(name, secret.sealed)
   }
+}
+
+/** A value that is no text is an object with any fields, and to make a text of that can throw. */
+function pemIn(bundle: Bundle): string {
+  return [bundle['tls.crt'], bundle['tls.key']]
+    .filter((each) => typeof each === 'string')
+    .join('\n')
 }
 
 /** Returns the certificates and the key, or what is wrong with the text. */

@@ -5,7 +5,7 @@ import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { type Claim, Owners } from '../../../protocol/routing/claims.ts'
 import { pathOf } from '../../../protocol/routing/wish.ts'
 import { meteredOf } from '../../autoscale/traffic/metered.ts'
-import { toInstance } from '../../names/read-table.ts'
+import { isCallable, toInstance } from '../../names/read-table.ts'
 import { forHost } from './match.ts'
 import { mayWake, type Offer } from './offer.ts'
 import type { RoutingTable, Rule, SecureHost, Stream, Target } from './table.ts'
@@ -81,7 +81,7 @@ function leadingFirst(a: Offer, b: Offer): number {
 }
 
 function isServed({ endpoints }: Offer): boolean {
-  return endpoints.some(({ healthy }) => healthy)
+  return endpoints.some(isCallable)
 }
 
 /** What is not able gets nothing, and the others get its part. */
@@ -99,7 +99,7 @@ function sharesIn(group: readonly Offer[], isAble: (offer: Offer) => boolean): [
 
 /** marathon-lb takes turns among the tasks of both colours of an app, so one new task beside nine gets a tenth. */
 function sizeOf({ field, endpoints }: Offer): number {
-  return field.startsWith('HAPROXY_') ? endpoints.filter(({ healthy }) => healthy).length : 1
+  return field.startsWith('HAPROXY_') ? endpoints.filter(isCallable).length : 1
 }
 
 function sumOf(numbers: readonly number[]): number {
@@ -107,7 +107,7 @@ function sumOf(numbers: readonly number[]): number {
 }
 
 function toTarget({ endpoints, isSticky }: Offer, share: number): Target[] {
-  const instances = endpoints.filter(({ healthy }) => healthy).map(toInstance)
+  const instances = endpoints.filter(isCallable).map(toInstance)
   return share === 0 ? [] : [{ share, isSticky, instances }]
 }
 

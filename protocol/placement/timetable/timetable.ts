@@ -14,14 +14,25 @@ export interface Timetable {
   upTo(moment: Millis): Millis | undefined
 }
 
-/** The runtime of an old agent may not know a new time zone. Then nothing is due there. */
+/**
+ * The runtime of an old agent may not know a new time zone, and a record may have a time that no `Date` can hold. Then
+ * nothing is due. The library of cron finds out both only when it is asked for a time.
+ */
 export const timetableOf = remembered((schedule: ScheduleSpec): Timetable => {
-  try {
-    return made(schedule)
-  } catch {
-    return never
+  const timetable = unlessRefused(() => made(schedule)) ?? never
+  return {
+    after: (moment) => unlessRefused(() => timetable.after(moment)),
+    upTo: (moment) => unlessRefused(() => timetable.upTo(moment)),
   }
 })
+
+function unlessRefused<T>(ask: () => T): T | undefined {
+  try {
+    return ask()
+  } catch {
+    return undefined
+  }
+}
 
 const never: Timetable = { after: () => undefined, upTo: () => undefined }
 

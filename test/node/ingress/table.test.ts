@@ -168,7 +168,7 @@ function offer(name: string, route: RouteSpec, healthy = 1, since = 0): Offer {
     weight: 1,
     tags: [],
   }
-  const endpoints = Array.from({ length: healthy }, (_, port) => ({ ...endpoint, port }))
+  const endpoints = Array.from({ length: healthy }, (_, i) => ({ ...endpoint, port: i + 1 }))
   return {
     kind: 'job',
     name,

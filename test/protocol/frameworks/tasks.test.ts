@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import { commandOf } from '../../../protocol/frameworks/changes.ts'
 import { forgetting } from '../../../protocol/frameworks/keeper.ts'
 import { frameworkTimes } from '../../../protocol/frameworks/limits.ts'
-import { tasksIn } from '../../../protocol/frameworks/records.ts'
+import { put, taskName, tasksIn } from '../../../protocol/frameworks/records.ts'
 import { Cluster } from './cluster.ts'
 
 const tasks = suite('protocol/frameworks/tasks')
@@ -226,5 +226,26 @@ tasks(
     assert.equal([second.updates(), second.take('error')], [[], []])
   },
 )
+
+tasks('a document under a name that is not its own is not changed without end', () => {
+  const cluster = new Cluster({}, ['a'])
+  const { framework } = cluster.subscribe('a').holder
+  const other = { ...framework, key: 'other', stream: { ...framework.stream, id: 'gone' } }
+  cluster.must('a', commandOf([{ documents: [put('mesos:framework:stray', other)], steps: [] }]))
+  cluster.advance(30_000)
+  const digest = cluster.view().digest()
+  cluster.advance(3000)
+  assert.is(cluster.view().digest(), digest)
+})
+
+tasks('a task whose report can have no name holds up the reports of no other', () => {
+  const { cluster, client } = running()
+  const task = { ...tasksIn(cluster.view())[0]!, key: 'k'.repeat(219), id: 'long' }
+  cluster.must('a', commandOf([{ documents: [put(taskName(task), task)], steps: [] }]))
+  cluster.advance(1000)
+  client.launch('two', 'b')
+  cluster.advance(3000)
+  assert.equal(client.updates(), ['two STARTING', 'two RUNNING'])
+})
 
 tasks.run()

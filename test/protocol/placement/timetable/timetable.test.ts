@@ -127,4 +127,9 @@ for (const [schedule, path, message] of wrong)
     assert.is(others.length, 0)
   })
 
+timetables('nothing is due in a time zone that is not known here', () => {
+  const timetable = timetableOf({ cron: '0 3 * * *', timezone: 'Europe/Berlim' })
+  assert.equal([timetable.after(1e12), timetable.upTo(1e12)], [undefined, undefined])
+})
+
 timetables.run()
