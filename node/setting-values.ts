@@ -144,3 +144,12 @@ function listOf(given: Given | undefined): string[] {
 export function invalid(message: string): AgentError {
   return new AgentError('setting-invalid', message)
 }
+
+/** Turns lists and maps of the settings file into the text that a flag would have. */
+export function textOf(value: unknown): string {
+  if (Array.isArray(value)) return value.map(textOf).join(',')
+  if (typeof value !== 'object' || value === null) return String(value)
+  return Object.entries(value)
+    .map(([key, each]) => `${key}=${textOf(each)}`)
+    .join(',')
+}

@@ -40,6 +40,7 @@ import {
   portRange,
   protocolConfig,
   readIngress,
+  textOf,
   time,
 } from './setting-values.ts'
 
@@ -287,15 +288,6 @@ export function variableOf(name: string): string {
 /** STARLING_API also tells clients which agent to ask. Then it may be a URL, which is no address to listen on. */
 function isForClients(name: SettingName, text: string): boolean {
   return name === 'api' && /^https?:/.test(text)
-}
-
-/** Turns lists and maps of the settings file into the text that a flag would have. */
-function textOf(value: unknown): string {
-  if (Array.isArray(value)) return value.map(textOf).join(',')
-  if (typeof value !== 'object' || value === null) return String(value)
-  return Object.entries(value)
-    .map(([key, each]) => `${key}=${textOf(each)}`)
-    .join(',')
 }
 
 function certificateOf(cert: string | undefined, key: string | undefined): Settings['certificate'] {
