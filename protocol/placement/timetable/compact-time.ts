@@ -4,6 +4,8 @@ import type { Millis } from '../../base/id.ts'
 const pattern = /^([0-9]{4})([0-9]{2})([0-9]{2})T([0-9]{2})([0-9]{2})([0-9]{2})Z$/
 
 const dayMs = 86_400_000
+/** A `Date` holds no later one, and the record of a faulty member may have any time. */
+const lastDay = 100_000_000
 /** The day that was asked for last, since it is nearly always the same. */
 let last = { day: 0, long: '1970-01-01', short: '19700101' }
 
@@ -19,7 +21,7 @@ export function plainTime(time: Millis): string {
 }
 
 function dateAt(time: Millis): { readonly long: string; readonly short: string } {
-  const day = Math.floor(time / dayMs)
+  const day = Math.min(Math.floor(time / dayMs), lastDay)
   if (day === last.day) return last
   const long = new Date(day * dayMs).toISOString().split('T')[0]!
   last = { day, long, short: long.replaceAll('-', '') }

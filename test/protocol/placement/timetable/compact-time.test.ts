@@ -22,4 +22,8 @@ times('they say what a date says, up to the second', () => {
     }
 })
 
+times('a time that no date can hold has a text, too', () => {
+  assert.match(plainTime(Number.MAX_SAFE_INTEGER), /^\+275760-09-13T/)
+})
+
 times.run()
