@@ -29,7 +29,9 @@ export async function readInput(file: string): Promise<string> {
 /** Reads a file of JSON, or of YAML with one job in each document. */
 export function jobsIn(file: string, content: string): WrittenJob[] {
   const isJsonFile = file.endsWith('.json') || isJson(content)
-  const documents = isJsonFile ? [{ text: content, firstLine: 1 }] : splitDocuments(content)
+  const documents = isJsonFile
+    ? [{ text: content, firstLine: 1, offset: 0 }]
+    : splitDocuments(content)
   if (documents.length === 0) throw noJob(file)
   if (documents.length > jobsMax)
     throw new CommandFailure(`${file} has ${documents.length} jobs; a file may have ${jobsMax}`)

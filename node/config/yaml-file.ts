@@ -1,8 +1,7 @@
 /** Reads the files of settings: that of the agent, and those of its outlets, pools and logins. */
 import { readFileSync } from 'node:fs'
-import { LineCounter } from 'yaml'
 import { check, type Schema } from '../../protocol/base/schema.ts'
-import { parseWithoutStacks } from '../http/yaml.ts'
+import { parseYamlDocument, withPosition } from '../base/yaml.ts'
 
 type Refuse = (why: string) => Error
 
@@ -24,10 +23,7 @@ export function readYamlFile(file: string, refuse: Refuse): unknown {
 
 /** Its error names the place and does not show the line, which may have a secret in it. */
 export function parseSettings(text: string): unknown {
-  const lineCounter = new LineCounter()
-  const document = parseWithoutStacks(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
-  const [fault] = document.errors
-  if (fault === undefined) return document.toJS() ?? {}
-  const { line, col } = lineCounter.linePos(fault.pos[0])
-  throw new Error(`${fault.message.split('\n')[0]} at line ${line}, column ${col}`)
+  const { document, fault, positionAt } = parseYamlDocument(text)
+  if (fault !== undefined) throw new Error(withPosition(fault.message, positionAt(fault.offset)))
+  return document.toJS() ?? {}
 }

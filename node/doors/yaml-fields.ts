@@ -1,6 +1,6 @@
 /** Reads YAML or JSON into fields. Aliases and merge keys are resolved, and each field knows its line. */
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node } from 'yaml'
-import { parseWithoutStacks } from '../http/yaml.ts'
+import { isAlias, isMap, isScalar, isSeq, type Node, type Scalar } from 'yaml'
+import { parseYamlDocument, targetsOfAliases } from '../base/yaml.ts'
 import { UnreadableFile } from './conversion.ts'
 import { Field, type Origin } from './field.ts'
 
@@ -14,24 +14,20 @@ export interface YamlSource extends Pick<Origin, 'file' | 'directory'> {
 
 /** Throws an UnreadableFile if the text is no YAML, or its aliases expand without measure. */
 export function readFields({ text, file, directory }: YamlSource): Field {
-  const lineCounter = new LineCounter()
-  const document = parseWithoutStacks(text, { lineCounter, prettyErrors: false, logLevel: 'error' })
-  const lineAt = (offset = 0) => lineCounter.linePos(offset).line
+  const { document, fault, positionAt } = parseYamlDocument(text)
+  const lineAt = (offset = 0) => positionAt(offset).line
   const fail = (offset: number | undefined, why: string): never => {
     throw new UnreadableFile(`${file}:${lineAt(offset)}: ${why}`)
   }
-  for (const { pos, message, code } of document.errors)
-    fail(pos[0], code === 'MULTIPLE_DOCS' ? 'a second YAML document begins here' : message)
-  const anchors = new Map<Node, Node | undefined>()
+  if (fault !== undefined) fail(fault.offset, fault.message)
+  const targets = targetsOfAliases(document)
   let count = 0
 
   const resolved = (node: Node | null, depth: number): Node | null => {
     if (++count > fieldsMax || depth > depthMax)
       fail(node?.range?.[0], 'the file is nested too deeply, or its aliases expand too far')
     if (!isAlias(node)) return node
-    // The parser searches the whole document for the anchor.
-    if (!anchors.has(node)) anchors.set(node, node.resolve(document))
-    return anchors.get(node) ?? fail(node.range?.[0], `nothing is called &${node.source}`)
+    return targets.get(node) ?? fail(node.range?.[0], `nothing is called &${node.source}`)
   }
 
   /** The keys of a map itself win over merged ones, and earlier merged maps over later ones. */
@@ -40,7 +36,7 @@ export function readFields({ text, file, directory }: YamlSource): Field {
     if (isSeq(node)) return node.items.flatMap((each) => pairsOf(each as Node, depth + 1))
     if (!isMap(node)) return fail(written?.range?.[0], 'only maps can be merged with <<')
     const all = node.items.map(({ key, value }): [string, Node, Node | null] => [
-      isScalar(key) ? (key.source ?? '') : fail(node.range?.[0], 'a key must be a text'),
+      (key as Scalar).source ?? '',
       key as Node,
       value as Node | null,
     ])

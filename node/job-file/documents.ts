@@ -1,19 +1,13 @@
 /** The documents of a YAML file, and where in the file their fields are. */
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseDocument,
-  visit,
-} from 'yaml'
+import { isAlias, isMap, isScalar, isSeq } from 'yaml'
+import { type Position, parseYamlDocument, targetsOfAliases } from '../base/yaml.ts'
 
 export interface YamlDocument {
   readonly text: string
   /** The number of its first line in the file. */
   readonly firstLine: number
+  /** So many characters of the file come before it. */
+  readonly offset: number
 }
 
 const separator = /^---(\s|$)/
@@ -26,16 +20,13 @@ const blankLine = /^\s*(#.*)?$|^(---|\.\.\.)\s*(#.*)?$|^%/
 export function splitDocuments(content: string): YamlDocument[] {
   const lines = content.split('\n')
   const starts = lines.flatMap((line, i) => (i === 0 || separator.test(line) ? [i] : []))
+  let end = 0
   return starts.flatMap((start, i) => {
     const own = lines.slice(start, starts[i + 1])
-    if (own.every((line) => blankLine.test(line))) return []
-    return [{ text: own.join('\n'), firstLine: start + 1 }]
+    const [text, offset] = [own.join('\n'), end]
+    end += text.length + 1
+    return own.every((line) => blankLine.test(line)) ? [] : [{ text, firstLine: start + 1, offset }]
   })
-}
-
-export interface Position {
-  readonly line: number
-  readonly column: number
 }
 
 /**
@@ -43,14 +34,7 @@ export interface Position {
  * object where it is missing.
  */
 export function positionsIn({ text, firstLine }: YamlDocument): (path: string) => Position {
-  const lines = new LineCounter()
-  const document = parseDocument(text, {
-    lineCounter: lines,
-    prettyErrors: false,
-    stringKeys: true,
-    uniqueKeys: false,
-    logLevel: 'error',
-  })
+  const { document, positionAt } = parseYamlDocument(text, { firstLine })
   const targets = targetsOfAliases(document)
   return (path) => {
     let found: unknown = document.contents
@@ -64,21 +48,8 @@ export function positionsIn({ text, firstLine }: YamlDocument): (path: string) =
       value = pair?.value ?? item
     }
     const { range } = (found ?? {}) as { range?: readonly number[] | null }
-    const { line, col } = lines.linePos(range?.[0] ?? 0)
-    return { line: line + firstLine - 1, column: col }
+    return positionAt(range?.[0] ?? 0)
   }
-}
-
-/** The parser would search the whole document for each alias. */
-function targetsOfAliases(document: Document): Map<unknown, unknown> {
-  const [anchors, targets] = [new Map<string, unknown>(), new Map<unknown, unknown>()]
-  visit(document, {
-    Node(_, node) {
-      if (isAlias(node)) targets.set(node, anchors.get(node.source))
-      else if (node.anchor) anchors.set(node.anchor, node)
-    },
-  })
-  return targets
 }
 
 function nameOf(key: unknown): string {

@@ -2,7 +2,8 @@
  * Recognises the files of other programs. Each of their fields would be refused as unknown, which tells nobody that it
  * is the wrong kind of file. So we say what it is, and how to run it.
  */
-import { isMap, parseDocument } from 'yaml'
+import { isMap } from 'yaml'
+import { parseYamlDocument } from '../base/yaml.ts'
 import { RequestProblem } from '../http/problem.ts'
 import { splitDocuments } from './documents.ts'
 
@@ -39,7 +40,7 @@ const hclJob = /^job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
 /** Looks only at the top of the first document, so it also knows a file that has mistakes in it. */
 export function formatOfText(text: string): OtherFormat | undefined {
   if (hclJob.test(text)) return 'nomad'
-  const { contents } = parseDocument(splitDocuments(text)[0]?.text ?? '', { logLevel: 'error' })
+  const { contents } = parseYamlDocument(splitDocuments(text)[0]?.text ?? '').document
   if (!isMap(contents)) return undefined
   return formatOf((name) => contents.has(name as never), isMap(contents.get('services')))
 }

@@ -20,7 +20,7 @@ export function withPositions<E>(error: E, request: object): E | RequestProblem 
   if (!(error instanceof RequestProblem) || text === undefined) return error
   const { code, message, issues, copies, headers } = error
   if (issues === undefined || issues.every(({ line }) => line !== undefined)) return error
-  const positionOf = positionsIn({ text, firstLine: 1 })
+  const positionOf = positionsIn({ text, firstLine: 1, offset: 0 })
   const isInBody = ({ path }: { path: string }) => !path.startsWith('?')
   const placed = issues.map((issue) =>
     isInBody(issue) ? { ...issue, ...positionOf(issue.path) } : issue,

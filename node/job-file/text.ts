@@ -1,7 +1,8 @@
 /** Parses the text of a job, in JSON or YAML. In the `env` of a task, numbers and booleans become texts as written. */
 import { keepVariablesAsWritten } from '../../protocol/records/job/variable.ts'
+import type { YamlOptions } from '../base/yaml.ts'
 import { parseJson, parseJsonAsTexts } from '../http/json.ts'
-import { parseYaml, type ReadYaml, readYaml, type YamlOptions } from '../http/yaml.ts'
+import { parseYaml, type ReadYaml, readYaml } from '../http/yaml.ts'
 import { splitDocuments } from './documents.ts'
 import { refuseHcl, refuseOtherFormats } from './other-formats.ts'
 

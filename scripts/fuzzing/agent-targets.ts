@@ -5,6 +5,7 @@ import { jsonReader, jsonWriter } from '../../node/api/lines/json.ts'
 import type { Line } from '../../node/api/lines/line.ts'
 import { fillProperties } from '../../node/artifacts/maven/project.ts'
 import { aliasIn } from '../../node/artifacts/sources/conda.ts'
+import { isRest } from '../../node/artifacts/sources/download.ts'
 import { mirrorIn } from '../../node/artifacts/sources/maven.ts'
 import { asDirectory, valueIn } from '../../node/artifacts/sources/settings-files.ts'
 import { poolsFileSchema } from '../../node/autoscale/pools/config.ts'
@@ -22,6 +23,7 @@ import {
 } from '../../node/identity/task-token.ts'
 import { outletsSchema } from '../../node/outlets/config.ts'
 import { contextOf } from '../../node/outlets/traces/context.ts'
+import { callersIn } from '../../node/runtime/callers.ts'
 import { givenSettings } from '../../node/settings.ts'
 import { check, type Schema } from '../../protocol/base/schema.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
@@ -163,6 +165,12 @@ export const agentTargets: readonly Target[] = [
       const [pattern = '', image = ''] = text.split(' ', 2)
       return matchesImage(pattern.slice(0, 256), image.slice(0, 1024)) || undefined
     },
+  ),
+  ofText('header-content-range', ['bytes 1-9/10'], (text) => isRest(text, 'bytes=1-') || undefined),
+  ofText(
+    'socket-table',
+    ['0: 0100007F:0050 00000000:0000 0A 0 0 0 1 \n 1: 0100007F:0050 0200000A:A001 01 0 0 0 1 '],
+    (text) => [...callersIn(text)][0],
   ),
   ofText('header-if-match', [' "3-a1" ', '*'], (text) => ifMatchOf({ 'if-match': text }), {
     isRefusal: oneOf(RequestProblem),

@@ -1,9 +1,16 @@
 /**
- * Readers of YAML. Its parser needs ten times as long as all that follows it. So the four ways in which we call it get
+ * Readers of YAML. Its parser needs ten times as long as all that follows it. So each way in which we call it gets
  * short texts with all of its syntax, and what reads the values has targets that take JSON. The targets whose names
  * begin with `whole-` run both steps on real files.
  */
 import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
+import {
+  entriesIn,
+  mavenListsIn,
+  withChecksums,
+  withPackages,
+} from '../../node/cli/artifacts/lock-text.ts'
+import { objectsIn } from '../../node/cli/doors/manifest-file.ts'
 import { parseSettings } from '../../node/config/yaml-file.ts'
 import { UnreadableFile } from '../../node/doors/conversion.ts'
 import { readFields } from '../../node/doors/yaml-fields.ts'
@@ -33,6 +40,16 @@ function readRequest(text: string): unknown {
   return withPositions(new RequestProblem('malformed', 'wrong', { issues }), request)
 }
 
+const ofArtifacts = [
+  ...['artifacts:\n- source: a', "artifacts: [{source: 'maven:a'}]", 'a\n---\nartifacts: []'],
+  ...['{"artifacts":[{"source":"a","sha256":"b"}]}', 'artifacts:\n- source: maven:a'],
+]
+
+function lock(text: string): string {
+  const additions = mavenListsIn(text).map((list) => [list, ['b']] as const)
+  return withPackages(text, additions) + withChecksums(text, entriesIn(text), new Map([['a', 'b']]))
+}
+
 const file = 'fuzzed.yaml'
 const ofRequest = { isRefusal: oneOf(RequestProblem) }
 const ofSimulator = { isRefusal: (error: unknown) => error instanceof FileProblem }
@@ -44,6 +61,10 @@ export const yamlTargets: readonly Target[] = [
   ofText('yaml-fields', syntax, (text) => readFields({ text, file, directory: '/' }), {
     isRefusal: oneOf(UnreadableFile),
   }),
+  ofText('yaml-manifests', syntax, (text) => objectsIn(file, text), {
+    isRefusal: oneOf(UnreadableFile),
+  }),
+  ofText('yaml-lock', ofArtifacts, lock, { isRefusal: oneOf(Error) }),
   ofText(
     'yaml-simulator',
     syntax,

@@ -7,7 +7,10 @@ import {
   isScalar,
   LineCounter,
   type ParsedNode,
+  type ParseOptions,
   parseDocument,
+  type SchemaOptions,
+  visit,
 } from 'yaml'
 import type { Issue } from '../../protocol/base/schema.ts'
 import { scenarioLimits as limits } from './limits.ts'
@@ -28,17 +31,11 @@ export function parseYamlFile(
   schema: 'core' | 'failsafe' = 'core',
 ): YamlFile {
   const lines = new LineCounter()
-  const document = parseWithoutStacks(content, {
-    lineCounter: lines,
-    prettyErrors: false,
-    stringKeys: true,
-    resolveKnownTags: false,
-    logLevel: 'error',
-    schema,
-  })
+  const document = parseOrRefuse(content, problem, { lineCounter: lines, schema })
   const lineAt = (offset: number) => lines.linePos(offset).line
   const fault = document.errors[0]
   if (fault !== undefined) throw problem(lineAt(fault.pos[0]), fault.message.split('\n')[0]!)
+  refuseDuplicateKeys(document, (offset, why) => problem(lineAt(offset), why))
   return {
     data: dataOf(document, problem),
     complaint: ({ path, message }) =>
@@ -92,13 +89,31 @@ function startOf(node: unknown): number {
   return (node as ParsedNode | null)?.range?.[0] ?? 0
 }
 
-/** A broken text can have an error for each byte, and to note their stacks takes longer than all the rest. */
-function parseWithoutStacks(text: string, options: Parameters<typeof parseDocument>[1]) {
+/** node/base/yaml.ts gives the reasons for these options. The simulator may not import it. */
+function parseOrRefuse(text: string, problem: ProblemAt, options: ParseOptions & SchemaOptions) {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0
   try {
-    return parseDocument(text, options)
+    const onlyData = { stringKeys: true, uniqueKeys: false, resolveKnownTags: false }
+    return parseDocument(text, { ...onlyData, ...options, prettyErrors: false, logLevel: 'error' })
+  } catch (error) {
+    throw error instanceof RangeError ? problem(undefined, 'is nested too deeply') : error
   } finally {
     Error.stackTraceLimit = stackTraceLimit
   }
+}
+
+function refuseDuplicateKeys(
+  document: Document,
+  problemAt: (offset: number, why: string) => Error,
+): void {
+  visit(document, {
+    Map(_, map) {
+      const seen = new Set<string>()
+      for (const { key } of map.items) {
+        if (seen.has(`${key}`)) throw problemAt(startOf(key), `key "${key}" is given twice`)
+        seen.add(`${key}`)
+      }
+    },
+  })
 }

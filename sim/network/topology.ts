@@ -20,7 +20,8 @@ export class Topology {
   readonly #regionTurns: readonly number[]
   readonly #classTurns: readonly number[]
   readonly #bothTurns: number
-  readonly #racks = new Map<string, number>()
+  /** Each region has the numbers of its racks here. */
+  readonly #racksOfRegion: number[][]
   readonly #machinesOfRegion: number[]
   readonly #regionOf: number[] = []
   readonly #rackOf: number[] = []
@@ -32,6 +33,7 @@ export class Topology {
     this.#classTurns = turns(members.classes)
     this.#bothTurns = leastCommonMultiple(this.#regionTurns.length, this.#classTurns.length)
     this.#machinesOfRegion = members.regions.map(() => 0)
+    this.#racksOfRegion = members.regions.map(() => [])
     this.grow(members.count)
   }
 
@@ -73,21 +75,19 @@ export class Topology {
   #placeNext(): void {
     const machine = this.#rackOf.length
     const region = this.#regionTurns[machine % this.#regionTurns.length]!
-    const { name, racks, rackSize = rackSizeUsual } = this.regions[region]!
+    const { racks, rackSize = rackSizeUsual } = this.regions[region]!
     const ordinal = this.#machinesOfRegion[region]!
     this.#machinesOfRegion[region] = ordinal + 1
     const inRegion = racks === undefined ? Math.floor(ordinal / rackSize) : ordinal % racks
     this.#regionOf.push(region)
-    this.#rackOf.push(this.#rackNamed(`${name}/${inRegion + 1}`, region))
+    this.#rackOf.push(this.#racksOfRegion[region]![inRegion] ?? this.#addRack(region))
   }
 
-  #rackNamed(name: string, region: number): number {
-    const held = this.#racks.get(name)
-    if (held !== undefined) return held
+  #addRack(region: number): number {
     const rack = this.rackNames.length
-    this.rackNames.push(name)
+    const inRegion = this.#racksOfRegion[region]!.push(rack)
+    this.rackNames.push(`${this.regions[region]!.name}/${inRegion}`)
     this.regionOfRack.push(region)
-    this.#racks.set(name, rack)
     return rack
   }
 }

@@ -174,6 +174,13 @@ settings('a file that is no YAML is refused in one line', () => {
   })
 })
 
+settings('keys that are nested in keys are refused, which would take minutes to read', () => {
+  withFile('? '.repeat(500), (config) => {
+    const said = complaintOf(() => readSettings({ config }, {}))
+    assert.match(said, /starling\.yaml: keys must be texts at line 1/)
+  })
+})
+
 const listen = { host: '10.0.0.5', port: 4601 }
 
 settings('a node is reached where it listens, unless it is told otherwise', () => {

@@ -40,7 +40,11 @@ async function get(location: Location, env: Environment, redirects = 0): Promise
   const { url, headers = {} } = location
   const answer = await ask({ url, headers }, env)
   const { statusCode = 0 } = answer
-  if (statusCode === 200 || (statusCode === 206 && isRest(answer, headers.range))) return answer
+  if (
+    statusCode === 200 ||
+    (statusCode === 206 && isRest(answer.headers['content-range'], headers.range))
+  )
+    return answer
   answer.resume()
   // Nothing may be left of the file, or the server has its own idea of a range.
   if ((statusCode === 416 || statusCode === 206) && headers.range !== undefined)
@@ -59,9 +63,8 @@ async function get(location: Location, env: Environment, redirects = 0): Promise
 }
 
 /** `bytes 100-999/1000` is what was asked for by `bytes=100-`. */
-function isRest({ headers }: IncomingMessage, asked: unknown): boolean {
-  const [, begin, end, size] =
-    /^bytes (\d+)-(\d+)\/(\d+)$/.exec(headers['content-range'] ?? '') ?? []
+export function isRest(contentRange: string | undefined, asked: unknown): boolean {
+  const [, begin, end, size] = /^bytes (\d+)-(\d+)\/(\d+)$/.exec(contentRange ?? '') ?? []
   return asked === `bytes=${begin}-` && Number(end) + 1 === Number(size)
 }
 

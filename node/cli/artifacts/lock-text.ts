@@ -2,7 +2,9 @@
  * Writes checksums into the text of a YAML or JSON file. All else stays as somebody has written it, comments and blanks
  * included.
  */
-import { isMap, isScalar, isSeq, type Node, parseAllDocuments, visit, type YAMLMap } from 'yaml'
+import { isMap, isScalar, isSeq, type Node, type Range, visit, type YAMLMap } from 'yaml'
+import { parseYamlDocument, withPosition } from '../../base/yaml.ts'
+import { splitDocuments } from '../../job-file/documents.ts'
 
 /** An artifact in the text, which has a source. */
 export interface LockedEntry {
@@ -24,13 +26,16 @@ export function entriesIn(text: string): LockedEntry[] {
   return listsIn(text).flatMap((items) => items.flatMap((item) => entryOf(item, text)))
 }
 
-/** The items of each list of artifacts. */
-function listsIn(text: string): YAMLMap[][] {
+/** Returns the items of each list of artifacts. Their ranges count from the beginning of the file. */
+function listsIn(content: string): YAMLMap[][] {
   const found: YAMLMap[][] = []
-  for (const document of parseAllDocuments(text)) {
-    const [error] = document.errors
-    if (error !== undefined) throw error
+  for (const { text, firstLine, offset } of splitDocuments(content)) {
+    const { document, fault, positionAt } = parseYamlDocument(text, { firstLine })
+    if (fault !== undefined) throw new Error(withPosition(fault.message, positionAt(fault.offset)))
     visit(document, {
+      Node(_, node) {
+        node.range &&= node.range.map((at) => at + offset) as Range
+      },
       Pair(_, { key, value }) {
         if (isScalar(key) && key.value === 'artifacts' && isSeq(value))
           found.push(value.items.filter((item) => isMap(item)))

@@ -1,7 +1,6 @@
 /** `convert` prints the jobs that a Kubernetes manifest, a Compose file or a Nomad job stands for. It asks no agent. */
 import { dirname, resolve } from 'node:path'
 import type { Command } from 'commander'
-import { parseAllDocuments } from 'yaml'
 import { translateStack } from '../../doors/compose/translate.ts'
 import { allNotes, type Conversion } from '../../doors/conversion.ts'
 import { nativeFile } from '../../doors/native-file.ts'
@@ -11,6 +10,7 @@ import { collect, print } from '../command.ts'
 import { CommandFailure } from '../failure.ts'
 import { readInput } from '../job-file.ts'
 import { localImages } from './images.ts'
+import { objectsIn } from './manifest-file.ts'
 import {
   linesOf,
   type ProjectFlags,
@@ -62,8 +62,5 @@ async function convertCompose(flags: ProjectFlags): Promise<Conversion> {
 
 async function convertKubernetes(file: string, text: string): Promise<Conversion> {
   const { convertManifest } = await import('../../doors/kubernetes/translate/convert.ts')
-  const documents = parseAllDocuments(text, { merge: true })
-  const [error] = documents.flatMap(({ errors }) => errors)
-  if (error !== undefined) throw new CommandFailure(`${file}: ${error.message.split('\n')[0]}`)
-  return convertManifest(documents.flatMap((document) => document.toJS() ?? []))
+  return convertManifest(readable(() => objectsIn(file, text)))
 }

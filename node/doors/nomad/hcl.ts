@@ -99,7 +99,7 @@ class HclReader {
     if (this.#next() === '[') return this.#list(origin, depth)
     const text = this.#take(quoted)?.slice(1, -1)
     if (text !== undefined) return this.#template(origin, text, true)
-    const [, dash, , lines] = this.#match(hereDocument) ?? []
+    const [, dash, , lines] = this.#hereDocument() ?? []
     if (lines !== undefined) return this.#template(origin, dash ? dedented(lines) : lines, false)
     const word = this.#take(literal)
     if (word !== undefined) return new Field(origin, word === 'null' ? null : word)
@@ -145,10 +145,17 @@ class HclReader {
       if (open === 0 && /[\n,}\])]/.test(next)) return
       open += Number(/[{[(]/.test(next)) - Number(/[}\])]/.test(next))
       this.#take(quoted) ??
-        this.#take(hereDocument) ??
+        this.#hereDocument() ??
         this.#take(/[^"]/y) ??
         this.#fail('this quote is not closed')
     }
+  }
+
+  /** One that has no end is refused at once, because each further one would search the rest of the file again. */
+  #hereDocument(): RegExpExecArray | undefined {
+    const found = this.#match(hereDocument)
+    const name = found ? undefined : this.#match(/<<-?([\w-]+)(?=\r?\n)/y)?.[1]
+    return name === undefined ? found : this.#fail(`no line with ${name} ends this text`)
   }
 
   /** Skips blanks and comments, and returns the next character, or an empty text at the end. */
@@ -156,6 +163,7 @@ class HclReader {
     const { text } = this.#source
     for (;;) {
       if (' \t\r/#'.includes(text.charAt(this.#at))) this.#take(blanks)
+      if (text.startsWith('/*', this.#at)) this.#fail('this comment is not closed')
       if (!skipsLines || text[this.#at] !== '\n') return text.charAt(this.#at)
       this.#take(/\n/y)
     }

@@ -84,7 +84,7 @@ files(
     const [document] = splitDocuments(
       `# first\n---\nid: a\ntasks:\n  - name: b\n    docker: { image: c }\n`,
     )
-    const json = { text: '{\n\t"id": "a",\n\t"tasks": [{"name": 7}]\n}', firstLine: 1 }
+    const json = { text: '{\n\t"id": "a",\n\t"tasks": [{"name": 7}]\n}', firstLine: 1, offset: 0 }
     const placeIn = (written: typeof json) => (path: string) => {
       const { line, column } = positionsIn(written)(path)
       return `${line}:${column}`

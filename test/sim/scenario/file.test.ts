@@ -62,7 +62,8 @@ const broken: [string, string, string][] = [
   ],
   ['power-off', 'cut', 'x.yaml:18: expect[0] nothing dies in this scenario'],
   ['name: small', 'name: [', 'x.yaml:'],
-  ['name: small', 'name: small\nname: again', 'x.yaml:2: Map keys must be unique'],
+  ['name: small', 'name: small\nname: again', 'x.yaml:2: key "name" is given twice'],
+  ['name: small', `name:\n${'- '.repeat(8000)}a\nabout: b`, 'x.yaml: is nested too deeply'],
   ['    - name: south\n', '', 'x.yaml:9: links.betweenRegions there is only one region'],
 ]
 

@@ -152,7 +152,8 @@ projects('a file that cannot be read is named, with its line', () => {
     (name, i) => `x-${name}: &${name} [${`*${'abcdefg'[i]},`.repeat(9)}]`,
   )
   const unreadable: [Files | string, RegExp][] = [
-    ['services:\n  a: { image: a }\n  a: { image: b }', /compose.yaml:3: .*unique/],
+    ['services:\n  a: { image: a }\n  a: { image: b }', /compose.yaml:3: key "a" is given twice/],
+    [`services:\n${'- '.repeat(8000)}a\nname: b`, /compose.yaml:1: the YAML is nested too deeply/],
     ['services:\n  a: *none', /compose.yaml:2: nothing is called &none/],
     ['services: &all { a: *all }', /nested too deeply/],
     [`x-a: &a [1]\n${bomb.join('\n')}`, /aliases expand too far/],

@@ -214,6 +214,8 @@ nomad('a file with a piece cut out is converted or refused, and nothing else', (
     () => converted('job "a" {\n  group "b" {\n}'),
     /^job.hcl:3: the \{ of line 1 is not closed/,
   )
+  assert.throws(() => converted('job "a" {\n  b = <<END\nc\n}'), /^job.hcl:2: no line with END/)
+  assert.throws(() => converted('job "a" {\n  b = 1 /* c\n}'), /^job.hcl:2: this comment is not/)
   const survives = (from: number, length: number) => {
     try {
       converted(shop.slice(0, from) + shop.slice(from + length))
