@@ -15,6 +15,7 @@ import { changeIn } from '../../node/outlets/webhooks/queue.ts'
 import { imageSchema } from '../../node/runtime/docker/images/brought.ts'
 import { verifiedSchema } from '../../node/runtime/docker/images/signatures.ts'
 import { noteSchema as folderUsers } from '../../node/runtime/isolation/folder-users.ts'
+import { decodeMoments } from '../../node/runtime/process/log/moments.ts'
 import { holderSchema } from '../../node/runtime/resources/table.ts'
 import { hideSecrets } from '../../node/runtime/secret-variables.ts'
 import { parseRecord, takesAnyUser, wishesIn } from '../../node/runtime/task-directory.ts'
@@ -96,6 +97,10 @@ const keys = [
 ]
 const pageAfter = (cursor?: string) => page(keys, (key) => key, { limit: 1, cursor }, String)
 
+/** `toISOString` throws for a time that is no date. */
+const readTimes = (bytes: Buffer) =>
+  decodeMoments(bytes).map(({ time }) => new Date(time).toISOString())[0]
+
 const block = (kind: string) => `-----BEGIN ${kind}-----\nMA==\n-----END ${kind}-----\n`
 
 export const noteTargets: readonly Target[] = [
@@ -103,6 +108,11 @@ export const noteTargets: readonly Target[] = [
   ofAnswer('task-state', records, readTaskState),
   ofAnswer('audit-log', [audited], readAudited),
   ofAnswer('webhook-queue', queued, changeIn),
+  {
+    name: 'log-times',
+    samples: () => [Buffer.from(Float64Array.of(1, 2, 3).buffer)],
+    read: readTimes,
+  },
   ofText('page-cursor', () => [pageAfter().cursor!], pageAfter, {
     isRefusal: oneOf(RequestProblem),
     format: {

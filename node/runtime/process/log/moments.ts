@@ -33,6 +33,9 @@ const momentBytes = 24
 export const momentsRead = 512
 /** If the agent is killed, the lines of the last second have only about the right time. */
 const flushAfterMs = 1000
+const beforeAll: Moment = { time: 0, stdout: 0, stderr: 0 }
+/** No later time can be written as a date. */
+const latestTime = 8.64e15
 
 export class Moments {
   readonly #path: string
@@ -51,7 +54,7 @@ export class Moments {
     this.#path = path
     const found = readEnds(path)
     this.#count = found?.count ?? 0
-    this.#first = found?.first ?? { time: 0, stdout: 0, stderr: 0 }
+    this.#first = found?.first ?? beforeAll
     this.#last = found?.last ?? this.#first
     if (found === undefined) this.#pending.push(this.#first)
   }
@@ -127,7 +130,7 @@ export class Moments {
     try {
       const buffer = Buffer.alloc(count * momentBytes)
       const { bytesRead } = await file.read(buffer, 0, buffer.length, index * momentBytes)
-      return decode(buffer.subarray(0, bytesRead))
+      return decodeMoments(buffer.subarray(0, bytesRead))
     } finally {
       await file.close()
     }
@@ -179,15 +182,26 @@ function encode(moments: readonly Moment[]): Buffer {
   return bytes
 }
 
-function decode(bytes: Buffer): Moment[] {
+/** A damaged moment is read as one at which nothing had been written, so the next one stands for it. */
+export function decodeMoments(bytes: Buffer): Moment[] {
   const moments: Moment[] = []
-  for (let at = 0; at + momentBytes <= bytes.length; at += momentBytes)
-    moments.push({
+  for (let at = 0; at + momentBytes <= bytes.length; at += momentBytes) {
+    const moment = {
       time: bytes.readDoubleLE(at),
       stdout: bytes.readDoubleLE(at + 8),
       stderr: bytes.readDoubleLE(at + 16),
-    })
+    }
+    moments.push(isSound(moment) ? moment : beforeAll)
+  }
   return moments
+}
+
+function isSound({ time, stdout, stderr }: Moment): boolean {
+  return time >= 0 && time <= latestTime && isSize(stdout) && isSize(stderr)
+}
+
+function isSize(bytes: number): boolean {
+  return Number.isSafeInteger(bytes) && bytes >= 0
 }
 
 /** Undefined if there is no file, or nothing whole in it. */
@@ -204,7 +218,7 @@ function readEnds(path: string): { first: Moment; last: Moment; count: number } 
     if (count === 0) return undefined
     readSync(file, bytes, 0, momentBytes, 0)
     readSync(file, bytes, momentBytes, momentBytes, (count - 1) * momentBytes)
-    const [first, last] = decode(bytes)
+    const [first, last] = decodeMoments(bytes)
     return { first: first!, last: last!, count }
   } finally {
     closeSync(file)
