@@ -20,7 +20,7 @@ for (const target of targets)
     // The inputs are small, so that none comes near the limit on a slow machine.
     const fuzzer = new Fuzzer(target, { seed: 1, bytesMax: 4096 })
     assert.ok(await fuzzer.acceptsASample())
-    await fuzzer.run(slow.test(target.name) ? 5 : 50)
+    await fuzzer.run(slow.test(target.name) ? 20 : 300)
     const found = [...fuzzer.findings.values()].map(({ kind, detail }) => `${kind}: ${detail}`)
     assert.equal(found, [], `scripts/fuzz-parsers --bytes 4096 ${target.name}`)
   })
@@ -53,6 +53,9 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['package', packageWith({ jobs: [{ id: 'a' }], values: { a: { text: { toString: 1 } } } })],
   ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
   ['interval', 'PT1S'],
+  ['nomad', `a ${'= <<A\n&&'.repeat(7000)}`],
+  ['yaml-settings', '? '.repeat(500)],
+  ['yaml-manifests', '? '.repeat(500)],
   ['maven-properties', `a=\${a}\${a}`],
   ['npmrc', `a=b${long(' ')}c`],
   ['maven-settings', long('<!--')],

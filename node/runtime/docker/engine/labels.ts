@@ -2,6 +2,7 @@
  * The labels of a container say which task it is and whose. By them the next agent finds its tasks again, and
  * agents that share one engine leave each other's containers alone.
  */
+import { isPlainObject } from '../../../../protocol/base/schema.ts'
 import type { TaskRef } from '../../runtime.ts'
 
 export interface Labelled extends TaskRef {
@@ -45,8 +46,9 @@ export function readLabels(
 function readPorts(text: string | undefined): { [name: string]: number } {
   try {
     const ports: unknown = JSON.parse(text ?? '{}')
-    const entries = Object.entries(ports ?? {}).filter(([, port]) => Number.isSafeInteger(port))
-    return Object.fromEntries(entries)
+    if (!isPlainObject(ports)) return {}
+    const entries = Object.entries(ports).filter(([, port]) => Number.isSafeInteger(port))
+    return Object.fromEntries(entries) as { [name: string]: number }
   } catch {
     return {}
   }
