@@ -120,6 +120,13 @@ export class Driver {
     if (aheadMs !== undefined) this.tell({ type: 'clock-set', aheadMs })
   }
 
+  /** Counts a message as dropped and returns true, if too much of its sender waits already. */
+  dropsUnread(sender: string): boolean {
+    const isFull = this.#queue.dropsAllOf(sender)
+    if (isFull) this.counters.overloaded++
+    return isFull
+  }
+
   /** Queues what another member has sent. `bytes` is what it takes of the memory. */
   receive(event: Event, bytes: number): void {
     if (this.#isPaused) return

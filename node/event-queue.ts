@@ -84,7 +84,9 @@ export class EventQueue {
     const lane = laneOf(event)
     const isOwn = lane === 'urgent' && event.type !== 'message-received'
     const sender = senderOf(event)
-    if (sender !== undefined && this.#isOverweight(sender, lane)) {
+    if (sender !== undefined && this.dropsAllOf(sender)) return false
+    // What others have sent never keeps the failure detector from hearing a member.
+    if (sender !== undefined && lane !== 'urgent' && this.#weight >= agentLimits.queuedWeight) {
       this.dropped++
       return false
     }
@@ -93,6 +95,13 @@ export class EventQueue {
     this.#lanes[lane].push({ event, bytes, at, sender, weight })
     this.#add(sender, weight)
     return true
+  }
+
+  /** Returns true and counts a message as dropped, if this sender's next one has no room, whatever it is. */
+  dropsAllOf(sender: string): boolean {
+    const isFull = (this.#weights.get(sender) ?? 0) >= agentLimits.queuedWeightOfOne
+    if (isFull) this.dropped++
+    return isFull
   }
 
   shift(): Queued | undefined {
@@ -117,12 +126,6 @@ export class EventQueue {
     const own = (this.#weights.get(sender) ?? 0) + weight
     if (own > 0) this.#weights.set(sender, own)
     else this.#weights.delete(sender)
-  }
-
-  /** What others have sent never keeps the failure detector from hearing a member. */
-  #isOverweight(sender: string, lane: Lane): boolean {
-    if ((this.#weights.get(sender) ?? 0) >= agentLimits.queuedWeightOfOne) return true
-    return lane !== 'urgent' && this.#weight >= agentLimits.queuedWeight
   }
 
   /** Drops the oldest message to make room for an event of another lane. */

@@ -32,6 +32,8 @@ export function receive(
   }
   return {
     onMessage(from, bytes) {
+      // Decoding leaves ten times as much garbage as there are bytes, which is wasted on what would be dropped.
+      if (driver.dropsUnread(from)) return
       const decoded = decodeMessage(bytes)
       if (decoded.ok) return pass({ type: 'message-received', from, message: decoded.value })
       refuse(from, decoded, bytes)
@@ -39,6 +41,7 @@ export function receive(
       if (decoded.reason !== 'unknown-type') penalize(from, bytes.length)
     },
     onGossip(bytes) {
+      if (driver.dropsUnread('gossip')) return
       const decoded = decodeBroadcast(bytes)
       if (decoded.ok) pass({ type: 'broadcast-received', broadcast: decoded.value })
       else refuse('gossip', decoded, bytes)

@@ -15,7 +15,7 @@ export const agentLimits = {
   queuedWeightOfOne: 16 * mib,
   queuedWeight: 48 * mib,
   /** Beyond this weight of all that comes, garbage is collected sooner. An idle agent gets some KiB a second. */
-  calmWeight: { perSecond: 2 * mib, burst: 32 * mib },
+  calmWeight: { perSecond: 2 * mib, burst: 8 * mib },
   /** Records that the core has crashed over and that are remembered: 256 × 400 B in a file. */
   suspects: 256,
   /** Decoded public keys that are kept for verifying records: 4,096 × about 1 KiB, outside the heap. */

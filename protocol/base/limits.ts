@@ -23,10 +23,10 @@ export const limits = {
   /** What these may take of the memory, by `weightOf`: 300,000 × 3.5 KiB. The heap of Node.js ends at 2 or 4 GiB. */
   replicaWeight: 1024 * mib,
   /**
-   * What the records of one author may take, with their indexes. An idle agent has 115 MiB and a flood leaves 60 MiB of
-   * garbage, so one member cannot take an agent past 300. This holds some 80,000 variables or deletions.
+   * What the records of one author may take, with their indexes. An idle agent has 115 MiB and a flood leaves 75 MiB of
+   * garbage, so one member cannot take an agent past 300. This holds some 55,000 variables or deletions.
    */
-  shareWeight: 108 * mib,
+  shareWeight: 96 * mib,
   /**
    * What the records of one author may take if this version cannot read them. All authors together have twice as much.
    * That is 10,000 jobs of 3 KiB that a later version writes while this node waits for its upgrade.

@@ -61,7 +61,7 @@ export class Room {
     const { weight, isReadable } = measure(record)
     this.#all.records += sign
     this.#all.weight += sign * weight
-    this.#shares.noteChange(weight)
+    this.#shares.note(record.author, weight, sign)
     if (isReadable) return
     this.#unreadable += sign * weight
     const own = (this.#unreadableBy.get(record.author) ?? 0) + sign * weight

@@ -2,25 +2,29 @@
  * Knows which authors hold much of a replica. Each has one share for its values and its deletions, and a record takes
  * as much of it as it takes of an agent's memory.
  *
- * A count for each author would take too much memory in a simulation of thousands of members. So all records are
- * counted anew, but only when enough has changed for an author to have come near its limit.
+ * A count for each author would take too much memory in a simulation of thousands of members. So only large authors have
+ * one. All records are counted anew when the others have written so much that one of them may be near its limit. That
+ * has to be rare, because it takes half a second for 80,000 records.
  */
 import type { MemberId } from '../../base/id.ts'
 import type { ReplicaRecord } from './record.ts'
 
 /**
  * At these parts of its share a member stops writing for its clients, and the others refuse its records. It can still
- * delete when it cannot write. The last gap has room for the records of its tasks, and for the error of a count.
+ * delete when it cannot write. The last gap has room for the records of its tasks.
  */
 export const shareFullAt = {
-  value: { written: 0.78, taken: 1 },
-  deletion: { written: 0.9, taken: 1 },
+  value: { written: 0.875, taken: 1 },
+  deletion: { written: 0.94, taken: 1 },
 } as const
 const nearlyFull = shareFullAt.value.written
-/** The indexes of the replica and of the journal were measured at 770 to 880 bytes for each record. */
-const indexWeight = 850
-/** A count may be out of date by this part of a share. That is 2,500 small changes for 300,000 records to look at. */
-const countedEvery = 0.03
+/**
+ * The indexes of the replica and of the journal were measured at 770 to 880 bytes for each record. The rest is for
+ * garbage: a collection takes longer with more records, and a flood goes on meanwhile.
+ */
+const indexWeight = 1200
+/** An author is large from this part of a share on. The fullest replica has room for fewer than 300 of them. */
+const largeFrom = 0.05
 
 export interface SharesInit {
   /** One share holds so many bytes. */
@@ -31,44 +35,40 @@ export interface SharesInit {
 
 export class Shares {
   readonly #init: SharesInit
-  #large: ReadonlyMap<MemberId, number> = none
-  #untilCount: number = nearlyFull
+  /** This has the bytes of each large author. */
+  #large: Map<MemberId, number> | undefined
+  /** None of the other authors has more bytes than this. */
+  #othersMax = 0
 
   constructor(init: SharesInit) {
     this.#init = init
   }
 
   adopt(other: Shares): void {
-    this.#large = other.#large
-    this.#untilCount = other.#untilCount
+    this.#large = other.#large && new Map(other.#large)
+    this.#othersMax = other.#othersMax
   }
 
-  noteChange(weight: number): void {
-    this.#untilCount -= this.#partOf(weight)
+  /** Notes that a record has come, or with -1 that it has gone. */
+  note(author: MemberId, weight: number, sign: 1 | -1): void {
+    const held = this.#large?.get(author)
+    if (held !== undefined) this.#large!.set(author, held + sign * (weight + indexWeight))
+    else if (sign > 0) this.#othersMax += weight + indexWeight
   }
 
   /** Returns the part of its share that the author's records take, or 0 if that is not much. */
   of(author: MemberId): number {
-    if (this.#untilCount <= 0) this.#count()
-    return this.#large.get(author) ?? 0
+    const { size } = this.#init
+    if (this.#othersMax >= nearlyFull * size) this.#count()
+    return (this.#large?.get(author) ?? 0) / size
   }
 
   #count(): void {
-    const { held, weightOf } = this.#init
-    const parts = new Map<MemberId, number>()
-    let largest = 0
-    for (const record of held()) {
-      const part = (parts.get(record.author) ?? 0) + this.#partOf(weightOf(record))
-      parts.set(record.author, part)
-      largest = Math.max(largest, part)
-    }
-    this.#large = new Map([...parts].filter(([, part]) => part >= nearlyFull))
-    this.#untilCount = Math.max(countedEvery, nearlyFull - largest)
-  }
-
-  #partOf(weight: number): number {
-    return (weight + indexWeight) / this.#init.size
+    const { held, weightOf, size } = this.#init
+    const all = new Map<MemberId, number>()
+    for (const record of held())
+      all.set(record.author, (all.get(record.author) ?? 0) + weightOf(record) + indexWeight)
+    this.#large = new Map([...all].filter(([, bytes]) => bytes >= largeFrom * size))
+    this.#othersMax = largeFrom * size
   }
 }
-
-const none: ReadonlyMap<MemberId, number> = new Map()

@@ -186,6 +186,9 @@ export const messageAttacks: readonly Attack[] = [
   recordFlood('a gigabyte of variables', 64_000, 24, (a, i) =>
     a.unsigned(kinds.variable.key(`v${i}`), variable(a, 'x'.repeat(16_000))),
   ),
+  recordFlood('variables that do not compress', 64_000, 24, (a, i) =>
+    a.unsigned(kinds.variable.key(`v${i}`), variable(a, randomBytes(12_000).toString('base64'))),
+  ),
   recordFlood('variables that take two bytes of memory for each sign', 64_000, 24, (a, i) =>
     a.unsigned(kinds.variable.key(`v${i}`), variable(a, '€'.padEnd(16_000, 'x'))),
   ),

@@ -30,10 +30,14 @@ const variable = (author: string, value = '') =>
 const unknown = (author: string) => record(author, `later/${counter}`, 'x'.repeat(9700))
 
 /** The usual share holds 29 variables. */
-function smallRoom(shareWeight = 38_000) {
+function smallRoom(shareWeight = 48_000) {
   const held: ReplicaRecord[] = []
   const max = { records: 100, replicaWeight: 1e6, shareWeight, unreadableWeight: 50_000 }
-  const room = new Room(() => held, max)
+  const seen = { counts: 0 }
+  const room = new Room(() => {
+    seen.counts++
+    return held
+  }, max)
   /** Returns how many were taken. */
   const fill = (make: () => ReplicaRecord) => {
     const before = held.length
@@ -43,7 +47,7 @@ function smallRoom(shareWeight = 38_000) {
     }
     return held.length - before
   }
-  return { room, held, fill }
+  return { room, held, fill, seen }
 }
 
 rooms('each author may have its share, and all together a tenth more than all', () => {
@@ -64,11 +68,24 @@ rooms('a member refuses its clients before others refuse it, and can still delet
   assert.equal([room.refusalOf('d', false), room.refusalOf('d', true)], ['replica-full', undefined])
 })
 
+rooms('an author that stays near its limit does not have all records counted again', () => {
+  const { room, held, fill, seen } = smallRoom()
+  fill(() => variable('a'))
+  for (let i = 0; i < 100; i++) {
+    room.note(held.pop()!, -1)
+    assert.is(
+      fill(() => variable('a')),
+      1,
+    )
+  }
+  assert.is(seen.counts, 1)
+})
+
 rooms('large records fill a share sooner', () => {
   const { room, fill } = smallRoom()
   const plain = fill(() => variable('a', 'x'.repeat(4000)))
   const wide = fill(() => variable('b', '€'.padEnd(4000, 'x')))
-  assert.equal([plain, wide], [8, 5])
+  assert.equal([plain, wide], [9, 5])
   assert.ok(room.admits(variable('c')))
 })
 
