@@ -23,7 +23,6 @@ export class Topology {
   /** Each region has the numbers of its racks here. */
   readonly #racksOfRegion: number[][]
   readonly #machinesOfRegion: number[]
-  readonly #regionOf: number[] = []
   readonly #rackOf: number[] = []
 
   constructor(members: MembersShape) {
@@ -47,12 +46,7 @@ export class Topology {
   }
 
   regionOf(machine: number): number {
-    const region = this.#regionOf[machine]
-    invariant(
-      region !== undefined,
-      `machine ${machine} has no region, because \`grow\` was not called`,
-    )
-    return region
+    return this.regionOfRack[this.rackOf(machine)]!
   }
 
   rackOf(machine: number): number {
@@ -68,8 +62,10 @@ export class Topology {
   }
 
   nearness(a: number, b: number): Nearness {
-    if (this.#rackOf[a] === this.#rackOf[b]) return 'sameRack'
-    return this.#regionOf[a] === this.#regionOf[b] ? 'sameRegion' : 'betweenRegions'
+    const rackA = this.#rackOf[a]!
+    const rackB = this.#rackOf[b]!
+    if (rackA === rackB) return 'sameRack'
+    return this.regionOfRack[rackA] === this.regionOfRack[rackB] ? 'sameRegion' : 'betweenRegions'
   }
 
   #placeNext(): void {
@@ -79,7 +75,6 @@ export class Topology {
     const ordinal = this.#machinesOfRegion[region]!
     this.#machinesOfRegion[region] = ordinal + 1
     const inRegion = racks === undefined ? Math.floor(ordinal / rackSize) : ordinal % racks
-    this.#regionOf.push(region)
     this.#rackOf.push(this.#racksOfRegion[region]![inRegion] ?? this.#addRack(region))
   }
 

@@ -54,6 +54,7 @@ const found: readonly (readonly [target: string, input: string])[] = [
   ['settings-flags', `devices gpu=/${'a'.repeat(300)}`],
   ['interval', 'PT1S'],
   ['nomad', `a ${'= <<A\n&&'.repeat(7000)}`],
+  ['nomad', `a = "${'$${A} '.repeat(100)}`],
   ['yaml-settings', '? '.repeat(500)],
   ['yaml-manifests', '? '.repeat(500)],
   ['maven-properties', `a=\${a}\${a}`],

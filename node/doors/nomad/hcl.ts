@@ -16,8 +16,12 @@ const depthMax = 64
 const blanks = /(?:[ \t\r]+|\/\*[\s\S]*?\*\/|(?:#|\/\/)[^\n]*)*/y
 /** HCL1 allowed dots in names, and Nomad still does. */
 const identifier = /[A-Za-z_][\w.-]*/y
-/** A text may have expressions in it, and those may have texts. */
-const quoted = /"(?:\\.|\$\$\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|[$%](?!\{))*"/y
+/**
+ * A text may have expressions in it, and those may have texts. Each sign fits only one branch, or else a quote that is
+ * not closed would take twice as long for each `$${`.
+ */
+const quoted =
+  /"(?:\\.|\$\$\{|%%\{|[$%]\{(?:"(?:\\.|[^"\\\n])*"|[^"}])*\}|[^"\\\n$%]|\$(?!\$?\{)|%(?!%?\{))*"/y
 const hereDocument = /<<(-?)([\w-]+)\r?\n((?:[^\n]*\n)*?)[ \t]*\2[ \t]*(?=\r?\n|$)/y
 const literal = /-?\d+(\.\d+)?(?![\w.])|(true|false|null)(?![\w.-])/y
 const reference = /(?:var|local)\.[\w.-]+|file\("[^"\n]*"\)/y
