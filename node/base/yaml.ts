@@ -2,7 +2,7 @@
  * Parses one document of YAML, in a time that is in proportion to its length.
  *
  * The library needs three changes for that. Its check for duplicate keys compares each with each, so we do our own. It
- * turns a key that is a map into a text, which takes minutes for `? ? ? …`, so keys must be text. And a broken text can
+ * turns a key that is a map into a text, which hangs on a long `? ? ? …`, so keys must be text. And a broken text can
  * have an error for each byte, whose stacks take longer than all the rest, so errors get none.
  */
 import {
@@ -32,7 +32,7 @@ export interface YamlFault {
   /** This is one line. It does not show the text around the fault, which may have a secret in it. */
   readonly message: string
   readonly offset: number
-  readonly isSecondDocument?: boolean
+  readonly kind?: 'second-document' | 'cycle'
 }
 
 export interface YamlOptions {
@@ -46,7 +46,7 @@ export interface YamlOptions {
 
 export const nestedTooDeeply = 'the YAML is nested too deeply'
 
-/** Never throws. */
+/** Returns the fault of a broken text, and does not throw it. */
 export function parseYamlDocument(text: string, options: YamlOptions = {}): ParsedYaml {
   const { firstLine = 1, ...dialect } = options
   const lineCounter = new LineCounter()
@@ -58,7 +58,8 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Pars
   Error.stackTraceLimit = 0
   try {
     const document = parseDocument(text, { ...onlyData, ...dialect, lineCounter })
-    return { document, fault: errorIn(document) ?? duplicateKeyIn(document), positionAt }
+    const fault = errorIn(document) ?? duplicateKeyIn(document) ?? cycleIn(document)
+    return { document, fault, positionAt }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     const fault = { message: nestedTooDeeply, offset: 0 }
@@ -72,7 +73,7 @@ export function withPosition(message: string, { line, column }: Position): strin
   return `${message} at line ${line}, column ${column}`
 }
 
-/** Finds them all in one pass. The library would search the whole document for each alias. */
+/** Finds the node of each alias in one pass. The library would search the whole document for each alias. */
 export function targetsOfAliases(document: Document): Map<Alias, Node | undefined> {
   const [anchors, targets] = [new Map<string, Node>(), new Map<Alias, Node | undefined>()]
   visit(document, {
@@ -96,7 +97,7 @@ function errorIn({ errors: [error] }: Document.Parsed): YamlFault | undefined {
   if (error === undefined) return undefined
   const [offset] = error.pos
   if (error.code === 'MULTIPLE_DOCS')
-    return { message: 'a second YAML document begins', offset, isSecondDocument: true }
+    return { message: 'a second YAML document begins', offset, kind: 'second-document' }
   if (error.code === 'RESOURCE_EXHAUSTION') return { message: nestedTooDeeply, offset }
   if (error.code === 'NON_STRING_KEY') return { message: 'keys must be texts', offset }
   return { message: error.message.split('\n')[0]!, offset }
@@ -120,4 +121,14 @@ function duplicateKeyIn(document: Document.Parsed): YamlFault | undefined {
     },
   })
   return fault
+}
+
+/** An alias within its own anchor makes a value that contains itself, and no reader would come to its end. */
+function cycleIn(document: Document.Parsed): YamlFault | undefined {
+  for (const [alias, target] of targetsOfAliases(document)) {
+    const [offset] = alias.range!
+    if (target !== undefined && offset < target.range![1])
+      return { message: `&${alias.source} contains itself`, offset, kind: 'cycle' }
+  }
+  return undefined
 }

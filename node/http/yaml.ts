@@ -26,8 +26,9 @@ export function readYaml(text: string, options: YamlOptions = {}): ReadYaml {
   const { document, fault, positionAt } = parseYamlDocument(text, { ...options, schema: 'core' })
   const malformedAt = (offset: number, why: string) =>
     malformed(adviceOnQuotes(text, offset) ?? why, positionAt(offset))
+  if (fault?.kind === 'cycle') throw malformed(fault.message, positionAt(fault.offset))
   if (fault !== undefined)
-    throw malformedAt(fault.offset, fault.isSecondDocument ? oneAtATime : fault.message)
+    throw malformedAt(fault.offset, fault.kind === 'second-document' ? oneAtATime : fault.message)
   try {
     return { value: valueIn(document), asTexts: () => valueIn(withTexts(document)) }
   } catch (error) {

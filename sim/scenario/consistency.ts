@@ -9,13 +9,18 @@ import { contradiction, parseExpectation } from './expectation.ts'
 import type { FaultShape, Target } from './fault-shape.ts'
 import type { Scenario } from './shape.ts'
 
+type RackNames = () => readonly string[]
+
 export function inconsistencies(scenario: Scenario): Issue[] {
-  const topology = new Topology(scenario.members)
+  // To place a million machines takes long, and only faults that strike racks need it.
+  let topology: Topology | undefined
+  const racks = () => {
+    topology ??= new Topology(scenario.members)
+    return topology.rackNames
+  }
   return [
     ...linkIssues(scenario),
-    ...scenario.faults.flatMap((fault, i) =>
-      faultIssues(scenario, topology, fault, `faults[${i}]`),
-    ),
+    ...scenario.faults.flatMap((fault, i) => faultIssues(scenario, racks, fault, `faults[${i}]`)),
     ...workloadIssues(scenario),
     ...expectationIssues(scenario),
   ]
@@ -29,7 +34,7 @@ function linkIssues({ members, links }: Scenario): Issue[] {
 
 function faultIssues(
   scenario: Scenario,
-  topology: Topology,
+  racks: RackNames,
   fault: FaultShape,
   path: string,
 ): Issue[] {
@@ -41,15 +46,15 @@ function faultIssues(
       message: `is not before the end of the safety phase, ${scenario.durations.safety}`,
     })
   if ('target' in fault)
-    issues.push(...targetIssues(scenario, topology, fault.target, `${path}.target`))
+    issues.push(...targetIssues(scenario, racks, fault.target, `${path}.target`))
   if ('other' in fault && fault.other !== undefined)
-    issues.push(...targetIssues(scenario, topology, fault.other, `${path}.other`))
+    issues.push(...targetIssues(scenario, racks, fault.other, `${path}.other`))
   return issues
 }
 
 function targetIssues(
   { members }: Scenario,
-  topology: Topology,
+  racks: RackNames,
   target: Target,
   path: string,
 ): Issue[] {
@@ -62,26 +67,26 @@ function targetIssues(
   })
   if (target.count !== undefined && countRange(target.count).max > members.count)
     complain('count', `there are only ${members.count} members`)
-  if (target.rack !== undefined && !topology.rackNames.includes(target.rack))
-    complain('rack', `there is no rack ${target.rack}${rackHint(topology, target.rack)}`)
-  if ((target.racks ?? 0) > topology.rackNames.length)
-    complain('racks', `there are only ${topology.rackNames.length} racks`)
+  if (target.rack !== undefined && !racks().includes(target.rack))
+    complain('rack', `there is no rack ${target.rack}${rackHint(racks(), target.rack)}`)
+  if (target.racks !== undefined && target.racks > racks().length)
+    complain('racks', `there are only ${racks().length} racks`)
   if (target.region !== undefined) {
-    const names = topology.regions.map((region) => region.name)
+    const names = members.regions.map((region) => region.name)
     if (!names.includes(target.region))
       complain('region', `there is no region ${target.region}; known: ${names.join(', ')}`)
   }
-  if ((target.regions ?? 0) > topology.regions.length)
-    complain('regions', `there are only ${topology.regions.length} regions`)
+  if ((target.regions ?? 0) > members.regions.length)
+    complain('regions', `there are only ${members.regions.length} regions`)
   if (target.class !== undefined) {
-    const names = topology.classes.map((each) => each.name)
+    const names = members.classes.map((each) => each.name)
     if (!names.includes(target.class))
       complain('class', `there is no class ${target.class}; known: ${names.join(', ')}`)
   }
   return issues
 }
 
-function rackHint({ rackNames }: Topology, rack: string): string {
+function rackHint(rackNames: readonly string[], rack: string): string {
   const region = rack.slice(0, rack.indexOf('/') + 1)
   const racks = rackNames.filter((name) => name.startsWith(region))
   return racks.length === 0 ? '' : `: there are ${racks[0]} to ${racks.length}`

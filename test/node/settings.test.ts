@@ -174,7 +174,7 @@ settings('a file that is no YAML is refused in one line', () => {
   })
 })
 
-settings('keys that are nested in keys are refused, which would take minutes to read', () => {
+settings('keys that are nested in keys are refused, because the parser would hang on them', () => {
   withFile('? '.repeat(500), (config) => {
     const said = complaintOf(() => readSettings({ config }, {}))
     assert.match(said, /starling\.yaml: keys must be texts at line 1/)

@@ -2,9 +2,9 @@
  * Knows which authors hold much of a replica. Each has one share for its values and its deletions, and a record takes
  * as much of it as it takes of an agent's memory.
  *
- * A count for each author would take too much memory in a simulation of thousands of members. So only large authors have
- * one. All records are counted anew when the others have written so much that one of them may be near its limit. That
- * has to be rare, because it takes half a second for 80,000 records.
+ * A count for each author would take too much memory in a simulation of thousands of members. So only large authors
+ * have one. All records are counted anew when the others have written so much that one of them may be near its limit.
+ * That has to be rare, because it takes half a second for 80,000 records.
  */
 import type { MemberId } from '../../base/id.ts'
 import type { ReplicaRecord } from './record.ts'

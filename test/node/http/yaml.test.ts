@@ -43,6 +43,7 @@ const refused: [text: string, code: string, detail: RegExp][] = [
   ['t:\n  - {n: 1, n: 2}\n', 'malformed', /key "n" is given twice at line 2, column 12/],
   ['a: 1\n---\nb: 2\n', 'malformed', /several YAML documents.* at line 2/],
   ['? [a, b]\n: 1\n', 'malformed', /keys must be/],
+  ['a: &b\n  c:\n    - *b\n', 'malformed', /&b contains itself at line 3, column 7/],
   ['a: *nowhere', 'malformed', /write '\*nowhere' at line 1, column 4/],
   ['a: 1\ncron: */5 * * * * # often', 'malformed', /write '\*\/5 \* \* \* \*' at line 2/],
   ['{ cron: * 3 * * *, timezone: UTC }', 'malformed', /begins with \* needs.* '\* 3 \* \* \*' at/],
