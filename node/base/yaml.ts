@@ -38,9 +38,9 @@ export interface YamlFault {
 export interface YamlOptions {
   /** This is the number of the text's first line in its file. */
   readonly firstLine?: number
-  /** With this, `<<` merges maps. */
+  /** The key `<<` merges other maps into its own map only if this option is true. */
   readonly merge?: boolean
-  /** This holds even if the text asks for another version of YAML. */
+  /** The parser uses this schema even if the text asks for another version of YAML. */
   readonly schema?: 'core'
 }
 
