@@ -154,13 +154,6 @@ tidy('the keys of records are written in one file', () => {
   )
 })
 
-tidy('a directory has at most 25 files', () => {
-  const counts = new Map<string, number>()
-  for (const entry of globSync(`${rooms}/**/*`, { withFileTypes: true }))
-    if (entry.isFile()) counts.set(entry.parentPath, (counts.get(entry.parentPath) ?? 0) + 1)
-  none([...counts].flatMap(([path, count]) => (count > 25 ? [`${path} has ${count} files`] : [])))
-})
-
 tidy('directories do not import each other in a circle', () => {
   const imports = new Map<string, Set<string>>()
   for (const source of sources) {
@@ -190,14 +183,6 @@ function circles(imports: ReadonlyMap<string, ReadonlySet<string>>): string[] {
     (directory) => `${directory} imports ${targetsOf(directory).join(', ')}`,
   )
 }
-
-tidy('a file has at most 400 lines, and fewer than five have more than 350', () => {
-  const long = sources
-    .map(({ path, lines }) => ({ path, count: lines.length - 1 }))
-    .filter(({ count }) => count > 350)
-  const tooLong = long.length < 5 ? long.filter(({ count }) => count > 400) : long
-  none(tooLong.map(({ path, count }) => `${path}: ${count} lines`))
-})
 
 tidy('a function fits on a screen', () => {
   none(complaints(({ lines }) => longFunctions(lines), product))
