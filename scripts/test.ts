@@ -1,10 +1,11 @@
 /**
  * `npm test`: runs the test files but some long ones. With `--all` it runs those, too, and with another argument all
  * whose path contains it. A file with real agents that fails runs once more at the end, alone. Ends with the plain line
- * `N passed, N failed`.
+ * `N passed, N failed`. As root, everything runs in a network namespace without a default route.
  */
 import { globSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
+import { enterSealedNetwork } from './testbed/sealed.ts'
 import { inOrder, isLong, isReal, isShared, nextFile } from './testing/plan.ts'
 import { endSharedProcesses, runInSharedProcess } from './testing/shared-process.ts'
 import { cpuSecondsOfEnded, type Result, runTestFile } from './testing/test-file.ts'
@@ -51,6 +52,7 @@ function report(result: Result): void {
   for (const line of output.match(/^skipped: .*$/gm) ?? []) process.stdout.write(`     ${line}\n`)
 }
 
+enterSealedNetwork()
 const filter = process.argv[2]
 if (filter === '--all') process.env.EVERY_SEED = '1'
 if (filter === undefined) process.env.PROPERTY_SEED ??= '1'

@@ -5,9 +5,10 @@
 #   engine.sh kill DIR          kills the engine as a crash would; its containers go on (--live-restore)
 #   engine.sh down DIR          removes the containers, the engine, the directory and the namespace
 #
-# Without NETNS the engine has no bridge and changes nothing in the machine's network. Containers then have only `lo`, or
-# the host's network. With NETNS it makes a network namespace of that name and runs in it, with a bridge and published
-# ports that exist only there. It enters the namespace by nsenter, because `ip netns exec` would hide the control groups.
+# The engine never runs in the machine's network namespace: even with --bridge=none, dockerd would delete docker0.
+# With NETNS it makes a namespace of that name and runs in it, with a bridge and published ports that exist only there.
+# It enters the namespace by nsenter, because `ip netns exec` would hide the control groups. Without NETNS it has no
+# bridge. It then shares the loopback of a caller that runs in sealed.sh, and otherwise has one of its own.
 set -euo pipefail
 
 command=${1:?up, kill or down}
@@ -58,6 +59,8 @@ up() {
     enter=(nsenter "--net=/run/netns/$namespace")
     # There are no firewall rules. The engine's proxy publishes the ports.
     network=(--bip 10.77.0.1/24 --iptables=false --ip6tables=false --ip-forward=false --ip-masq=false)
+  elif [ "${STARLING_SEALED:-}" != "$(readlink /proc/self/ns/net)" ]; then
+    enter=("$(dirname "$0")/sealed.sh")
   fi
   # A killed engine leaves its pid files. The next engine could take a zombie for a running one.
   is_running "$(pid_of dockerd.pid)" || rm -f "$dir/dockerd.pid"

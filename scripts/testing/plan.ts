@@ -2,7 +2,7 @@
 
 /** Files with real agents, engines or networks. What else the machine does can make them fail. */
 const real =
-  /^test\/(e2e|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
+  /^test\/(e2e|scripts\/testbed|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
 /** The longest first, so that nothing long is left for the end. Whatever else there is follows by name. */
 const longest = [
   'e2e/duplicate-agents',
@@ -13,6 +13,7 @@ const longest = [
   'e2e/console',
   'e2e/cluster',
   'e2e/joins',
+  'static-checks',
   'sim/promises',
   'sim/encoding',
   'sim/fuzz/seeds',

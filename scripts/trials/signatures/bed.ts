@@ -14,13 +14,18 @@ const authorization = `Basic ${btoa(`${user}:${password}`)}`
 /** `classic` is the tag `sha256-….sig`, and `bundle` is what cosign 3 writes by default. */
 export type Format = 'classic' | 'bundle'
 
+/** Downloads cosign the first time. */
+export function cosignDirectory(): string {
+  return fromConda('cosign', '3.0.4')
+}
+
 export class RegistryBed {
   readonly engine = startEngine()
   readonly host: string
   /** With this an agent finds the engine and cosign. */
   readonly env = {
     DOCKER_HOST: `unix://${this.engine.socketPath}`,
-    PATH: `${fromConda('cosign', '3.0.4')}:${process.env.PATH}`,
+    PATH: `${cosignDirectory()}:${process.env.PATH}`,
   }
   readonly #directory: string
   #registry: ChildProcess | undefined

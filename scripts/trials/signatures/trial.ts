@@ -5,13 +5,17 @@ import { said, says } from '../../../test/e2e/command-line.ts'
 import { whyNoEngine } from '../../../test/node/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { freePorts } from '../../cluster/ports.ts'
-import { type Format, password, RegistryBed, user } from './bed.ts'
+import { enterSealedNetwork } from '../../testbed/sealed.ts'
+import { cosignDirectory, type Format, password, RegistryBed, user } from './bed.ts'
 
 const refusal = (why: string) => new RegExp(`policy image-keys: n1 .*${why}`)
 
 export async function trySignatures(): Promise<boolean> {
   const lack = whyNoEngine()
   if (lack !== undefined) throw new Error(lack)
+  // There are no downloads in the sealed network, where the engine and the registry share the loopback.
+  cosignDirectory()
+  enterSealedNetwork()
   const cluster = new LocalCluster({ agents: 1, runtime: 'docker', flags: ['--on-stop', 'keep'] })
   const bed = new RegistryBed(cluster.directory, (await freePorts(1))[0]!)
   try {

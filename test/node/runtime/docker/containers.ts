@@ -7,6 +7,7 @@ import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
 import { NodePolicy } from '../../../../node/runtime/policy/node-policy.ts'
 import { type Runtime, RuntimeFailure, type TaskStart } from '../../../../node/runtime/runtime.ts'
 import type { Policy } from '../../../../protocol/records/policy.ts'
+import { enterSealedNetwork } from '../../../../scripts/testbed/sealed.ts'
 import { type Told, taskSpec } from '../fixture.ts'
 import { image, startEngine, type TestEngine, whyNoEngine } from './engine.ts'
 
@@ -90,6 +91,8 @@ export async function failureOf(asked: Promise<unknown>): Promise<RuntimeFailure
   return failure
 }
 
+// The engine has to reach the registries that tests start on the loopback.
+enterSealedNetwork()
 const reason = whyNoEngine()
 if (reason !== undefined) {
   process.stdout.write(`skipped: ${reason}\n`)

@@ -1,0 +1,22 @@
+/** Moves this program into a network namespace without a default route (`sealed.sh`). */
+import { spawnSync } from 'node:child_process'
+import { readlinkSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+
+const script = fileURLToPath(new URL('./sealed.sh', import.meta.url))
+
+export function isSealed(): boolean {
+  const sealed = process.env.STARLING_SEALED
+  return sealed !== undefined && sealed === readlinkSync('/proc/self/ns/net')
+}
+
+/**
+ * Starts the program again inside the namespace, so call it before anything that must happen only once. It returns
+ * there, and also on a machine that cannot make namespaces. Tests that change a network skip on such a machine.
+ */
+export function enterSealedNetwork(): void {
+  if (process.platform !== 'linux' || isSealed()) return
+  if (spawnSync(script, ['true']).status !== 0) return
+  const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
+  process.execve!(script, [script, ...command], process.env)
+}
