@@ -199,6 +199,7 @@ export class MemberCore implements Core {
       case 'files-fetched':
       case 'volume-copied':
       case 'volume-measured':
+      case 'volume-restored':
         placement.onEvent(event, now, out)
         return
       case 'tasks-observed':

@@ -48,11 +48,13 @@ export function viewVolumes(
   return [...volumes.all()].map(view).sort(compare)
 }
 
-function stateIn(volumes: Volumes, { id, member, body }: PlacedVolume): VolumeView['state'] {
+function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {
+  const { id, member, body } = placed
   if (volumes.isDeleted(member, id)) return 'deleted'
   // What had used it has surely ended, also if nobody could write that down.
   if (volumes.isOutdated(body)) return 'left-behind'
   if (body.allocation !== null) return 'in-use'
+  if (volumes.isOnItsWay(placed)) return 'moving'
   if (body.move !== undefined) return isHandedOver(body) ? 'left-behind' : 'moving'
   if (body.isOfNode) return 'free'
   return volumes.holderOf(body.job, body.slot) === member ? 'free' : 'left-behind'

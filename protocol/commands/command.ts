@@ -9,6 +9,7 @@ import type { Notification } from '../contract/effect.ts'
 import type { Command, Problem, ProblemCode, Reply } from '../contract/request.ts'
 import type { Job } from '../placement/job/job.ts'
 import type { Placed } from '../placement/state/placed.ts'
+import type { Volumes } from '../placement/state/volumes.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Dot, ReplicaRecord } from '../replication/store/record.ts'
 
@@ -23,6 +24,7 @@ export interface Facts {
   /** The runs of a job that go on, whoever let them begin. */
   runsUnderWay(job: JobId): readonly Job[]
   allocation(id: AllocationId): Placed | undefined
+  readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf'>
   isMember(id: MemberId): boolean
   /** Whether the member is here, and not down. */
   isPresent(id: MemberId): boolean

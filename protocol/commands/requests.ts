@@ -109,6 +109,7 @@ export class Requests {
       allocationsOf: (job) => inventory.allocationsOf(job),
       runsUnderWay: (job) => this.#placement.steward.evaluator.runsUnderWay(job, now),
       allocation: (id) => inventory.allocation(id),
+      volumes: inventory.volumes,
       isMember: (id) => this.#stateOf(id) !== undefined,
       isPresent: (id) => isPresent(this.#stateOf(id)),
       allowsPlacesOf: (spec) => this.#placement.allowsPlacesOf(spec),

@@ -1,9 +1,15 @@
 /** Commands about a volume. */
-import type { MemberId } from '../base/id.ts'
 import { idProblem } from '../records/job/job-id.ts'
 import { kinds } from '../records/kinds.ts'
-import { isHandedOver, type VolumeBody } from '../records/volume.ts'
-import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
+import { generationOf, isHandedOver, type VolumeBody } from '../records/volume.ts'
+import {
+  type CommandOf,
+  type Facts,
+  type Outcome,
+  type Rules,
+  refusal,
+  type Write,
+} from './command.ts'
 
 export const volumeRules: Rules<'delete-volume' | 'give-volume' | 'move-volume'> = {
   'give-volume': {
@@ -20,6 +26,8 @@ export const volumeRules: Rules<'delete-volume' | 'give-volume' | 'move-volume'>
   },
 }
 
+const atOnce = { stopsInstance: true }
+
 /**
  * The node that has the volume removes it. If that node is gone, it does so when it comes back, and the slot need not
  * wait for that.
@@ -30,13 +38,16 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   const deletion = kinds.volumeDeletion.key(member, volume)
   const accepted = { created: false, id: volume, version: null }
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
-  if ((facts.record(deletion)?.body ?? null) !== null) return { accepted, confirm: [deletion] }
-  const { allocation, job } = held
+  const asked = kinds.volumeDeletion.read(facts.record(deletion)?.body ?? null)
+  const wasRecovered = asked?.goesOn === true
+  if (asked !== undefined && wasRecovered === goesOn) return { accepted, confirm: [deletion] }
   if (goesOn) {
-    const why = whyNoCopyIsUsed(held, member, facts)
+    const why = asked === undefined ? whyNotRecovered(held, command, facts) : 'is deleted already'
     if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
     return { writes: [{ key: deletion, body: { goesOn } }], accepted: () => accepted }
   }
+  if (wasRecovered) return { writes: [{ key: deletion, body: atOnce }], accepted: () => accepted }
+  const { allocation, job } = held
   if (isOnItsWay(held) && !isForced)
     return {
       problem: refusal('exists', `volume ${volume} is being moved: try again when it is there`),
@@ -58,13 +69,29 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
           `anew elsewhere, with an empty volume: \`starling volume delete ${volume} --force\``,
       ),
     }
-  return { writes: [{ key: deletion, body: {} }], accepted: () => accepted }
+  const own = { key: deletion, body: isDeferred ? {} : atOnce }
+  return { writes: [own, ...endOfRecoveries(held, facts)], accepted: () => accepted }
 }
 
-function whyNoCopyIsUsed({ copy }: VolumeBody, member: MemberId, facts: Facts): string | undefined {
-  if (facts.isPresent(member)) return 'is on a node that is there, so nothing is lost'
+/** Whoever deletes the volume that a recovery has made wants an empty one, and not the old copy again. */
+function endOfRecoveries(held: VolumeBody, { volumes }: Facts): Write[] {
+  if (!held.isUsed || held.isOfNode || isHandedOver(held)) return []
+  return volumes
+    .recoveredOf(held.job, held.slot, held.name)
+    .filter(({ body }) => generationOf(body) < generationOf(held))
+    .map(({ member, id }) => ({ key: kinds.volumeDeletion.key(member, id), body: atOnce }))
+}
+
+function whyNotRecovered(
+  { job, slot, name, copy }: VolumeBody,
+  { member, volume, isMissing = false }: CommandOf<'delete-volume'>,
+  facts: Facts,
+): string | undefined {
+  if (facts.isPresent(member) && !isMissing) return 'is on a node that is there, so nothing is lost'
   if (copy === undefined) return 'has no copy on other nodes: `copies` in its job makes some'
-  return undefined
+  const last = facts.volumes.lastOf(job, slot, name)
+  if (last?.member === member && last.id === volume) return undefined
+  return `is an old copy: its slot has ${last?.id ?? 'another one'} now`
 }
 
 /** Its member does it, unless an instance has taken the volume meanwhile (placement/volumes/own-volumes.ts). */
@@ -73,7 +100,8 @@ function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): 
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const wrongId = idProblem(job)
   if (wrongId !== undefined) return { problem: refusal('invalid', wrongId) }
-  const why = whyNotGiven(held, facts.isPresent(member))
+  const isDeleted = (facts.record(kinds.volumeDeletion.key(member, volume))?.body ?? null) !== null
+  const why = isDeleted ? 'is deleted' : whyNotGiven(held, facts.isPresent(member))
   if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
   const accepted = { created: false, id: volume, version: null }
   const gift = kinds.volumeGift.key(member, volume)

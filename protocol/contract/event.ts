@@ -68,6 +68,8 @@ export type Event =
       readonly outcome: VolumeCopy | { readonly failure: string }
     }
   | VolumeMeasured
+  /** The contents of a volume of this node were replaced by those of an archive. */
+  | { readonly type: 'volume-restored'; readonly volume: string }
   /** The task has ended by itself. This may also come while a stop is under way. */
   | {
       readonly type: 'task-exited'

@@ -175,6 +175,8 @@ export type Step =
       readonly isForced: boolean
       /** The slot begins elsewhere with the newest copy. */
       readonly goesOn?: boolean
+      /** With `goesOn`: the node of the volume is there, and has found that the directory is gone. */
+      readonly isMissing?: boolean
       /** An instance that uses the volume keeps it until it ends. The next one gets an empty volume. */
       readonly isDeferred?: boolean
     })

@@ -12,7 +12,7 @@ export interface VolumeView {
   name: string
   /** MiB. */
   size: number
-  /** How much is in it, in MiB, to a tenth of its size. It may be more. */
+  /** How much is in it, in MiB, as last measured. It may be more than its size. */
   used: number
   /** The member whose node has it. */
   member: MemberId

@@ -148,8 +148,11 @@ export const kinds = {
   /** Somebody has deleted the volume. Its member removes it once it is here, and this record with it. */
   volumeDeletion: recordKind('volume-deletion/<member>/<volume>', {
     writer: 'people',
-    /** With `goesOn` the slot begins elsewhere with the newest copy, and not with an empty volume. */
-    body: object({ goesOn: optional(boolean()) }, open),
+    /**
+     * With `goesOn` the slot continues from the newest copy, and not with an empty volume. With that or with
+     * `stopsInstance`, an instance that still uses the volume stops. Otherwise it keeps the volume until it ends.
+     */
+    body: object({ goesOn: optional(boolean()), stopsInstance: optional(boolean()) }, open),
   }),
   /** Somebody wants the volume, and the others of its slot, on another node. Its member removes this at the end. */
   volumeMove: recordKind('volume-move/<member>/<volume>', {

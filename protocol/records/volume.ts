@@ -71,7 +71,7 @@ export const volumeSchema = object(
     size: natural,
     /** Its size is part of a reservation, for as long as its allocation lives. */
     isReserved: optional(boolean()),
-    /** How much is in it, in MiB, to a tenth of its size. */
+    /** How much is in it, in MiB, to within 2 %. */
     used: optional(natural),
     /** It has more in it than its size, and its disk is full. So no instance may use it before one of these changes. */
     isTooFull: optional(boolean()),
@@ -92,6 +92,8 @@ export const volumeSchema = object(
     /** The archives with which it begins here, since its slot comes from a node that is lost. */
     beginsWith: optional(list(digestSchema, archivesMax)),
     follows: optional(followedSchema),
+    /** The id that it had before its first move. Older agents do not write this. */
+    origin: optional(text({ min: 1, max: volumeIdLength })),
     /** It goes to another node, or has gone there. */
     move: optional(volumeMoveSchema),
     /** Why it could not be moved when that was last tried, for a person. */
@@ -106,6 +108,11 @@ export type Followed = Infer<typeof followedSchema>
 /** The other node has all of it, and may use it. This one never does again. */
 export function isHandedOver({ move }: Pick<VolumeBody, 'move'>): boolean {
   return move !== undefined && move.stage !== 'copying'
+}
+
+/** A task was started on it, or it begins with a copy. A task can write long before it is healthy. */
+export function mayHaveData({ isUsed, isPrepared }: VolumeBody): boolean {
+  return isUsed || isPrepared === true
 }
 
 export function moveVolumeTimes(body: VolumeBody, moved: Moved): VolumeBody {

@@ -208,6 +208,9 @@ export class OwnAllocations {
         if (reason === undefined || user === undefined) return false
         return this.#tell(user, (runner) => runner.stop({ state: 'failed', reason }, now))
       }
+      case 'volume-restored':
+        this.volumes.noteRestore(event.volume)
+        return false
       default:
         return false
     }
@@ -331,9 +334,10 @@ export class OwnAllocations {
     const { body } = runner
     const job = this.#init.inventory.job(body.job)
     if (job !== undefined) runner.useSpec(job.spec, isCurrent(job, body))
+    if (job !== undefined) this.volumes.supersedeRivals(body, job.spec, now)
     const ours = [...this.roster.ofSlot(body.job, body.slot)].map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
-    const lost = this.roster.review(runner)
+    const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
     const reason = this.#claims.stopReason(body, ours, { now, judgeAgainAt }) ?? lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }

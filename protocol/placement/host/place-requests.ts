@@ -6,6 +6,7 @@ import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
+import { givenUpRank } from '../state/volumes.ts'
 import { type OwnState, refusalToHost } from './admission.ts'
 import type { OwnAllocations } from './own-allocations.ts'
 import type { EndedAllocations } from './retention.ts'
@@ -76,9 +77,10 @@ export class PlaceRequests {
 export function isOutdated(
   { unlessHealthy = false, winner }: StopRequest,
   body: AllocationBody | undefined,
-  inventory: Pick<Inventory, 'allocation'>,
+  inventory: Pick<Inventory, 'allocation' | 'volumes'>,
 ): boolean {
   if (unlessHealthy && body?.healthy) return true
   const kept = winner === undefined ? undefined : inventory.allocation(winner)
-  return kept !== undefined && isEnded(kept.body.state)
+  if (kept === undefined) return false
+  return isEnded(kept.body.state) || inventory.volumes.rankOf(kept) === givenUpRank
 }

@@ -257,7 +257,7 @@ export class SlotSearch {
   #holderOf(slot: number): MemberId | undefined {
     const { job, inventory } = this.#init
     if (!hasVolumesOf('slot', job.spec)) return undefined
-    const holder = inventory.volumes.holderOf(job.id, slot)
+    const holder = inventory.volumes.holderOf(job.id, slot, job.spec)
     const isLost = holder !== undefined && this.#isLost(holder)
     return isLost && inventory.volumes.canLeave(job.spec, slot) ? undefined : holder
   }

@@ -3,15 +3,16 @@
  * update or a drain moves a slot. All members compute the same winner from the same records, in whatever order those
  * arrived. The first difference decides:
  *
- * 1. In a strict slot, one that has begun wins.
- * 2. An allocation of the job's current version wins, and then one of the last version that was good.
- * 3. For a batch, one that has begun its work wins.
- * 4. One whose volumes have been used wins.
- * 5. One that does not have to leave its node wins. See `hasToLeave`.
- * 6. One whose tasks have not been lost wins.
- * 7. One that a rebalance has begun wins against the one that it succeeds.
- * 8. The job's `onHeal` decides.
- * 9. The one that comes first on the placement ring wins.
+ * 1. One whose volumes were given up loses.
+ * 2. In a strict slot, one that has begun wins.
+ * 3. An allocation of the job's current version wins, and then one of the last version that was good.
+ * 4. For a batch, one that has begun its work wins.
+ * 5. One whose volumes have been used wins.
+ * 6. One that does not have to leave its node wins. See `hasToLeave`.
+ * 7. One whose tasks have not been lost wins.
+ * 8. One that a rebalance has begun wins against the one that it succeeds.
+ * 9. The job's `onHeal` decides.
+ * 10. The one that comes first on the placement ring wins.
  */
 import { compareText, type MemberId } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
@@ -27,7 +28,7 @@ import { reasonOf } from '../job/stop-reasons.ts'
 import { isStrict } from '../job/strict.ts'
 import type { Placed } from './placed.ts'
 import { clockwiseDistance, keyOfSlot, pointsOf } from './placement-ring.ts'
-import type { Volumes } from './volumes.ts'
+import { givenUpRank, type Volumes } from './volumes.ts'
 
 /** What the records say about members. An `Inventory` has it. */
 export interface MemberRecords {
@@ -126,11 +127,13 @@ function rankOf(
 ): readonly number[] {
   const { member, body } = placed
   const points = pointsOf(records.node(member)?.capacity)
+  const volumeRank = records.volumes.rankOf(placed)
   return [
+    volumeRank === givenUpRank ? 1 : 0,
     isStrict(job.spec) && !hasBegun(body) ? 1 : 0,
     rankOfVersion(job, body),
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
-    records.volumes.rankOf(placed),
+    volumeRank,
     hasToLeave(job, member, records) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
     live.some((other) => isSucceededBy(body, other.body)) ? 1 : 0,

@@ -1,13 +1,13 @@
 /** Reports that a slot goes on with a new volume, since the node of the one that it had is lost or given up. */
 import type { Millis } from '../../base/id.ts'
-import { SparseSet } from '../../base/sparse.ts'
+import { SparseMap } from '../../base/sparse.ts'
 import type { Notification } from '../../contract/effect.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from './context.ts'
 
 export class VolumeNotifications {
-  /** The keys of the volumes that were reported. */
-  readonly #told = new SparseSet<string>()
+  /** The generations that were reported, by the keys of the volumes. */
+  readonly #told = new SparseMap<string, number>()
 
   /** Returns what there is to report after the records of these keys have changed. */
   of(
@@ -19,10 +19,10 @@ export class VolumeNotifications {
       if (kindOf(key) !== kinds.volume) return []
       const body = kinds.volume.read(read(key)?.body ?? null)
       if (body === undefined) this.#told.delete(key)
-      if (body?.follows === undefined || this.#told.has(key)) return []
-      const { at, copiedAt, volume: previous } = body.follows
+      if (body?.follows === undefined || this.#told.get(key) === body.follows.generation) return []
+      const { at, copiedAt, volume: previous, generation } = body.follows
       if (at < since) return []
-      this.#told.add(key)
+      this.#told.set(key, generation)
       const [member, volume] = kinds.volume.idsOf(key)
       const { job, slot } = body
       const copyAgeMs = copiedAt === null ? null : at - copiedAt

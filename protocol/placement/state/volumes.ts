@@ -10,7 +10,13 @@ import type { JobSpec } from '../../records/job/job.ts'
 import { hasVolumesOf, keptVolumes } from '../../records/job/volume.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
-import { excessOf, generationOf, isHandedOver, type VolumeBody } from '../../records/volume.ts'
+import {
+  excessOf,
+  generationOf,
+  isHandedOver,
+  mayHaveData,
+  type VolumeBody,
+} from '../../records/volume.ts'
 import { leavesVolumes } from '../job/strict.ts'
 import type { PlacementContext } from './context.ts'
 import type { Placed } from './placed.ts'
@@ -22,6 +28,9 @@ export interface PlacedVolume {
   readonly stamp: Stamp
   readonly body: VolumeBody
 }
+
+/** The rank of an allocation that has to stop because its volume was given up. */
+export const givenUpRank = 3
 
 export class Volumes {
   readonly #context: Pick<PlacementContext, 'read' | 'stateOf'>
@@ -85,14 +94,54 @@ export class Volumes {
     }
   }
 
-  /** Whether the slot has lost the volume, and an instance was healthy with the one that has taken its place. */
+  /** Whether another volume has taken its place, or somebody has recovered the slot from a copy that is no older. */
   isOutdated(body: VolumeBody): boolean {
-    const { job, slot, name, isOfNode } = body
-    if (isOfNode) return false
+    if (body.isOfNode) return false
+    const isNoOlder = (other: PlacedVolume) => generationOf(other.body) >= generationOf(body)
+    return (
+      this.isSuperseded(body) || this.recoveredOf(body.job, body.slot, body.name).some(isNoOlder)
+    )
+  }
+
+  /** Whether the slot has lost the volume, and an instance was healthy with the one that has taken its place. */
+  isSuperseded(body: VolumeBody): boolean {
+    const { job, slot, name } = body
     for (const { body: other } of this.#wantedOf(job))
-      if (other.slot === slot && other.name === name && other.isUsed)
+      if (isOfSlot(other, slot, name) && other.isUsed)
         if (generationOf(other) > generationOf(body)) return true
     return false
+  }
+
+  /** The volumes that somebody has given up so that their slot continues from a copy. The newest comes first. */
+  recoveredOf(job: JobId, slot: number, name: string): PlacedVolume[] {
+    if (this.#deleted.size === 0) return []
+    const isOne = ({ id, member, body }: PlacedVolume) =>
+      isOfSlot(body, slot, name) && this.isRecovered(member, id)
+    const byGeneration = (a: PlacedVolume, b: PlacedVolume) =>
+      generationOf(b.body) - generationOf(a.body) || compare(a, b)
+    return [...this.ofJob(job)].filter(isOne).sort(byGeneration)
+  }
+
+  /** Whether no instance may go on with the volume. After a deferred deletion its instance may. */
+  isGivenUp(member: MemberId, id: string): boolean {
+    const deletion = this.#deletionOf(member, id)
+    if (deletion !== undefined) return deletion.goesOn === true || deletion.stopsInstance === true
+    const held = this.#all.get(kinds.volume.key(member, id))
+    return held !== undefined && this.isOutdated(held.body)
+  }
+
+  /**
+   * Returns an idle volume of the same slot and generation that has other data than this one. That happens when both
+   * sides of a network partition have started the slot.
+   */
+  rivalOf(id: string, body: VolumeBody): PlacedVolume | undefined {
+    for (const other of this.of(body.job, body.slot)) {
+      const { name, isUsed, allocation, move, origin = other.id } = other.body
+      const isIdle = isUsed && allocation === null && move === undefined
+      const isRival = name === body.name && origin !== (body.origin ?? id)
+      if (isIdle && isRival && generationOf(other.body) === generationOf(body)) return other
+    }
+    return undefined
   }
 
   /** The volumes that belong to nodes, and not to one of the job's slots. */
@@ -121,33 +170,34 @@ export class Volumes {
 
   /** How much there is to lose with the volumes of an allocation. The lower number stands for more. */
   rankOf({ member, body }: Placed): number {
-    const keys = Object.values(body.volumes ?? {}).map((id) => kinds.volume.key(member, id))
+    const ids = Object.values(body.volumes ?? {})
+    if (ids.some((id) => this.isGivenUp(member, id))) return givenUpRank
+    const keys = ids.map((id) => kinds.volume.key(member, id))
     if (keys.some((key) => this.#deleted.has(key))) return 2
     return keys.length === 0 || keys.some((key) => this.#all.get(key)?.body.isUsed) ? 0 : 1
   }
 
   /**
    * Returns the member whose volumes the slot has to be with, or undefined if it can go anywhere. Of several it is the
-   * one that an instance uses now, or else the one that was in use last. A volume that was never used has nothing in
-   * it, so nobody waits for its node.
+   * one that an instance uses now, or else the one that was in use last. A volume on which no task was started has
+   * nothing in it, so nobody waits for its node. With a spec, the volumes that it names come before all others.
    */
-  holderOf(job: JobId, slot: number): MemberId | undefined {
-    const held = this.#heldFor(job, slot)
+  holderOf(job: JobId, slot: number, spec?: JobSpec): MemberId | undefined {
+    const names = spec && keptVolumes(spec).map(({ name }) => name)
+    const held = (names && this.#heldFor(job, slot, names)) ?? this.#heldFor(job, slot)
     return held && isHandedOver(held.body) ? held.body.move!.to : held?.member
   }
 
   /**
-   * The volume of that name that the slot had last, if a new one is to take its place. Its node is lost, or somebody
-   * has said that the slot is to go on elsewhere with a copy of it.
+   * The volume of that name that has the data of the slot. It may be one that somebody has recovered, as long as no
+   * other one has taken its place.
    */
   lastOf(job: JobId, slot: number, name: string): PlacedVolume | undefined {
-    const isOne = (placed: PlacedVolume) => {
-      const { id, member, body } = placed
-      if (body.slot !== slot || body.name !== name || body.isOfNode) return false
-      if (this.isDeleted(member, id)) return this.#isRecovered(member, id)
-      return body.isUsed && this.#counts(placed)
-    }
-    return [...this.ofJob(job)].filter(isOne).sort(compare)[0]
+    const isOne = (placed: PlacedVolume) =>
+      placed.body.name === name && mayHaveData(placed.body) && this.#counts(placed)
+    return (
+      [...this.of(job, slot)].filter(isOne).sort(compare)[0] ?? this.recoveredOf(job, slot, name)[0]
+    )
   }
 
   /** The first volume of the slot for which there would be a new one on this member. */
@@ -161,9 +211,19 @@ export class Volumes {
   }
 
   /** Whether somebody has said that its slot is to go on elsewhere with a copy of it. */
-  #isRecovered(member: MemberId, id: string): boolean {
+  isRecovered(member: MemberId, id: string): boolean {
+    return this.#deletionOf(member, id)?.goesOn === true
+  }
+
+  #deletionOf(member: MemberId, id: string): ReturnType<typeof kinds.volumeDeletion.read> {
+    if (!this.isDeleted(member, id)) return undefined
     const deletion = this.#context.read(kinds.volumeDeletion.key(member, id))
-    return kinds.volumeDeletion.read(deletion?.body ?? null)?.goesOn === true
+    return kinds.volumeDeletion.read(deletion?.body ?? null)
+  }
+
+  /** Whether the volume was handed over to another node, and the record of that node has not come yet. */
+  isOnItsWay(placed: PlacedVolume): boolean {
+    return isHandedOver(placed.body) && this.#counts(placed)
   }
 
   /** Whether the slot need not wait for the node that has its volumes, once that is lost. */
@@ -216,10 +276,12 @@ export class Volumes {
     return drain?.draining === true && drain.withVolumes === true
   }
 
-  #heldFor(job: JobId, slot: number): PlacedVolume | undefined {
+  #heldFor(job: JobId, slot: number, names?: readonly string[]): PlacedVolume | undefined {
     let best: PlacedVolume | undefined
-    for (const each of this.of(job, slot))
-      if (this.#counts(each) && (best === undefined || compare(each, best) < 0)) best = each
+    for (const each of this.of(job, slot)) {
+      if (!this.#counts(each) || names?.includes(each.body.name) === false) continue
+      if (best === undefined || compare(each, best) < 0) best = each
+    }
     return best
   }
 
@@ -246,7 +308,7 @@ export class Volumes {
       const { to, as, stage } = body.move!
       return stage !== 'past' && this.#context.read(kinds.volume.key(to, as)) === undefined
     }
-    return body.isUsed || isPresent(this.#context.stateOf(member))
+    return mayHaveData(body) || isPresent(this.#context.stateOf(member))
   }
 
   #index(job: JobId, key: string, isThere: boolean): void {
@@ -258,9 +320,13 @@ export class Volumes {
   }
 }
 
+function isOfSlot(body: VolumeBody, slot: number, name: string): boolean {
+  return body.slot === slot && body.name === name && !body.isOfNode
+}
+
 function compare(a: PlacedVolume, b: PlacedVolume): number {
   const isFree = ({ body }: PlacedVolume) => Number(body.allocation === null)
-  const isNew = ({ body }: PlacedVolume) => Number(!body.isUsed)
+  const isNew = ({ body }: PlacedVolume) => Number(!body.isUsed) + Number(!mayHaveData(body))
   return (
     isNew(a) - isNew(b) ||
     generationOf(b.body) - generationOf(a.body) ||

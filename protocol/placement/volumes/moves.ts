@@ -193,7 +193,7 @@ export class VolumeMoves {
     const to = volumes[0]!.body.move!.to
     const offered = volumes.map(({ id, body }) => {
       own.write(id, { ...body, move: { ...body.move!, stage: 'handed-over' } })
-      return { id: body.move!.as, body: withoutMove(body) }
+      return { id: body.move!.as, body: { ...withoutMove(body), origin: body.origin ?? id } }
     })
     out.push({ type: 'send', to, message: { type: 'volume-handover', volumes: offered } })
     this.#repeatAt.set(volumes[0]!.id, now + repeatMs)

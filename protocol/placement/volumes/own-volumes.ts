@@ -2,7 +2,13 @@
  * The volumes on this node. An allocation takes those of its slot, or new ones, and gives them back when surely none of
  * its tasks runs any more. So no two allocations ever use one volume.
  */
-import { type AllocationId, type JobId, type Millis, millisOf } from '../../base/id.ts'
+import {
+  type AllocationId,
+  type JobId,
+  type MemberId,
+  type Millis,
+  millisOf,
+} from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
@@ -24,6 +30,7 @@ import {
   excessOf,
   generationOf,
   isHandedOver,
+  mayHaveData,
   type VolumeBody,
   type VolumeCopy,
   volumeIdOf,
@@ -112,11 +119,58 @@ export class OwnVolumes {
       return 'volume: that of the slot is being copied from one node to another'
     // A system job has the same slot on each node.
     const isAnywhere = spec.type === 'system' || !hasVolumesOf('slot', spec)
-    const holder = isAnywhere ? undefined : this.#known.holderOf(slot.job, slot.slot)
-    if (holder === undefined || holder === this.#context.self) return undefined
+    const holder = isAnywhere ? undefined : this.#known.holderOf(slot.job, slot.slot, spec)
+    if (holder === undefined) return undefined
+    if (holder === this.#context.self) return this.#refusalToSplit(spec, slot)
     // For how long it has to be gone is up to the steward.
     const isLost = !isPresent(this.#context.stateOf(holder))
     return isLost && this.#known.canLeave(spec, slot.slot) ? undefined : volumeIsElsewhere
+  }
+
+  /** Some volumes of the slot are here. Another one must not begin anew while another node has its data. */
+  #refusalToSplit(spec: JobSpec, slot: Slot): string | undefined {
+    const here = [...this.#heldFor(spec, slot)].map(([, body]) => body.name)
+    for (const { name, keep = 'slot' } of keptVolumes(spec)) {
+      if (keep !== 'slot' || here.includes(name)) continue
+      const last = this.#known.lastOf(slot.job, slot.slot, name)
+      if (last === undefined || this.#known.isRecovered(last.member, last.id)) continue
+      const isLost = !isPresent(this.#context.stateOf(last.member))
+      if (!isLost || !this.#known.canLeave(spec, slot.slot))
+        return `volume: ${last.id} is on another node than the other volumes of the slot`
+    }
+    return undefined
+  }
+
+  /** Returns why the allocation has to stop, if one of its volumes was given up. Whatever it writes would be lost. */
+  stopReason({ volumes }: AllocationBody): string | undefined {
+    if (volumes === undefined) return undefined
+    const id = Object.values(volumes).find((each) =>
+      this.#known.isGivenUp(this.#context.self, each),
+    )
+    return id && `its volume ${id} was given up`
+  }
+
+  /**
+   * After a network partition the slot may have a second volume, whose instance has stopped. The one that goes on takes
+   * its place for good, so the slot never changes back, and people hear of it.
+   */
+  supersedeRivals({ volumes, healthy }: AllocationBody, spec: JobSpec, now: Millis): void {
+    if (volumes === undefined || !healthy || spec.type === 'system') return
+    for (const id of Object.values(volumes)) {
+      const body = this.#volumes.get(id)
+      if (!body?.isUsed || body.isOfNode || body.job !== spec.id) continue
+      if (this.#known.isDeleted(this.#context.self, id)) continue
+      const rival = this.#known.rivalOf(id, body)
+      if (rival === undefined) continue
+      const follows = {
+        member: rival.member,
+        volume: rival.id,
+        at: millisOf(this.#context.stamp(now)),
+        copiedAt: body.follows?.copiedAt ?? null,
+        generation: generationOf(body) + 1,
+      }
+      this.write(id, { ...body, follows })
+    }
   }
 
   /** The allocation has the volumes that this returns from now on. */
@@ -189,6 +243,12 @@ export class OwnVolumes {
     })
   }
 
+  /** What somebody has put into a volume is data, also if no instance was ever healthy with it. */
+  noteRestore(id: string): void {
+    const body = this.#volumes.get(id)
+    if (body !== undefined) this.write(id, { ...body, isUsed: true, isPrepared: true })
+  }
+
   noteCopy(id: string, outcome: VolumeCopy | { readonly failure: string }): void {
     const body = this.#volumes.get(id)
     if (body === undefined) return
@@ -199,7 +259,7 @@ export class OwnVolumes {
   }
 
   /**
-   * Others hear of it when it is more than the size for the first time, or has changed by a tenth of that. Returns why
+   * Others hear of it when it is more than the size for the first time, or has changed by more than 2 %. Returns why
    * the volume may not be used now, if it takes room that this node does not have.
    */
   noteSize({ volume: id, used, isDiskShort }: VolumeMeasured): string | undefined {
@@ -207,7 +267,7 @@ export class OwnVolumes {
     if (body === undefined) return undefined
     const { size, used: told = 0, isTooFull: wasTooFull = false, ...rest } = body
     const isTooFull = isDiskShort && used > size
-    const isNews = used > size !== told > size || Math.abs(used - told) * 10 > Math.max(size, told)
+    const isNews = used > size !== told > size || Math.abs(used - told) * 50 > told
     const measured = { ...rest, size, used, ...(isTooFull && { isTooFull }) }
     if (isNews || isTooFull !== wasTooFull) this.write(id, measured)
     return excessOf(measured, size)
@@ -267,6 +327,8 @@ export class OwnVolumes {
     const asked = this.#context.read(deletion)
     const isDeleted = asked !== undefined && asked.body !== null
     if (body?.allocation !== null || (body.move !== undefined && !isOver(body))) return
+    // Its record tells from which copy the slot continues, and its contents are the last resort if that fails.
+    if (this.#known.isRecovered(self, id) && !this.#known.isSuperseded(body)) return
     if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)
     this.#context.write(kinds.volume.key(self, id), null)
@@ -274,21 +336,39 @@ export class OwnVolumes {
     out.push({ type: 'remove-volume', volume: id })
   }
 
-  /** Two nodes were asked to take the slot, and it began on the other one. So nothing is in the volume here. */
-  #isSuperfluous({ job, slot, isUsed, isOfNode }: VolumeBody): boolean {
-    const holder = isUsed || isOfNode ? undefined : this.#known.holderOf(job, slot)
-    return holder !== undefined && holder !== this.#context.self
+  /**
+   * The slot has its volumes on another node, and nothing is in the one here that would be missed: no task was started
+   * on it, or it was to take the place of a lost one and no instance was healthy with it.
+   */
+  #isSuperfluous(body: VolumeBody): boolean {
+    const { job, slot, name, isUsed, isOfNode, follows } = body
+    if (isUsed || isOfNode) return false
+    const isElsewhere = (member: MemberId | undefined) =>
+      member !== undefined && member !== this.#context.self
+    if (!isElsewhere(this.#known.holderOf(job, slot))) return false
+    if (!mayHaveData(body)) return true
+    return follows !== undefined && isElsewhere(this.#known.lastOf(job, slot, name)?.member)
   }
 
   /** All volumes that the slot can use, and those of the node that the job uses. */
   *#heldFor(spec: JobSpec, { job, slot }: Slot): Iterable<[string, VolumeBody]> {
     const ofNode = keptVolumes(spec).flatMap(({ keep, name }) => (keep === 'node' ? name : []))
     for (const [id, body] of this.#volumes) {
-      if (isHandedOver(body) || this.#known.isOutdated(body)) continue
       const isFor = body.isOfNode ? ofNode.includes(body.name) : body.slot === slot
-      if (body.job === job && isFor && !this.#known.isDeleted(this.#context.self, id))
+      if (body.job !== job || !isFor || isHandedOver(body) || this.#known.isOutdated(body)) continue
+      if (!this.#known.isDeleted(this.#context.self, id) && !this.#isLeftBehind(id, body, spec))
         yield [id, body]
     }
+  }
+
+  /** Whether the slot has gone on with another volume, so that it must not come back to this one when that is lost. */
+  #isLeftBehind(id: string, body: VolumeBody, spec: JobSpec): boolean {
+    const { job, slot, name, isOfNode, allocation, follows } = body
+    if (isOfNode || allocation !== null || spec.type === 'system') return false
+    const last = this.#known.lastOf(job, slot, name)
+    if (last === undefined || last.id === id || last.id === follows?.volume) return false
+    const { self } = this.#context
+    return last.member === self || this.#known.holderOf(job, slot, spec) !== self
   }
 
   /** Writes the record of a volume that is here, or has come here. */

@@ -62,6 +62,7 @@ const facts: Facts = {
   allocationsOf: () => [],
   runsUnderWay: () => [],
   allocation: () => undefined,
+  volumes: { lastOf: () => undefined, recoveredOf: () => [] },
   isMember: () => true,
   isPresent: () => true,
   allowsPlacesOf: () => true,

@@ -1,0 +1,204 @@
+/** No volume loses data silently, whenever its node returns and whatever people have asked for meanwhile. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { Reply } from '../../../protocol/contract/request.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import type { Agents } from '../worlds/agents.ts'
+import { database, places, second, someone, start } from './volume-cluster.ts'
+
+const volumes = suite('protocol/placement/recovered-volumes')
+const archives = ['a'.repeat(64)]
+const data = { name: 'data', size: 100, copies: 1 }
+const job = { ...database(1, 1), volumes: [data] }
+/** This world reports no health checks, so the instance runs and is never healthy. */
+const neverHealthy = {
+  ...job,
+  tasks: [{ ...job.tasks[0], checks: [{ type: 'command', command: ['true'], for: 'readiness' }] }],
+}
+
+function volumesOf(agents: Agents): VolumeView[] {
+  return agents.core(someone(agents)).view().volumes()
+}
+
+function inUse(agents: Agents): VolumeView {
+  const found = volumesOf(agents).filter(({ state }) => state === 'in-use')
+  assert.is(found.length, 1, JSON.stringify(volumesOf(agents)))
+  return found[0]!
+}
+
+/** Runs the job, and copies its volume. */
+function begin(spec: { [field: string]: unknown } = job): [Agents, VolumeView] {
+  const agents = start()
+  agents.submit('a', spec)
+  agents.advance(20 * second)
+  const volume = inUse(agents)
+  const outcome = { at: agents.now, archives }
+  agents.tell(volume.member, { type: 'volume-copied', volume: volume.id, outcome })
+  agents.advance(second)
+  return [agents, volume]
+}
+
+function giveUp(
+  agents: Agents,
+  { id: volume, member }: VolumeView,
+  how: { goesOn?: true; isMissing?: true; isDeferred?: true },
+): Reply {
+  const command = { type: 'delete-volume', volume, member, isForced: true, copies: null } as const
+  agents.ask(someone(agents), { ...command, ...how })
+  agents.advance(5 * second)
+  return agents.replies.at(-1)!.reply
+}
+
+function stopJob(agents: Agents): void {
+  agents.ask(someone(agents), { type: 'delete-job', job: 'db', ifMatch: null, copies: null })
+  agents.advance(20 * second)
+}
+
+/** Keeps the slot from starting anywhere else. */
+function drainAllBut(agents: Agents, kept: string): void {
+  for (const member of agents.members().filter((each) => each !== kept))
+    agents.ask(someone(agents), { type: 'drain-node', member, draining: true, copies: null })
+  agents.advance(second)
+}
+
+for (const how of [{ goesOn: true } as const, {}])
+  volumes(`an instance stops on a volume that was given up with ${JSON.stringify(how)}`, () => {
+    const [agents, old] = begin()
+    drainAllBut(agents, old.member)
+    agents.kill(old.member)
+    agents.advance(20 * second)
+    assert.ok(giveUp(agents, old, how).ok)
+    agents.start(old.member)
+    agents.advance(60 * second)
+    const next = inUse(agents)
+    assert.is.not(next.id, old.id)
+    assert.equal(
+      agents.tasks((id) => id),
+      [`${next.allocation}@${old.member}`],
+    )
+    assert.equal(agents.starts.at(-1)!.archives, 'goesOn' in how ? archives : [])
+    assert.is(volumesOf(agents).length, 1)
+  })
+
+volumes('an instance keeps a volume whose deletion is deferred', () => {
+  const [agents, old] = begin()
+  assert.ok(giveUp(agents, old, { isDeferred: true }).ok)
+  agents.advance(60 * second)
+  assert.equal(
+    agents.tasks((id) => id),
+    [`${old.allocation}@${old.member}`],
+  )
+})
+
+volumes('a recovered volume stays until an instance is healthy with its copy', () => {
+  const [agents, old] = begin()
+  stopJob(agents)
+  agents.powerOff(old.member)
+  agents.advance(20 * second)
+  assert.ok(giveUp(agents, old, { goesOn: true }).ok)
+  agents.start(old.member)
+  agents.advance(60 * second)
+  assert.equal(
+    volumesOf(agents).map(({ id, state }) => [id, state]),
+    [[old.id, 'deleted']],
+  )
+  agents.submit('a', job)
+  agents.advance(20 * second)
+  assert.equal(agents.starts.at(-1)!.archives, archives)
+  assert.equal(volumesOf(agents), [inUse(agents)])
+})
+
+volumes('a recovery continues from the copy, and not from a volume that was left behind', () => {
+  const [agents, first] = begin({ ...job, volumes: [{ ...data, onLost: 'copy' }] })
+  agents.powerOff(first.member)
+  agents.advance(70 * second)
+  agents.start(first.member)
+  agents.advance(30 * second)
+  const next = inUse(agents)
+  const newest = ['b'.repeat(64)]
+  const outcome = { at: agents.now, archives: newest }
+  agents.tell(next.member, { type: 'volume-copied', volume: next.id, outcome })
+  agents.advance(second)
+  agents.powerOff(next.member)
+  agents.advance(10 * second)
+  assert.ok(giveUp(agents, next, { goesOn: true }).ok)
+  agents.advance(70 * second)
+  assert.equal(agents.starts.at(-1)!.archives, newest)
+  agents.start(next.member)
+  agents.powerOff(first.member)
+  agents.advance(20 * second)
+  assert.not(giveUp(agents, first, { goesOn: true }).ok, 'an old copy cannot be recovered')
+})
+
+volumes('a deleted volume cannot be recovered, and a deletion ends a recovery', () => {
+  const [agents, old] = begin()
+  agents.powerOff(old.member)
+  agents.advance(20 * second)
+  assert.ok(giveUp(agents, old, { goesOn: true }).ok)
+  const next = inUse(agents)
+  stopJob(agents)
+  assert.ok(giveUp(agents, next, {}).ok)
+  assert.not(giveUp(agents, old, { goesOn: true }).ok)
+  agents.submit(someone(agents), job)
+  agents.advance(20 * second)
+  assert.is(places(agents).length, 1)
+  assert.equal(agents.starts.at(-1)!.archives, [])
+})
+
+volumes('a volume whose directory is gone is recovered while its node is there', () => {
+  const [agents, old] = begin()
+  assert.not(giveUp(agents, old, { goesOn: true }).ok)
+  assert.ok(giveUp(agents, old, { goesOn: true, isMissing: true }).ok)
+  agents.advance(20 * second)
+  assert.is.not(inUse(agents).id, old.id)
+  assert.equal(agents.starts.at(-1)!.archives, archives)
+})
+
+volumes('a slot waits for a volume on which a task has run, although it was never healthy', () => {
+  const [agents, old] = begin(neverHealthy)
+  agents.powerOff(old.member)
+  agents.advance(60 * second)
+  assert.equal(places(agents), [])
+  agents.start(old.member)
+  agents.advance(60 * second)
+  assert.is(inUse(agents).id, old.id)
+})
+
+volumes('what is restored into a volume ranks as data', () => {
+  const [agents, old] = begin({ ...neverHealthy, volumes: [{ ...data, onLost: 'copy' }] })
+  stopJob(agents)
+  agents.tell(old.member, { type: 'volume-restored', volume: old.id })
+  agents.advance(second)
+  const { body } = agents.core('a').view().record(`volume/${old.member}/${old.id}`)!
+  assert.is((body as { isUsed: boolean }).isUsed, true)
+})
+
+volumes('a volume that a version brings back does not begin empty on another node', () => {
+  const [agents, old] = begin()
+  const cache = { name: 'cache', size: 100, onLost: 'new' }
+  agents.submit('a', { ...job, volumes: [cache] })
+  agents.advance(30 * second)
+  agents.powerOff(old.member)
+  agents.advance(70 * second)
+  assert.is(places(agents).length, 1)
+  agents.start(old.member)
+  agents.advance(20 * second)
+  stopJob(agents)
+  agents.submit('a', { ...job, volumes: [data, cache] })
+  agents.advance(60 * second)
+  assert.equal(places(agents), [], 'its volumes are on two nodes')
+  agents.submit('a', job)
+  agents.advance(60 * second)
+  assert.is(inUse(agents).id, old.id)
+})
+
+volumes('the size of a volume is told although it is a small part of its limit', () => {
+  const [agents, { id: volume, member }] = begin({ ...job, volumes: [{ ...data, size: 512 }] })
+  for (const used of [39, 41, 1]) {
+    agents.tell(member, { type: 'volume-measured', volume, used, isDiskShort: false })
+    agents.advance(second)
+    assert.is(inUse(agents).used, used)
+  }
+})
+
+volumes.run()
