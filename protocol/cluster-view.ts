@@ -300,11 +300,19 @@ function viewJob(job: Job, sources: Sources): JobView {
     activeSpec: job.spec,
     deployment: viewDeployments(job, sources.replica, present)[0],
     schedule: viewSchedule(job, scheduleSources(sources)),
+    quarantine: viewQuarantine(job, sources),
     ...counted,
     state: jobState(job, count, { ...counted, begun }, end),
     reason: complete >= count ? undefined : (end?.reason ?? job.skipped),
     ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, now)),
   }
+}
+
+function viewQuarantine(job: Job, { placement, now, time }: Sources): JobView['quarantine'] {
+  const quarantine = placement.quarantines.of(job.id, now())
+  if (!quarantine?.isCertain) return undefined
+  const { cause: reason, members, retryAt } = quarantine
+  return { reason, members, retryAt: retryAt && retryAt - now() + time() }
 }
 
 /** The allocations of a scheduled run can be gone before the run is forgotten. */

@@ -57,6 +57,15 @@ const jobFields = {
   trouble: optional(anyText),
   /** How many slots have such trouble. */
   troubled: whole,
+  /** It is there while the newest version is quarantined, because nodes went down soon after it started on them. */
+  quarantine: optional(
+    object({
+      reason: anyText,
+      nodes: list(anyText, limits.members),
+      /** Unix time from which one instance is tried. Left out if the job runs an earlier version meanwhile. */
+      retryAt: optional(whole),
+    }),
+  ),
   /** What a job with a schedule does, and has done. */
   schedule: optional(scheduleSchema),
   /** It is there if the count follows the load. */

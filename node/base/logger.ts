@@ -106,7 +106,8 @@ export function logNotification(
     case 'deployment-changed': {
       const { job, version, state, reason } = notification
       const text = `the roll-out is ${state === 'failed' ? 'given up' : state}`
-      return logger[state === 'failed' ? 'warn' : 'info']({ job, version, reason }, text)
+      const isBad = state === 'failed' || state === 'quarantined'
+      return logger[isBad ? 'warn' : 'info']({ job, version, reason }, text)
     }
     case 'allocation-changed': {
       const { allocation, member, state, healthy, reason } = notification

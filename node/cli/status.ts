@@ -146,6 +146,7 @@ function scheduleHead(
 ): string {
   const { id, type, state, version } = job
   const follows = followed(job)
+  const noted = (follows || job.quarantine) && note ? `${note}\n` : ''
   const unknown = follows === undefined ? 'no run is to come' : `next run ${follows}`
   const active = (['running', 'pending'] as const)
     .map((state) => ({ state, count: runs.filter((run) => run.state === state).length }))
@@ -157,7 +158,7 @@ function scheduleHead(
       ? 'no scheduled run complete yet'
       : `last complete at ${zonedTime(lastSuccessAt)}`,
   ]
-  return `${id}: ${type}, ${state}, version ${version}\n${parts.join(', ')}\n${follows && note ? `${note}\n` : ''}`
+  return `${id}: ${type}, ${state}, version ${version}\n${parts.join(', ')}\n${noted}`
 }
 
 /** Each slot with what runs in it, and below it how it last failed, as long as that still matters. */
@@ -207,6 +208,7 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
   // A program that never started has written nothing.
   const [written] = outputs
   const output = written && `\`starling logs ${written.allocation}\` shows all of its output`
+  if (job.quarantine !== undefined) return adviceOnQuarantine(job.quarantine)
   if (newest?.state === 'awaiting-promotion')
     return [`\`starling promote ${id}\` goes on, \`starling rollback ${id}\` goes back`]
   if (newest?.state === 'paused') return [`\`starling resume ${id}\` lets the roll-out go on`]
@@ -218,4 +220,9 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
     return [`\`starling why ${id}\` shows what each node lacks`]
   const isBroken = job.state !== 'running' && job.state !== 'complete'
   return isBroken && output ? [output] : []
+}
+
+function adviceOnQuarantine({ retryAt }: NonNullable<Job['quarantine']>): string[] {
+  const retry = retryAt === undefined ? [] : [`one instance is tried at ${zonedTime(retryAt)}`]
+  return ['`starling run FILE` releases the quarantine, with or without a change', ...retry]
 }

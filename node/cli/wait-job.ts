@@ -195,7 +195,14 @@ function progress(job: Job, proven: number): string {
 }
 
 /** A version that was given up does not come back by itself. Waiting longer would only delay the news. */
-function rolloutFailure({ id, deployment }: Job): CommandFailure | undefined {
+function rolloutFailure(job: Job): CommandFailure | undefined {
+  const { id, deployment, quarantine } = job
+  // An instance that still runs may prove itself, which ends the quarantine.
+  if (quarantine !== undefined && job.live === 0)
+    return new CommandFailure(
+      `version ${job.version} of ${id} is quarantined: ${quarantine.reason}`,
+      [`\`starling status ${id}\` says more`],
+    )
   if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return undefined
   const { version, reason = 'no reason is known', runs } = deployment
   const now = runs === undefined ? 'the earlier version goes on' : `version ${runs} runs again`

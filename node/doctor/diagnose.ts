@@ -2,10 +2,11 @@
 
 import { clusterRules } from './rules/cluster.ts'
 import type { Facts, Finding } from './rules/facts.ts'
+import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
 import { reachRules } from './rules/reach.ts'
 
-const rules = [...reachRules, ...machineRules, ...clusterRules]
+const rules = [...reachRules, ...machineRules, ...clusterRules, ...jobRules]
 
 /** Nodes that have left on purpose, or were revoked, are nobody's worry. */
 export function diagnose(facts: Facts): Finding[] {

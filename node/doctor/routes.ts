@@ -70,6 +70,7 @@ async function examine(
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
+    jobs: view.jobs(),
     certificates: new Overview(backend, settings.ingress).certificateProblems(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length

@@ -23,6 +23,7 @@ export interface Facts {
   allocationsOf(job: JobId): readonly Placed[]
   /** The runs of a job that go on, whoever let them begin. */
   runsUnderWay(job: JobId): readonly Job[]
+  isQuarantined(job: JobId): boolean
   allocation(id: AllocationId): Placed | undefined
   readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf'>
   isMember(id: MemberId): boolean

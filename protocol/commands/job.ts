@@ -134,6 +134,7 @@ function specOf(job: Job | undefined): JobSpec | undefined {
 /** What has failed or was ended goes on if somebody submits it again, because the cause may have been elsewhere. */
 function isToBeTriedAgain(job: Job, allocations: readonly Placed[], facts: Facts): boolean {
   if (job.deployment?.failure !== undefined || isFailing(job, allocations)) return true
+  if (facts.isQuarantined(job.id)) return true
   const end = endOfBatch(job, (time) => millisOf(facts.stamp()) >= time)
   return end !== undefined && !isComplete(job, allocations)
 }

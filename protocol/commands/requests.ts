@@ -108,6 +108,7 @@ export class Requests {
       jobs: () => inventory.jobIds().map((id) => inventory.job(id)!),
       allocationsOf: (job) => inventory.allocationsOf(job),
       runsUnderWay: (job) => this.#placement.steward.evaluator.runsUnderWay(job, now),
+      isQuarantined: (job) => this.#placement.quarantines.of(job, now) !== undefined,
       allocation: (id) => inventory.allocation(id),
       volumes: inventory.volumes,
       isMember: (id) => this.#stateOf(id) !== undefined,

@@ -245,7 +245,7 @@ export type Notification =
       readonly type: 'deployment-changed'
       readonly job: JobId
       readonly version: string
-      readonly state: 'promoted' | 'successful' | 'failed'
+      readonly state: 'promoted' | 'successful' | 'failed' | 'quarantined'
       readonly reason: string | null
     }
   | {

@@ -15,6 +15,7 @@ import type {
   DeploymentView,
   JobView,
   NodeView,
+  QuarantineView,
   RunView,
 } from './view.ts'
 
@@ -83,6 +84,7 @@ export function shownJob(job: JobView, nameOf: NameOf) {
     ...(reason && { reason }),
     ...(trouble && { trouble }),
     ...(deployment && { deployment }),
+    ...(job.quarantine && { quarantine: shownQuarantine(job.quarantine, nameOf) }),
   }
   const awaits = awaitedBy(spec)
   return {
@@ -103,6 +105,10 @@ export function shownJob(job: JobView, nameOf: NameOf) {
     checked: spec.tasks.some(({ checks }) => checks.length > 0),
     resources: shownResources(slotResources(spec)),
   }
+}
+
+function shownQuarantine({ reason, members, retryAt }: QuarantineView, nameOf: NameOf) {
+  return { reason, nodes: members.map(nameOf), ...(retryAt !== undefined && { retryAt }) }
 }
 
 export function shownDeployment(deployment: DeploymentView, nameOf: NameOf) {

@@ -183,6 +183,17 @@ export interface JobView extends JobCounts {
   trouble?: string | undefined
   /** How many slots have such trouble. */
   troubled: number
+  /** Set while the newest version is quarantined, because nodes were lost with its unproven instances. */
+  quarantine?: QuarantineView | undefined
+}
+
+export interface QuarantineView {
+  /** What has happened, for a person. */
+  reason: string
+  /** The nodes that were lost. */
+  members: readonly MemberId[]
+  /** From then on one instance is tried. Undefined if the job runs an earlier version meanwhile. */
+  retryAt: Millis | undefined
 }
 
 export type JobState =

@@ -21,9 +21,11 @@ import { Contention } from './contention/contention.ts'
 import { atOnce, dryRun } from './dry-run/dry-run.ts'
 import { dryRunSystemJob } from './dry-run/system-job.ts'
 import { areAllowed } from './fit/allowed-places.ts'
+import { isMeantFor } from './host/admission.ts'
 import { awaitedNews } from './host/awaited-news.ts'
 import { Host } from './host/host.ts'
 import type { Job } from './job/job.ts'
+import { Quarantines } from './quarantine/quarantines.ts'
 import type { Availability } from './state/availability.ts'
 import { AvailabilityTable } from './state/availability-table.ts'
 import { notificationsOf } from './state/change-notifications.ts'
@@ -59,6 +61,7 @@ export class Placement {
   readonly host: Host
   readonly availability: AvailabilityTable
   readonly strictSlots: StrictSlots
+  readonly quarantines: Quarantines
   readonly #contention: Contention
   readonly #witness: Witness
   readonly #moves: VolumeMoves
@@ -82,6 +85,12 @@ export class Placement {
     this.inventory = new Inventory(context, maps)
     this.availability = new AvailabilityTable({ config, self: context.self, maps })
     this.#reconnected = new ReconnectedMembers(context)
+    this.quarantines = new Quarantines({
+      isMeantFor,
+      context,
+      inventory: this.inventory,
+      reconnected: this.#reconnected,
+    })
     this.strictSlots = new StrictSlots({ config, context, inventory: this.inventory, recordOf })
     this.host = new Host({
       config,
@@ -91,6 +100,7 @@ export class Placement {
       random: new Random(random.uint32()),
       node,
       recordOf,
+      quarantines: this.quarantines,
       witnessOf: (job, now) => this.#witnessOf(job, now),
       judge: (question, now) => this.#witness.judge(question, now),
       leases: this.strictSlots.leases,
@@ -121,6 +131,7 @@ export class Placement {
       reconnected: this.#reconnected,
       inventory: this.inventory,
       random: new Random(random.uint32()),
+      quarantines: this.quarantines,
       maps,
       hooks: {
         availability: (member) => this.availability.get(member),
@@ -164,6 +175,7 @@ export class Placement {
     this.inventory.adopt(other.inventory)
     this.availability.adopt(other.availability)
     this.steward.adopt(other.steward)
+    this.quarantines.adopt(other.quarantines)
     this.strictSlots.adopt(other.strictSlots)
   }
 
@@ -215,6 +227,7 @@ export class Placement {
 
   onRecordsChanged(keys: readonly string[], now: Millis, out: EffectSink): void {
     const change = this.inventory.refresh(keys)
+    this.quarantines.onInventoryChanged(change, now)
     this.strictSlots.onInventoryChanged(change, now)
     this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
@@ -222,14 +235,21 @@ export class Placement {
     this.#tellWaiting(change, out)
     this.host.onInventoryChanged(change, now, out)
     this.steward.onInventoryChanged(change, now)
+    this.#tellQuarantines(now, out)
   }
 
   onMembersChanged(members: readonly MemberId[], now: Millis, out: EffectSink): void {
     for (const member of members) this.#reconnected.note(member, this.#context.stateOf(member), now)
+    for (const member of members) this.quarantines.onMemberChanged(member, now)
     this.strictSlots.onMembersChanged(now)
     this.#moves.touch()
     this.host.onMembersChanged(members, now, out)
     this.steward.onMembersChanged(members, now)
+    this.#tellQuarantines(now, out)
+  }
+
+  #tellQuarantines(now: Millis, out: EffectSink): void {
+    this.quarantines.tell((job) => this.steward.stewardship.stewardOf(job) === this.#self, now, out)
   }
 
   /**

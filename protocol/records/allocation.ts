@@ -116,7 +116,11 @@ export interface AllocationBody {
   readonly failures: number
   /** For a batch: how often the work of the slot was begun, by this allocation and by earlier ones. */
   readonly tries?: number
+  /** When its member found that the machine had gone down while it was unproven. Removed once it has proved itself. */
+  readonly nodeLosses?: readonly Stamp[]
 }
+
+export const nodeLossesMax = 8
 
 export function isLive(state: AllocationState): boolean {
   return state === 'pending' || state === 'starting' || state === 'running'
@@ -270,6 +274,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     reason,
     failures: natural,
     tries: optional(natural),
+    nodeLosses: optional(list(natural, nodeLossesMax)),
   },
   open,
 )
@@ -280,5 +285,7 @@ export function moveAllocationTimes(body: AllocationBody, moved: Moved): Allocat
     startedAt: movedTime(task.startedAt, moved),
   }))
   const createdStamp = moved(body.createdStamp)
-  return { ...body, createdStamp, runningSince: movedTime(body.runningSince, moved), tasks }
+  const runningSince = movedTime(body.runningSince, moved)
+  const losses = body.nodeLosses && { nodeLosses: body.nodeLosses.map(moved) }
+  return { ...body, createdStamp, runningSince, tasks, ...losses }
 }

@@ -3,11 +3,14 @@
  * an agent. Its tasks are those of the simulator. It has no membership and no replica of its own: the cluster answers
  * for it, and all hollow nodes read the same records.
  */
+
 import type { MemberId } from '../../protocol/base/id.ts'
 import { Random } from '../../protocol/base/random.ts'
 import type { Effect } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import { isMeantFor } from '../../protocol/placement/host/admission.ts'
 import { Host } from '../../protocol/placement/host/host.ts'
+import { Quarantines } from '../../protocol/placement/quarantine/quarantines.ts'
 import type { InventoryChange } from '../../protocol/placement/state/inventory.ts'
 import type { PlaceRequest, StopRequest } from '../../protocol/placement/state/message.ts'
 import { StrictSlots } from '../../protocol/placement/strict/strict-slots.ts'
@@ -52,6 +55,7 @@ export class HollowNode implements AgentMachine {
       random,
       node,
       leases: new StrictSlots(shared).leases,
+      quarantines: new Quarantines({ ...shared, isMeantFor }),
       witnessOf: () => undefined,
       judge: () => ({ mayBegin: true }),
     })

@@ -1,9 +1,11 @@
 /** A batch as a whole: how many of its slots run at the same time, and when it ends although not all is done. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Config } from '../../protocol/base/config.ts'
 import { Random } from '../../protocol/base/random.ts'
 import { Agents } from './worlds/agents.ts'
+import { waitOutQuarantines } from './worlds/quarantine.ts'
 
 const batches = suite('batches')
 
@@ -263,6 +265,7 @@ batches('whatever happens to members, no more run at the same time than may', ()
       assert.ok(agents.tasks().length <= 3, `seed ${seed}: ${agents.tasks()}`)
     }
     agents.advance(60 * second)
+    waitOutQuarantines(agents, members[0]!)
     assert.is(batch.state, 'complete, 12 complete, 0 failed', `seed ${seed}`)
   }
 })

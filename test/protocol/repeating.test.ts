@@ -1,8 +1,10 @@
 /** How often the work of a batch's slot is begun: never more than `restart.attempts` times again, whatever fails. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../protocol/base/random.ts'
 import { Agents } from './worlds/agents.ts'
+import { waitOutQuarantines } from './worlds/quarantine.ts'
 
 const repeating = suite('repeating')
 
@@ -204,6 +206,7 @@ repeating(
     for (let seed = 1; seed <= 60; seed++) {
       const attempts = seed % 3
       const agents = trouble(seed, attempts)
+      waitOutQuarantines(agents, 'a')
       for (const [slot, starts] of startsOf(agents))
         assert.ok(starts <= attempts + 1, `seed ${seed}: ${slot} was begun ${starts} times`)
       const { complete, failed, count } = view(agents)

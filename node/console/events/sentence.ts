@@ -36,8 +36,8 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
         text: `was changed twice at once; version ${said('winner')} has won`,
       }
     case 'deployment-changed': {
-      const hasFailed = fields.state === 'failed'
-      const outcome = hasFailed ? `has failed${because}` : `is ${said('state')}`
+      const hasFailed = fields.state === 'failed' || fields.state === 'quarantined'
+      const outcome = `${fields.state === 'failed' ? 'has failed' : `is ${said('state')}`}${because}`
       const text = `version ${said('version').split('-')[0]} ${outcome}`
       return { state: hasFailed ? 'failing' : 'working', ...aboutJob, text }
     }

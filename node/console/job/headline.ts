@@ -17,6 +17,7 @@ export interface Headline {
 
 export function headline(facts: Facts, instances: readonly Instance[]): Headline {
   const { job } = facts
+  if (job.quarantine !== undefined) return ofQuarantine(job, job.quarantine)
   if (job.schedule !== undefined || job.state === 'ready') return ofSchedule(facts)
   if (job.type === 'batch') return ofBatch(facts, instances)
   const { deployment } = job
@@ -37,6 +38,16 @@ function withoutInstance({ job, why }: Facts): Headline {
   const say = isSystem ? 'It runs on no node.' : 'It is scaled to zero: nothing runs.'
   const next = isSystem ? '' : 'Set a number of instances to start it again.'
   return { state: 'gone', say, more: [why.note === undefined ? next : sentence(why.note)] }
+}
+
+function ofQuarantine(job: Job, { reason, retryAt }: NonNullable<Job['quarantine']>): Headline {
+  const retry = retryAt === undefined ? '' : 'One instance is tried again after a delay.'
+  const more = [`${reason}.`, 'Submit the job again to release it.', retry, serving(job)]
+  return {
+    state: 'failing',
+    say: `Version ${versionNumber(job.version)} is quarantined.`,
+    more: more.filter((part) => part !== ''),
+  }
 }
 
 function ofFailedVersion(job: Job): Headline {

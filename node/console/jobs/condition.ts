@@ -6,6 +6,10 @@ import type { Condition } from '../nodes/condition.ts'
 import type { InstanceCounts } from '../parts/strip.tsx'
 
 export function conditionOf(job: Job): Condition {
+  if (job.quarantine !== undefined) {
+    const text = `version ${versionNumber(job.version)} is quarantined: ${job.quarantine.reason}`
+    return { state: 'failing', text }
+  }
   if (job.state === 'paused') return { state: 'waiting', text: 'paused' }
   if (job.schedule !== undefined || job.state === 'ready') return ofSchedule(job)
   return job.type === 'batch' ? ofBatch(job) : ofService(job)

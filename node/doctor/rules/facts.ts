@@ -13,7 +13,7 @@ import {
   optional,
   text,
 } from '../../../protocol/base/schema.ts'
-import type { NodeView } from '../../../protocol/contract/view.ts'
+import type { JobView, NodeView } from '../../../protocol/contract/view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../protocol/replication/store/record.ts'
@@ -85,6 +85,8 @@ export interface Facts {
   readonly isLocked: boolean | undefined
   /** What is wrong with the certificates of routes. A snapshot cannot tell, since its secrets are sealed. */
   readonly certificates?: readonly string[]
+  /** A snapshot has none, because their state depends on who is alive. */
+  readonly jobs?: readonly JobView[]
   /** The newest rotation. `ageMs` counts from its start, and `hasGrace` says that the earlier key still counts. */
   readonly rotation?: { key: string; ageMs: number; hasGrace: boolean } | undefined
 }

@@ -55,6 +55,8 @@ export interface OwnState {
   allocationsOf(job: JobId): readonly Placed[]
   /** Returns why the job cannot begin, if it names a secret that is not set. */
   missingDocument(version: JobVersion): string | undefined
+  /** Returns why the version may not begin here, if it is quarantined. */
+  quarantineOf(job: JobId, version: JobVersion, now: Millis): string | undefined
   readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
   readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
 }
@@ -125,6 +127,7 @@ export function refusalToBegin(
   const withVolumes = { ...own, ...ports, free: add(free, volumes.heldBy(spec, slot)) }
   return (
     own.missingDocument(version) ??
+    own.quarantineOf(slot.job, version, now) ??
     volumes.refusal(spec, slot) ??
     own.reservations.refusal(spec) ??
     refusalOfSpec(spec, withVolumes, now) ??

@@ -6,7 +6,7 @@
  * before, because its resources count as taken until then. That is what keeps a node within its capacity.
  */
 import { earliest } from '../../base/deadline.ts'
-import type { EffectId, Millis } from '../../base/id.ts'
+import { type EffectId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { GivenValues } from '../../contract/effect.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
@@ -16,6 +16,7 @@ import type { Reservation } from '../../records/job/reservation.ts'
 import { add, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import { StopDelay } from '../job/stop-delay.ts'
+import { haveVanished, isOnTrial, withNodeLoss } from '../quarantine/losses.ts'
 import type { CheckReport } from '../tasks/health.ts'
 import { type PlannedEnd, plannedEndOf } from '../tasks/planned-end.ts'
 import type { RunStep, Step } from '../tasks/step.ts'
@@ -159,6 +160,18 @@ export class AllocationRunner implements Owner {
     if (this.#body.state === 'pending' && running !== undefined) this.#change({ state: 'starting' })
   }
 
+  /**
+   * To be called after `reattach`. Notes that the machine went down while the allocation was unproven, and returns
+   * true then.
+   */
+  noteNodeLoss(found: FoundTasks, stampNow: () => Stamp): boolean {
+    if (this.isUnobserved || !haveVanished(this.#body, found)) return false
+    const stamp = stampNow()
+    if (!isOnTrial(this.#body, millisOf(stamp))) return false
+    this.#change({ nodeLosses: withNodeLoss(this.#body, stamp), tasks: this.#tasks.statuses })
+    return true
+  }
+
   /** An earlier agent has told the others of this end, but not its own disk. No task may run. */
   endAs(body: AllocationBody, out: Step['out']): void {
     this.#ports.release(out)
@@ -291,6 +304,10 @@ export class AllocationRunner implements Owner {
     const isStandby = this.#tasks.isStandby
     if (isStandby !== (this.#body.isStandby ?? false)) this.#change({ isStandby })
     if (!this.#isBatch && proven !== this.#body.proven) this.#change({ proven })
+    if (!this.#isBatch && proven && this.#body.nodeLosses !== undefined) {
+      const { nodeLosses: _, ...cleared } = this.#body
+      this.#body = cleared
+    }
     const tasks = this.#tasks.statuses
     if (tasks !== this.#body.tasks) this.#change({ tasks })
   }

@@ -53,6 +53,7 @@ export class Host {
   readonly #context: PlacementContext
   readonly #inventory: Inventory
   readonly #recordOf: HostInit['recordOf']
+  readonly #quarantines: HostInit['quarantines']
   readonly allocations: OwnAllocations
   readonly #jobs: LocalJobs
   readonly #placeRequests: PlaceRequests
@@ -74,6 +75,7 @@ export class Host {
     this.#context = context
     this.#inventory = inventory
     this.#recordOf = recordOf
+    this.#quarantines = init.quarantines
     this.#node = node
     this.#availability = new OwnAvailability(context.self, init)
     const ownState = (): OwnState => this.ownState()
@@ -299,6 +301,10 @@ export class Host {
         this.#inventory.node(member)?.host === this.#node.host,
       allocationsOf: (job) => this.#inventory.allocationsOf(job),
       missingDocument: (version) => missingDocument(version, this.#context),
+      quarantineOf: (id, { specHash }, now) => {
+        const job = this.#inventory.job(id)
+        return job?.specHash === specHash ? this.#quarantines.refusalOfHost(job, now) : undefined
+      },
       volumes,
     }
   }

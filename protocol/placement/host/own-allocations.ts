@@ -132,6 +132,7 @@ export class OwnAllocations {
     now: Millis,
     out: EffectSink,
   ): void {
+    const { context, config, quarantines } = this.#init
     this.#isObserved = true
     const found = byAllocation(tasks)
     for (const runner of this.roster.runners()) {
@@ -140,6 +141,10 @@ export class OwnAllocations {
       const own = found.get(id) ?? nothingFound
       this.#earlierEnds.onFound(runner, own, now)
       runner.reattach(own, unanswered, this.#step(id, now, out))
+      if (!runner.noteNodeLoss(own, () => context.stamp(now))) continue
+      quarantines.onOwnLoss(id, now)
+      // Other nodes may have been lost with the same version. There has to be time to hear of that.
+      if (!isAlone(context)) runner.hold(now + config.unknownMemberMs)
     }
     this.touchAll()
   }

@@ -16,6 +16,7 @@ import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { keepDefault } from '../../records/job/batch.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { isCurrent, type Job } from '../job/job.ts'
+import { evidenceKeptMs, isTrusted } from '../quarantine/rules.ts'
 
 export interface Ended {
   readonly body: AllocationBody
@@ -49,7 +50,10 @@ export function retain(
   let shown = 0
   let nextAt = Number.POSITIVE_INFINITY
   for (const each of newestFirst) {
-    const keptUntil = latest.has(each) ? neededUntil(each, job) : 0
+    const keptUntil = Math.max(
+      latest.has(each) ? neededUntil(each, job) : 0,
+      evidenceUntil(each, job),
+    )
     shown += 1
     const isShown = shown <= bounds.endedPerJob && each.isCrowdedOut !== true
     const shownUntil = isShown ? each.at + bounds.endedRetentionMs : 0
@@ -68,6 +72,12 @@ function neededUntil({ body, at, isCrowdedOut }: Ended, job: Job | undefined): M
     return isCrowdedOut && !job.isLastRun ? 0 : at + durationMs(job.spec.batch?.keep ?? keepDefault)
   if (job.spec.type === 'batch' && isCurrent(job, body)) return Number.POSITIVE_INFINITY
   return body.state === 'failed' ? at + durationMs(job.spec.restart.delayMax) : 0
+}
+
+/** An allocation that was lost with its machine is the evidence for a quarantine. */
+function evidenceUntil({ body, at }: Ended, job: Job | undefined): Millis {
+  if (body.nodeLosses === undefined || job === undefined) return 0
+  return isCurrent(job, body) && !isTrusted(job) ? at + evidenceKeptMs : 0
 }
 
 /** The last allocation of each slot that completed, and the last one that failed. */

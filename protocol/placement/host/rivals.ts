@@ -94,9 +94,13 @@ export function canBeTakenOver(
 }
 
 /** Whether this node may change to the new version of a system job now. */
-export function isSystemTurn(job: Job, { context, inventory }: RivalSources): boolean {
+export function isSystemTurn(
+  job: Job,
+  { context, inventory }: RivalSources,
+  parallel = job.spec.update.parallel,
+): boolean {
   const isHere = (member: MemberId): boolean => isPresent(context.stateOf(member))
-  return isTurnOf(context.self, job, inventory.allocationsOf(job.id), isHere)
+  return isTurnOf(context.self, job, inventory.allocationsOf(job.id), isHere, parallel)
 }
 
 /**

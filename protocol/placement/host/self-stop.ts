@@ -33,6 +33,8 @@ export interface SlotFacts {
   readonly drainedFrom: string | undefined
   /** Why the batch goes no further, if it does not. */
   readonly batchEnd: string | undefined
+  /** Why it is not started again after its machine went down, if it is not. */
+  readonly noRestart?: string | undefined
 }
 
 export function stopReason(body: AllocationBody, facts: SlotFacts): string | undefined {
@@ -40,6 +42,7 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): string | und
   if (facts.endsWithAgent) return reasonOf('leave')
   if (facts.isJobGone) return goneReason
   if (job === undefined) return undefined
+  if (facts.noRestart !== undefined) return facts.noRestart
   if (job.spec.type === 'system') return systemStopReason(body, job, facts)
   if (body.slot >= job.count) return scaledReason(job.count)
   if (facts.batchEnd !== undefined) return facts.batchEnd

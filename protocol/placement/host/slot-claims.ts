@@ -8,7 +8,9 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { deadlineOf, endOfBatch } from '../job/batch-end.ts'
-import type { Job } from '../job/job.ts'
+import { isCurrent, type Job } from '../job/job.ts'
+import { refusalToRestart, reviewMs } from '../quarantine/gate.ts'
+import type { Quarantines } from '../quarantine/quarantines.ts'
 import { needsProof } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 import {
@@ -24,6 +26,7 @@ import { type Judgement, UnknownJobs } from './unknown-jobs.ts'
 
 export interface SlotClaimsInit extends RivalSources {
   readonly config: Pick<Config, 'placementSettleMs' | 'unknownJobGraceMs'>
+  readonly quarantines: Quarantines
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */
     ineligible(spec: JobSpec, now: Millis): string | undefined
@@ -71,7 +74,7 @@ export class SlotClaims {
     ours: readonly AllocationBody[],
     judgement: Judgement,
   ): string | undefined {
-    const { inventory, context, hooks } = this.#init
+    const { inventory, context, hooks, quarantines } = this.#init
     const { now } = judgement
     const job = inventory.job(body.job)
     const isSystem = job?.spec.type === 'system'
@@ -83,7 +86,8 @@ export class SlotClaims {
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
       winner: hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined,
-      isTurn: isSystem && isSystemTurn(job, this.#init) && hooks.fitsInstead(job.spec, body),
+      isTurn: isSystem && this.#isTurn(job, body, judgement),
+      noRestart: job && refusalToRestart(job, body, quarantines, now),
       begunElsewhere: job && begunElsewhere(job, body, this.#init),
       drainedFrom: this.#drainedFrom(judgement),
       batchEnd: job && this.#batchEnd(job, judgement),
@@ -91,6 +95,17 @@ export class SlotClaims {
       needsProof: job !== undefined && needsProof(job, { member: context.self, body }, inventory),
       endsWithAgent: this.#endsWithAgent(job, body, judgement),
     })
+  }
+
+  /** A node keeps its old instance of a system job while the new version is quarantined. */
+  #isTurn(job: Job, body: AllocationBody, { now, judgeAgainAt }: Judgement): boolean {
+    const { hooks, quarantines } = this.#init
+    if (isCurrent(job, body) || !hooks.fitsInstead(job.spec, body)) return false
+    const { type } = quarantines.standingOf(job.id, now)
+    if (type === 'clear') return isSystemTurn(job, this.#init)
+    judgeAgainAt(now + reviewMs)
+    if (type === 'quarantined') return quarantines.refusalOfHost(job, now) === undefined
+    return !quarantines.hasTrial(job.id) && isSystemTurn(job, this.#init, 1)
   }
 
   /** The instances of a service that is up go on until others have taken over, if that is possible and in time. */

@@ -52,9 +52,10 @@ export function isTurnOf(
   job: Job,
   allocations: readonly Placed[],
   isHere: (member: MemberId) => boolean,
+  parallel = job.spec.update.parallel,
 ): boolean {
   const { outdated, changing } = nodesOf(allocations, job)
-  let turns = job.spec.update.parallel - changing.filter(isHere).length
+  let turns = parallel - changing.filter(isHere).length
   for (const member of outdated) {
     if (turns <= 0) return false
     if (member === self) return true

@@ -23,6 +23,8 @@ import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { settingsSetSince } from '../job/settings.ts'
+import { limitPlan, reviewMs } from '../quarantine/gate.ts'
+import { blockingOf, clear, reasonOf } from '../quarantine/rules.ts'
 import { type Absences, type MemberStatus, statusesFor } from '../state/member-status.ts'
 import { otherJobs } from '../state/other-jobs.ts'
 import type { Placed } from '../state/placed.ts'
@@ -135,7 +137,9 @@ export class Evaluator {
       ? this.runsUnderWay(job.id, now).filter(({ scheduled }) => scheduled === undefined)
       : []
     const followed = followedBy(job, this.#otherJobs(now), this.#init.steward.inventory)
-    this.#wakeAt(job.id, this.#schedules.review(job, { planOf, dispatched, followed }, now))
+    const isHeld = this.#init.steward.quarantines.blocking(job.id, now) !== undefined
+    const wakeAt = this.#schedules.review(job, { planOf, dispatched, followed, isHeld }, now)
+    this.#wakeAt(job.id, earliest(wakeAt, isHeld ? now + reviewMs : undefined))
     return 0
   }
 
@@ -269,6 +273,7 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
     const followed = followedBy(job, this.#otherJobs(now), inventory)
+    const quarantine = isDryRun ? undefined : this.#init.steward.quarantines.of(id, now)
     const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
       job,
@@ -279,6 +284,7 @@ export class Evaluator {
       plan: this.#reconcile(job, statusOf, now, isDryRun),
       moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
+      quarantine: quarantine && reasonOf(quarantine),
       ring,
       slotSearch,
       contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
@@ -295,12 +301,14 @@ export class Evaluator {
     now: Millis,
     isDryRun = false,
   ): JobPlan {
-    const { inventory, reconnected, context } = this.#init.steward
+    const { inventory, reconnected, context, quarantines } = this.#init.steward
     const allocations = this.#allocationsOf(job)
     const missingOf = (version: Job | undefined) =>
       isDryRun || version === undefined ? undefined : missingDocument(version, context)
     const awaited = isDryRun ? undefined : this.awaitedJob(job, now)
-    return reconcile({
+    const standing = isDryRun ? clear : quarantines.standingOf(job.id, now)
+    const quarantine = blockingOf(standing, now)
+    const plan = reconcile({
       job,
       allocations,
       statusOf,
@@ -308,7 +316,7 @@ export class Evaluator {
       moves: inventory.rebalance.movesOf(job.id),
       asked: this.#init.pending.slotsOf(job.id),
       stopping: this.stops,
-      missing: missingOf(job) ?? awaited,
+      missing: missingOf(job) ?? awaited ?? (quarantine && reasonOf(quarantine)),
       fallbackMissing: missingOf(fallbackOf(job)),
       end: endOfBatch(job, (time) => now >= context.toNow(time)),
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
@@ -317,6 +325,7 @@ export class Evaluator {
       isDoubted: (placed) => reconnected?.doubtedUntil(placed, now) !== undefined,
       now,
     })
+    return limitPlan(plan, { job, standing, hasTrial: () => quarantines.hasTrial(job.id), now })
   }
 
   /** For which other job this one waits before it begins. */

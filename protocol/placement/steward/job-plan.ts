@@ -4,6 +4,8 @@ import type { BatchEnd } from '../job/batch-end.ts'
 import type { AwaitedJob } from '../job/dependencies.ts'
 import type { MissingDocument } from '../job/documents.ts'
 import type { Job } from '../job/job.ts'
+import type { waitsForTrial } from '../quarantine/gate.ts'
+import type { QuarantineReason } from '../quarantine/rules.ts'
 import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
@@ -11,7 +13,7 @@ import type { OpenMove } from '../state/rebalance.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
-export type Missing = MissingDocument | AwaitedJob
+export type Missing = MissingDocument | AwaitedJob | QuarantineReason
 
 export interface ReconcileInput {
   readonly job: Job
@@ -25,7 +27,7 @@ export interface ReconcileInput {
   readonly asked: Pick<ReadonlySet<number>, 'has'>
   /** The allocations that were asked to stop, and whose records do not show it yet. */
   readonly stopping: Pick<ReadonlySet<AllocationId>, 'has'>
-  /** Set if the current version cannot begin anywhere, because of a secret that is not set, or of another job. */
+  /** Set if the current version cannot begin anywhere, because of a missing secret, another job, or a quarantine. */
   readonly missing?: Missing | undefined
   /** The same of the version that the job falls back to. */
   readonly fallbackMissing?: MissingDocument | undefined
@@ -57,6 +59,8 @@ export interface SlotToPlace {
   readonly wasPreempted?: boolean
   /** True if the slot gets the last version that has proved itself, instead of the current one. */
   readonly isFallback?: boolean
+  /** The nodes to ask first. A quarantined version is tried where it has already done harm. */
+  readonly preferred?: readonly MemberId[]
 }
 
 export interface SlotToReplace extends SlotToPlace {
@@ -134,6 +138,7 @@ export type WaitReason =
   | 'over'
   | typeof waitsForSlot0
   | typeof volumeIsMoving
+  | typeof waitsForTrial
   | Missing
 
 export interface Wait {

@@ -30,6 +30,8 @@ export interface RunFacts {
   /** The runs that somebody has dispatched and that go on, if they are in the way of the others. */
   readonly dispatched: readonly Job[]
   readonly followed: Followed | undefined
+  /** True while no run may begin. What comes due meanwhile is treated like a time that was missed. */
+  readonly isHeld: boolean
 }
 
 const secondMs = 1000
@@ -43,7 +45,11 @@ export class Schedules {
   }
 
   /** Does what is due. Returns when to look again, if nothing happens before. */
-  review(job: Job, { planOf, dispatched, followed }: RunFacts, now: Millis): Millis | undefined {
+  review(
+    job: Job,
+    { planOf, dispatched, followed, isHeld }: RunFacts,
+    now: Millis,
+  ): Millis | undefined {
     const { context } = this.#init
     const aheadMs = context.medianTime(now) - now
     const { runs, wakeAt } = this.#withEnds(job, planOf, now)
@@ -60,7 +66,7 @@ export class Schedules {
       lagMs,
       followed: settled?.followed,
     }
-    const turn = state.isPaused ? undefined : turnOf(job.spec.schedule!, facts)
+    const turn = state.isPaused || isHeld ? undefined : turnOf(job.spec.schedule!, facts)
     const begun = turn === undefined ? runs : this.#begun(job, runs, turn, now)
     const replaces = job.spec.schedule!.concurrency === 'replace'
     const next = replaces ? this.#replaced(begun, dispatched, turn?.replaces ?? false) : begun

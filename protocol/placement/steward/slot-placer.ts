@@ -254,7 +254,11 @@ export class SlotPlacer {
       ? (withoutVolume(slotSearch, wanted.slot) ?? passedOver.outcome(slotSearch))
       : undefined
     if (old) slotSearch.occupancy.add(old.member)
-    const chosen = this.#choose(search, declines)
+    const isFit = (member: MemberId): boolean =>
+      !skips?.(member) &&
+      slotSearch.refusal(slotSearch.candidate(member), wanted.slot) === undefined
+    const preferred = search.isEmpty ? undefined : wanted.preferred?.find(isFit)
+    const chosen = preferred ?? this.#choose(search, declines)
     if (chosen === undefined || wanted.stopsOld === 'first') return { seen: search.seen, unplaced }
     const { seen, unplaced: yielding } = this.#yieldOf(chosen, placing)
     if (yielding === undefined) this.#requests.send(wanted, { member: chosen }, placing)

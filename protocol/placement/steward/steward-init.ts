@@ -3,6 +3,7 @@ import type { BigMaps } from '../../base/big-map.ts'
 import type { Config } from '../../base/config.ts'
 import type { JobId, MemberId } from '../../base/id.ts'
 import type { Random } from '../../base/random.ts'
+import type { Quarantines } from '../quarantine/quarantines.ts'
 import type { Availability } from '../state/availability.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
@@ -23,6 +24,7 @@ export interface StewardInit {
   readonly context: PlacementContext
   readonly inventory: Inventory
   readonly reconnected?: ReconnectedMembers
+  readonly quarantines: Quarantines
   readonly random: Random
   readonly maps?: BigMaps | undefined
   readonly hooks: StewardHooks

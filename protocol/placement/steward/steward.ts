@@ -110,6 +110,7 @@ export class Steward {
     for (const { update, at } of deaths) {
       this.#absences.note(update.member, update.state, at)
       this.#init.reconnected?.note(update.member, update.state, at)
+      this.#init.quarantines.onMemberChanged(update.member, at)
       this.#slotPlacer.noteDeparture(at)
     }
     const members = deaths.map(({ update }) => update.member)

@@ -35,6 +35,8 @@ export interface WhyFacts {
   readonly moves: readonly Move[]
   /** What the next run of a schedule waits for, if that follows other jobs. */
   readonly awaitedRuns: string | undefined
+  /** Why the version is quarantined, if it is. */
+  readonly quarantine?: string | undefined
   readonly ring: PlacementRing
   readonly slotSearch: SlotSearch
   readonly contest: Contest
@@ -67,6 +69,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     return { slot, ...status, candidates }
   })
   const note =
+    facts.quarantine ??
     facts.awaitedRuns ??
     (hasOnlyRuns(facts.job.spec) ? 'only its runs have instances' : undefined) ??
     facts.plan.missing ??
@@ -176,7 +179,7 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
   return {
     job: facts.job.id,
     steward: undefined,
-    note: systemNote(facts) ?? policyNote(slots),
+    note: facts.quarantine ?? systemNote(facts) ?? policyNote(slots),
     slots,
   }
 }

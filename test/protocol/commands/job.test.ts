@@ -56,6 +56,7 @@ function versions(key: string): ReplicaRecord[] {
 }
 
 const facts: Facts = {
+  isQuarantined: () => false,
   self: 'a',
   job: (id) => jobs.get(id),
   jobs: () => jobs.values(),

@@ -17,7 +17,9 @@ import { check } from '../../../protocol/base/schema.ts'
 import type { Value } from '../../../protocol/base/value.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../../protocol/contract/event.ts'
+import { isMeantFor } from '../../../protocol/placement/host/admission.ts'
 import { Host } from '../../../protocol/placement/host/host.ts'
+import { Quarantines } from '../../../protocol/placement/quarantine/quarantines.ts'
 import type { Written } from '../../../protocol/placement/state/context.ts'
 import { Inventory } from '../../../protocol/placement/state/inventory.ts'
 import type { PlaceRequest, PlaceResponse } from '../../../protocol/placement/state/message.ts'
@@ -105,6 +107,7 @@ export class Machine {
     const recordOf = (key: string) => this.records.get(key)
     const shared = { config: defaultConfig, context, inventory: this.inventory, recordOf }
     this.host = new Host({
+      quarantines: new Quarantines({ isMeantFor, context, inventory: this.inventory }),
       ...shared,
       random: new Random(init.seed ?? 1),
       node: init.node ?? node(),

@@ -12,6 +12,8 @@ import type { Value } from '../../../protocol/base/value.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import { Neighbourhood } from '../../../protocol/membership/neighbourhood.ts'
 import { ProbeRings } from '../../../protocol/membership/ring.ts'
+import { isMeantFor } from '../../../protocol/placement/host/admission.ts'
+import { Quarantines } from '../../../protocol/placement/quarantine/quarantines.ts'
 import type { Availability } from '../../../protocol/placement/state/availability.ts'
 import type { PlacementContext, Written } from '../../../protocol/placement/state/context.ts'
 import { Inventory } from '../../../protocol/placement/state/inventory.ts'
@@ -67,6 +69,7 @@ export class Stage {
     const context = this.#context()
     this.inventory = new Inventory(context)
     this.steward = new Steward({
+      quarantines: new Quarantines({ isMeantFor, context, inventory: this.inventory }),
       config: this.config,
       context,
       inventory: this.inventory,

@@ -1,0 +1,35 @@
+/** These rules find versions of jobs that the cluster has stopped. */
+import type { Facts, Finding } from './facts.ts'
+import { problem, type Rule, warning } from './rule.ts'
+
+export const jobRules: readonly Rule[] = [quarantines, failedVersions]
+
+const findingsMax = 32
+
+function quarantines({ jobs = [] }: Facts): Finding[] {
+  // A run that was dispatched has the quarantine of its job.
+  const findings = jobs.flatMap(({ id, version, spec, quarantine }) =>
+    quarantine === undefined || spec.run !== undefined
+      ? []
+      : problem(
+          'quarantined',
+          `Version ${version} of the job ${id} is quarantined: ${quarantine.reason}.`,
+          'Read the logs of those machines. `starling run FILE` releases the quarantine, even without a change.',
+        ),
+  )
+  return findings.slice(0, findingsMax)
+}
+
+function failedVersions({ jobs = [] }: Facts): Finding[] {
+  const findings = jobs.flatMap(({ id, deployment }) => {
+    if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return []
+    const { version, state, reason = 'no reason is known' } = deployment
+    const what = state === 'reverted' ? 'was reverted' : 'has failed'
+    return warning(
+      'version-failed',
+      `Version ${version} of the job ${id} ${what}: ${reason.split('\n')[0]}.`,
+      `\`starling status ${id}\` says more. Fix the job and submit it again.`,
+    )
+  })
+  return findings.slice(0, findingsMax)
+}

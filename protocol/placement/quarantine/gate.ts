@@ -1,0 +1,75 @@
+/** What stewards and hosts may start of a version that is on probation or quarantined. */
+import { earliest } from '../../base/deadline.ts'
+import type { Millis } from '../../base/id.ts'
+import type { AllocationBody } from '../../records/allocation.ts'
+import { isCurrent, type Job } from '../job/job.ts'
+import { fallbackOf } from '../job/proven-version.ts'
+import type { JobPlan, SlotToPlace, SlotToReplace, Wait } from '../steward/job-plan.ts'
+import { mayHaveBegun } from './losses.ts'
+import type { Quarantines } from './quarantines.ts'
+import { reasonOf, type Standing } from './rules.ts'
+
+export const waitsForTrial = 'a node was lost with this version, so one instance is tried at a time'
+
+/** Evidence changes with time, and with the allocations of other runs. */
+export const reviewMs = 2000
+
+interface PlanFacts {
+  readonly job: Job
+  readonly standing: Standing
+  readonly hasTrial: () => boolean
+  readonly now: Millis
+}
+
+/**
+ * Lets one unproven instance run at a time, and reverts the version when that is due. On probation, a lost slot
+ * without an earlier version is replaced at once, as after any other failure.
+ */
+export function limitPlan(plan: JobPlan, { job, standing, hasTrial, now }: PlanFacts): JobPlan {
+  if (standing.type === 'clear') return plan
+  const quarantine = standing.type === 'quarantined' ? standing : undefined
+  const limitsPlacing = quarantine !== undefined || fallbackOf(job) !== undefined
+  const isChanging = plan.wait.some(({ reason }) => reason === 'asked' || reason === 'stopping')
+  const held: Wait[] = []
+  let isTaken: boolean | undefined
+  const admit = <Slot extends SlotToPlace | SlotToReplace>(slot: Slot): Slot[] => {
+    const isLimited = limitsPlacing || ('cause' in slot && slot.cause === 'update')
+    if (slot.isFallback || !isLimited) return [slot]
+    isTaken ??= isChanging || hasTrial()
+    if (isTaken) {
+      held.push({ slot: slot.slot, reason: waitsForTrial, until: undefined })
+      return []
+    }
+    isTaken = true
+    return [quarantine === undefined ? slot : { ...slot, preferred: quarantine.members }]
+  }
+  const place = plan.place.flatMap(admit)
+  const replace = plan.replace.flatMap(admit)
+  const isWaiting = quarantine !== undefined || held.length > 0
+  const isReverted = quarantine?.revertAt !== undefined && now >= quarantine.revertAt
+  return {
+    ...plan,
+    place,
+    replace,
+    wait: [...plan.wait, ...held],
+    outcome: isReverted ? { state: 'failed', reason: quarantine.cause } : plan.outcome,
+    explain: quarantine === undefined ? plan.explain : reasonOf(quarantine),
+    wakeAt: earliest(plan.wakeAt, isWaiting ? now + reviewMs : undefined),
+  }
+}
+
+/** Returns why an instance is not started again after its machine went down under it. */
+export function refusalToRestart(
+  job: Job,
+  body: AllocationBody,
+  quarantines: Quarantines,
+  now: Millis,
+): string | undefined {
+  if (body.nodeLosses === undefined || mayHaveBegun(body)) return undefined
+  const fallback = fallbackOf(job)
+  if (fallback !== undefined && isCurrent(fallback, body)) return undefined
+  const hasFailed = job.deployment?.failure !== undefined && job.deployment.reverted === undefined
+  const isWanted = isCurrent(job, body) && !hasFailed
+  if (isWanted && quarantines.blocking(job.id, now) === undefined) return undefined
+  return 'its node went down soon after it started, so it is not started again'
+}

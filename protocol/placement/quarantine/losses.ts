@@ -1,0 +1,88 @@
+/**
+ * A loss is one failure of a node while an unproven instance ran on it. Others infer it from the allocation's last
+ * record while the node is down. The node confirms it after its reboot (`nodeLosses` in the record). If the node
+ * returns and the instance still runs, there was no loss.
+ */
+import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import type { ObservedTask } from '../../contract/event.ts'
+import { type AllocationBody, isLive, isProven, nodeLossesMax } from '../../records/allocation.ts'
+
+export interface Loss {
+  readonly member: MemberId
+  readonly slot: string
+  /** When the instance was admitted, or started again after a reboot. */
+  readonly began: Stamp
+  /** When the loss was noticed, in this member's time. */
+  readonly noticedAt: Millis
+  /** `suspected`: the node may be fine. `down`: it does not answer. `confirmed`: it has lost its tasks. */
+  readonly evidence: 'suspected' | 'down' | 'confirmed'
+}
+
+/** A batch proves itself only by its end. The loss of its node counts if it is noticed this soon after its start. */
+export const batchTrialMs = 600_000
+
+/** Exit codes that runtimes report for a task that went down with its machine. */
+const codesOfPowerLoss: readonly (number | null)[] = [null, 137, 255]
+
+export function beganAt({ createdStamp, nodeLosses }: AllocationBody): Stamp {
+  return nodeLosses?.at(-1) ?? createdStamp
+}
+
+/** Whether the failure of the allocation's node would count against its version. */
+export function isOnTrial(body: AllocationBody, time: Millis): boolean {
+  if (!isLive(body.state)) return false
+  if (body.tries === undefined) return !isProven(body)
+  return time - millisOf(beganAt(body)) < batchTrialMs
+}
+
+/** Whether its tasks may be running. A record that says `pending` without a reason may be a moment behind. */
+export function mayHaveBegun({ state, reason, tasks }: AllocationBody): boolean {
+  if (state === 'pending') return reason === null
+  return tasks.some((task) => task.state === 'starting' || task.state === 'running')
+}
+
+/** Whether the tasks that the record lists as running have all vanished without an exit of their own. */
+export function haveVanished(
+  { tasks }: AllocationBody,
+  found: ReadonlyMap<string, ObservedTask>,
+): boolean {
+  const begun = tasks.filter(({ state }) => state === 'starting' || state === 'running')
+  const isGone = (task: ObservedTask | undefined): boolean =>
+    task === undefined || (!task.running && codesOfPowerLoss.includes(task.exitCode))
+  return begun.length > 0 && begun.every(({ name }) => isGone(found.get(name)))
+}
+
+export function withNodeLoss({ nodeLosses = [] }: AllocationBody, stamp: Stamp): Stamp[] {
+  return [...nodeLosses, stamp].slice(-nodeLossesMax)
+}
+
+/** Clocks differ a little, and a replacement is admitted within milliseconds of a death. */
+const marginMs = 500
+/** No replacement begins sooner than this after the instance that it replaces. */
+const sameWaveMs = 1000
+
+/**
+ * Groups losses whose instances ran at the same time. One wave looks like a rack outage or a network partition. A
+ * second wave began after the first was lost, so the failure has followed the version.
+ */
+export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis): Loss[][] {
+  const waves: Loss[][] = []
+  let endsAt = Number.NEGATIVE_INFINITY
+  const noticedAt = new Map<MemberId, Millis>()
+  for (const loss of losses.toSorted((a, b) => a.began - b.began)) {
+    // A node that had several instances has failed once.
+    const before = noticedAt.get(loss.member) ?? Number.NEGATIVE_INFINITY
+    if (Math.abs(loss.noticedAt - before) < marginMs) continue
+    noticedAt.set(loss.member, loss.noticedAt)
+    const began = toNow(millisOf(loss.began))
+    if (began > endsAt) {
+      waves.push([])
+      endsAt = Number.POSITIVE_INFINITY
+    }
+    // After a reboot, nobody knows when the machine went down.
+    const lostAt = loss.evidence === 'confirmed' ? began : loss.noticedAt - marginMs
+    endsAt = Math.min(endsAt, Math.max(lostAt, began + sameWaveMs))
+    waves.at(-1)!.push(loss)
+  }
+  return waves
+}

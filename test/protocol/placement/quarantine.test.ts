@@ -1,0 +1,234 @@
+/** Versions that take their machines down, and innocent ones that were only there when machines failed. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { JobView } from '../../../protocol/contract/view.ts'
+import { Agents } from '../worlds/agents.ts'
+
+const quarantine = suite('protocol/placement/quarantine')
+const second = 1000
+const minute = 60 * second
+const stepMs = 100
+
+const tasksOf = (...command: string[]) => [{ name: 'main', process: { command } }]
+const poison = tasksOf('poison')
+const good = tasksOf('sleep', '1000')
+
+/** A task with the command `poison` cuts the power of its machine 2 s after its start. */
+class Cluster {
+  readonly agents: Agents
+  readonly outages: string[] = []
+  rebootMs = 45 * second
+  isHarmful = true
+  readonly #rebootAt = new Map<string, number>()
+  #seen = 0
+
+  constructor(size: number, seed = 1) {
+    this.agents = new Agents({ seed })
+    for (const member of 'abcdefgh'.slice(0, size)) this.agents.start(member)
+    this.agents.advance(5 * second)
+  }
+
+  get view() {
+    return this.agents.core(this.agents.network.running()[0]!).view()
+  }
+
+  get job(): JobView {
+    return this.view.job('app')!
+  }
+
+  get hosts(): string[] {
+    return [...new Set(this.agents.tasks().map((task) => task.split('@')[1]!))]
+  }
+
+  submit(spec: object): void {
+    this.agents.submit(this.view.self, { id: 'app', ...spec })
+  }
+
+  advance(ms: number): void {
+    const { agents } = this
+    for (let passed = 0; passed < ms; passed += stepMs) {
+      agents.advance(stepMs)
+      for (const { at: member, allocation, command } of agents.starts.slice(this.#seen))
+        if (command === 'poison' && this.isHarmful)
+          agents.network.afterInLife(member, 2 * second, () => this.#strike(member, allocation))
+      this.#seen = agents.starts.length
+      for (const [member, at] of this.#rebootAt)
+        if (at <= agents.now && this.#rebootAt.delete(member)) agents.start(member)
+    }
+  }
+
+  #strike(member: string, allocation: string): void {
+    if (!this.agents.tasks((id) => id).includes(`${allocation}@${member}`)) return
+    this.agents.powerOff(member)
+    this.outages.push(member)
+    this.#rebootAt.set(member, this.agents.now + this.rebootMs)
+  }
+}
+
+const releases = {
+  'one at a time': {},
+  'with a canary': { update: { canary: 1 } },
+  'with two canaries': { update: { canary: 2, parallel: 2 } },
+  'two at a time': { update: { parallel: 2 } },
+  'old one first': { update: { order: 'stop-first' } },
+  'with a long lostAfter': { lostAfter: '5m' },
+}
+
+for (const [name, fields] of Object.entries(releases))
+  for (const size of [3, 5])
+    quarantine(`a release is reverted after two machines at most: ${name}, ${size} nodes`, () => {
+      const cluster = new Cluster(size)
+      cluster.submit({ count: 3, tasks: good, ...fields })
+      cluster.advance(15 * second)
+      cluster.submit({ count: 3, tasks: poison, ...fields })
+      cluster.advance(3 * minute)
+      assert.ok(cluster.outages.length <= 2, cluster.outages.join())
+      assert.is(cluster.job.deployment!.state, 'reverted')
+      assert.match(cluster.job.deployment!.reason!, /went down/)
+      assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
+    })
+
+const newJobs = {
+  service: {},
+  singleton: { singleton: true },
+  'service with a volume': { volumes: [{ name: 'data', size: 0 }] },
+  batch: { type: 'batch', restart: { attempts: 9 } },
+  schedule: { type: 'batch', schedule: { every: '10s' }, restart: { attempts: 0 } },
+}
+
+for (const [name, fields] of Object.entries(newJobs))
+  quarantine(`a new ${name} is quarantined after two machines, also after their reboots`, () => {
+    const cluster = new Cluster(5)
+    cluster.submit({ tasks: poison, ...fields })
+    cluster.advance(4 * minute)
+    assert.is(cluster.outages.length, 2)
+    for (const member of cluster.agents.members()) {
+      const view = cluster.agents.core(member).view()
+      assert.equal(view.job('app')!.quarantine!.members, [...new Set(cluster.outages)])
+      assert.match(view.why('app')!.note!, /is quarantined: .* submit the job again/)
+    }
+  })
+
+quarantine('runs that people dispatch count together', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ type: 'batch', tasks: poison, parameters: {}, restart: { attempts: 0 } })
+  for (let run = 0; run < 4; run++) {
+    cluster.advance(10 * second)
+    const dispatch = { job: 'app', token: `00000000000${run}`, given: {}, copies: null }
+    cluster.agents.ask(cluster.view.self, { type: 'dispatch-job', ...dispatch })
+  }
+  cluster.advance(minute)
+  assert.is(cluster.outages.length, 2)
+})
+
+quarantine('a single node is taken down twice, and then stays up', () => {
+  const cluster = new Cluster(1)
+  cluster.submit({ tasks: poison })
+  cluster.advance(5 * minute)
+  assert.equal(cluster.outages, ['a', 'a'])
+  assert.match(cluster.job.quarantine!.reason, /a went down 2 times/)
+})
+
+quarantine('a new job with many slots takes its first nodes, and no others', () => {
+  const cluster = new Cluster(8)
+  cluster.submit({ count: 3, tasks: poison })
+  cluster.advance(2 * minute)
+  assert.ok(cluster.outages.length <= 4, cluster.outages.join())
+  assert.ok(cluster.job.quarantine)
+})
+
+quarantine('a system job stays in its old version on the other nodes', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ type: 'system', tasks: good })
+  cluster.advance(15 * second)
+  cluster.submit({ type: 'system', tasks: poison })
+  cluster.advance(4 * minute)
+  assert.is(cluster.outages.length, 2)
+  assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
+  cluster.isHarmful = false
+  cluster.advance(9 * minute)
+  assert.equal(cluster.agents.running('app'), Array(5).fill('poison'))
+})
+
+quarantine('a new system job does not start again after the reboots', () => {
+  const cluster = new Cluster(3)
+  cluster.submit({ type: 'system', tasks: poison })
+  cluster.advance(2.5 * minute)
+  assert.equal(cluster.outages.toSorted(), ['a', 'b', 'c'])
+  cluster.advance(3 * minute)
+  assert.is(cluster.outages.length, 4, 'one node tries it again')
+})
+
+quarantine('it outlives a restart of all, and is tried again on a node that it took down', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ tasks: poison })
+  cluster.advance(minute)
+  for (const member of cluster.agents.members()) cluster.agents.powerOff(member)
+  for (const member of cluster.agents.members()) cluster.agents.start(member)
+  cluster.advance(9 * minute)
+  assert.is(cluster.outages.length, 2)
+  cluster.advance(3 * minute)
+  assert.is(cluster.outages.length, 3)
+  assert.is(new Set(cluster.outages).size, 2)
+  assert.ok(cluster.job.quarantine!.retryAt! > cluster.view.time() + 45 * minute)
+})
+
+quarantine('submitting the same job again releases it', () => {
+  const cluster = new Cluster(3)
+  cluster.submit({ tasks: poison })
+  cluster.advance(minute)
+  cluster.isHarmful = false
+  cluster.submit({ tasks: poison })
+  cluster.advance(second)
+  assert.is(cluster.job.quarantine, undefined)
+  assert.is(cluster.job.healthy, 1)
+})
+
+quarantine('an innocent job whose nodes are all gone for good runs again after the delay', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ count: 2, tasks: good })
+  cluster.advance(2 * second)
+  for (const member of cluster.hosts) cluster.agents.powerOff(member)
+  cluster.advance(20 * second)
+  assert.ok(cluster.job.quarantine)
+  cluster.advance(2 * minute)
+  assert.is(cluster.job.healthy, 2)
+  assert.is(cluster.job.quarantine, undefined)
+})
+
+quarantine('an instance that proves itself ends the quarantine after a rack outage', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ count: 3, tasks: good })
+  cluster.advance(2 * second)
+  for (const member of cluster.hosts.slice(1)) cluster.agents.powerOff(member)
+  cluster.advance(15 * second)
+  assert.is(cluster.job.healthy, 3)
+})
+
+quarantine('a version that has proved itself fails over at once, however often', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ tasks: good })
+  cluster.advance(15 * second)
+  for (let lost = 0; lost < 3; lost++) {
+    cluster.agents.kill(cluster.hosts[0]!)
+    cluster.agents.powerOff(cluster.hosts[0]!)
+    cluster.advance(6 * second)
+    assert.equal(cluster.agents.running('app'), ['sleep 1000'])
+  }
+})
+
+quarantine('the minority side of a network partition does not revert a release', () => {
+  const cluster = new Cluster(5)
+  const update = { parallel: 4, minHealthyTime: '30s' }
+  cluster.submit({ count: 4, tasks: good, update })
+  cluster.advance(35 * second)
+  cluster.submit({ count: 4, tasks: tasksOf('sleep', '2'), update })
+  cluster.advance(2 * second)
+  cluster.agents.network.silence('a')
+  cluster.advance(minute)
+  cluster.agents.network.healAll()
+  cluster.advance(2 * minute)
+  assert.is(cluster.job.deployment!.state, 'successful')
+})
+
+quarantine.run()
