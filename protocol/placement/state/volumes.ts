@@ -7,7 +7,7 @@ import { compareText, type JobId, type MemberId, type Stamp } from '../../base/i
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { JobSpec } from '../../records/job/job.ts'
-import { hasVolumesOf, keptVolumes } from '../../records/job/volume.ts'
+import { hasVolumesOf, keptVolumes, type VolumeSpec } from '../../records/job/volume.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
 import {
@@ -229,9 +229,22 @@ export class Volumes {
   /** Whether the slot need not wait for the node that has its volumes, once that is lost. */
   canLeave(spec: JobSpec, slot: number): boolean {
     if (!leavesVolumes(spec)) return false
-    const copied = (spec.volumes ?? []).filter(({ onLost }) => onLost === 'copy')
-    const lost = copied.flatMap(({ name }) => this.lastOf(spec.id, slot, name) ?? [])
-    return lost.every(({ body }) => body.copy !== undefined)
+    return keptVolumes(spec).every((volume) => {
+      const last = volume.keep === 'node' ? undefined : this.lastOf(spec.id, slot, volume.name)
+      const onLost = this.onLostOf(spec.id, volume)
+      if (last === undefined || onLost === 'new' || this.isRecovered(last.member, last.id))
+        return true
+      return onLost === 'copy' && last.body.copy !== undefined
+    })
+  }
+
+  /** A slot may fall back to an older version of its job. That must not lose more than the newest one allows. */
+  onLostOf(job: JobId, volume: VolumeSpec): NonNullable<VolumeSpec['onLost']> {
+    const submitted = kinds.spec.read(this.#context.read(kinds.spec.key(job))?.body ?? null)
+    const newest = submitted?.spec.volumes?.find(({ name }) => name === volume.name) ?? volume
+    const both = [volume, newest].map(({ onLost = 'wait' }) => onLost)
+    if (both.includes('wait')) return 'wait'
+    return both.includes('copy') ? 'copy' : 'new'
   }
 
   /** Why the slot cannot use what it has on the member, if that takes room that the node does not have. */

@@ -205,14 +205,15 @@ export class OwnVolumes {
 
   /** What a new volume has of the one that the slot has lost, if there was one. */
   #beginningOf(
-    { name, onLost }: VolumeSpec,
+    spec: VolumeSpec,
     { job, slot }: Slot,
     now: Millis,
   ): Partial<VolumeBody> | undefined {
-    const last = this.#known.lastOf(job, slot, name)
+    const last = this.#known.lastOf(job, slot, spec.name)
     if (last === undefined) return undefined
     const { member, id: volume, body } = last
-    const isCopied = onLost !== 'new' || this.#known.isDeleted(member, volume)
+    const isCopied =
+      this.#known.onLostOf(job, spec) !== 'new' || this.#known.isDeleted(member, volume)
     const copy = isCopied ? body.copy : undefined
     const at = millisOf(this.#context.stamp(now))
     const generation = generationOf(body) + 1

@@ -192,6 +192,15 @@ volumes('a volume that a version brings back does not begin empty on another nod
   assert.is(inUse(agents).id, old.id)
 })
 
+volumes('the version that a slot falls back to loses no more than the newest one allows', () => {
+  const [agents, old] = begin({ ...job, volumes: [{ ...data, onLost: 'new' }] })
+  agents.submit('a', neverHealthy)
+  agents.advance(10 * second)
+  agents.powerOff(old.member)
+  agents.advance(90 * second)
+  assert.equal(places(agents), [])
+})
+
 volumes('the size of a volume is told although it is a small part of its limit', () => {
   const [agents, { id: volume, member }] = begin({ ...job, volumes: [{ ...data, size: 512 }] })
   for (const used of [39, 41, 1]) {
