@@ -26,6 +26,7 @@ import { MachineNetwork } from './machine-network.ts'
 import { machineState } from './machine-states.ts'
 import { type AgentMachine, Performer } from './perform.ts'
 import { TaskRuntime } from './runtime.ts'
+import type { SharedVolumes } from './volume-disk.ts'
 
 export class Machine implements Agent, AgentMachine {
   readonly index: number
@@ -114,6 +115,10 @@ export class Machine implements Agent, AgentMachine {
     runtime.onChange = (task, change) =>
       change === 1 ? metrics.taskStarted(task, this.nowUs) : metrics.taskEnded(task)
     return runtime
+  }
+
+  get sharedVolumes(): SharedVolumes {
+    return this.#simulator.sharedVolumes
   }
 
   get nowUs(): number {

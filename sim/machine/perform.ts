@@ -11,6 +11,7 @@ import {
   type Notification,
   type Persist,
   type ReservePorts,
+  type SendVolumes,
 } from '../../protocol/contract/effect.ts'
 import type { Broadcast, Message } from '../../protocol/contract/message.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
@@ -65,6 +66,7 @@ export class Performer {
 
   #persist(persist: Persist, rest: readonly Effect[]): void {
     const { disk, life, nowUs } = this.#machine
+    this.#machine.sharedVolumes?.watcher?.onPersist(this.#machine.id!, persist.writes)
     const delayUs = disk.write(persist.writes, nowUs) - nowUs
     const settle = () => {
       // If the agent has ended meanwhile, `Disk.crash` has decided about its writes.
@@ -112,12 +114,9 @@ export class Performer {
       case 'remove-allocation':
         return runtime.remove(effect.allocation)
       case 'remove-volume':
-        return
-      case 'send-volumes': {
-        const { life } = machine
-        const answer = { type: 'volumes-sent', id: effect.id } as const
-        return machine.after(sendVolumesUs, () => machine.tell(life, answer))
-      }
+        return runtime.volumes.remove(effect.volume)
+      case 'send-volumes':
+        return this.#sendVolumes(effect)
       case 'fetch-files': {
         const { life } = machine
         const answer = { type: 'files-fetched', id: effect.id } as const
@@ -138,6 +137,17 @@ export class Performer {
     }
   }
 
+  #sendVolumes(effect: SendVolumes): void {
+    const machine = this.#machine
+    const { life } = machine
+    const { id } = effect
+    machine.after(sendVolumesUs, () => {
+      if (!machine.isUp || machine.life !== life) return
+      if (machine.runtime.volumes.send(effect)) machine.tell(life, { type: 'volumes-sent', id })
+      else machine.tell(life, { type: 'effect-failed', id, ...notSent })
+    })
+  }
+
   #reserve({ id, allocation, ports: wanted }: ReservePorts): void {
     const { life, runtime } = this.#machine
     const ports = runtime.ports.reserve(allocation, wanted)
@@ -150,4 +160,5 @@ export class Performer {
 }
 
 const diskFull = { code: 'disk-full', detail: 'no space left on device' }
+const notSent = { code: 'volume-not-copied', detail: 'the node is unreachable', definite: true }
 const portTaken = { code: 'port-taken', detail: 'the port is held', definite: true }

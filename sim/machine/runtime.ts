@@ -26,8 +26,9 @@ import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
 import { Images } from './images.ts'
 import { HostPorts } from './ports.ts'
-import { ignoresStop, lifetimeUs } from './task-life.ts'
+import { healthyAfterUs, ignoresStop, lifetimeUs } from './task-life.ts'
 import { VolumeCopies } from './volume-copies.ts'
+import { VolumeDisk, type VolumeMachine } from './volume-disk.ts'
 
 export interface RunningTask {
   readonly allocation: AllocationId
@@ -48,7 +49,7 @@ export interface RunningTask {
 export type EarlierStart = Pick<RunningTask, 'pid' | 'containerId'> & { readonly ranUs: number }
 
 /** The machine, as its runtimes need it. */
-export interface TaskMachine {
+export interface TaskMachine extends VolumeMachine {
   readonly nowUs: number
   /** Counts the starts of the agent. An answer goes only to the agent that has asked. */
   readonly life: number
@@ -81,6 +82,7 @@ export class TaskRuntime {
   readonly ports = new HostPorts()
   readonly images = new Images()
   readonly guards: Guards
+  readonly volumes: VolumeDisk
   readonly volumeCopies: VolumeCopies
   /** The share of starts that the engine refuses because of a fault, in millionths. */
   refusedPpm = 0
@@ -109,7 +111,8 @@ export class TaskRuntime {
     this.#machine = machine
     this.#random = random
     this.guards = new Guards(machine, (allocation) => this.#killAll(allocation))
-    this.volumeCopies = new VolumeCopies(machine, (allocation) =>
+    this.volumes = new VolumeDisk(machine)
+    this.volumeCopies = new VolumeCopies(machine, this.volumes, (allocation) =>
       [...this.#running.values()].some((task) => task.allocation === allocation),
     )
   }
@@ -162,7 +165,7 @@ export class TaskRuntime {
     const watch = ++this.#lastWatch
     this.#watched.set(key, watch)
     task.checks.forEach((_, check) => {
-      this.#later(firstCheckUs + check, () => {
+      this.#later(firstCheckUs + healthyAfterUs(task) + check, () => {
         if (this.#watched.get(key) !== watch || !this.#running.has(key)) return
         const report = { allocation, task: task.name, check, passing: true, output: '' }
         this.#machine.tell(life, { type: 'check-reported', ...report })
@@ -242,6 +245,7 @@ export class TaskRuntime {
     this.#running.set(key, running)
     this.#ended.delete(key)
     this.#used = add(this.#used, resources)
+    this.volumes.open(allocation, effect.volumes ?? [])
     this.volumeCopies.begin(effect)
     this.onChange?.(running, 1)
     this.onStart?.()

@@ -16,6 +16,13 @@ export interface Lifetime {
 /** A simulated task with this variable in its `env` goes on after its stop signal, until `stopGrace` is over. */
 export const ignoresStop = 'SIM_IGNORES_STOP'
 
+/** The health checks of a simulated task with this variable in its `env` pass only after so many milliseconds. */
+export const healthyAfter = 'SIM_HEALTHY_AFTER'
+
+export function healthyAfterUs({ env }: TaskSpec): number {
+  return 1000 * (Number(env[healthyAfter]) || 0)
+}
+
 const killed = 137
 /** Quantiles of the exponential distribution, -ln(1 - p), in thousandths of the mean. */
 const exponential = new Delay({

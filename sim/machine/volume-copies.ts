@@ -1,7 +1,8 @@
-/** Copies the volumes of running tasks to other machines, as node/volumes/copies.ts does, but not what is in them. */
+/** Copies the volumes of running tasks to other machines, as node/volumes/copies.ts does. */
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { StartTask } from '../../protocol/contract/effect.ts'
 import type { TaskMachine } from './runtime.ts'
+import type { VolumeDisk } from './volume-disk.ts'
 
 /** The first copy is there so long after the start, and each other one after the one before. */
 const everyUs = 15_000_000
@@ -10,10 +11,16 @@ export class VolumeCopies {
   /** How many volumes have begun with copies of others. */
   used = 0
   readonly #machine: TaskMachine
+  readonly #disk: VolumeDisk
   readonly #isRunning: (allocation: AllocationId) => boolean
 
-  constructor(machine: TaskMachine, isRunning: (allocation: AllocationId) => boolean) {
+  constructor(
+    machine: TaskMachine,
+    disk: VolumeDisk,
+    isRunning: (allocation: AllocationId) => boolean,
+  ) {
     this.#machine = machine
+    this.#disk = disk
     this.#isRunning = isRunning
   }
 
@@ -28,8 +35,9 @@ export class VolumeCopies {
   #copyLater(allocation: AllocationId, volume: string): void {
     this.#machine.after(everyUs, () => {
       if (!this.#isRunning(allocation)) return
-      const { life, clockMs: at, nowUs } = this.#machine
-      const archives = [nowUs.toString(16).padStart(64, '0')]
+      const { life, clockMs: at } = this.#machine
+      const archives = [this.#disk.pack(volume)]
+      this.#disk.write(volume)
       this.#machine.tell(life, { type: 'volume-copied', volume, outcome: { at, archives } })
       this.#copyLater(allocation, volume)
     })

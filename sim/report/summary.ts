@@ -153,7 +153,8 @@ function gossipCounts({ simulator: { gossip } }: Run): { [name: string]: number 
 function promisesOf({ scenario, violations, phase }: Run): ReportedPromise[] {
   const hasFramework = scenario.workload.some(({ load }) => load === 'framework')
   const names = ['members', ...scenario.promises, ...(hasFramework ? ['Mesos'] : [])]
-  const nameOf = (text: string) => names.find((name) => text.startsWith(name)) ?? 'members'
+  const nameOf = (text: string) =>
+    names.find((name) => name === /^\w+/.exec(text)?.[0]) ?? 'members'
   return names.map((name) => {
     const findings = violations.filter((text) => nameOf(text) === name)
     const isOpen = phase !== 'over' && name !== 'S1' && name !== 'S5'

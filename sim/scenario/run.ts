@@ -11,6 +11,7 @@ import { durationUs } from '../base/quantity.ts'
 import { divergences, isConverged } from '../checker/convergence.ts'
 import { lostWrites } from '../checker/durability.ts'
 import { watchStarts } from '../checker/starts.ts'
+import { VolumeChecker } from '../checker/volumes.ts'
 import { Sampler, sampleUs } from '../metrics/sample.ts'
 import { Nemesis } from '../nemesis/nemesis.ts'
 import { Topology } from '../network/topology.ts'
@@ -65,6 +66,7 @@ export class Run {
   readonly workload: Workload
   readonly nemesis: Nemesis
   readonly sampler: Sampler
+  readonly volumes: VolumeChecker
   readonly violations: string[] = []
   phase: Phase = 'boot'
   bootUs: number | undefined
@@ -82,6 +84,7 @@ export class Run {
     this.workload = new Workload(this.simulator, new Random(seed + 1))
     this.nemesis = new Nemesis(this.simulator, this.topology, new Random(seed + 2))
     this.sampler = new Sampler(this.simulator, this.workload.ledger)
+    this.volumes = new VolumeChecker(this.simulator, this.violations)
     this.#arrivals = options.arrivals
   }
 
@@ -160,6 +163,7 @@ export class Run {
       simulator.run(Math.min(stepUs, toSampleUs, endUs - simulator.nowUs))
       watchStarts(simulator, this.violations)
       if (simulator.nowUs % sampleUs === 0) sampler.take()
+      this.volumes.look()
       yield
     }
   }

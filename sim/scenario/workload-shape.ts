@@ -62,6 +62,8 @@ const sizeFields = {
   reserves: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */
   onLost: optional(literal('wait', 'copy', 'new')),
+  /** The tasks have a health check, which passes so long after their agent has begun to run it. */
+  healthyAfter: optional(durationRange),
 }
 
 const jobsSchema = object({
@@ -141,6 +143,28 @@ const rebalanceSchema = object({
   ...optionFields,
 })
 
+/** An operator gives commands about the volumes that there are, at random moments. */
+const volumeCommandsSchema = object({
+  load: literal('volume-commands'),
+  at: withDefault(duration, '0s'),
+  until: optional(duration),
+  /** The mean interval between two commands. One for which no volume is suitable is left out. */
+  mean: duration,
+  /** The weights of the commands. `pause` scales a job to 0 and back, so that its volumes are free for a while. */
+  acts: withDefault(
+    object({
+      recover: withDefault(integer(0, 100), 0),
+      move: withDefault(integer(0, 100), 0),
+      restore: withDefault(integer(0, 100), 0),
+      delete: withDefault(integer(0, 100), 0),
+      give: withDefault(integer(0, 100), 0),
+      pause: withDefault(integer(0, 100), 0),
+    }),
+    { recover: 6, move: 2, restore: 2, delete: 1, give: 1, pause: 1 },
+  ),
+  pauses: withDefault(durationRange, '5s..60s'),
+})
+
 /** A framework of Mesos, which subscribes at any agent. */
 const frameworkSchema = object({
   load: literal('framework'),
@@ -172,6 +196,7 @@ export const workloadSchema = refine(
     machines: machinesSchema,
     rebalance: rebalanceSchema,
     framework: frameworkSchema,
+    'volume-commands': volumeCommandsSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -187,5 +212,6 @@ export type ArrivalsShape = Infer<typeof arrivalsSchema>
 export type TrafficShape = Infer<typeof trafficSchema>
 export type MachinesShape = Infer<typeof machinesSchema>
 export type RebalanceShape = Infer<typeof rebalanceSchema>
+export type VolumeCommandsShape = Infer<typeof volumeCommandsSchema>
 export type FrameworkShape = Infer<typeof frameworkSchema>
 export type ActShape = Infer<typeof actSchema>

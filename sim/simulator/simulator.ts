@@ -19,6 +19,7 @@ import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { Machine } from '../machine/machine.ts'
 import type { MachineIdentity } from '../machine/machine-init.ts'
 import { MachineStates } from '../machine/machine-states.ts'
+import { SharedVolumes, type VolumeDisk } from '../machine/volume-disk.ts'
 import { Metrics } from '../metrics/metrics.ts'
 import type { Payload } from '../network/connection.ts'
 import { Dht, type DhtKnobs } from '../network/dht.ts'
@@ -98,6 +99,7 @@ export class Simulator {
   readonly byId = new Map<MemberId, Machine>()
   readonly random: Random
   readonly metrics = new Metrics()
+  readonly sharedVolumes = new SharedVolumes((from, to) => this.#reachDisk(from, to))
   /** Flight recorders by the index of the machine that they record. */
   readonly recorders = new Map<number, FlightRecorder>()
   /** Told what the agents of machines tell their users. */
@@ -243,6 +245,13 @@ export class Simulator {
     const subject = this.byId.get(notification.update.member)?.index
     if (subject === undefined) return
     this.metrics.noticedDown(machine, subject, this.network.connects(machine, subject), this.nowUs)
+  }
+
+  #reachDisk(from: MemberId, to: MemberId): VolumeDisk | undefined {
+    const target = this.byId.get(to)
+    if (!target?.isUp || target.isFrozen) return undefined
+    const isLinked = this.network.connects(this.byId.get(from)!.index, target.index)
+    return isLinked ? target.runtime.volumes : undefined
   }
 
   #createSharedDeaths(): SharedDeaths {

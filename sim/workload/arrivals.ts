@@ -8,7 +8,11 @@ import { durationUs, sharePpm } from '../base/quantity.ts'
 import type { ArrivalsShape } from '../scenario/workload-shape.ts'
 
 /** Yields the times of the arrivals since the end of the boot, in order. */
-export function* arrivalTimes(shape: ArrivalsShape, endUs: number, random: Random) {
+export function* arrivalTimes(
+  shape: Pick<ArrivalsShape, 'at' | 'until' | 'mean' | 'period' | 'low'>,
+  endUs: number,
+  random: Random,
+) {
   const meanUs = durationUs(shape.mean)
   const lastUs = shape.until === undefined ? endUs : Math.min(endUs, durationUs(shape.until))
   const periodUs = shape.period === undefined ? undefined : durationUs(shape.period)

@@ -2,7 +2,7 @@
 import type { Random } from '../../protocol/base/random.ts'
 import { drawn } from '../base/distribution.ts'
 import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
-import { ignoresStop } from '../machine/task-life.ts'
+import { healthyAfter, ignoresStop } from '../machine/task-life.ts'
 import type { ArrivalsShape, JobsShape } from '../scenario/workload-shape.ts'
 
 export type Sizes = Pick<
@@ -23,6 +23,7 @@ export type Sizes = Pick<
   | 'singleton'
   | 'reserves'
   | 'onLost'
+  | 'healthyAfter'
   | 'priority'
   | 'minHealthy'
   | 'stopGrace'
@@ -59,10 +60,16 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
       ? undefined
       : drawn(random, durationRangeUs(sizes.runs), sizes.lifetimes)
   const hasPort = random.chance(sharePpm(sizes.ports), 1_000_000)
+  const healthyUs = sizes.healthyAfter && drawn(random, durationRangeUs(sizes.healthyAfter), 'even')
+  const isChecked = typeof healthyUs === 'number'
   const task = {
     name: 'main',
     process: { command: sleepCommand(runsUs) },
-    env: { EDITION: String(random.below(1_000_000)) },
+    env: {
+      EDITION: String(random.below(1_000_000)),
+      ...(isChecked && { [healthyAfter]: String(Math.floor(healthyUs / 1000)) }),
+    },
+    ...(isChecked && { checks: [{ type: 'command', command: ['true'], for: 'readiness' }] }),
     resources: {
       ...(sizes.reserves ? { cpu: 0, memory: 0 } : { cpu, memory }),
       ...drawDevices(sizes, random),

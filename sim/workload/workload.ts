@@ -19,6 +19,7 @@ import type {
   MachinesShape,
   RebalanceShape,
   TrafficShape,
+  VolumeCommandsShape,
   WorkloadShape,
 } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -27,6 +28,7 @@ import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
 import { Rebalances } from './rebalances.ts'
+import { VolumeOperator } from './volume-operator.ts'
 
 /** After so many draws of a machine that is down, one is drawn from the list of those that are up. */
 const triesMax = 20
@@ -50,6 +52,7 @@ export class Workload {
   readonly traffic: Traffic[] = []
   readonly providers: Provider[] = []
   readonly rebalances: Rebalances
+  readonly volumeOperator: VolumeOperator
   readonly frameworks: PlayedFrameworks
   readonly #simulator: Simulator
   readonly #random: Random
@@ -60,6 +63,7 @@ export class Workload {
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
     this.#random = random
+    this.volumeOperator = new VolumeOperator(simulator, random)
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
   }
@@ -74,6 +78,7 @@ export class Workload {
       else if (entry.load === 'machines')
         this.#after(durationUs(entry.at), () => this.#playMachines(entry))
       else if (entry.load === 'rebalance') this.#playRebalance(entry)
+      else if (entry.load === 'volume-commands') this.#playVolumeCommands(entry, endUs)
       else if (entry.load === 'framework')
         this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
@@ -188,6 +193,15 @@ export class Workload {
       })
     }
     proceed()
+  }
+
+  #playVolumeCommands(entry: VolumeCommandsShape, endUs: number): void {
+    for (const atUs of arrivalTimes({ ...entry, low: '100%' }, endUs, this.#random))
+      this.#after(atUs, () => {
+        const machine = this.#anyone()
+        if (machine === undefined || machine.isFrozen) return
+        this.volumeOperator.play(entry, machine, (delayUs, run) => this.#after(delayUs, run))
+      })
   }
 
   #playRebalance(entry: RebalanceShape): void {

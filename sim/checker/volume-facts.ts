@@ -1,0 +1,59 @@
+/** What the checker of S11 reads from an agent: the plain records, and none of the protocol's conclusions. */
+import type { MemberId } from '../../protocol/base/id.ts'
+import { isPresent } from '../../protocol/base/member-state.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
+import type { VolumeBody } from '../../protocol/records/volume.ts'
+import type { Machine } from '../machine/machine.ts'
+
+interface Place {
+  readonly member: MemberId
+  readonly id: string
+}
+
+/** What an agent knew of a volume when it admitted an instance. */
+export interface Knowledge {
+  /** It knew that there is data in the volume, or that there was. */
+  readonly hasData: boolean
+  /** It took the node of the volume for gone. */
+  readonly isAway: boolean
+  /** The last archive of the newest copy. */
+  readonly copy: string | undefined
+}
+
+export type Deletion = NonNullable<ReturnType<typeof kinds.volumeDeletion.read>>
+
+export function volumeAt(machine: Machine, { member, id }: Place): VolumeBody | undefined {
+  return kinds.volume.read(machine.core.view().record(kinds.volume.key(member, id))?.body ?? null)
+}
+
+export function deletionAt(machine: Machine, { member, id }: Place): Deletion | undefined {
+  const record = machine.core.view().record(kinds.volumeDeletion.key(member, id))
+  return kinds.volumeDeletion.read(record?.body ?? null)
+}
+
+export function knowledgeAt(machine: Machine, place: Place, job: string): Knowledge {
+  const view = machine.core.view()
+  const body = volumeAt(machine, place)
+  const isRemoved = view.record(kinds.volume.key(place.member, place.id))?.body === null
+  const hasData = body?.job === job && (body.isUsed || (body.isPrepared === true && !isTrial(body)))
+  const holder = body?.move && body.move.stage !== 'copying' ? body.move.to : place.member
+  return {
+    hasData: hasData || isRemoved,
+    isAway: !isPresent(view.memberState(holder)),
+    copy: body?.copy?.archives.at(-1),
+  }
+}
+
+/** It is to take the place of a lost volume, and no instance has been healthy with it. So it may still be dropped. */
+export function isTrial({ follows, isUsed }: VolumeBody): boolean {
+  return follows !== undefined && !isUsed
+}
+
+/** Whether the agent's own record of the allocation says that it runs and is not about to stop. */
+export function goesOn(machine: Machine, allocation: string | null): boolean {
+  return allocation !== null && machine.core.view().allocation(allocation)?.body.state === 'running'
+}
+
+export function canAct(machine: Machine): boolean {
+  return machine.isUp && !machine.isFrozen && !machine.disk.isFull
+}

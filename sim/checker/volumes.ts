@@ -1,0 +1,300 @@
+/**
+ * Checks S11: data in a volume is lost only by an explicit deletion or as the job's `onLost` allows, and that is
+ * reported. It follows the directories on the simulated disks (machine/volume-disk.ts).
+ *
+ * - An instance starts with the data that its slot had last. Otherwise somebody has deleted that, or the instance
+ *   begins with its newest copy after a recovery, or `onLost` allows it, or its host could not know of that data.
+ * - In the last case the slot has two sets of data. Once all agents agree, it keeps one for good, and says so.
+ * - No directory with data is removed unless somebody has deleted it. A recovered one stays until its copy is in use.
+ * - No instance goes on with a volume once its agent knows that this was given up.
+ */
+import type { AllocationId, MemberId } from '../../protocol/base/id.ts'
+import type { StoreWrite } from '../../protocol/contract/effect.ts'
+import { kindOf, kinds } from '../../protocol/records/kinds.ts'
+import { generationOf, type VolumeBody } from '../../protocol/records/volume.ts'
+import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
+import type { Machine } from '../machine/machine.ts'
+import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
+import type { Simulator } from '../simulator/simulator.ts'
+import {
+  canAct,
+  deletionAt,
+  goesOn,
+  isTrial,
+  type Knowledge,
+  knowledgeAt,
+  volumeAt,
+} from './volume-facts.ts'
+
+const lookUs = 2_000_000
+
+interface Slot {
+  readonly name: string
+  readonly volumes: Set<Tracked>
+  /** The data that the slot had last. There are several after a network partition. */
+  readonly current: Set<Dataset>
+  /** What the last version of the job says that has the volume. A slot may fall back to it. */
+  onLost?: string | undefined
+  /** It was the only one in use at the last look, and all agents agreed. */
+  survivor?: Tracked | undefined
+}
+
+interface Tracked {
+  readonly member: MemberId
+  readonly id: string
+  slot?: Slot
+  /** As its own member wrote it last. */
+  body?: VolumeBody
+  directory?: Directory
+  isDeleted?: boolean
+  isRecovered?: boolean
+  /** What its host knew when it admitted the last instance. */
+  knew?: ReadonlyMap<Tracked, Knowledge>
+  /** What the job said then. */
+  onLost?: string | undefined
+  /** The life of the agent that let an instance go on at the last look, although the volume was given up. */
+  ignoredIn?: number | undefined
+}
+
+export class VolumeChecker implements VolumeWatcher {
+  /** How often a slot went on with other data than it had last, by the reason. */
+  readonly changes = { deleted: 0, recovered: 0, lost: 0, partitioned: 0 }
+  readonly #simulator: Simulator
+  readonly #violations: string[]
+  readonly #told = new Set<string>()
+  readonly #volumes = new Map<string, Tracked>()
+  readonly #slots = new Map<string, Slot>()
+  /** The data whose place each one was allowed to take. */
+  readonly #replaced = new Map<Dataset, Set<Dataset>>()
+
+  constructor(simulator: Simulator, violations: string[]) {
+    this.#simulator = simulator
+    this.#violations = violations
+    simulator.sharedVolumes.watcher = this
+  }
+
+  onPersist(member: MemberId, writes: readonly StoreWrite[]): void {
+    for (const { key, value } of writes) {
+      if (value === null || !key.startsWith('record/volume')) continue
+      const record = value as unknown as ReplicaRecord
+      const kind = kindOf(record.key)
+      if (kind === kinds.volumeDeletion) this.#onDeletion(record)
+      if (kind !== kinds.volume) continue
+      const [owner, id] = kinds.volume.idsOf(record.key)
+      const body = kinds.volume.read(record.body)
+      if (owner === member && body !== undefined) this.#onRecord(this.#track(owner, id), body)
+    }
+  }
+
+  onReceived(directory: Directory): void {
+    this.#track(directory.member, directory.id).directory = directory
+  }
+
+  onRestored(directory: Directory): void {
+    const volume = this.#track(directory.member, directory.id)
+    volume.directory = directory
+    volume.slot?.current.add(directory.dataset)
+  }
+
+  onOpened(directory: Directory, allocation: AllocationId): void {
+    const volume = this.#track(directory.member, directory.id)
+    volume.directory = directory
+    const { slot, body } = volume
+    if (slot === undefined || body === undefined) return
+    const { dataset } = directory
+    if (directory.writes < dataset.writes)
+      this.#complain(`${allocation} starts with ${this.#nameOf(volume)}, which is an old copy`)
+    if (slot.current.size > 0 && !slot.current.has(dataset) && !this.#mayTakeOver(volume, slot)) {
+      const how = directory.writes === 0 && !dataset.source ? 'empty' : 'with other data'
+      const last = [...slot.current].flatMap((each) => this.#holdersOf(each, slot))
+      const names = last.map((each) => this.#nameOf(each)).join(', ')
+      this.#complain(`${slot.name} starts ${how} in ${this.#nameOf(volume)}, and had ${names}`)
+    }
+    if (!isTrial(body)) this.#makeCurrent(dataset, slot)
+  }
+
+  onRemoved(directory: Directory): void {
+    const volume = this.#track(directory.member, directory.id)
+    const { slot, body, isDeleted, isRecovered } = volume
+    if (slot === undefined || body === undefined || isDeleted || isTrial(body)) return
+    const isSuccessor = (other: Tracked) =>
+      other.body?.isUsed === true && generationOf(other.body) > generationOf(body)
+    if (isRecovered && [...slot.volumes].some(isSuccessor)) return
+    const why = isRecovered ? 'before its copy was in use' : 'although nobody has deleted it'
+    this.#complain(`${this.#nameOf(volume)} of ${slot.name} was removed ${why}`)
+  }
+
+  /** To be called at least at each whole second. */
+  look(): void {
+    if (this.#simulator.nowUs % lookUs !== 0) return
+    for (const volume of this.#volumes.values()) this.#checkUser(volume)
+    const divided = [...this.#slots.values()].filter(({ current }) => current.size > 1)
+    const isAgreed = divided.length > 0 && this.#doAllAgree()
+    for (const slot of divided) this.#settle(slot, isAgreed ? this.#survivorOf(slot) : undefined)
+  }
+
+  #onDeletion({ key, body }: ReplicaRecord): void {
+    const deletion = kinds.volumeDeletion.read(body)
+    if (deletion === undefined) return
+    const volume = this.#track(...kinds.volumeDeletion.idsOf(key))
+    if (deletion.goesOn) volume.isRecovered = true
+    else volume.isDeleted = true
+  }
+
+  #onRecord(volume: Tracked, body: VolumeBody): void {
+    const machine = this.#machineOf(volume)
+    const job = machine.core.view().job(body.job)
+    const before = volume.body
+    volume.body = body
+    if (body.isOfNode) return
+    const slot = this.#slotOf(body, job?.spec.type === 'system' ? volume.member : undefined)
+    const dataset = volume.directory?.dataset
+    const isGift = before !== undefined && before.job !== body.job
+    if (isGift) volume.slot?.current.clear()
+    if (volume.slot !== slot) volume.slot?.volumes.delete(volume)
+    volume.slot = slot
+    slot.volumes.add(volume)
+    if (dataset !== undefined && (isGift || (body.isUsed && before?.isUsed === false)))
+      this.#makeCurrent(dataset, slot)
+    if (body.allocation === null || body.allocation === before?.allocation) return
+    const named = job?.activeSpec.volumes?.find(({ name }) => name === body.name)
+    if (named !== undefined) slot.onLost = named.onLost
+    volume.onLost = slot.onLost
+    const others = [...slot.volumes].filter((each) => each !== volume)
+    volume.knew = new Map(others.map((each) => [each, knowledgeAt(machine, each, body.job)]))
+  }
+
+  /** Whether the volume may be used although it does not have the data that its slot had last. */
+  #mayTakeOver(volume: Tracked, slot: Slot): boolean {
+    const { dataset } = volume.directory!
+    const inherited = dataset.source && this.#replaced.get(dataset.source.dataset)
+    const replaced = this.#replaced.get(dataset) ?? new Set(inherited)
+    this.#replaced.set(dataset, replaced)
+    let isAllowed = false
+    for (const last of slot.current) {
+      if (replaced.has(last)) isAllowed = true
+      const reason = replaced.has(last) ? undefined : this.#reasonToLeave(last, volume, slot)
+      if (reason === undefined) continue
+      isAllowed = true
+      this.changes[reason]++
+      if (reason !== 'partitioned') replaced.add(last)
+    }
+    return isAllowed
+  }
+
+  #reasonToLeave(
+    last: Dataset,
+    { directory, body, knew, onLost }: Tracked,
+    slot: Slot,
+  ): keyof VolumeChecker['changes'] | undefined {
+    const holders = this.#holdersOf(last, slot)
+    if (holders.some(({ isDeleted }) => isDeleted)) return 'deleted'
+    const copies = [...slot.volumes].filter((each) => each.directory?.dataset === last)
+    const known = copies.flatMap((each) => knew?.get(each) ?? [])
+    if (!known.some(({ hasData }) => hasData)) return 'partitioned'
+    // The record of the new volume is what tells people of the loss.
+    if (body?.follows === undefined) return undefined
+    const { source } = directory!.dataset
+    const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
+    if (isNewestCopy && copies.some(({ isRecovered }) => isRecovered)) return 'recovered'
+    const isAllowed =
+      (onLost === 'new' && source === undefined) ||
+      (onLost !== undefined && onLost !== 'wait' && isNewestCopy)
+    return isAllowed && known.some(({ isAway }) => isAway) ? 'lost' : undefined
+  }
+
+  #makeCurrent(dataset: Dataset, { current }: Slot): void {
+    for (const last of this.#replaced.get(dataset) ?? []) current.delete(last)
+    current.add(dataset)
+  }
+
+  /** The volumes that have, or had, all writes to the data. */
+  #holdersOf(dataset: Dataset, slot: Slot): Tracked[] {
+    return [...slot.volumes].filter(
+      ({ directory }) => directory?.dataset === dataset && directory.writes === dataset.writes,
+    )
+  }
+
+  #checkUser(volume: Tracked): void {
+    const { body, ignoredIn } = volume
+    volume.ignoredIn = undefined
+    if (!body?.allocation || (!volume.isDeleted && !volume.isRecovered)) return
+    const machine = this.#machineOf(volume)
+    if (!canAct(machine) || !goesOn(machine, body.allocation)) return
+    const deletion = deletionAt(machine, volume)
+    if (!deletion?.goesOn && !deletion?.stopsInstance) return
+    volume.ignoredIn = machine.life
+    if (ignoredIn === machine.life)
+      this.#complain(`${body.allocation} goes on with ${this.#nameOf(volume)}, which was given up`)
+  }
+
+  #doAllAgree(): boolean {
+    const machines = this.#simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
+    if (!machines.every(canAct)) return false
+    return new Set(machines.map(({ core }) => core.view().digest())).size === 1
+  }
+
+  #survivorOf({ volumes, current }: Slot): Tracked | undefined {
+    const [used, ...others] = [...volumes].filter((each) => this.#recordOf(each)?.allocation)
+    if (used?.directory === undefined || others.length > 0) return undefined
+    const machine = this.#machineOf(used)
+    if (!machine.isUp || used.isDeleted || used.isRecovered) return undefined
+    const instance = machine.core.view().allocation(this.#recordOf(used)!.allocation!)?.body
+    const isServing = instance?.state === 'running' && instance.healthy
+    return isServing && current.has(used.directory.dataset) ? used : undefined
+  }
+
+  #settle(slot: Slot, survivor: Tracked | undefined): void {
+    const isSteady = survivor !== undefined && survivor === slot.survivor
+    slot.survivor = survivor
+    if (!isSteady) return
+    const { dataset } = survivor.directory!
+    const others = [...slot.current].filter((each) => each !== dataset)
+    const isMissed = (each: Tracked) =>
+      !each.isDeleted && this.#recordOf(each)?.isUsed && !this.#recordOf(each)?.move
+    const missed = others.flatMap((each) => this.#holdersOf(each, slot)).find(isMissed)
+    if (missed !== undefined && survivor.body?.follows === undefined)
+      this.#complain(`${slot.name} has left ${this.#nameOf(missed)} behind, and nobody is told`)
+    slot.current.clear()
+    slot.current.add(dataset)
+  }
+
+  /** The record on which all agents agree. */
+  #recordOf(volume: Tracked): VolumeBody | undefined {
+    const witness = this.#simulator.machines.find(({ isUp }) => isUp)
+    return witness && volumeAt(witness, volume)
+  }
+
+  #track(member: MemberId, id: string): Tracked {
+    const key = `${member}/${id}`
+    const volume = this.#volumes.get(key) ?? { member, id }
+    this.#volumes.set(key, volume)
+    return volume
+  }
+
+  /** A system job has the same slot on each node, and a volume on each. */
+  #slotOf({ job, slot, name }: VolumeBody, node: MemberId | undefined): Slot {
+    const key = `${job}/${slot}:${name}${node === undefined ? '' : ` on ${node}`}`
+    const found = this.#slots.get(key) ?? {
+      name: key,
+      volumes: new Set(),
+      current: new Set(),
+    }
+    this.#slots.set(key, found)
+    return found
+  }
+
+  #machineOf({ member }: Tracked): Machine {
+    return this.#simulator.byId.get(member)!
+  }
+
+  #nameOf(volume: Tracked): string {
+    return `${volume.id} on ${this.#machineOf(volume).name}`
+  }
+
+  #complain(text: string): void {
+    if (this.#told.has(text)) return
+    this.#told.add(text)
+    this.#violations.push(`S11: ${text} (at ${this.#simulator.nowUs} µs)`)
+  }
+}
