@@ -98,10 +98,15 @@ export class VolumeChecker implements VolumeWatcher {
 
   onOpened(directory: Directory, allocation: AllocationId): void {
     const volume = this.#track(directory.member, directory.id)
+    const isMadeAgain = volume.directory !== undefined && volume.directory !== directory
     volume.directory = directory
     const { slot, body } = volume
     if (slot === undefined || body === undefined) return
     const { dataset } = directory
+    if (isMadeAgain)
+      this.#complain(
+        `${slot.name} starts empty, since the directory of ${this.#nameOf(volume)} is gone`,
+      )
     if (directory.writes < dataset.writes)
       this.#complain(`${allocation} starts with ${this.#nameOf(volume)}, which is an old copy`)
     if (slot.current.size > 0 && !slot.current.has(dataset) && !this.#mayTakeOver(volume, slot)) {

@@ -10,7 +10,7 @@ const scenario = readScenario('volumes')
 let recovered = 0
 let moved = 0
 
-for (const seed of seedsOf(1, 3))
+for (const seed of seedsOf(1, 2))
   volumes(`seed ${seed}`, () => {
     const run = new Run({ ...scenario, seed })
     for (const _ of run.steps());
