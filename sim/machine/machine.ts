@@ -21,6 +21,7 @@ import type { Simulator } from '../simulator/simulator.ts'
 import { type Agent, CoreMaker } from './core-maker.ts'
 import { Disk } from './disk.ts'
 import type { FlightRecorder } from './flight-recorder.ts'
+import { harmOf, scheduleHarm } from './harm.ts'
 import { idOf, type MachineIdentity, type MachineInit, simulatedNode } from './machine-init.ts'
 import { MachineNetwork } from './machine-network.ts'
 import { machineState } from './machine-states.ts'
@@ -114,6 +115,16 @@ export class Machine implements Agent, AgentMachine {
     runtime.onStart = () => this.onStart?.(this)
     runtime.onChange = (task, change) =>
       change === 1 ? metrics.taskStarted(task, this.nowUs) : metrics.taskEnded(task)
+    runtime.onAsked = (start) => {
+      if (harmOf(start.task)) this.#simulator.harmListener?.onAsked(this, start)
+    }
+    runtime.onBegun = (start, isRunning) => {
+      const harm = harmOf(start.task)
+      if (harm === undefined) return
+      const { harmListener: listener, machines } = this.#simulator
+      const reboot = () => this.start(this.#random.sample([...machines], 3))
+      scheduleHarm(harm, { machine: this, start, listener, isRunning, reboot })
+    }
     return runtime
   }
 

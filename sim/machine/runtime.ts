@@ -95,6 +95,9 @@ export class TaskRuntime {
   onChange: ((task: RunningTask, change: 1 | -1) => void) | undefined
   /** Called after each start, for the capacity checker. */
   onStart: (() => void) | undefined
+  /** Called when the agent asks for a start, and when that task begins to run. */
+  onAsked: ((effect: StartTask) => void) | undefined
+  onBegun: ((effect: Omit<StartTask, 'type' | 'id'>, isRunning: () => boolean) => void) | undefined
   readonly #machine: TaskMachine
   readonly #random: Random
   readonly #running = new Map<string, RunningTask>()
@@ -122,6 +125,7 @@ export class TaskRuntime {
     const { life } = this.#machine
     const key = keyOf(effect.allocation, effect.task.name)
     const { beginsAtUs, endsAtUs } = this.#starting.get(key) ?? this.#drawStart(key, effect)
+    this.onAsked?.(effect)
     const outcome = this.#outcome()
     const { nowUs } = this.#machine
     this.#later(beginsAtUs - nowUs, () => {
@@ -249,6 +253,7 @@ export class TaskRuntime {
     this.volumeCopies.begin(effect)
     this.onChange?.(running, 1)
     this.onStart?.()
+    this.onBegun?.(effect, () => this.#running.get(key) === running)
     this.#endInTime(key, running, effect.task, ranUs)
   }
 

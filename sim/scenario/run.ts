@@ -8,6 +8,7 @@
 import { Random } from '../../protocol/base/random.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import { durationUs } from '../base/quantity.ts'
+import { BlastRadius } from '../checker/blast-radius.ts'
 import { divergences, isConverged } from '../checker/convergence.ts'
 import { lostWrites } from '../checker/durability.ts'
 import { watchStarts } from '../checker/starts.ts'
@@ -68,6 +69,7 @@ export class Run {
   readonly sampler: Sampler
   readonly volumes: VolumeChecker
   readonly violations: string[] = []
+  readonly blastRadius = new BlastRadius(this.violations)
   phase: Phase = 'boot'
   bootUs: number | undefined
   healedUs: number | undefined
@@ -81,6 +83,7 @@ export class Run {
     this.scenario = scenario
     this.topology = new Topology(scenario.members)
     this.simulator = new Simulator(simulatorOptions(scenario, this.topology, options))
+    this.simulator.harmListener = this.blastRadius
     this.workload = new Workload(this.simulator, new Random(seed + 1))
     this.nemesis = new Nemesis(this.simulator, this.topology, new Random(seed + 2))
     this.sampler = new Sampler(this.simulator, this.workload.ledger)

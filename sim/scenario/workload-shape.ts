@@ -29,6 +29,16 @@ import { usualSizes } from '../workload/job.ts'
 /** `even`: each value is as likely. `heavy`: most are small and a few are large (a bounded Pareto distribution). */
 const spreadKind = withDefault(literal('even', 'heavy'), 'even')
 
+/** Each task cuts the power of its machine so long `after` its start. The machine stays off `for` that long. */
+const takesMachineDown = optional(
+  object({
+    after: duration,
+    for: duration,
+    /** The share of the submitted versions that do this. */
+    share: withDefault(share, '100%'),
+  }),
+)
+
 /** The number of slots of a job, and what each one needs. */
 const sizeFields = {
   type: withDefault(literal('service', 'batch'), usualSizes.type),
@@ -62,6 +72,7 @@ const sizeFields = {
   reserves: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */
   onLost: optional(literal('wait', 'copy', 'new')),
+  takesMachineDown,
   /** The tasks have a health check, which passes so long after their agent has begun to run it. */
   healthyAfter: optional(durationRange),
 }
@@ -107,6 +118,8 @@ const actSchema = object({
   share: withDefault(share, '100%'),
   /** For `scale`: the factor for the count. */
   times: optional(integer(1, 1000)),
+  /** For `edit`: the new versions are bad ones. */
+  takesMachineDown,
 })
 
 const trafficSchema = object({

@@ -16,6 +16,7 @@ import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
 import { type Resources, withDevices } from '../../protocol/records/job/resources.ts'
 import { markOf, TraceHash } from '../base/trace-hash.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
+import type { HarmListener } from '../machine/harm.ts'
 import { Machine } from '../machine/machine.ts'
 import type { MachineIdentity } from '../machine/machine-init.ts'
 import { MachineStates } from '../machine/machine-states.ts'
@@ -87,6 +88,8 @@ const messageKind = kinds.indexOf('message')
 const timerKind = kinds.indexOf('timer')
 
 export class Simulator {
+  /** It is told of tasks that take their machine down. */
+  harmListener: HarmListener | undefined
   readonly options: SimulatorOptions
   readonly config: Config
   readonly epochMs: number

@@ -1,7 +1,9 @@
 /** Draws jobs as users would submit them, with the sizes that a scenario gives. */
+
 import type { Random } from '../../protocol/base/random.ts'
 import { drawn } from '../base/distribution.ts'
 import { countRange, durationRangeUs, durationUs, sharePpm } from '../base/quantity.ts'
+import { harmfulEnv } from '../machine/harm.ts'
 import { healthyAfter, ignoresStop } from '../machine/task-life.ts'
 import type { ArrivalsShape, JobsShape } from '../scenario/workload-shape.ts'
 
@@ -28,6 +30,7 @@ export type Sizes = Pick<
   | 'minHealthy'
   | 'stopGrace'
   | 'folder'
+  | 'takesMachineDown'
 >
 
 /** The sizes of a job if nobody gives them. */
@@ -67,6 +70,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     process: { command: sleepCommand(runsUs) },
     env: {
       EDITION: String(random.below(1_000_000)),
+      ...drawHarm(sizes, random),
       ...(isChecked && { [healthyAfter]: String(Math.floor(healthyUs / 1000)) }),
     },
     ...(isChecked && { checks: [{ type: 'command', command: ['true'], for: 'readiness' }] }),
@@ -90,6 +94,11 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
+}
+
+function drawHarm({ takesMachineDown: harm }: Sizes, random: Random): object {
+  if (harm === undefined || !random.chance(sharePpm(harm.share), 1_000_000)) return {}
+  return harmfulEnv({ afterUs: durationUs(harm.after), forUs: durationUs(harm.for) })
 }
 
 function drawDevices(sizes: Sizes, random: Random) {

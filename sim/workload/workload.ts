@@ -213,13 +213,14 @@ export class Workload {
 
   /** Scales, edits or deletes a share of the jobs that exist now. */
   #playActs(entry: ActShape): void {
+    const harm = entry.takesMachineDown && { takesMachineDown: entry.takesMachineDown }
     const chosen = this.#jobs.filter(() => this.#random.chance(sharePpm(entry.share), 1_000_000))
     const gapUs = Math.floor(durationUs(entry.within) / Math.max(1, chosen.length))
     chosen.forEach((job, i) => {
       this.#after(i * gapUs, () => {
         if (entry.load === 'scale') this.#scale(job, this.#wanted(job) * (entry.times ?? 1))
         else if (entry.load === 'delete') this.#delete(job)
-        else this.#edit(job, { ...usualSizes, count: this.#wanted(job) })
+        else this.#edit(job, { ...usualSizes, count: this.#wanted(job), ...harm })
       })
     })
   }
