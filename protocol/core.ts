@@ -239,6 +239,12 @@ export class MemberCore implements Core {
         // These records may be the first news of a strict slot, and until then nobody was noted as heard.
         placement.strictSlots.onHeard(from, now)
         return placement.onMessage(from, message, now, out)
+      case 'voters-request':
+      case 'voters-response':
+        replica.joinRecords(from, message.records as ReplicaRecord[], now, from)
+        replica.secure(message.records as ReplicaRecord[])
+        this.#settlement.passOnRecords(now, out)
+        return placement.strictSlots.onMessage(from, message, now, out)
       case 'load-report':
       case 'stop-request':
       case 'withdraw-request':
@@ -302,12 +308,14 @@ export class MemberCore implements Core {
 
   /** All writes of the step are one effect, the first of its list. */
   #persist(now: Millis, sink: EffectSink): void {
-    const { replica, memberJournal } = this.parts
+    const { replica, memberJournal, placement } = this.parts
     const persist = replica.flush()
-    const members = memberJournal.take(persist !== undefined, now)
-    const writes = members.length === 0 ? persist?.writes : [...(persist?.writes ?? []), ...members]
+    const ballot = placement.strictSlots.acceptor.takeWrite()
+    const others = memberJournal.take(persist !== undefined, now)
+    if (ballot !== undefined) others.push(ballot)
+    const writes = others.length === 0 ? persist?.writes : [...(persist?.writes ?? []), ...others]
     if (writes === undefined) return
-    const canWait = persist?.canWait && this.#out.every(promisesNothing)
+    const canWait = persist?.canWait && ballot === undefined && this.#out.every(promisesNothing)
     const id = persist?.id ?? this.#nextEffectId()
     sink.push({ type: 'persist', id, writes, ...(canWait && { canWait }) })
   }

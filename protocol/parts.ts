@@ -93,6 +93,7 @@ export function createParts(
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership })
   const placement: Placement = createPlacement(init, { ...made, membership, replica })
+  placement.strictSlots.restore(journal)
   const requests = new Requests({
     replica,
     placement,
@@ -106,7 +107,11 @@ export function createParts(
     tellsNews: init.news === 'all',
   })
   const broadcaster = new Broadcaster({ self, epoch: epoch.value, salt: epoch.salt, seal })
-  const leaving = new Leaving({ host: placement.host, membership })
+  const leaving = new Leaving({
+    host: placement.host,
+    keeper: placement.strictSlots.keeper,
+    membership,
+  })
   const memberJournal = new MemberJournal()
   return {
     epoch,

@@ -90,7 +90,8 @@ export class Settlement {
   }
 
   #passOnMembers(now: Millis, out: Effect[]): boolean {
-    const { membership, memberJournal, placement, replica } = this.#parts
+    const { membership, memberJournal, placement, replica, leaving } = this.#parts
+    const { founders } = placement.strictSlots
     for (const member of membership.census.takeForgotten()) {
       memberJournal.forget(member, now)
       placement.availability.forget(member)
@@ -98,7 +99,9 @@ export class Settlement {
     const changes = membership.census.takeChanges()
     if (changes.length === 0) return false
     for (const { update, previous } of changes) {
-      memberJournal.note(update, now)
+      // Two that leave together must not both remember that the other one left first (strict/founders.ts).
+      if (!leaving.isGone || update.member === replica.self) memberJournal.note(update, now)
+      founders.onStateChanged(update.member, update.state, previous)
       out.push({ type: 'notify', notification: { type: 'member-changed', update, previous } })
     }
     if (changes.some(isArrival)) placement.availability.noteArrival(now)

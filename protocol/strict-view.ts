@@ -1,5 +1,6 @@
 /** Says of a job with strict slots that it has some, and what they need. */
 import type { JobId, MemberId } from './base/id.ts'
+import { limits } from './base/limits.ts'
 import { isPresent } from './base/member-state.ts'
 import type { WhyView } from './contract/view.ts'
 import { isStrict } from './placement/job/strict.ts'
@@ -46,13 +47,17 @@ export function explainStrict(
   if (why === undefined) return undefined
   const spec = inventory.job(why.job)?.spec
   if (spec === undefined || !isStrict(spec)) return why
-  const voters = strictSlots.voters.list()
+  const recorded = strictSlots.voters.recorded() ?? []
+  const voters =
+    recorded.length > 0 ? recorded : strictSlots.founders.candidates().slice(0, limits.voters)
   const needed = majorityOf(voters.length)
-  const here = voters.filter((member) => isPresent(stateOf(member))).length
+  const absent = voters.filter((member) => !isPresent(stateOf(member)))
+  const here = voters.length - absent.length
   const rule = `no slot ever runs twice at once, so ${needed} of ${voters.length} nodes have to agree`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
+  const names = absent.map((member) => inventory.node(member)?.name ?? member).join(', ')
   const missing =
-    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here. If others are gone for good, ` +
+    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). If others are gone for good, ` +
     '`starling nodes forget NODE` stops counting them'
   return { ...why, note: missing }
 }

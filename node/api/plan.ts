@@ -16,7 +16,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import type { PlannedSlot, PlannedVictim, PlanView } from '../../protocol/contract/plan.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
-import { runsAlone } from '../../protocol/placement/job/strict.ts'
+import { isStrict, runsAlone } from '../../protocol/placement/job/strict.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
@@ -187,6 +187,7 @@ export function toPlan(
       ...notesOnLabels(to),
       ...notesOnFirstStart(to),
       ...notesOnCount(plan),
+      ...notesOnConversion(plan),
       ...notesOn(to, effect === 'none' ? 0 : count('replace')),
     ],
   }
@@ -289,6 +290,14 @@ function notesOnFirstStart({ firstStart, tasks }: JobSpec): string[] {
   if (firstStart === undefined || tasks.some(({ checks }) => checks.length > 0)) return []
   return [
     'No task has a check, so the others start as soon as slot 0 runs, whether it is ready or not.',
+  ]
+}
+
+function notesOnConversion({ from, to }: PlanView): string[] {
+  if (from === undefined || isStrict(from.spec) || !isStrict(to)) return []
+  return [
+    'The old instances have no lease, so the new ones start only when every node has confirmed the change. They ' +
+      'wait for a node that is down, until it is back or forgotten.',
   ]
 }
 

@@ -19,6 +19,7 @@ import {
 import type { Value } from '../base/value.ts'
 import { membershipMessages, updateSchema } from '../membership/message.ts'
 import { availabilitySchema, placementMessages } from '../placement/state/message.ts'
+import { voterMessages } from '../placement/strict/message.ts'
 import { replicationMessages } from '../replication/message.ts'
 import { recordSchema } from '../replication/store/record-schema.ts'
 import { timekeepingMessages } from '../timekeeping/message.ts'
@@ -53,6 +54,7 @@ export const messageSchemas: { readonly [type: string]: Schema<unknown> } = {
   ...membershipMessages,
   ...replicationMessages,
   ...placementMessages,
+  ...voterMessages,
   ...timekeepingMessages,
 }
 

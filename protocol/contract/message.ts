@@ -7,11 +7,17 @@ import type { MemberUpdate } from '../membership/member.ts'
 import type { MembershipMessage } from '../membership/message.ts'
 import type { Availability } from '../placement/state/availability.ts'
 import type { PlacementMessage } from '../placement/state/message.ts'
+import type { VoterMessage } from '../placement/strict/message.ts'
 import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ClockMessage } from '../timekeeping/message.ts'
 
-export type Message = MembershipMessage | ReplicationMessage | PlacementMessage | ClockMessage
+export type Message =
+  | MembershipMessage
+  | ReplicationMessage
+  | PlacementMessage
+  | VoterMessage
+  | ClockMessage
 
 /** What every probe and ack carries besides. So its cost does not grow with the cluster. */
 export interface Exchange {

@@ -229,6 +229,7 @@ export class Placement {
     const change = this.inventory.refresh(keys)
     this.quarantines.onInventoryChanged(change, now)
     this.strictSlots.onInventoryChanged(change, now)
+    for (const id of this.strictSlots.onRecordsChanged(keys, now)) this.host.allocations.touch(id)
     this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
     this.#tellNews(keys, change, out)

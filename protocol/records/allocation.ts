@@ -37,6 +37,7 @@ import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
 import { volumeIdLength } from './volume.ts'
+import { type LeaseVoters, leaseVotersSchema } from './voters.ts'
 
 export type AllocationState =
   | 'pending'
@@ -92,6 +93,8 @@ export interface AllocationBody {
   readonly wasHealthy?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
+  /** The voter lists on which its lease depends. Older agents do not write it. */
+  readonly voters?: LeaseVoters
   /** The slot that gets its room, if it was stopped for another job. That is no failure. */
   readonly preemptedFor?: { readonly job: JobId; readonly slot: number }
   /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
@@ -261,6 +264,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
     isStrict: optional(boolean()),
+    voters: optional(leaseVotersSchema),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),
     resources: takenSchema,

@@ -1,6 +1,6 @@
 #!/bin/bash
 # install.sh: installs what tests need of this machine: a Docker engine with a static busybox and iproute2, Chromium,
-# and nft.
+# nft, and spin with a C compiler.
 #
 #   install.sh                        installs what is missing; it needs root and a Debian or Ubuntu package archive
 #   install.sh check engine|browser   installs nothing
@@ -17,6 +17,7 @@ has_engine() {
 has_browser() { command -v chromium >/dev/null; }
 # Only root can use it.
 has_firewall() { [ "$(id -u)" != 0 ] || command -v nft >/dev/null; }
+has_spin() { command -v spin >/dev/null && command -v cc >/dev/null; }
 
 refuse() {
   echo "$1" >&2
@@ -34,7 +35,8 @@ case "${1:-} ${2:-}" in
     ;;
 esac
 
-has_engine && has_browser && has_firewall && exit 0
+has_engine && has_browser && has_firewall && has_spin && exit 0
+has_engine && has_browser && [ "$(id -u)" != 0 ] && exit 0
 [ "$(id -u)" = 0 ] || refuse "no Docker engine or no Chromium: they would have to be installed, and this is not root"
 command -v apt-get >/dev/null || refuse "no Docker engine or no Chromium: there is no apt-get to install them"
 
@@ -61,4 +63,5 @@ limit_s=60 bounded "${apt[@]}" update
 has_engine || install docker.io busybox-static iproute2 || echo "no Docker engine: $(tail -n 1 "$log")" >&2
 has_browser || install chromium || echo "no browser: $(tail -n 1 "$log")" >&2
 has_firewall || install nftables || echo "no nft: $(tail -n 1 "$log")" >&2
+has_spin || install spin gcc libc6-dev || echo "no spin: $(tail -n 1 "$log")" >&2
 has_engine && has_browser

@@ -101,6 +101,9 @@ function markOfMessage(message: Message): number {
     case 'volume-handover':
     case 'volume-receipt':
       return chain(kind, hashText(message.volumes.map((each) => each.id).join()))
+    case 'voters-request':
+    case 'voters-response':
+      return chain(kind, chain(message.generation, message.round))
     case 'place-response':
       return chain(kind, hashText(message.requested))
     case 'replicate':

@@ -15,6 +15,7 @@ import type { JobSpec } from '../../records/job/job.ts'
 import type { Reservation } from '../../records/job/reservation.ts'
 import { add, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { LeaseVoters } from '../../records/voters.ts'
 import { StopDelay } from '../job/stop-delay.ts'
 import { haveVanished, isOnTrial, withNodeLoss } from '../quarantine/losses.ts'
 import type { CheckReport } from '../tasks/health.ts'
@@ -92,6 +93,12 @@ export class AllocationRunner implements Owner {
   hold(until: Millis, because: string | null = null): void {
     this.#heldUntil = until
     this.#heldBecause = because
+  }
+
+  /** From now on its record says that it needs a lease, and from which voters. */
+  needLease(voters: LeaseVoters | undefined): void {
+    if (!this.#body.isStrict) this.#change({ isStrict: true })
+    if (voters !== undefined && voters !== this.#body.voters) this.#change({ voters })
   }
 
   /** Whether some of its tasks may run. */

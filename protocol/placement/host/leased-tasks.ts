@@ -11,7 +11,9 @@ export function reviewLease(
   runner: AllocationRunner,
   now: Millis,
 ): Lease | undefined {
-  if (!runner.body.isStrict && !isStrict(runner.spec ?? {})) return undefined
+  const { body, spec } = runner
+  if (!body.isStrict && !isStrict(spec ?? {}) && !leases.isRequired(body)) return undefined
+  runner.needLease(leases.votersOf(body, leases.timeAt(now)))
   const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, leases.timeAt(now))
   if (lease.type === 'held') runner.hold(now)
   else if (lease.type === 'waiting') runner.hold(now + 1, lease.because)

@@ -216,6 +216,10 @@ function whyNotHealthy(body: Placed['body']): string | undefined {
   return trouble ?? (body.healthy ? undefined : (stageOf(body) ?? 'not healthy'))
 }
 
+function whyPending({ body }: Placed): Pick<SlotStatus, 'reason'> {
+  return body.state === 'pending' && body.reason !== null ? { reason: body.reason } : {}
+}
+
 function slotStatuses(facts: WhyFacts): SlotStatus[] {
   const { job, plan, allocations, asked, slotSearch, contest } = facts
   const statuses: SlotStatus[] = Array.from({ length: job.count }, () => ({
@@ -225,22 +229,22 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
   const set = (slot: number, status: SlotStatus): void => {
     statuses[slot] = status
   }
-  const holders = new Map<number, MemberId>()
-  for (const placed of allocations)
-    if (isLiveOne(placed)) holders.set(placed.body.slot, placed.member)
+  const holders = new Map<number, Placed>()
+  for (const placed of allocations) if (isLiveOne(placed)) holders.set(placed.body.slot, placed)
   for (const { body, member } of plan.keep)
     set(body.slot, {
       member,
       state: 'placed',
       reason: whyNotHealthy(body) ?? unfinishedTasks(body),
     })
-  for (const { slot, old } of plan.replace) set(slot, { member: old.member, state: 'placed' })
+  for (const { slot, old } of plan.replace)
+    set(slot, { member: old.member, state: 'placed', ...whyPending(old) })
   for (const slot of plan.complete) set(slot, { member: undefined, state: 'complete' })
   for (const { member, body } of plan.failed)
     set(body.slot, { member, state: 'failed', reason: body.reason ?? 'its node was lost' })
   for (const wait of plan.wait) {
     const { slot, until } = wait
-    const status = slotStatus(wait, holders.get(slot), asked)
+    const status = slotStatus(wait, holders.get(slot)?.member, asked)
     const ofSlot = allocations.filter(({ body }) => body.slot === slot)
     const host = status.member && (slotSearch.candidate(status.member).node?.name ?? status.member)
     const reason =
@@ -253,8 +257,9 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
       until,
     })
   }
-  for (const [slot, member] of holders)
-    if (statuses[slot]?.state === 'waiting') set(slot, { member, state: 'placed' })
+  for (const [slot, holder] of holders)
+    if (statuses[slot]?.state === 'waiting')
+      set(slot, { member: holder.member, state: 'placed', ...whyPending(holder) })
   for (const { slot } of plan.place) {
     const reason = contest.explain(slot) ?? slotSearch.volumeProblem(slot)
     set(slot, { member: undefined, state: 'waiting', reason })

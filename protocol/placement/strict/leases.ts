@@ -1,6 +1,6 @@
 /**
- * The leases of this member's strict slots. More than half of the voters have to promise that they let nobody else
- * begin in the slot, and have to go on answering. A task starts only with a lease. If the lease ends, the tasks get
+ * The leases of this member's strict slots. A quorum of the voters has to promise that it lets nobody else
+ * begin in the slot, and has to go on answering. A task starts only with a lease. If the lease ends, the tasks get
  * their stop signal, and another lease later a guard beside them kills whatever is left: also if this agent is frozen.
  *
  * The answers are those to the probes that membership has anyway. Only voters that it does not probe often enough,
@@ -12,17 +12,19 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { LeaseVoters } from '../../records/voters.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
+import { isOvertaken, membersToAsk } from './conversion.ts'
 import type { Promises } from './promises.ts'
-import { majorityOf, type Voters } from './voters.ts'
+import { majorityOf, type VoterList, type Voters } from './voters.ts'
 
 export interface LeasesInit {
   readonly config: Pick<Config, 'leaseMs' | 'writeRetryMs'>
   readonly context: PlacementContext
-  readonly inventory: Pick<Inventory, 'node'>
+  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf' | 'isDraining'>
   readonly voters: Voters
   readonly answers: Answers
   readonly promises: Promises
@@ -45,6 +47,10 @@ interface Asked {
   readonly promisedAt: SparseMap<MemberId, Millis>
   /** The lease was over by then. An agent that was frozen has not read yet who has answered it meanwhile. */
   lastCallAt?: Millis | undefined
+  /** The latest agreement that its guard may have been told of. */
+  grantedAt: Millis
+  /** The members besides the voters whose promise is missing (conversion.ts). Undefined once that is over. */
+  others: readonly MemberId[] | undefined
 }
 
 /** Whoever answers at all has answered by then. */
@@ -52,6 +58,8 @@ const lastCallMs = 1000
 /** While it waits for longer than this, the voters are asked more rarely. */
 const eagerMs = 10_000
 const patientRetryMs = 3000
+/** So many members besides the voters are asked in one step. */
+const othersAtOnce = 64
 
 export class Leases {
   readonly #init: LeasesInit
@@ -77,19 +85,53 @@ export class Leases {
     asked.promisedAt.set(from, askedAt)
   }
 
+  /** The allocations that have a lease or wait for one. */
+  allocations(): AllocationId[] {
+    return [...this.#asked.keys()]
+  }
+
+  /** Whether an allocation of a version that is not strict needs a lease all the same. */
+  isRequired(body: AllocationBody): boolean {
+    return body.state === 'pending' && isOvertaken(body, this.#init)
+  }
+
+  /** What the allocation's record has to say about the voters, so that they can fence its lease (acceptor.ts). */
+  votersOf(body: AllocationBody, now: Millis): LeaseVoters | undefined {
+    const list = this.#listFor(body)
+    if (list === undefined) return body.voters
+    const { generation, members } = list
+    const asked = this.#askedFor(body, now)
+    const agreed = this.#agreedAt(body, asked, members, now) ?? Number.NEGATIVE_INFINITY
+    const hasMovedOn =
+      agreed >= asked.grantedAt || now >= asked.grantedAt + 2 * this.#init.config.leaseMs
+    const oldest = hasMovedOn ? generation : Math.min(generation, body.voters?.oldest ?? 0)
+    const isSame = body.voters?.generation === generation && body.voters.oldest >= oldest
+    return isSame ? body.voters : { generation, oldest }
+  }
+
   /** What the allocation may do now. With `cannotWait` its tasks may run already, or it is stopping. */
   review(body: AllocationBody, cannotWait: boolean, now: Millis): Lease {
     const { leaseMs } = this.#init.config
-    const asked = this.#askedFor(body.id, now)
-    const voters = this.#init.voters.list()
+    const asked = this.#askedFor(body, now)
+    const voters = this.#listFor(body)?.members ?? []
     const agreed = this.#agreedAt(body, asked, voters, now)
-    if (agreed !== undefined && now < agreed + leaseMs) {
+    const hasQuorum = agreed !== undefined && now < agreed + leaseMs
+    if (asked.others !== undefined)
+      asked.others = membersToAsk(body, voters, this.#init).filter(
+        (member) => !asked.promisedAt.has(member),
+      )
+    if (hasQuorum && !asked.others?.length) {
+      asked.others = undefined
       asked.lastCallAt = undefined
+      asked.grantedAt = Math.max(asked.grantedAt, agreed)
       return { type: 'held', guardedUntil: agreed + 2 * leaseMs }
     }
-    const because = this.#missing(body, asked, voters, now)
+    const because = hasQuorum
+      ? this.#missingOthers(asked.others!)
+      : this.#missing(body, asked, voters, now)
     // The tasks of an earlier agent have a guard, so there is time to ask for their lease again.
-    const isOver = cannotWait && now >= Math.max(agreed ?? 0, asked.since) + leaseMs
+    const isOver =
+      cannotWait && now >= Math.max(agreed ?? 0, asked.grantedAt, asked.since) + leaseMs
     if (isOver) asked.lastCallAt ??= now
     if (now >= (asked.lastCallAt ?? now) + lastCallMs) return { type: 'over', because }
     const hasRival = this.#init.promises.rivalOf(body, now) !== undefined
@@ -101,19 +143,34 @@ export class Leases {
    * milliseconds to look again.
    */
   ask(body: AllocationBody, lease: Lease, now: Millis, out: EffectSink): Millis {
-    const { config, context, voters, answers } = this.#init
-    const asked = this.#askedFor(body.id, now)
+    const { config, context, answers } = this.#init
+    const asked = this.#askedFor(body, now)
     const isHeld = lease.type === 'held'
-    const isEager = !isHeld && now < asked.since + eagerMs
+    const isMoving = body.voters !== undefined && body.voters.oldest < body.voters.generation
+    const isEager = isMoving || (!isHeld && now < asked.since + eagerMs)
     const retryMs = isEager ? config.writeRetryMs : patientRetryMs
     const refreshMs = asked.lastCallAt === undefined ? (2 * config.leaseMs) / 3 : lastCallMs
-    for (const member of voters.list()) {
+    const voters = this.#listFor(body)?.members ?? []
+    for (const member of voters) {
       if (member === context.self) continue
-      if (!this.#hasPromised(member, asked)) this.#askFor(body, asked, member, retryMs, now, out)
-      else if (now >= (answers.askedAt(member) ?? 0) + refreshMs) context.probe(member, out)
+      const answeredAt = answers.askedAt(member) ?? 0
+      if (!this.#hasPromised(member, asked) || (isMoving && answeredAt < asked.grantedAt))
+        this.#askFor(body, asked, member, retryMs, now, out)
+      else if (now >= answeredAt + refreshMs) context.probe(member, out)
     }
-    if (!isHeld) return retryMs
+    const others = voters.length === 0 ? [] : (asked.others ?? [])
+    const reachable = others.filter((member) => context.stateOf(member) === 'alive')
+    for (const member of reachable.slice(0, othersAtOnce))
+      this.#askFor(body, asked, member, retryMs, now, out)
+    if (!isHeld || isMoving) return retryMs
     return Math.max(1, Math.min(config.leaseMs / 5, lease.guardedUntil - config.leaseMs - now))
+  }
+
+  /** A crash can lose the newest list, and keep a record that names it. Then no older list may be used. */
+  #listFor({ voters }: AllocationBody): VoterList | undefined {
+    const list = this.#init.voters.current()
+    if (list === undefined || list.generation === 0) return list
+    return list.generation >= (voters?.generation ?? 0) ? list : undefined
   }
 
   #askFor(
@@ -133,7 +190,7 @@ export class Leases {
     out.push({ type: 'send', to, message: { type: 'begin-request', ...question, records } })
   }
 
-  /** The latest time at which more than half of the voters were with us. */
+  /** The latest time at which a quorum of the voters was with us. */
   #agreedAt(
     body: AllocationBody,
     asked: Asked,
@@ -159,6 +216,7 @@ export class Leases {
     const { config, context, inventory, answers, promises } = this.#init
     const rival = promises.rivalOf(body, now)?.member
     if (rival !== undefined) return `${inventory.node(rival)?.name ?? rival} may still run it`
+    if (voters.length === 0) return `waits for the first election of voters; ${forgetHint}`
     const own = voters.includes(context.self) ? 1 : 0
     const others = answers.count(voters, now - config.leaseMs)
     if (own + others >= majorityOf(voters.length) && asked.promisedAt.size + own < voters.length)
@@ -166,14 +224,33 @@ export class Leases {
     return needsMajority(voters.length, own + others)
   }
 
-  #askedFor(id: AllocationId, now: Millis): Asked {
+  #missingOthers(others: readonly MemberId[]): string {
+    const { context, inventory } = this.#init
+    const absent = others.find((member) => context.stateOf(member) !== 'alive')
+    const member = absent ?? others[0]!
+    const name = inventory.node(member)?.name ?? member
+    const reason = `${name} may still run a version that is no singleton`
+    return absent === undefined ? reason : `${reason}; ${forgetHint}`
+  }
+
+  #askedFor({ id, state }: AllocationBody, now: Millis): Asked {
     const held = this.#asked.get(id)
     if (held !== undefined) return held
-    const asked = { since: now, askedAt: new SparseMap(), promisedAt: new SparseMap() } as Asked
+    // Otherwise an earlier agent has had its lease, until this one started at the latest.
+    const isNew = state === 'pending'
+    const asked: Asked = {
+      since: now,
+      askedAt: new SparseMap(),
+      promisedAt: new SparseMap(),
+      grantedAt: isNew ? Number.NEGATIVE_INFINITY : now,
+      others: isNew ? [] : undefined,
+    }
     this.#asked.set(id, asked)
     return asked
   }
 }
+
+const forgetHint = 'if a node is gone for good, run `starling nodes forget NODE`'
 
 export function needsMajority(voters: number, answering: number): string {
   const verb = answering === 1 ? 'answers' : 'answer'

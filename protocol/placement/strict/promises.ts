@@ -5,6 +5,7 @@
  */
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
+import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -12,11 +13,13 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
+import type { Acceptor } from './acceptor.ts'
 
 export interface PromisesInit {
   readonly config: Pick<Config, 'leaseMs'>
-  readonly context: Pick<PlacementContext, 'self' | 'stateOf' | 'read'>
+  readonly context: Pick<PlacementContext, 'self' | 'stateOf' | 'read' | 'canPersist'>
   readonly inventory: Pick<Inventory, 'allocationsOf'>
+  readonly acceptor: Pick<Acceptor, 'supports'>
 }
 
 export class Promises {
@@ -44,13 +47,27 @@ export class Promises {
     now: Millis,
   ): Placed | undefined {
     return ofSlot(this.#init.inventory.allocationsOf(job), slot).find(
-      (rival) =>
-        rival.body.id !== id && !isEnded(rival.body.state) && now < this.#mayRunUntil(rival, now),
+      (rival) => rival.body.id !== id && !isEnded(rival.body.state) && this.mayRun(rival, now),
     )
   }
 
   /**
-   * The host stops its tasks two leases after it last heard of more than half of the voters. The third lease is for
+   * Whether a promise to the allocation's host would hold. It would not if the record cannot be stored, or if this
+   * member believes that the host has left and so runs nothing.
+   */
+  canKeep({ member, body }: Placed): boolean {
+    const { context, acceptor } = this.#init
+    if (!context.canPersist() || !isPresent(context.stateOf(member))) return false
+    return body.voters === undefined || acceptor.supports(body.voters.generation)
+  }
+
+  /** Whether this member still stands by the allocation, if that has not ended. */
+  mayRun(placed: Placed, now: Millis): boolean {
+    return now < this.#mayRunUntil(placed, now)
+  }
+
+  /**
+   * The host stops its tasks two leases after it last heard of a quorum. The third lease is for
    * clocks that run slowly. A member that has left has stopped its tasks before. If somebody has said that a member is
    * gone for good, the wait for it does not begin anew with each start of this one.
    */

@@ -1,20 +1,21 @@
-/**
- * Strict slots as a whole. While no job has any, nothing is done here: no list of voters is kept, and no answers are
- * counted.
- */
+/** Strict slots as a whole. Until the first job has any, nothing is done here and there is no voter list. */
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseSet } from '../../base/sparse.ts'
-import type { EffectSink } from '../../contract/effect.ts'
+import type { EffectSink, StoreWrite } from '../../contract/effect.ts'
 import { isEnded } from '../../records/allocation.ts'
+import { kinds } from '../../records/kinds.ts'
 import { hasStrictVersion } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
+import { Acceptor } from './acceptor.ts'
 import { Answers } from './answers.ts'
+import { Founders } from './founders.ts'
 import { Leases } from './leases.ts'
+import type { VoterMessage } from './message.ts'
 import { Promises } from './promises.ts'
 import { VoterKeeper } from './voter-keeper.ts'
-import { Voters } from './voters.ts'
+import { Voters, votersKey } from './voters.ts'
 
 export interface StrictSlotsInit {
   readonly config: Config
@@ -28,21 +29,29 @@ export class StrictSlots {
   readonly promises: Promises
   readonly leases: Leases
   readonly voters: Voters
+  readonly founders: Founders
+  readonly acceptor: Acceptor
+  readonly keeper: VoterKeeper
   readonly #init: StrictSlotsInit
   readonly #answers: Answers
-  readonly #keeper: VoterKeeper
   readonly #jobs = new SparseSet<JobId>()
   /** They need their leases until they have ended, also if their job is deleted or is no longer strict. */
   readonly #allocations = new SparseSet<AllocationId>()
 
   constructor(init: StrictSlotsInit) {
+    const voters = new Voters(init.context)
+    const founders = new Founders(init)
+    const hasLeaseBefore = (generation: number, now: Millis): boolean =>
+      this.#hasLeaseBefore(generation, now)
+    const acceptor = new Acceptor({ voters, founders, hasLeaseBefore })
     this.#init = init
-    this.voters = new Voters(init.context)
+    this.voters = voters
+    this.founders = founders
+    this.acceptor = acceptor
     this.#answers = new Answers(init.config)
-    this.promises = new Promises(init)
-    const own = { ...init, voters: this.voters, answers: this.#answers, promises: this.promises }
-    this.leases = new Leases(own)
-    this.#keeper = new VoterKeeper(own)
+    this.promises = new Promises({ ...init, acceptor })
+    this.leases = new Leases({ ...init, voters, answers: this.#answers, promises: this.promises })
+    this.keeper = new VoterKeeper({ ...init, voters, founders, acceptor })
   }
 
   /** Whether any job or allocation is strict. */
@@ -50,14 +59,24 @@ export class StrictSlots {
     return this.#jobs.size > 0 || this.#allocations.size > 0
   }
 
+  /** A list is kept up to date also while no job needs it, since only a quorum of it could replace it later. */
+  get #needsList(): boolean {
+    return this.areThere || this.voters.isRecorded
+  }
+
   adopt(other: StrictSlots): void {
     for (const job of other.#jobs) this.#jobs.add(job)
     for (const id of other.#allocations) this.#allocations.add(id)
   }
 
+  restore(journal: Iterable<StoreWrite>): void {
+    this.acceptor.restore(journal)
+    this.founders.restore()
+  }
+
   start(now: Millis): void {
     this.promises.start(this.#init.context.steadyTime(now))
-    if (this.areThere) this.#keeper.onChanged(now)
+    if (this.#needsList) this.keeper.onChanged(now)
   }
 
   onInventoryChanged({ jobs, allocations }: InventoryChange, now: Millis): void {
@@ -72,15 +91,31 @@ export class StrictSlots {
       if (body?.isStrict && !isEnded(body.state)) this.#allocations.add(id)
       else this.#allocations.delete(id)
     }
-    if (this.areThere && !wereThere) this.#keeper.onChanged(now)
+    if (this.areThere && !wereThere) this.keeper.onChanged(now)
+  }
+
+  /** Returns the allocations of this member whose leases have to be reviewed, because the voters have changed. */
+  onRecordsChanged(keys: readonly string[], now: Millis): readonly AllocationId[] {
+    const isAboutVoters = (key: string): boolean =>
+      key === votersKey || kinds.forgotten.isKindOf(key)
+    if (!keys.some(isAboutVoters) || !this.#needsList) return []
+    this.keeper.onListChanged(now)
+    return this.leases.allocations()
   }
 
   onMembersChanged(now: Millis): void {
-    if (this.areThere) this.#keeper.onChanged(now)
+    if (this.#needsList) this.keeper.onChanged(now)
+  }
+
+  onMessage(from: MemberId, message: VoterMessage, now: Millis, out: EffectSink): void {
+    if (message.type === 'voters-response') return this.keeper.onResponse(from, message, now, out)
+    const answer = this.acceptor.answer(from, message, this.#init.context.steadyTime(now))
+    out.push({ type: 'send', to: from, message: answer })
   }
 
   /** Something has come from the member itself. */
   onHeard(member: MemberId, now: Millis): void {
+    this.founders.onHeard(member)
     if (this.areThere) this.promises.onHeard(member, this.#init.context.steadyTime(now))
   }
 
@@ -91,10 +126,18 @@ export class StrictSlots {
   }
 
   get deadline(): Millis | undefined {
-    return this.areThere ? this.#keeper.deadline : undefined
+    return this.keeper.deadline
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
-    if (this.areThere) this.#keeper.onDeadline(now, out)
+    this.keeper.onDeadline(now, out)
+  }
+
+  #hasLeaseBefore(generation: number, now: Millis): boolean {
+    return [...this.#allocations].some((id) => {
+      const placed = this.#init.inventory.allocation(id)!
+      const { oldest = generation } = placed.body.voters ?? {}
+      return oldest < generation && this.promises.mayRun(placed, now)
+    })
   }
 }

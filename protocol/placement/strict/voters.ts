@@ -1,50 +1,91 @@
 /**
- * The members that decide together whether a strict slot may run: more than half of them have to agree. They are all
- * members of the cluster, or 21 of them if there are more. One record has the list, so that members that come while the
- * cluster is cut in two make no second majority.
+ * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
+ * them. One record has the list. Only a quorum of the list changes it (proposer.ts), or an operator's `nodes forget`.
  */
-import { compareText, type MemberId } from '../../base/id.ts'
-import { limits } from '../../base/limits.ts'
+import type { MemberId, Stamp } from '../../base/id.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
-import type { PlacementContext } from '../state/context.ts'
+import type { PlacementContext, Written } from '../state/context.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
 
-export class Voters {
-  readonly #context: Pick<PlacementContext, 'read' | 'stateOf' | 'known'>
+export interface VoterList {
+  /** It rises with each change. 0 for a list that an agent of an earlier release has written without a vote. */
+  readonly generation: number
+  /** Sorted, and without those that were forgotten. */
+  readonly members: readonly MemberId[]
+  /** True if the record still names a member that was forgotten. */
+  readonly hasForgotten: boolean
+  readonly record: Written
+}
 
-  constructor(context: Pick<PlacementContext, 'read' | 'stateOf' | 'known'>) {
+type Context = Pick<PlacementContext, 'read' | 'versions'>
+
+export class Voters {
+  readonly #context: Context
+
+  constructor(context: Context) {
     this.#context = context
   }
 
-  /** The list as it is recorded, which can have members that have left. Undefined if there is none yet. */
+  get isRecorded(): boolean {
+    return this.#context.read(votersKey) !== undefined
+  }
+
+  /** Undefined until the first list is chosen. */
+  current(): VoterList | undefined {
+    const newest = this.#context.read(votersKey)
+    if (newest === undefined) return undefined
+    // A slow proposer can write an earlier generation with a later stamp.
+    const record = generationOf(newest) === 0 ? newest : this.#highest(newest)
+    const named = kinds.voters.read(record.body)?.members
+    if (named === undefined) return undefined
+    const members = named.filter((member) => !isForgotten(this.#context, member, record.stamp))
+    const hasForgotten = members.length < named.length
+    return { generation: generationOf(record), members, hasForgotten, record }
+  }
+
+  /** The members of the current list. */
   recorded(): readonly MemberId[] | undefined {
-    const written = this.#context.read(votersKey)
-    const members = kinds.voters.read(written?.body ?? null)?.members
-    const isForgotten = (member: MemberId) =>
-      (this.#context.read(kinds.forgotten.key(member))?.stamp ?? 0) > written!.stamp
-    return members?.filter((member) => !isForgotten(member))
+    return this.current()?.members
   }
 
-  /** Those that count now: a member that has left on purpose does not. Sorted. */
-  list(): readonly MemberId[] {
-    const recorded = (this.recorded() ?? []).filter((member) => this.#hasNotLeft(member))
-    return recorded.length > 0 ? recorded : this.founders()
+  nextGeneration(): number {
+    const newest = this.#context.read(votersKey)
+    return newest === undefined ? 1 : generationOf(this.#highest(newest)) + 1
   }
 
-  /** With whom the list begins. */
-  founders(): readonly MemberId[] {
-    const known = [...this.#context.known()].filter((member) => this.#hasNotLeft(member))
-    return known.sort(compareText).slice(0, limits.voters)
-  }
-
-  #hasNotLeft(member: MemberId): boolean {
-    return this.#context.stateOf(member) !== 'left'
+  #highest(newest: Written): Written {
+    let highest = newest
+    for (const version of this.#context.versions?.(votersKey) ?? [])
+      if (generationOf(version) > generationOf(highest)) highest = version
+    return highest
   }
 }
 
-/** How many of so many members are more than half of them. */
+function generationOf({ body }: Written): number {
+  return kinds.voters.read(body)?.generation ?? 0
+}
+
+/** Whether an operator has said, after that time, that the member is gone for good. */
+export function isForgotten(
+  context: Pick<PlacementContext, 'read'>,
+  member: MemberId,
+  after: Stamp,
+): boolean {
+  return (context.read(kinds.forgotten.key(member))?.stamp ?? 0) > after
+}
+
+/** Whether the member is absent, and was forgotten after it had last described its node. */
+export function isGoneForGood(
+  context: Pick<PlacementContext, 'read' | 'stateOf'>,
+  member: MemberId,
+): boolean {
+  if (context.stateOf(member) === 'alive') return false
+  return isForgotten(context, member, context.read(kinds.node.key(member))?.stamp ?? 0)
+}
+
+/** The size of a quorum among so many voters. */
 export function majorityOf(members: number): number {
   return Math.floor(members / 2) + 1
 }

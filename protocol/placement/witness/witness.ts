@@ -25,7 +25,7 @@ type BeginQuestion = Pick<BeginRequest, 'job' | 'slot' | 'allocation' | 'tries'>
 export interface WitnessInit {
   readonly context: Pick<PlacementContext, 'medianTime' | 'scheduleLag' | 'steadyTime'>
   readonly inventory: Pick<Inventory, 'job' | 'runsOf' | 'allocationsOf' | 'allocation'>
-  readonly promises: Pick<Promises, 'rivalOf'>
+  readonly promises: Pick<Promises, 'rivalOf' | 'canKeep'>
   /** Returns the replica's record of an allocation, to attach to an answer. */
   readonly recordOf: (placed: Placed) => unknown
 }
@@ -72,10 +72,10 @@ export class Witness {
   #promise(asked: Pick<AllocationBody, 'job' | 'slot' | 'id'>, now: Millis): Verdict {
     const { inventory, promises, context } = this.#init
     const rival = promises.rivalOf(asked, context.steadyTime(now))
-    const body = inventory.allocation(asked.id)?.body
+    const placed = inventory.allocation(asked.id)
     const isNoted =
-      body !== undefined && (body.isStrict ?? hasStrictVersion(inventory.job(asked.job)))
-    return { mayBegin: isNoted && rival === undefined, rival }
+      placed !== undefined && (placed.body.isStrict ?? hasStrictVersion(inventory.job(asked.job)))
+    return { mayBegin: isNoted && rival === undefined && promises.canKeep(placed), rival }
   }
 }
 

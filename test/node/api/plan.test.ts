@@ -67,6 +67,12 @@ plans('it says when a job leaves data behind, or finds some', () => {
   assert.not.match(note(job('data'), {}, { ...held, job: 'other' }), 'volume')
 })
 
+plans('it says that a job that becomes a singleton waits for every node', () => {
+  const note = (from, to) => planOf(from, to, ['replace a>a']).notes.join()
+  assert.match(note({}, { singleton: true }), 'every node has confirmed')
+  assert.not.match(note({ singleton: true }, { singleton: true }), 'every node')
+})
+
 plans('it says when old instances stop', () => {
   const note = (job: object) =>
     planOf(job, { ...job, labels: { a: 'b' } }, ['replace a>a']).notes.join()

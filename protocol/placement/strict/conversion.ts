@@ -1,0 +1,76 @@
+/**
+ * A job that becomes strict. Instances of its earlier versions have no lease, and a node that has not heard of the
+ * change may run one or start one. A quorum cannot rule that out. So the first strict instance of each slot needs the
+ * promise of every member that may know an earlier version.
+ */
+import type { MemberId } from '../../base/id.ts'
+import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { kinds } from '../../records/kinds.ts'
+import { isCurrent } from '../job/job.ts'
+import { isStrict } from '../job/strict.ts'
+import type { PlacementContext } from '../state/context.ts'
+import type { Inventory } from '../state/inventory.ts'
+import type { Placed } from '../state/placed.ts'
+import { ofSlot } from '../state/placed-list.ts'
+import { isGoneForGood } from './voters.ts'
+
+export interface ConversionFacts {
+  readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf' | 'known'>
+  readonly inventory: Pick<Inventory, 'job' | 'allocationsOf' | 'isDraining'>
+}
+
+type Slot = Pick<AllocationBody, 'job' | 'slot'>
+
+/** Whether an instance needs a lease although its own version is not strict, because a later version is. */
+export function isOvertaken({ job: id, slot }: Slot, { inventory }: ConversionFacts): boolean {
+  const job = inventory.job(id)
+  if (job === undefined) return false
+  if (isStrict(job.spec)) return true
+  // This member may have promised the slot to a version that it does not know yet.
+  return ofSlot(inventory.allocationsOf(id), slot).some(
+    ({ body }) =>
+      body.isStrict &&
+      !isEnded(body.state) &&
+      body.createdStamp > job.stamp &&
+      !isCurrent(job, body),
+  )
+}
+
+/** Returns the other members whose promise a new instance needs besides that of a quorum. Usually there are none. */
+export function membersToAsk(
+  slot: Slot,
+  voters: readonly MemberId[],
+  facts: ConversionFacts,
+): MemberId[] {
+  if (!isUnconverted(slot, facts)) return []
+  const { context, inventory } = facts
+  // A member that has left runs nothing. But it may start an old version when it comes back, unless it is drained.
+  const cannotStart = (member: MemberId): boolean =>
+    context.stateOf(member) === 'left' && inventory.isDraining(member)
+  return [...new Set([...context.known(), ...voters])].filter(
+    (member) => member !== context.self && !cannotStart(member) && !isGoneForGood(context, member),
+  )
+}
+
+/** Whether the job has had a version without leases, and no strict instance has run in the slot since. */
+function isUnconverted({ job, slot }: Slot, { context, inventory }: ConversionFacts): boolean {
+  const proven = context.read(kinds.proven.key(job))
+  const provenBody = kinds.proven.read(proven?.body ?? null)
+  const versions = [...(context.versions?.(kinds.spec.key(job)) ?? [])].flatMap(
+    ({ body, stamp }) => {
+      const version = kinds.spec.read(body)
+      return version === undefined ? [] : { ...version, stamp }
+    },
+  )
+  if (provenBody !== undefined) versions.push({ ...provenBody, stamp: proven!.stamp })
+  const plain = versions.find(({ spec }) => !isStrict(spec))
+  if (plain === undefined) return false
+  const isProvenSince =
+    provenBody !== undefined &&
+    isStrict(provenBody.spec) &&
+    !provenBody.isPartial &&
+    provenBody.generation > plain.generation
+  const hasRunSince = ({ body }: Placed): boolean =>
+    body.isStrict === true && body.runningSince !== null && body.createdStamp > plain.stamp
+  return !isProvenSince && !ofSlot(inventory.allocationsOf(job), slot).some(hasRunSince)
+}

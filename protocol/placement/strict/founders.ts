@@ -1,0 +1,73 @@
+/**
+ * Who votes on the first list of voters. There is no earlier list, so it is a quorum of the known members, including
+ * those that are down. A newcomer is never told of those, so the answers name them.
+ *
+ * A member abstains if it has not seen one of them since its own start, and then counts for neither side. It may have
+ * joined during a network partition, or have come back after a clean shutdown. In both cases the other side does not
+ * count it, and could have a quorum of its own.
+ */
+import type { Config } from '../../base/config.ts'
+import { compareText, type MemberId } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import { isPresent, type MemberState } from '../../base/member-state.ts'
+import { SparseSet } from '../../base/sparse.ts'
+import type { PlacementContext } from '../state/context.ts'
+import { isGoneForGood } from './voters.ts'
+
+export interface FoundersInit {
+  readonly config: Pick<Config, 'fullMeshMax'>
+  readonly context: Pick<PlacementContext, 'self' | 'read' | 'stateOf' | 'known'>
+}
+
+export class Founders {
+  readonly #init: FoundersInit
+  /** Members that this one knows only from its journal. */
+  readonly #unseen = new SparseSet<MemberId>()
+
+  constructor(init: FoundersInit) {
+    this.#init = init
+  }
+
+  /** To be called when the membership has read the journal, and nothing else yet. */
+  restore(): void {
+    const { context } = this.#init
+    for (const member of this.candidates()) if (member !== context.self) this.#unseen.add(member)
+  }
+
+  onHeard(member: MemberId): void {
+    if (this.#unseen.size > 0) this.#unseen.delete(member)
+  }
+
+  /** The members of the journal come as changes without a previous state, and a suspicion shows no life either. */
+  onStateChanged(member: MemberId, state: MemberState, previous: MemberState | null): void {
+    if (state === 'alive' && previous !== null && previous !== 'suspect') this.onHeard(member)
+  }
+
+  /** Sorted. The first `limits.voters` that do not abstain vote, so there are some to spare. */
+  candidates(): readonly MemberId[] {
+    const { context } = this.#init
+    const counts = (member: MemberId): boolean =>
+      context.stateOf(member) !== 'left' && !isGoneForGood(context, member)
+    return [...context.known()]
+      .filter(counts)
+      .sort(compareText)
+      .slice(0, 2 * limits.voters)
+  }
+
+  /** The candidates that are down. */
+  absent(): MemberId[] {
+    return this.candidates().filter((member) => !isPresent(this.#init.context.stateOf(member)))
+  }
+
+  /** `absent` are the members that the proposer knows to be down. */
+  abstains(absent: readonly MemberId[]): boolean {
+    const { config, context } = this.#init
+    if (absent.some((member) => context.stateOf(member) === undefined)) return true
+    const candidates = this.candidates()
+    // In a large cluster a member hears only its neighbours, and has to believe them that the others are alive.
+    const hearsAll = candidates.length <= config.fullMeshMax
+    return candidates
+      .slice(0, limits.voters)
+      .some((each) => this.#unseen.has(each) && (hearsAll || context.stateOf(each) !== 'alive'))
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * One attempt to change the voter list: the proposer of single-decree Paxos. A quorum of the current list promises a
+ * round, and then accepts the next list. So each generation has one list, whoever proposes and whoever fails.
+ */
+import type { MemberId } from '../../base/id.ts'
+import { limits } from '../../base/limits.ts'
+import { compareRounds } from './acceptor.ts'
+import type { VotersRequest, VotersResponse } from './message.ts'
+import { majorityOf, type VoterList } from './voters.ts'
+
+export interface Change {
+  /** Undefined for the first list. */
+  readonly base: VoterList | undefined
+  /** Who votes on it. */
+  readonly electorate: readonly MemberId[]
+  /** Those of them that are present, and so are asked. */
+  readonly present: readonly MemberId[]
+  readonly members: readonly MemberId[]
+  /** Only for the first list: those of the electorate that are down. */
+  readonly absent?: readonly MemberId[]
+  /** A quorum is not enough for the first phase, because one that has not answered may know of more members. */
+  readonly waitsForAll?: boolean
+  /** The member that it adds. It has to answer, or the new list could be without a quorum from the start. */
+  readonly newcomer?: MemberId | undefined
+}
+
+/** What the proposer has to do next. */
+export type Progress = 'wait' | 'ask' | 'chosen' | 'all-leave'
+
+export class Proposal {
+  readonly change: Change
+  readonly generation: number
+  readonly #round: number
+  readonly #answers = new Map<MemberId, VotersResponse>()
+  readonly #abstainers = new Set<MemberId>()
+  /** What is put to the vote in the second phase. */
+  #members: readonly MemberId[] | undefined
+
+  constructor(change: Change, generation: number, round: number) {
+    this.change = change
+    this.generation = generation
+    this.#round = round
+  }
+
+  /** The list that is chosen, once `onResponse` has said so. It may be that of an earlier proposer. */
+  get members(): readonly MemberId[] {
+    return this.#members ?? this.change.members
+  }
+
+  get request(): VotersRequest {
+    const { base, absent } = this.change
+    return {
+      type: 'voters-request',
+      base: base?.generation ?? null,
+      generation: this.generation,
+      round: this.#round,
+      ...(this.#members !== undefined && { members: [...this.#members] }),
+      ...(absent !== undefined && { absent: [...absent] }),
+      records: base === undefined ? [] : [base.record],
+    }
+  }
+
+  get recipients(): readonly MemberId[] {
+    const { present, newcomer } = this.change
+    return this.#members === undefined && newcomer ? [...present, newcomer] : present
+  }
+
+  onResponse(from: MemberId, response: VotersResponse): Progress {
+    const phase = this.#members === undefined ? 'prepare' : 'accept'
+    const isOurs = response.generation === this.generation && response.round === this.#round
+    if (!isOurs || response.phase !== phase) return 'wait'
+    this.#answers.set(from, response)
+    if (response.vote === 'abstain' && phase === 'prepare') this.#abstainers.add(from)
+    const voting = this.change.electorate
+      .filter((member) => !this.#abstainers.has(member))
+      .slice(0, limits.voters)
+    const answers = voting.flatMap((member) => this.#answers.get(member) ?? [])
+    const agreed = answers.filter(({ vote }) => vote === 'yes')
+    if (agreed.length < majorityOf(voting.length)) return 'wait'
+    if (phase === 'accept') return 'chosen'
+    const { present, newcomer, waitsForAll } = this.change
+    const haveAllAnswered = present.every((member) => this.#answers.has(member))
+    // When the whole cluster shuts down, the list stays as it is. Then any quorum of it can start again.
+    if (newcomer === undefined && answers.every(({ isLeaving }) => isLeaving))
+      return haveAllAnswered ? 'all-leave' : 'wait'
+    if (waitsForAll && !haveAllAnswered) return 'wait'
+    return this.#propose(agreed)
+  }
+
+  #propose(promises: readonly VotersResponse[]): Progress {
+    const { newcomer, members } = this.change
+    const accepted = promises.flatMap((promise) => promise.accepted ?? []).sort(compareRounds)
+    const earlier = accepted.at(-1)?.members
+    if (earlier === undefined && newcomer && !this.#answers.has(newcomer)) return 'wait'
+    this.#members = earlier ?? members
+    this.#answers.clear()
+    return 'ask'
+  }
+}

@@ -1,0 +1,202 @@
+/** The voter list changes only by a quorum of itself, and a job that becomes strict waits for its old instances. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { defaultConfig } from '../../../protocol/base/config.ts'
+import { Agents } from '../worlds/agents.ts'
+
+const voters = suite('protocol/placement/voters')
+const second = 1000
+const { leaseMs } = defaultConfig
+const singleton = { id: 'one', singleton: true }
+
+function start(members, job = undefined) {
+  const agents = new Agents({})
+  for (const member of members) agents.start(member)
+  agents.advance(20 * second)
+  if (job !== undefined) agents.submit(members[0], job)
+  agents.advance(20 * second)
+  return agents
+}
+
+const hostOf = (agents) => agents.tasks()[0]?.split('@')[1]
+const without = (members, ...gone) => [...members].filter((each) => !gone.includes(each))
+const shutDown = (agents, member) =>
+  agents.tell(member, { type: 'leave-requested', keepTasks: false })
+const forget = (agents, at, member) => agents.ask(at, { type: 'forget-node', member, copies: null })
+const reasonAt = (agents, member) => agents.core(member).view().why('one').slots[0].reason
+
+function votersAt(agents, member) {
+  const nodes = agents.core(member).view().nodes()
+  return nodes.flatMap(({ id, votes }) => (votes ? id : []))
+}
+
+/** Starts agents that reach only each other, and those in `side`. */
+function startApart(agents, members, side = []) {
+  const others = without(agents.members(), ...members, ...side)
+  for (const member of members) {
+    for (const other of others) agents.network.cut(member, other)
+    agents.start(member)
+  }
+}
+
+/** Lets time pass, and fails if a slot runs twice meanwhile. */
+function watch(agents, ms) {
+  for (let left = ms; left > 0; left -= 250) {
+    agents.advance(250)
+    const slots = agents.tasks().map((task) => task.split('@')[0])
+    assert.is(new Set(slots).size, slots.length, agents.tasks().join(' '))
+  }
+}
+
+for (const gapMs of [0, 500, 5000])
+  voters(`two of three that shut down ${gapMs} ms apart come back as no second quorum`, () => {
+    const agents = start([...'abc'], singleton)
+    const before = agents.tasks((allocation) => allocation)
+    const gone = without('abc', hostOf(agents))
+    shutDown(agents, gone[0])
+    agents.advance(gapMs)
+    shutDown(agents, gone[1])
+    agents.advance(30 * second)
+    assert.equal(votersAt(agents, hostOf(agents)), [hostOf(agents)])
+    startApart(agents, gone)
+    watch(agents, 10 * leaseMs)
+    agents.network.healAll()
+    watch(agents, 4 * leaseMs)
+    assert.equal(votersAt(agents, 'a'), [...'abc'])
+    assert.equal(
+      agents.tasks((allocation) => allocation),
+      before,
+    )
+  })
+
+voters('a shutdown in a minority does not make the rest of it a quorum', () => {
+  const agents = start([...'abcde'], singleton)
+  const [other, ...majority] = without('abcde', hostOf(agents))
+  agents.network.partition([hostOf(agents), other], majority)
+  agents.advance(5 * second)
+  shutDown(agents, other)
+  watch(agents, 6 * leaseMs)
+  assert.not.ok(agents.network.isRunning(other))
+  assert.ok(majority.includes(hostOf(agents)))
+})
+
+for (const lost of 'abc')
+  voters(`a cluster that shuts down together starts again without ${lost}`, () => {
+    const agents = start([...'abc'], singleton)
+    for (const member of 'abc') shutDown(agents, member)
+    agents.advance(2 * second)
+    assert.equal(agents.network.running(), [])
+    for (const member of without('abc', lost)) agents.start(member)
+    agents.advance(5 * leaseMs)
+    assert.is(agents.tasks().length, 1)
+  })
+
+voters('a slot follows a quick rolling reboot', () => {
+  const agents = start([...'abc'], singleton)
+  for (const member of 'abcabc') {
+    shutDown(agents, member)
+    watch(agents, 4 * second)
+    assert.is(agents.tasks().length, 1, `while ${member} is off`)
+    agents.start(member)
+    watch(agents, 2 * second)
+  }
+})
+
+voters('voters that leave take no lease away from under a host that hears only them', () => {
+  const agents = start([...'abcde'], singleton)
+  const host = hostOf(agents)
+  const [b, c, ...deaf] = without('abcde', host)
+  for (const member of deaf) agents.network.cut(host, member)
+  watch(agents, 4 * leaseMs)
+  for (const member of [b, c]) {
+    shutDown(agents, member)
+    watch(agents, second)
+  }
+  watch(agents, 6 * leaseMs)
+})
+
+voters('a voter whose disk is full gives no promise', () => {
+  const agents = start([...'abc'], singleton)
+  agents.ask('a', { type: 'delete-job', job: 'one', ifMatch: null, copies: null })
+  agents.advance(5 * second)
+  for (const member of 'bc') agents.fillDisk(member, true)
+  agents.submit('a', { id: 'other', count: 0 }, 1)
+  agents.advance(5 * second)
+  agents.submit('a', singleton, 1)
+  agents.advance(10 * second)
+  assert.equal(agents.tasks(), [])
+  agents.fillDisk('b', false)
+  agents.advance(10 * second)
+  assert.is(agents.tasks().length, 1)
+})
+
+voters('the first list is chosen while a minority is down', () => {
+  const agents = start([...'abc'])
+  agents.powerOff('a')
+  agents.advance(20 * second)
+  agents.submit('b', singleton)
+  agents.advance(second)
+  assert.is(agents.tasks().length, 1)
+})
+
+voters('members that join a minority before the first list do not make it a quorum', () => {
+  const agents = start([...'abc'])
+  agents.network.partition(['a'], [...'bc'])
+  agents.advance(20 * second)
+  startApart(agents, [...'pqr'], ['a'])
+  agents.advance(20 * second)
+  for (const member of 'ab') agents.submit(member, singleton)
+  watch(agents, 6 * leaseMs)
+  assert.ok('bc'.includes(hostOf(agents)))
+  assert.match(reasonAt(agents, 'a'), /^waits for the first election of voters/)
+})
+
+voters('members that come back from a shutdown choose no first list of their own', () => {
+  const agents = start([...'abc'])
+  for (const member of 'bc') shutDown(agents, member)
+  agents.advance(20 * second)
+  startApart(agents, [...'bc'])
+  for (const member of 'ab') agents.submit(member, singleton)
+  watch(agents, 6 * leaseMs)
+  assert.is(hostOf(agents), 'a')
+})
+
+for (const count of [1, 3])
+  voters(`a job of ${count} that becomes a singleton waits for a node that is cut off`, () => {
+    const agents = start([...'abc'], { id: 'one', count, update: { parallel: 3 } })
+    const alone = hostOf(agents)
+    const majority = without('abc', alone)
+    agents.network.partition([alone], majority)
+    agents.submit(majority[0], { ...singleton, count, update: { parallel: 3 } })
+    const { length } = agents.starts
+    agents.advance(8 * leaseMs)
+    const isStrict = ({ allocation }) =>
+      agents.core(majority[0]).view().allocation(allocation)?.body.isStrict
+    assert.equal(agents.starts.slice(length).filter(isStrict), [])
+    assert.match(reasonAt(agents, majority[0]), new RegExp(`^${alone} may still run .*forget`))
+    agents.network.healAll()
+    agents.advance(8 * leaseMs)
+    assert.is(agents.tasks().length, count)
+    assert.equal(
+      agents.tasks((allocation) => `${isStrict({ allocation })}`).map((each) => each.split('@')[0]),
+      Array(count).fill('true'),
+    )
+  })
+
+voters('it waits no longer for a node that is forgotten, and only once', () => {
+  const agents = start([...'abcde'], { id: 'one' })
+  const lost = hostOf(agents)
+  const [asked] = without('abcde', lost)
+  agents.powerOff(lost)
+  agents.submit(asked, singleton)
+  agents.advance(6 * leaseMs)
+  assert.equal(agents.tasks(), [])
+  forget(agents, asked, lost)
+  agents.advance(10 * second)
+  assert.is(agents.tasks().length, 1)
+  agents.powerOff(hostOf(agents))
+  agents.advance(4 * leaseMs)
+  assert.is(agents.tasks().length, 1)
+})
+
+voters.run()
