@@ -50,7 +50,10 @@ export function addNodes(program: Command): void {
     'until nothing is left on them',
   )
     .option('--off', 'take the nodes back into use')
-    .option('--deadline <duration>', 'stop what is still there then, also what may not be repeated')
+    .option(
+      '--deadline <duration>',
+      'stop what is still there then, also batches that have not ended',
+    )
     .option('--move-volumes', 'take the volumes along, which their instances cannot do without')
     .action(async (nodes: string[], options: DrainOptions, command: Command) => {
       const client = clientOf(options, command)

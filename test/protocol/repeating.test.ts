@@ -102,6 +102,33 @@ repeating('a drain waits for the end of what may not be begun again, or for its 
   }
 })
 
+const drains: [what: string, more: object, deadlineMs: number | null, starts: number][] = [
+  ['a batch finish', {}, 3_600_000, 1],
+  ['a batch finish, without a deadline', {}, null, 1],
+  ['a scheduled run finish', { schedule: { every: '1m' } }, 3_600_000, 1],
+  ['a batch run until its deadline, and then repeats it elsewhere', {}, 5000, 2],
+]
+
+for (const [what, more, deadlineMs, starts] of drains)
+  repeating(`a drain lets ${what}`, () => {
+    const agents = begun(new Agents({ seed: 1 }))
+    agents.submit('a', { ...batch(['crash', '20000', '0'], 3), count: 1, ...more })
+    while (agents.starts.length === 0) agents.advance(1000)
+    const { at: member, allocation } = agents.starts[0]!
+    agents.ask('a', { type: 'drain-node', member, draining: true, deadlineMs, copies: null })
+    agents.advance(3000)
+    assert.equal(
+      agents.tasks((id) => id),
+      [`${allocation}@${member}`],
+    )
+    agents.advance(40_000)
+    assert.is(agents.starts.length, starts)
+    assert.is(
+      agents.core('a').view().allocation(agents.starts.at(-1)!.allocation)!.state,
+      'complete',
+    )
+  })
+
 repeating('a drain that goes on takes a deadline, and a shorter one', () => {
   for (const firstMs of [null, 600_000]) {
     const agents = begun(new Agents())

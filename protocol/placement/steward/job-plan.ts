@@ -123,9 +123,9 @@ export const waitsForSlot0 = 'slot 0 has to be healthy first'
 export const volumeIsMoving = 'its volume is being copied to another node'
 
 /**
- * `asked` means that a request is pending. `draining` means that a batch may not be begun again, so the drain of its
- * node waits until it ends. `queued` means that as many slots of a batch run as may run at the same time, and `over`
- * that the batch goes no further.
+ * `asked` means that a request is pending. `draining` means that a batch is under way or may not be repeated, so the
+ * drain of its node waits until it ends. `queued` means that as many slots of a batch run as may run at the same time,
+ * and `over` that the batch goes no further.
  */
 export type WaitReason =
   | 'suspect'

@@ -196,7 +196,7 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
   const { slot, placed, remaining } = facts
   const { job, records, now } = input
   const isUpToDate = isCurrent(job, old.body)
-  if (job.spec.type === 'batch' && isUpToDate && !mayRepeat(job.spec, triesOf(old.body)))
+  if (job.spec.type === 'batch' && isUpToDate && staysUntilItEnds(job, old, records))
     return waiting(slot, 'draining')
   // Either the new allocation is being given up, or only one may run. Nothing else is tried until it has ended.
   const isGivenUp = remaining.some((each) => isStoppingNew(job, each))
@@ -216,6 +216,16 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
   const cause = isUpToDate ? causeToLeave(old, records) : 'update'
   const tries = triesBefore(job, placed)
   return { type: 'outdated', slot, failures: failure?.failures ?? 0, ...tries, old, cause }
+}
+
+/**
+ * A drain lets work that is under way finish. Its host stops it at the deadline of the drain. Work that may not be
+ * repeated is never moved.
+ */
+function staysUntilItEnds(job: Job, old: Placed, records: JobFacts['records']): boolean {
+  if (!mayRepeat(job.spec, triesOf(old.body))) return true
+  const isUnderWay = old.body.tasks.some(({ state }) => state === 'starting' || state === 'running')
+  return isUnderWay && causeToLeave(old, records) === 'drain'
 }
 
 function causeToLeave(old: Placed, records: JobFacts['records']): SlotToReplace['cause'] {

@@ -282,6 +282,8 @@ function slotStatus(
 function reasonOf({ reason }: Wait, ofSlot: readonly Placed[], job: Job): string | undefined {
   if (reason === 'queued') return `${job.spec.batch?.parallelism} run at the same time`
   if (reason === 'over') return failureOf(ofSlot) ?? 'it was not begun'
+  if (reason === 'draining' && job.spec.restart.attempts > 0)
+    return 'it has to leave its node, but stays until it ends or the deadline of the drain is over'
   if (reason === 'draining')
     return 'it has to leave its node, but it may not be repeated, so it stays until it ends'
   return reason === 'backing-off' ? failureOf(ofSlot) : reason
