@@ -11,6 +11,7 @@ import { after } from './base/timer.ts'
 import type { InCloud } from './cloud/this-machine.ts'
 import { noteEnd } from './doctor/last-end.ts'
 import { type FetchKey, openDataDirectory } from './identity/data-directory.ts'
+import { becomeChildOfInit } from './init-process.ts'
 import { listenFailure } from './listen-failure.ts'
 import { listenedOn } from './network/wire/address.ts'
 import { seekerOf } from './node-description.ts'
@@ -23,6 +24,7 @@ const leaveMarginMs = 30_000
 const forcedExitCode = 1
 
 export async function runAgent(flags: Flags): Promise<void> {
+  becomeChildOfInit()
   const settings = readSettings(flags, process.env)
   const logger = createLogger(settings)
   const onBug = (error: unknown, record?: string) => {
