@@ -21,11 +21,13 @@ import { type DataDirectory, journaledAddresses } from './identity/data-director
 import { portsOf } from './ingress/settings.ts'
 import type { Admissions } from './join/admissions.ts'
 import { findAgents } from './join/find.ts'
+import type { MachineAddresses } from './machine/addresses.ts'
+import { localView } from './machine/local-view.ts'
 import { Names } from './names/names.ts'
 import { createNetwork } from './network/libp2p-network.ts'
 import type { DuplicateAgent, Network } from './network/network.ts'
 import { parseHostPort } from './network/wire/address.ts'
-import { announced, hostOf, joinedAt, reachableUrl, seekerOf } from './node-description.ts'
+import { announced, joinedAt, reachableUrl, seekerOf } from './node-description.ts'
 import { receive } from './receive.ts'
 import { EngineCare } from './runtime/docker/care.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
@@ -52,6 +54,7 @@ export interface AdapterInit {
   readonly directory: DataDirectory
   readonly logger: Logger
   readonly driver: Driver
+  readonly machine: MachineAddresses
 }
 
 /** What effects act on and the API asks. */
@@ -70,11 +73,13 @@ export interface Adapters {
 }
 
 export function createRuntimes(
-  { settings, directory, driver, logger }: AdapterInit,
+  { settings, directory, driver, logger, machine }: AdapterInit,
   { createProcessRuntime, createDockerRuntime }: RuntimeFactories,
-  hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound'> & { onEnded(ref: TaskRef): void },
+  hooks: Pick<RuntimesOptions, 'onKindsChanged' | 'onFound' | 'onContainerFailed'> & {
+    onEnded(ref: TaskRef): void
+  },
 ): Runtimes {
-  const { runtime, data: dataDir, advertise, offer } = settings
+  const { runtime, data: dataDir, offer } = settings
   const policy = createPolicy(settings, logger)
   const onExit: ExitListener = (ref, exit) => {
     policy.forget(ref)
@@ -92,8 +97,7 @@ export function createRuntimes(
         nodeId: directory.identity.self,
         cluster: directory.keyring.cluster,
         onExit,
-        // An advertised address may be that of another machine, which forwards to this one.
-        hostIp: advertise === undefined ? hostOf(settings) : '0.0.0.0',
+        hostIp: () => machine.published,
         policy,
         host: process.env.DOCKER_HOST,
         directory: dataDir,
@@ -148,13 +152,14 @@ export function createDiskParts(
 }
 
 export function createNames(
-  { settings, directory, logger }: AdapterInit,
+  { settings, directory, logger, machine }: AdapterInit,
   around: Pick<UpgraderInit, 'view' | 'api' | 'onChanged'>,
 ): Names {
   return new Names({
     ...{ ...around, cluster: directory.keyring.cluster, logger },
     isWanted: settings.names === 'auto',
-    isLocal: isLoopback(hostOf(settings)),
+    view: () => localView(around.view()),
+    isLocal: () => isLoopback(machine.advertised),
     range: new AddressRange(settings.serviceCidr),
     ingressPorts: settings.ingress && portsOf(settings.ingress),
   })
@@ -175,20 +180,20 @@ export function createSecrets(
 }
 
 export function createTaskAccess(
-  { settings, directory: { identity, keyring, roster } }: AdapterInit,
+  { settings, machine, directory: { identity, keyring, roster } }: AdapterInit,
   { view, api, names }: Pick<UpgraderInit, 'view' | 'api'> & Pick<Adapters, 'names'>,
 ): TaskAccess {
   return new TaskAccess({
     ...{ seal: identity.seal, view },
     keys: () => roster.soundKeys(keyring, view().time()),
     isRevoked: (member) => roster.isRevoked(member),
-    api: () => reachableUrl(settings, api()),
+    api: () => reachableUrl(settings, machine.bind, api()),
     apiAddress: () => names.apiAddress,
   })
 }
 
 export function createChecks(
-  { settings, driver }: AdapterInit,
+  { machine, driver }: AdapterInit,
   runtimes: Runtimes,
   secretsOf: TaskFiles['secretsOf'],
 ): CheckMonitor {
@@ -197,7 +202,7 @@ export function createChecks(
     engine: runtimes.engine,
     environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...secretsOf(ref) }),
     onChange: (change) => driver.tell({ type: 'check-reported', ...change }),
-    host: settings.advertise === undefined ? hostOf(settings) : '127.0.0.1',
+    machine,
   })
 }
 
@@ -213,7 +218,7 @@ export interface NetworkHooks {
 }
 
 export function connectAgent(
-  { settings, directory, driver, logger }: AdapterInit,
+  { settings, directory, driver, logger, machine }: AdapterInit,
   hooks: NetworkHooks,
 ): Network {
   const { keyring, roster, entries, identity } = directory
@@ -233,7 +238,7 @@ export function connectAgent(
     listen: settings.listen,
     announce: announced(settings),
     join: [...settings.join],
-    find: (address) => findAgents(address, seekerOf(settings, keyring.cluster)),
+    find: (address) => findAgents(address, seekerOf(settings, machine.advertised, keyring.cluster)),
     ...journaledAddresses(entries, identity.self),
     handlers: {
       ...receive(driver, (member, bytes) => network.penalize(member, bytes)),
@@ -272,12 +277,14 @@ const unwelcome = {
 }
 
 export function createTrust(
-  { settings, directory, driver, logger }: AdapterInit,
+  { settings, directory, driver, logger, machine }: AdapterInit,
   around: Pick<TrustInit, 'view' | 'onRevoked'> & Pick<Adapters, 'network'>,
 ): Trust {
   const { joinToken: token, name, data } = settings
   const newcomer = () => {
-    const address = parseHostPort(joinedAt(settings, around.network.addresses()))
+    const address = parseHostPort(
+      joinedAt(settings, machine.advertised, around.network.addresses()),
+    )
     return token && address && { token, identity: directory.identity, name, address }
   }
   const request = (command: Command) => driver.request(command)

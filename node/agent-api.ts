@@ -27,6 +27,7 @@ import { clockTrouble } from './base/clock-trouble.ts'
 import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
+import type { NodeWatch } from './conditions/node-watch.ts'
 import { doctorRoutes } from './doctor/routes.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { dcosDoor } from './doors/dcos/mount.ts'
@@ -35,12 +36,13 @@ import { mesosDoor } from './doors/mesos/mount.ts'
 import type { Driver } from './driver.ts'
 import { GivenCertificate } from './http/given-certificate.ts'
 import { authorityCertificate } from './identity/authority.ts'
-import { apiToken } from './identity/cluster-key.ts'
+import { apiToken, keyName } from './identity/cluster-key.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
 import { IngressMount } from './ingress/mount.ts'
 import { ingressRoutes } from './ingress/routes.ts'
 import { addressesOf } from './ingress/settings.ts'
 import { joinTokenRoutes } from './join/routes.ts'
+import type { MachineAddresses } from './machine/addresses.ts'
 import type { Metrics } from './metrics/metrics.ts'
 import { metricsRoutes } from './metrics/routes.ts'
 import type { Names } from './names/names.ts'
@@ -79,6 +81,8 @@ export interface BackendParts {
   readonly notifications: Notifications
   readonly metrics: Metrics
   readonly usage: UsageSampler
+  readonly machine: Pick<MachineAddresses, 'all' | 'advertised'>
+  readonly nodeWatch: Pick<NodeWatch, 'conditions' | 'troubles'>
   readonly names: Pick<Names, 'path' | 'lack' | 'otherRanges' | 'onTraffic'>
   view(): ClusterView
   readonly begun: Promise<void>
@@ -127,7 +131,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   ]
   const onError = (error: unknown, request: string) =>
     logger.error({ err: error, request }, 'a request failed')
-  const credentials = () => credentialsOf(backend, keyring)
+  const credentials = () => credentialsOf(backend, keyring, parts.machine)
   const { serve, admitJob } = kubernetesDoor(backend, onError)
   const authority = () => authorityCertificate(keyring.keys[0])
   const keepFile = (sha256: string, bytes: Buffer) => parts.artifacts.artifacts.put(sha256, bytes)
@@ -140,7 +144,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   }
   const keepOld = (err: unknown) => logger.warn({ err }, 'the earlier certificate stays in use')
   const certificate = settings.certificate && new GivenCertificate(settings.certificate, keepOld)
-  const credentialsVersion = () => keyring.keys
+  const credentialsVersion = () => [...keyring.keys.map(keyName), ...parts.machine.all].join()
   const access = { audit, tls: settings.tls, certificate, admitJob, credentialsVersion }
   const { begun } = parts
   const options = { onError, onListening, credentials, routes, doors, begun, ...access }
@@ -229,6 +233,7 @@ function createBackend(
       const clockAheadMs = view.node(parts.self)?.clockAheadMs ?? 0
       return [
         ...storageTroubles(parts.directory, view),
+        ...parts.nodeWatch.troubles(),
         ...runtimes.troubles(),
         ...parts.trust.troubles(),
         ...network.troubles(),
@@ -240,6 +245,7 @@ function createBackend(
         clockTrouble(clockAheadMs) ?? [],
       ].flat()
     },
+    conditions: () => parts.nodeWatch.conditions(),
     failingOutlets: () => outlets.failing(),
     api: () => parts.api(),
     ingress: addressesOf(parts.settings.ingress),

@@ -8,6 +8,7 @@ import type { ObservedTask } from '../protocol/contract/event.ts'
 import type { Command, Reply } from '../protocol/contract/request.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import type { Core } from '../protocol/core.ts'
+import type { TaskSpec } from '../protocol/records/job/task.ts'
 import type { TaskAccess } from './access/task-access.ts'
 import {
   type Adapters,
@@ -29,20 +30,25 @@ import { Clock } from './base/clock.ts'
 import type { AgentError } from './base/errors.ts'
 import { type Logger, logNotification } from './base/logger.ts'
 import { beginCore } from './begin-core.ts'
+import { NodeWatch } from './conditions/node-watch.ts'
+import { TaskWatch } from './conditions/task-watch.ts'
 import { TaskFiles } from './documents/task-files.ts'
 import { Driver } from './driver.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
 import { IdentityClaim } from './identity/identity-claim.ts'
 import { listenFailure } from './listen-failure.ts'
+import type { MachineAddresses } from './machine/addresses.ts'
+import { localView } from './machine/local-view.ts'
 import { Metrics } from './metrics/metrics.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
-import { hostOf, joinedAt, reachableUrl } from './node-description.ts'
+import { joinedAt, reachableUrl } from './node-description.ts'
 import { NodeReporter } from './node-reporter.ts'
 import { Notifications } from './notifications.ts'
-import { clientsHaveLeft, endTasks, longestStopMs } from './own-tasks.ts'
+import { endTasks, longestStopMs } from './own-tasks.ts'
 import { Performer } from './perform.ts'
 import { Recorder, recordFile } from './recorder.ts'
+import { hasHostNetwork } from './runtime/environment.ts'
 import type { RuntimeFactories } from './runtime/factories.ts'
 import { createGuards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
@@ -54,12 +60,14 @@ import { AddressNews } from './services/address-news.ts'
 import { endpointsFor, peersOf } from './services/peers.ts'
 import { servicePlaces } from './services/service-variables.ts'
 import type { Settings } from './settings.ts'
+import { awaitClients } from './stopping/await-clients.ts'
 import { lingerMs } from './trust/trust.ts'
 import { UsageSampler } from './usage/sampler.ts'
 
 export interface AgentInit {
   readonly settings: Settings
   readonly logger: Logger
+  readonly machine: MachineAddresses
   /** Called after a bug, when the flight record is written. The process must end. */
   readonly onBug: (error: unknown, record: string) => void
 }
@@ -88,6 +96,8 @@ export class Agent {
   readonly #claim: IdentityClaim
   readonly #metrics: Metrics
   readonly #usage: UsageSampler
+  readonly #nodeWatch: NodeWatch
+  readonly #taskWatch: TaskWatch
   readonly #stopped = Promise.withResolvers<void>()
   readonly #begun = Promise.withResolvers<void>()
   #core: Core | undefined
@@ -98,19 +108,27 @@ export class Agent {
   #closing: Promise<void> | undefined
 
   constructor(init: AgentInit, directory: DataDirectory, runtimes: RuntimeFactories) {
-    const { settings, logger } = init
+    const { settings, logger, machine } = init
     this.#init = init
     this.#directory = directory
     this.self = directory.identity.self
     this.cluster = directory.keyring.cluster
     this.#driver = this.#createDriver()
-    const shared = { settings, directory, logger, driver: this.#driver }
+    const shared = { settings, directory, logger, machine, driver: this.#driver }
     this.#secrets = createSecrets(shared, () => this.view())
     this.#ports = new PortTable(settings.ports ? { range: settings.ports } : {})
     this.#runtimes = createRuntimes(shared, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
       onFound: (tasks) => this.#adopt(tasks),
       onEnded: (ref) => this.#taskFiles.forget(ref),
+      onContainerFailed: () => void this.#nodeWatch.lookAtEngine(),
+    })
+    const watched = { machine, runtimes: this.#runtimes }
+    this.#nodeWatch = new NodeWatch({ ...watched, onChanged: () => this.#reporter.update() })
+    this.#taskWatch = new TaskWatch({
+      ...watched,
+      view: () => this.view(),
+      tell: (event) => this.#driver.tell(event),
     })
     this.#taskFiles = new TaskFiles({
       ...{ node: this.self, dataDir: settings.data },
@@ -147,13 +165,13 @@ export class Agent {
       identity: directory.identity,
       data: settings.data,
       logger,
-      joinedAt: () => joinedAt(settings, this.peerAddresses),
+      joinedAt: () => joinedAt(settings, machine.advertised, this.peerAddresses),
       onLost: () => void this.#giveWay(),
     })
     const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
     this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
     const api = { troubles: () => this.#api?.troubles?.() ?? [] }
-    const told = { usage: this.#usage, api, core: () => this.#core }
+    const told = { usage: this.#usage, nodeWatch: this.#nodeWatch, api, core: () => this.#core }
     this.#reporter = new NodeReporter({ ...shared, ...adapters, ...told })
     this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
   }
@@ -197,7 +215,23 @@ export class Agent {
     const all = [this.#usage, secrets, this.#names, artifacts, trust, ...diskChores]
     for (const each of all) each.start()
     this.#addressNews.start()
+    this.#followMachine()
     this.#logStart()
+  }
+
+  #followMachine(): void {
+    const { machine } = this.#init
+    machine.follow((previous) => {
+      this.#reporter.update()
+      void this.#taskWatch.lookAtAll()
+      // A link from an address that is gone would stay silent until both ends have given it up.
+      if (machine.has(previous)) return
+      for (const { id } of this.view().nodes())
+        if (this.#network.isLinked(id)) this.#network.cut(id)
+    })
+    for (const each of [machine, this.#nodeWatch, this.#taskWatch]) each.start()
+    this.#reporter.update()
+    void this.#begun.promise.then(() => this.#taskWatch.lookAtAll())
   }
 
   #logStart(): void {
@@ -260,6 +294,7 @@ export class Agent {
     this.#isLeaving = true
     this.#reporter.stop()
     this.#usage.stop()
+    for (const each of [this.#init.machine, this.#nodeWatch, this.#taskWatch]) each.stop()
     this.#secrets.stop()
     this.#adapters.artifacts.stop()
     for (const each of [this.#adapters.trust, ...this.#adapters.diskChores]) each.stop()
@@ -313,19 +348,21 @@ export class Agent {
   }
 
   #createPerformer(): Performer {
-    const { settings, logger } = this.#init
+    const { settings, logger, machine } = this.#init
+    const local = () => localView(this.view())
+    const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
     return new Performer({
       store: this.#directory.journal,
       ...this.#adapters,
       ports: this.#ports,
       checks: this.#checks,
-      node: { name: settings.name, host: hostOf(settings) },
+      node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
-      servicesNear: (job) => servicePlaces(this.view().services(), job, this.#names.isServing),
+      servicesNear: (job) => servicePlaces(local().services(), job, this.#names.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),
-      clientsHaveLeft: (allocation) => clientsHaveLeft(this.view(), allocation),
-      peersOf: (job) => peersOf(this.view(), job),
-      endpointsFor: (job, task) => endpointsFor(this.view(), job, task),
+      awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
+      peersOf: (job, task) => peersOf(viewFor(task), job),
+      endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock),
       taskFiles: this.#taskFiles,
@@ -360,7 +397,7 @@ export class Agent {
   }
 
   async #serve(): Promise<void> {
-    const { settings, logger } = this.#init
+    const { settings, logger, machine } = this.#init
     const { host, port } = settings.api
     const parts = {
       self: this.self,
@@ -372,11 +409,14 @@ export class Agent {
       notifications: this.#notifications,
       metrics: this.#metrics,
       usage: this.#usage,
+      machine,
+      nodeWatch: this.#nodeWatch,
       view: () => this.view(),
       begun: this.#begun.promise,
       ready: () => this.#isReady && !this.#isLeaving,
-      api: () => reachableUrl(settings, this.#apiUrl),
-      peerPort: () => Number(joinedAt(settings, this.peerAddresses).split(':').at(-1)),
+      api: () => reachableUrl(settings, machine.advertised, this.#apiUrl),
+      peerPort: () =>
+        Number(joinedAt(settings, machine.advertised, this.peerAddresses).split(':').at(-1)),
     }
     this.#api = createAgentApi(parts, logger)
     this.#apiUrl = (await this.#api.listen(host, port)).url

@@ -1,49 +1,33 @@
 /** Describes this node for its record: its name, where it is reached, and what it offers. */
-import { isIPv4 } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { isIPv6 } from 'node:net'
 import { usualRange } from '../protocol/discovery/address-range.ts'
+import type { Condition } from '../protocol/records/condition.ts'
 import type { Resources } from '../protocol/records/job/resources.ts'
 import type { NodeBody } from '../protocol/records/node.ts'
 import { version } from './base/version.ts'
 import { isLoopback } from './http/auth.ts'
 import type { Seeker } from './join/find.ts'
-import { isLinkLocal } from './names/ranges/footprint.ts'
-import { toHostPort, toMultiaddr } from './network/wire/address.ts'
+import { MachineAddresses, type Place } from './machine/addresses.ts'
+import { isLinkLocal, isWildcard } from './machine/interfaces.ts'
+import { formatHostPort, toHostPort, toMultiaddr } from './network/wire/address.ts'
 import { countsOf, labelsOf } from './runtime/resources/offer.ts'
 import { cpuOf } from './runtime/resources/settings.ts'
 import type { Settings } from './settings.ts'
 
-type Place = Pick<Settings, 'advertise' | 'listen'>
+/** Describes this node as one that looks for the other agents of a cluster. */
+export function seekerOf({ listen }: Place, host: string, cluster: string): Seeker {
+  return { cluster, host, port: listen.port }
+}
 
 /**
- * The host at which others reach this node and its tasks: the one that the operator advertises, or the one that the
- * agent listens on. If that is a wildcard, it is the machine's first address.
+ * The URL of the API. Where it listens on all addresses, it is the one at `host`, or at the best address of the machine
+ * if that is only the loopback or of another family.
  */
-export function hostOf({ advertise, listen }: Place): string {
-  if (advertise !== undefined) return advertise
-  return isWildcard(listen.host) ? (firstAddress() ?? '127.0.0.1') : listen.host
-}
-
-/** Describes this node as one that looks for the other agents of a cluster. */
-export function seekerOf(place: Place, cluster: string): Seeker {
-  return { cluster, host: hostOf(place), port: place.listen.port }
-}
-
-/** The URL of the API for clients. Where it listens on all addresses, it is one that other machines can use. */
-export function reachableUrl({ advertise, api }: Pick<Settings, 'advertise' | 'api'>, url: string) {
+export function reachableUrl({ api }: Pick<Settings, 'api'>, host: string, url: string): string {
   if (!isWildcard(api.host)) return url
-  const host = hostOf({ advertise, listen: api })
-  return `http://${host.includes(':') ? `[${host}]` : host}:${url.split(':').at(-1)}`
-}
-
-function isWildcard(host: string): boolean {
-  return host === '0.0.0.0' || host === '::'
-}
-
-function firstAddress(): string | undefined {
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
-  return all.find(({ address, internal }) => !internal && isIPv4(address) && !isLinkLocal(address))
-    ?.address
+  const isServed = !isLoopback(host) && (api.host === '::' || !isIPv6(host))
+  const at = isServed ? host : new MachineAddresses({ advertise: undefined, listen: api }).bind
+  return `http://${formatHostPort({ host: at, port: Number(url.split(':').at(-1)) })}`
 }
 
 /** The multiaddrs that others are told instead of those that the agent listens on. None means no difference. */
@@ -67,17 +51,21 @@ export function reachable(addresses: readonly string[], host: string): string[] 
 }
 
 /** HOST:PORT for the `--join` of other agents. */
-export function joinedAt(place: Place, addresses: readonly string[]): string {
-  const [best] = reachable(addresses, hostOf(place))
-  return toHostPort(best ?? '') ?? `${place.listen.host}:${place.listen.port}`
+export function joinedAt({ listen }: Place, host: string, addresses: readonly string[]): string {
+  const [best] = reachable(addresses, host)
+  return toHostPort(best ?? '') ?? formatHostPort(listen)
 }
 
 /** Port 0 is any that is free, and nobody else knows which one. */
-function servesOthers(api: Settings['api'], host: string): boolean {
-  return api.port > 0 && !isLoopback(host) && (isWildcard(api.host) || api.host === host)
+function servesOthers(api: Settings['api'], { advertised, bind }: Offer['machine']): boolean {
+  if (api.port === 0 || isLoopback(advertised)) return false
+  if (isWildcard(api.host)) return api.host === '::' || !isIPv6(bind)
+  return !isLoopback(api.host) && (api.host === advertised || api.host === bind)
 }
 
 export interface Offer {
+  readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
+  readonly conditions: readonly Condition[]
   readonly addresses: readonly string[]
   readonly capacity: Resources
   readonly runtimes: NodeBody['runtimes']
@@ -88,7 +76,7 @@ export interface Offer {
 }
 
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
-  const host = hostOf(settings)
+  const { advertised: host, bind } = offer.machine
   const [devices, { real }] = [countsOf(settings.offer), cpuOf(settings)]
   return {
     name: settings.name,
@@ -100,13 +88,15 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     runtimes: offer.runtimes,
     ...(offer.policy && { policy: offer.policy }),
     ...(offer.troubles.length > 0 && { troubles: offer.troubles }),
+    ...(offer.conditions.length > 0 && { conditions: offer.conditions }),
     keys: offer.keys,
     hasRoster: true,
     hasQuotas: true,
     canRebalance: true,
     hasFrameworks: true,
     host,
-    ...(servesOthers(settings.api, host) && { apiPort: settings.api.port }),
+    ...(bind !== host && { bindHost: bind }),
+    ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
     version,
     ...(offer.installation && { installation: offer.installation }),

@@ -6,8 +6,10 @@ import type { Core } from '../protocol/core.ts'
 import type { Resources } from '../protocol/records/job/resources.ts'
 import type { NodeBody } from '../protocol/records/node.ts'
 import type { Logger } from './base/logger.ts'
+import type { NodeWatch } from './conditions/node-watch.ts'
 import type { Driver } from './driver.ts'
 import type { DataDirectory } from './identity/data-directory.ts'
+import type { MachineAddresses } from './machine/addresses.ts'
 import type { Names } from './names/names.ts'
 import type { Network } from './network/network.ts'
 import { describeNode } from './node-description.ts'
@@ -29,6 +31,8 @@ export interface NodeReporterInit {
   readonly driver: Driver
   readonly directory: Pick<DataDirectory, 'journal' | 'setAside'>
   readonly core: () => Core | undefined
+  readonly machine: MachineAddresses
+  readonly nodeWatch: Pick<NodeWatch, 'conditions' | 'troubles'>
   readonly network: Network
   readonly runtimes: Runtimes
   readonly secrets: Pick<Secrets, 'sealer' | 'troubles'>
@@ -84,6 +88,7 @@ export class NodeReporter {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
     const sources = [
       { troubles: () => storageTroubles(this.#init.directory, this.#init.core()?.view()) },
+      this.#init.nodeWatch,
       runtimes,
       trust,
       network,
@@ -94,6 +99,8 @@ export class NodeReporter {
     ]
     const troubles = [...sources.flatMap((each) => each.troubles()), ...deviceTroubles(settings)]
     return describeNode(settings, {
+      machine: this.#init.machine,
+      conditions: this.#init.nodeWatch.conditions(),
       addresses: network.addresses(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),

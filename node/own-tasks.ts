@@ -1,17 +1,18 @@
 /** The tasks that this node runs, and how long they may take to end. */
-import type { AllocationId, Millis } from '../protocol/base/id.ts'
+import type { Millis } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
 import { isEnded } from '../protocol/records/allocation.ts'
 import { durationMs } from '../protocol/records/job/duration.ts'
 import type { TaskRole } from '../protocol/records/job/role.ts'
 import { stopDelayMs } from '../protocol/records/job/task.ts'
-import { untilUncalled } from './runtime/callers.ts'
 import type { Runtime, TaskRef } from './runtime/runtime.ts'
 
 interface OwnTask {
   readonly ref: TaskRef
   readonly delayMs: Millis
   readonly graceMs: Millis
+  /** How long it may go on for open requests. */
+  readonly drainMs: Millis
   readonly role: TaskRole | undefined
 }
 
@@ -23,6 +24,7 @@ function ownTasks(view: ClusterView): OwnTask[] {
       ref: { allocation: body.id, task: task.name },
       delayMs: stopDelayMs(task, services.length > 0),
       graceMs: durationMs(task.stopGrace),
+      drainMs: services.length > 0 && task.role !== 'sidecar' ? durationMs(task.stopGrace) : 0,
       role: task.role,
     }))
   })
@@ -38,20 +40,13 @@ export function longestStopMs(view: ClusterView): Millis {
 function stopMsOf(tasks: readonly OwnTask[]): Millis {
   const isLate = ({ role }: OwnTask) => role === 'sidecar' || role === 'last'
   const longestOf = (some: readonly OwnTask[]) =>
-    Math.max(0, ...some.map(({ delayMs, graceMs }) => delayMs + graceMs))
+    Math.max(0, ...some.map(({ delayMs, drainMs, graceMs }) => delayMs + drainMs + graceMs))
   const last = tasks.filter(({ role }) => role === 'last')
   return (
     longestOf(tasks.filter((task) => !isLate(task))) +
     longestOf(tasks.filter(({ role }) => role === 'sidecar')) +
     last.reduce((sum, { graceMs }) => sum + graceMs, 0)
   )
-}
-
-/** Resolves when no new clients come to the ports of the allocation, or after a few seconds. */
-export async function clientsHaveLeft(view: ClusterView, id: AllocationId): Promise<void> {
-  const { ports = {}, tasks = [] } = view.allocation(id)?.body ?? {}
-  const containers = tasks.flatMap(({ containerId, pid }) => (containerId && pid ? [pid] : []))
-  await untilUncalled({ ports: Object.values(ports), containers })
 }
 
 /** Resolves when all have ended, or could not be ended. */

@@ -33,9 +33,17 @@ import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import { after } from './base/timer.ts'
 import { variablesFrom } from './documents/bundles.ts'
 import { secretsIn, type TaskFiles } from './documents/task-files.ts'
+import type { MachineAddresses } from './machine/addresses.ts'
 import type { Network } from './network/network.ts'
+import { formatHostPort } from './network/wire/address.ts'
 import { failed, withoutValues } from './runtime/effect-failure.ts'
-import { type PlacedTask, runnableTask, taskStart, withVariables } from './runtime/environment.ts'
+import {
+  hasHostNetwork,
+  type PlacedTask,
+  runnableTask,
+  taskStart,
+  withVariables,
+} from './runtime/environment.ts'
 import type { Guards } from './runtime/guard/guards.ts'
 import type { CheckMonitor } from './runtime/health.ts'
 import { startTask, stopTask } from './runtime/hooks/run.ts'
@@ -61,16 +69,19 @@ export interface World {
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
   readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
   /** Tasks are told this about their node. */
-  readonly node: { readonly name: string; readonly host: string }
+  readonly node: {
+    readonly name: string
+    readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
+  }
   readonly secrets: Pick<Secrets, 'variablesOf' | 'loginOf'>
   /** Its variables let a task ask the API about the cluster. */
   readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
   servicesNear(job: JobId): ServicePlaces
   slotAddress(job: JobId, slot: number): string | undefined
-  /** Resolves when no new clients come to the ports of the allocation, or after a few seconds. */
-  clientsHaveLeft(allocation: AllocationId): Promise<void>
-  peersOf(job: JobId): NonNullable<PlacedTask['peers']>
+  /** Is called when the delay begins. Resolves when the clients of the allocation have left, or had their time. */
+  awaitClients(stop: StopTask): Promise<void>
+  peersOf(job: JobId, task: TaskSpec): NonNullable<PlacedTask['peers']>
   /** Returns where the instances of the services are reached that the task asks for. */
   endpointsFor(job: JobId, task: TaskSpec): NonNullable<PlacedTask['endpoints']>
   readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
@@ -304,7 +315,9 @@ export class Performer {
   }
 
   #placed(effect: StartTask | WatchChecks): PlacedTask {
-    const { name: node, host } = this.#world.node
+    const { name: node, machine } = this.#world.node
+    const { advertised } = machine
+    const host = hasHostNetwork(effect.task) ? machine.bind : advertised
     const address = this.#world.slotAddress(effect.job, effect.slot)
     const { allocation, task, volumes = [] } = effect
     const pathOf = (volume: TaskVolume) =>
@@ -312,21 +325,22 @@ export class Performer {
         ? (task.docker.volumes?.find(({ name }) => name === volume.name)?.target ?? volume.path)
         : this.#world.volumes.pathOf(volume, allocation)
     const volumePaths = Object.fromEntries(volumes.map((each) => [each.name, pathOf(each)]))
-    const peers = asksForPeers(task) ? this.#world.peersOf(effect.job) : {}
+    const peers = asksForPeers(task) ? this.#world.peersOf(effect.job, task) : {}
     const endpoints = this.#world.endpointsFor(effect.job, task)
     const near =
       namedServices(task, 'service').length > 0 ? this.#world.servicesNear(effect.job) : {}
     const services = Object.fromEntries(
-      Object.entries(near).map(([name, { host, port }]) => [name, `${host}:${port}`]),
+      Object.entries(near).map(([name, place]) => [name, formatHostPort(place)]),
     )
-    return { ...effect, node, host, address, volumePaths, peers, endpoints, services }
+    return { ...effect, node, host, advertised, address, volumePaths, peers, endpoints, services }
   }
 
-  async #stopTask({ id, allocation, task, delayMs, graceMs, command }: StopTask): Promise<Event> {
+  async #stopTask(stop: StopTask): Promise<Event> {
+    const { id, allocation, task, delayMs, graceMs, command, drains } = stop
     this.#world.artifacts.cancel({ allocation, task })
-    if (delayMs > 0) {
-      await new Promise<void>((resolve) => after(delayMs, resolve))
-      await this.#world.clientsHaveLeft(allocation)
+    if (delayMs > 0 || drains) {
+      const delay = new Promise<void>((resolve) => after(delayMs, resolve))
+      await Promise.all([delay, this.#world.awaitClients(stop)])
     }
     const ref = { allocation, task }
     const { exitCode } = await stopTask(this.#world.runtimes, ref, graceMs, command)

@@ -12,7 +12,9 @@ import type { InCloud } from './cloud/this-machine.ts'
 import { noteEnd } from './doctor/last-end.ts'
 import { type FetchKey, openDataDirectory } from './identity/data-directory.ts'
 import { becomeChildOfInit } from './init-process.ts'
+import type { Seeker } from './join/find.ts'
 import { listenFailure } from './listen-failure.ts'
+import { MachineAddresses } from './machine/addresses.ts'
 import { listenedOn } from './network/wire/address.ts'
 import { seekerOf } from './node-description.ts'
 import { loadRuntimes } from './runtime/factories.ts'
@@ -42,7 +44,9 @@ export async function runAgent(flags: Flags): Promise<void> {
   process.on('uncaughtException', crash)
   process.on('unhandledRejection', crash)
   const signals = waitForSignals(logger, () => agent)
-  agent = await startAgent({ settings, logger, onBug }, signals.asked).catch((error) => {
+  const machine = new MachineAddresses(settings)
+  await machine.look()
+  agent = await startAgent({ settings, logger, machine, onBug }, signals.asked).catch((error) => {
     if (error instanceof AgentError) noteEnd(settings.data, error)
     throw error
   })
@@ -99,12 +103,16 @@ async function askCloud({ cloud }: Settings): Promise<InCloud> {
 
 /** The wait for the key has no limit, so a signal ends it. Nothing runs yet that would have to be stopped. */
 function keyFetcher(
-  { settings, logger }: AgentInit,
+  { settings, logger, machine }: AgentInit,
   askedToEnd: Promise<void>,
 ): FetchKey | undefined {
   const { joinToken: token, join, listen, name } = settings
   if (token === undefined) return undefined
-  const seeker = seekerOf(settings, token.cluster)
+  // The machine may get its address only while it waits for the key.
+  const seeker = (): Seeker => {
+    machine.refresh()
+    return seekerOf(settings, machine.advertised, token.cluster)
+  }
   return async (identity) => {
     const { fetchKey } = await import('./join/fetch-key.ts')
     const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger })
@@ -115,12 +123,20 @@ function keyFetcher(
   }
 }
 
-async function answerOnLan(agent: Agent, { settings, logger }: AgentInit): Promise<void> {
+async function answerOnLan(agent: Agent, { settings, logger, machine }: AgentInit): Promise<void> {
   const lan = await import('./join/lan.ts')
   const port = listenedOn(agent.peerAddresses)[0]?.port ?? settings.listen.port
-  await lan
-    .answerOnLan({ ...seekerOf(settings, agent.cluster), port })
-    .catch((error) => logger.warn(`others cannot find this agent with lan: ${error.message}`))
+  const answer = () =>
+    lan
+      .answerOnLan({ cluster: agent.cluster, host: machine.bind, port })
+      .catch(
+        (error) => void logger.warn(`others cannot find this agent with lan: ${error.message}`),
+      )
+  let socket = answer()
+  machine.follow(() => {
+    socket = socket.then((previous) => previous?.close()).then(answer)
+  })
+  await socket
 }
 
 /** Tells systemd that the agent is up, if it waits for that. Node.js has no sockets of the kind that it listens on. */

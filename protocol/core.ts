@@ -195,6 +195,7 @@ export class MemberCore implements Core {
       case 'task-stopped':
       case 'task-exited':
       case 'check-reported':
+      case 'task-examined':
       case 'volumes-sent':
       case 'files-fetched':
       case 'volume-copied':

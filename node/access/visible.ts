@@ -45,7 +45,14 @@ function within(view: ClusterView, sees: (name: string) => boolean): ClusterView
   }
 }
 
-const aboutNodes = ['member-changed', 'clock-changed', 'storage-failed', 'storage-recovered']
+const aboutNodes = [
+  'member-changed',
+  'clock-changed',
+  'node-condition',
+  'node-address-changed',
+  'storage-failed',
+  'storage-recovered',
+]
 
 export function seesEvent(grant: Grant, event: { readonly [field: string]: unknown }): boolean {
   const name = event.job ?? event.secret ?? event.variable

@@ -14,6 +14,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import { shownAllocation } from '../../protocol/contract/shown.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
+import { conditionsSchema } from '../../protocol/records/condition.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { roleSchema } from '../../protocol/records/job/role.ts'
 import { viewFor } from '../access/visible.ts'
@@ -54,6 +55,8 @@ const taskSchema = object({
   reason: optional(anyText),
   /** Which of its checks does not pass, and what that answers. */
   failingCheck: optional(anyText),
+  /** What is wrong with it although it runs. */
+  conditions: optional(conditionsSchema),
 })
 
 export const allocationShape: Shape = {

@@ -6,6 +6,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { Condition } from '../../protocol/records/condition.ts'
 import type { TokenSources } from '../access/identify.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { ServicePath } from '../names/names.ts'
@@ -63,6 +64,8 @@ export interface Backend extends TokenSources {
   ready(): boolean
   /** For people: what keeps this node from its cluster, or from running the tasks that it should. */
   troubles(): readonly string[]
+  /** Those of the troubles that have codes. */
+  conditions?(): readonly Condition[]
   /** These are no troubles of the agent, so only the doctor tells of them. */
   failingOutlets?(): readonly string[]
   /** The URL at which clients reach this agent's API. */

@@ -13,6 +13,7 @@ import {
 } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
+import { conditionsSchema } from '../../protocol/records/condition.ts'
 import { callerOf, covers } from '../access/caller.ts'
 import { visibleMetrics } from '../access/visible.ts'
 import { listOf } from '../http/page.ts'
@@ -107,6 +108,8 @@ const readinessShape: Shape = {
   schema: object({
     status: literal('ok', 'degraded'),
     troubles: optional(list(anyText, troublesMax)),
+    /** Those of the troubles that have codes. */
+    conditions: optional(conditionsSchema),
   }),
 }
 
@@ -208,7 +211,9 @@ function monitoringRoutes(backend: Backend): Route[] {
         if (!backend.ready())
           throw new RequestProblem('not-ready', 'the agent is starting or leaving')
         const troubles = backend.troubles()
-        return troubles.length === 0 ? { status: 'ok' } : { status: 'degraded', troubles }
+        if (troubles.length === 0) return { status: 'ok' }
+        const conditions = backend.conditions?.() ?? []
+        return { status: 'degraded', troubles, ...(conditions.length > 0 && { conditions }) }
       },
     }),
     route({

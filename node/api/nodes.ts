@@ -17,6 +17,7 @@ import {
 import { shownNode } from '../../protocol/contract/shown.ts'
 import type { NodeView } from '../../protocol/contract/view.ts'
 import type { WatchFinding } from '../../protocol/contract/watch.ts'
+import { conditionsSchema } from '../../protocol/records/condition.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { labelChangesSchema } from '../../protocol/records/node.ts'
 import { policySchema } from '../../protocol/records/policy.ts'
@@ -64,6 +65,10 @@ export const nodeShape: Shape = {
     runtimes: list(literal('process', 'docker'), 2),
     /** In words: why a runtime does not answer that the node should have, that its disk is full, or its clock wrong. */
     troubles: list(anyText, troublesMax),
+    /** Those of the troubles that have codes. */
+    conditions: optional(conditionsSchema),
+    /** Where its tasks listen, if that is not `address`, as behind a NAT. */
+    bindAddress: optional(anyText),
     /** The settings of its policy that somebody has set. Left out for an agent that has no policy yet. */
     policy: optional(policySchema),
     /** How far its clock is ahead of most others. Negative when it is behind, left out while it is right. */

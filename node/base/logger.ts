@@ -126,6 +126,22 @@ export function logNotification(
       const { job, address, previous, reason } = notification
       return logger.warn({ job, address, previous }, reason)
     }
+    case 'storage-failed':
+      return logger.error({ code: notification.code }, 'the disk refuses writes')
+    case 'storage-recovered':
+      return logger.info('the disk takes writes again')
+    default:
+      return logMachineNews(logger, notification, self, nameOf)
+  }
+}
+
+function logMachineNews(
+  logger: Logger,
+  notification: Notification,
+  self: MemberId,
+  nameOf: (member: MemberId) => string,
+): void {
+  switch (notification.type) {
     case 'clock-changed': {
       const { member, aheadMs } = notification
       const where = member === self ? '' : `node ${nameOf(member)}: `
@@ -133,9 +149,15 @@ export function logNotification(
       if (trouble !== undefined) return logger.warn({ aheadMs }, `${where}${trouble}`)
       return logger.info(`${where}the machine's clock is right again`)
     }
-    case 'storage-failed':
-      return logger.error({ code: notification.code }, 'the disk refuses writes')
-    case 'storage-recovered':
-      return logger.info('the disk takes writes again')
+    case 'task-condition':
+    case 'node-condition': {
+      const { member, isActive, reason, type: _, ...fields } = notification
+      if (member !== self) return
+      return isActive ? logger.warn(fields, reason) : logger.info(fields, `no longer: ${reason}`)
+    }
+    case 'node-address-changed': {
+      const { member, address, previous } = notification
+      return logger.warn({ address, previous }, `the address of node ${nameOf(member)} has changed`)
+    }
   }
 }

@@ -144,6 +144,13 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
       return `${fields.isAutomatic ? 'the automatic' : 'the'} rebalance ${eventWords(fields)}`
     case 'address-changed':
       return said('reason')
+    case 'task-condition':
+    case 'node-condition': {
+      const task = fields.task ? `${said('allocation')}/${said('task')} on ` : ''
+      return `${task}${said('node')}: ${said('code')}${fields.isActive ? because : ' is over'}`
+    }
+    case 'node-address-changed':
+      return `${said('node')} is at ${said('address')}, was at ${said('previous')}`
     case 'clock-changed':
       return `${said('node')}: ${clockTrouble(Number(fields.aheadMs)) ?? 'its clock is right again'}`
     default:

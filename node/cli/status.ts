@@ -109,6 +109,7 @@ export function showStatus(status: Status, now: number): string {
     runs.length > 0 ? showRuns(runs, now) : '',
     deployments.length > 1 ? showDeployments(deployments) : '',
     showSlots(status, now),
+    showConditions(status),
     showMissingCopies(status, now),
     ...outputs.map(showOutput),
     ...adviceOn(status).map((line) => `→ ${line}\n`),
@@ -184,6 +185,20 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
   const heads = ['SLOT', 'VERSION', 'NODE', 'STATE', 'HEALTHY', 'AGE', 'LAST FAILURE']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
+}
+
+/** What is wrong with tasks that run. */
+function showConditions({ allocations }: Status): string {
+  const lines = allocations
+    .filter(({ state }) => state !== 'lost')
+    .flatMap(({ slot, node, tasks }) =>
+      tasks.flatMap(({ name, conditions = [] }) =>
+        conditions.map(
+          ({ code, message }) => `slot ${slot} on ${node}, ${name}: ${message} (${code})\n`,
+        ),
+      ),
+    )
+  return lines.join('')
 }
 
 /** A job looks healthy while its copies grow old. */

@@ -1,17 +1,18 @@
 /** An agent examines its own machine, and knocks at other nodes. It measures, and judges nothing. */
 import { Resolver } from 'node:dns/promises'
 import { readFile } from 'node:fs/promises'
-import { isIPv4 } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { isIP } from 'node:net'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import type { ClusterView, NodeView } from '../../protocol/contract/view.ts'
 import { AddressRange } from '../../protocol/discovery/address-range.ts'
+import { type Condition, conditionOf } from '../../protocol/records/condition.ts'
 import type { Backend } from '../api/backend.ts'
 import { isLoopback } from '../http/auth.ts'
 import { knock, knockAtAgent } from '../network/knock.ts'
 import { usualPorts } from '../runtime/ports.ts'
 import type { Settings } from '../settings.ts'
-import { type Checkup, examinedMax, type Knock } from './rules/facts.ts'
+import { runningTasks } from '../usage/own-usage.ts'
+import { type Checkup, examinedMax, type Knock, tasksToldMax } from './rules/facts.ts'
 
 export type OwnSettings = Pick<Settings, 'ports' | 'names' | 'serviceCidr' | 'ingress'>
 
@@ -33,11 +34,13 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
   const apartMs = view.apartMs()
   return {
     troubles: [...backend.troubles(), ...(backend.failingOutlets?.() ?? [])],
+    conditions: backend.conditions?.() ?? [],
+    tasks: tasksWithConditions(view),
     digest: view.digest(),
     apartMs: Number.isFinite(apartMs) ? Math.max(0, Math.round(apartMs)) : null,
     upMs: Math.round(performance.now()),
     config: { ...backend.config },
-    hasItsAddress: hasAddress(view.node(view.self)?.body?.host ?? ''),
+    hasItsAddress: hasAddress(view.node(view.self)?.body, backend.conditions?.()),
     taskPorts: [...taskPorts],
     ...(outgoingPorts && { outgoingPorts }),
     ...(settings.names === 'auto' && servicePathReason && { namesLack: servicePathReason }),
@@ -93,11 +96,18 @@ async function isAnswered(name: string, server?: string): Promise<boolean> {
   return !['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'].includes(code)
 }
 
-/** A name, or an address of IPv6, which has many spellings, is not looked for. */
-function hasAddress(host: string): boolean {
-  if (!isIPv4(host) || isLoopback(host)) return true
-  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
-  return own.some(({ address }) => address === host)
+function tasksWithConditions(view: ClusterView): NonNullable<Checkup['tasks']> {
+  const all = runningTasks(view).flatMap(
+    ({ allocation: { job, id }, task: { name, conditions } }) =>
+      conditions === undefined ? [] : [{ job, allocation: id, task: name, conditions }],
+  )
+  return all.slice(0, tasksToldMax)
+}
+
+/** A name is not looked for. */
+function hasAddress(node: NodeView['body'], conditions: readonly Condition[] | undefined): boolean {
+  if (node === undefined || !isIP(node.host) || isLoopback(node.host)) return true
+  return node.bindHost === undefined && conditionOf({ conditions }, 'address-gone') === undefined
 }
 
 async function readOutgoingPorts([first, last]: readonly [number, number]) {

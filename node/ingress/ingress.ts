@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../api/backend.ts'
 import type { Logger } from '../base/logger.ts'
 import { Documents } from '../doors/kubernetes/store/documents.ts'
+import { localView } from '../machine/local-view.ts'
 import { cpuMs, knowsHosts } from '../names/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
@@ -109,7 +110,7 @@ export class Ingress {
     if (performance.now() < this.#knowsOthersBy && !knowsHosts(view)) return void this.#follow()
     const before = cpuMs()
     this.#digest = view.digest()
-    const table = this.#withOpenPorts(readRoutingTable(view, this.#documents.read(view)))
+    const table = this.#withOpenPorts(readRoutingTable(localView(view), this.#documents.read(view)))
     this.#table = table
     this.#workers.tell({
       table,

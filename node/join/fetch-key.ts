@@ -23,7 +23,7 @@ export interface FetchInit extends Omit<Newcomer, 'address'> {
   /** The operator has given these with `--join`. */
   readonly join: readonly string[]
   readonly listen: HostPort
-  readonly seeker: Seeker
+  readonly seeker: () => Seeker
   readonly logger: Pick<Logger, 'info' | 'warn'>
 }
 
@@ -38,18 +38,19 @@ export async function fetchKey(init: FetchInit): Promise<Handover> {
   // The agent that is asked connects to this port, and so finds out whether a firewall is in the way.
   const server = createServer((socket) => socket.destroy()).listen(init.listen)
   await once(server, 'listening')
-  const address = { host: init.seeker.host, port: (server.address() as AddressInfo).port }
+  const { port } = server.address() as AddressInfo
   try {
-    return await askAgainAndAgain(init, { ...init, address })
+    return await askAgainAndAgain(init, port)
   } finally {
     await once(server.close(), 'close')
   }
 }
 
-async function askAgainAndAgain(init: FetchInit, newcomer: Newcomer): Promise<Handover> {
+async function askAgainAndAgain(init: FetchInit, port: number): Promise<Handover> {
   const reported = new Set<string>()
   for (let round = 0; ; round++) {
     if (round % roundsPerReport === 0) reported.clear()
+    const newcomer: Newcomer = { ...init, address: { host: init.seeker().host, port } }
     for (const given of init.join) {
       const handover = await askAll(given, init, newcomer, (at, error) => {
         const { reason, advice } = joinProblem(error)
@@ -70,7 +71,7 @@ async function askAll(
   newcomer: Newcomer,
   report: (at: string, error: unknown) => void,
 ): Promise<Handover | undefined> {
-  const found = await findAgents(given, seeker).catch((error) => void report(given, error))
+  const found = await findAgents(given, seeker()).catch((error) => void report(given, error))
   for (const agent of listenedOn(found ?? [])) {
     const at = given.includes(agent.host) ? given : `${given} at ${agent.host}`
     try {

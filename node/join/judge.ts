@@ -142,7 +142,7 @@ async function checkAddress({ host, port }: JoinRequest, { from }: Connection) {
   if (isLoopback(host) && !isLoopback(from.replace(/^\[|\]$/g, '')))
     return refused(
       'the new machine listens only on its loopback address, where no other reaches it',
-      `start it with --listen 0.0.0.0:${port}`,
+      `start it with --listen ${from.includes(':') ? `'[::]:${port}'` : `0.0.0.0:${port}`}`,
     )
   if (await isListening([toMultiaddr({ host, port })], knockMs)) return undefined
   return refused(

@@ -3,6 +3,7 @@ import type { Registry } from 'prom-client'
 import type { ClusterView, NodeView } from '../../protocol/contract/view.ts'
 import { metricLimits } from '../base/limits.ts'
 import { runningTasks, type TaskUse } from '../usage/own-usage.ts'
+import { ConditionFigures } from './condition-figures.ts'
 import { Family } from './family.ts'
 import { type JobFigures, jobFigures, jobLabels, labelsOfJob, readJobs } from './job-figures.ts'
 import { nodeFigures } from './node-figures.ts'
@@ -28,6 +29,7 @@ export class Families {
   readonly #node: Family<NodeView>
   readonly #nodesDown: Family<NodeView>
   readonly #leftOut: Family<LeftOut>
+  readonly #conditions: ConditionFigures
   readonly #taskTotals = new TaskTotals()
 
   constructor(registry: Registry) {
@@ -39,6 +41,7 @@ export class Families {
     this.#nodesDown = new Family(registry, ['node'], node, [
       { name: 'node_down', help: '1 for each node that is down', read: () => 1 },
     ])
+    this.#conditions = new ConditionFigures(registry)
     this.#leftOut = new Family(registry, ['what'], ({ what }) => ({ what }), [
       {
         name: 'left_out',
@@ -69,6 +72,7 @@ export class Families {
     this.#uses.fill(uses.map((use) => ({ ...use, node })))
     this.#node.fill(self === undefined ? [] : [self])
     this.#nodesDown.fill(down.slice(0, metricLimits.nodesDown))
+    this.#conditions.fill(node, self?.body?.conditions ?? [], uses)
     this.#leftOut.fill([
       { what: 'jobs', amount: Math.max(0, jobs.length - metricLimits.jobs) },
       { what: 'tasks', amount: Math.max(0, runningTasks(view).length - metricLimits.tasks) },

@@ -35,11 +35,11 @@ export class KernelPath {
     this.isWorking = prepare(footprint)
   }
 
-  /** Connections to nodes that are no longer in the table are ended. */
+  /** Connections to nodes that are no longer in the table, or have another address, are ended. */
   update(table: Pick<NameTable, 'self' | 'services' | 'nodes'>): void {
     const before = this.#hosts
     this.#hosts = new Map(Object.entries(table.nodes).map(([id, { host }]) => [id, host]))
-    const gone = [...before].flatMap(([id, host]) => (this.#hosts.has(id) ? [] : [host]))
+    const gone = [...before].flatMap(([id, host]) => (this.#hosts.get(id) === host ? [] : [host]))
     this.#wanted = rulesFor(table)
     this.#do(() => this.#apply())
     if (gone.length > 0) this.#do(() => endConnectionsTo(new Set(gone), this.#footprint.range))

@@ -92,7 +92,12 @@ export class NamesServer {
   }
 
   async #follow(table: NameTable): Promise<void> {
+    const before = this.#table?.nodes ?? {}
     this.#table = table
+    // A connection to an address that its node has lost would hang.
+    this.#connections.endTo(
+      (node) => node in before && before[node]!.host !== table.nodes[node]?.host,
+    )
     this.#silence.update(table)
     const { services, slots } = table
     const nodes = this.#silence.mark(table.nodes)

@@ -31,7 +31,7 @@ import { changesBetween } from './table-changes.ts'
 export interface NamesInit {
   readonly isWanted: boolean
   /** The cluster is only on this machine. Then there may be others beside it, and it is no trouble to be the second. */
-  readonly isLocal: boolean
+  readonly isLocal: () => boolean
   readonly cluster: string
   readonly range: AddressRange
   readonly view: () => ClusterView
@@ -162,7 +162,7 @@ export class Names {
 
   troubles(): readonly string[] {
     const { trouble } = this.#state
-    const own = trouble === undefined || this.#init.isLocal ? [] : [trouble]
+    const own = trouble === undefined || this.#init.isLocal() ? [] : [trouble]
     return [...own, ...this.#otherRanges]
   }
 

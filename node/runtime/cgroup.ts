@@ -87,6 +87,19 @@ export class Cgroup {
     )
   }
 
+  /** How often a fork has failed at the limit of processes. */
+  refusedProcesses(): number {
+    return this.#count('pids.events', 'max') ?? 0
+  }
+
+  /** Undefined where the group does not tell. */
+  isFrozen(): boolean | undefined {
+    const state = this.#find('freezer.state')
+    if (state !== undefined) return state.trim() !== 'THAWED'
+    const frozen = this.#count('cgroup.events', 'frozen')
+    return frozen === undefined ? undefined : frozen === 1
+  }
+
   /** What its processes have used since it was made. Undefined where the group does not count that. */
   usage(): { readonly cpuSeconds: number; readonly memory: number } | undefined {
     const cpuSeconds = this.#cpuSeconds()

@@ -12,7 +12,7 @@ import {
   expand,
   fillIn,
   fillInTask,
-  isHarmless,
+  isFillable,
   type OwnValues,
   variableOf,
 } from '../../protocol/records/job/placeholder.ts'
@@ -32,8 +32,10 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly ports: { readonly [name: string]: number }
   /** Name of the node. */
   readonly node: string
-  /** Where other nodes reach the ports. */
+  /** The address of the node, as the task has to use it: see `hasHostNetwork`. */
   readonly host: string
+  /** Where other nodes reach the ports. */
+  readonly advertised?: string
   /** The slot's own, if it has one. */
   readonly address?: string | undefined
   /** Where the task finds each volume. */
@@ -57,7 +59,7 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
 export function taskStart(placed: PlacedTask): TaskStart {
   const { allocation, job, slot, ports, task, payload } = placed
   const values = ownValues(placed)
-  const names = Object.keys(values).filter((name) => isHarmless(values[name]))
+  const names = Object.keys(values).filter((name) => isFillable(values[name]))
   const [issue] = placeholderIssues(task, names)
   if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
   const spec = fillInTask(
@@ -68,6 +70,14 @@ export function taskStart(placed: PlacedTask): TaskStart {
   const file = payload !== undefined && { payload: Buffer.from(payload, 'base64') }
   const texts = textsOf(placed).filter((text) => !text.isSecret)
   return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file }
+}
+
+/**
+ * Such a task gets the address to bind as its `host`. A container with a network of its own can bind no address of the
+ * machine, so it gets the advertised one.
+ */
+export function hasHostNetwork({ docker }: TaskSpec): boolean {
+  return docker === undefined || docker.network === 'host'
 }
 
 export function runnableTask(placed: PlacedTask): TaskSpec {
@@ -118,6 +128,7 @@ function ownValues(placed: PlacedTask): OwnValues {
   const values: { [name: string]: string } = {
     ...{ job, slot: String(slot), allocation, task: task.name, node, host },
     instance: instanceOf(allocation),
+    ...(placed.advertised !== undefined && { advertised: placed.advertised }),
     ...(address !== undefined && { address }),
   }
   for (const [name, port] of Object.entries(ports)) values[`port.${name}`] = String(port)

@@ -16,6 +16,7 @@ import type { CheckSpec } from '../../protocol/records/job/check.ts'
 import { durationMs } from '../../protocol/records/job/duration.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import { timerMaxMs } from '../base/timer.ts'
+import type { MachineAddresses } from '../machine/addresses.ts'
 import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
 import { firstLineOf } from './http-check.ts'
 import { type Runtime, type TaskRef, taskKey } from './runtime.ts'
@@ -30,6 +31,8 @@ export interface CheckChange extends TaskRef {
   readonly output: string
 }
 
+type Machine = Pick<MachineAddresses, 'bind' | 'refresh'>
+
 export interface CheckMonitorOptions {
   readonly exec: Exec
   /** Checks of the type `image` need it. */
@@ -37,8 +40,8 @@ export interface CheckMonitorOptions {
   /** The variables that a running task was started with. */
   readonly environment: Runtime['environment']
   readonly onChange: (change: CheckChange) => void
-  /** Where the ports of tasks are reached. @default '127.0.0.1' */
-  readonly host?: string
+  /** Where the ports of tasks are reached. @default the loopback */
+  readonly machine?: Machine
   /** Checks that run at the same time. Each has a socket or a process. @default 32 */
   readonly concurrency?: number
   /** Returns a number in [0, 1). @default Math.random */
@@ -93,7 +96,7 @@ export class CheckMonitor {
   readonly #engine: CheckTarget['engine']
   readonly #environment: Runtime['environment']
   readonly #onChange: (change: CheckChange) => void
-  readonly #host: string
+  readonly #machine: Machine | undefined
   readonly #concurrency: number
   readonly #random: () => number
   readonly #watched = new Map<string, Watched[]>()
@@ -105,7 +108,7 @@ export class CheckMonitor {
     this.#engine = options.engine
     this.#environment = options.environment
     this.#onChange = options.onChange
-    this.#host = options.host ?? '127.0.0.1'
+    this.#machine = options.machine
     this.#concurrency = options.concurrency ?? 32
     this.#random = options.random ?? Math.random
   }
@@ -203,15 +206,21 @@ export class CheckMonitor {
   }
 
   async #run(check: Watched): Promise<void> {
-    const host = check.spec.loopback ? '127.0.0.1' : this.#host
+    const host = this.#hostOf(check)
     const target = { ref: check.ref, host, port: check.port, engine: this.#engine }
     const result = await runCheck(check.spec, target, this.#exec)
     if (!check.isWatched) return
     check.runs++
-    if (result !== undefined) await this.#count(check, result)
+    // The address may have changed a moment ago, and that is no failure of the task.
+    if (check.state.passing && result?.passing === false) this.#machine?.refresh()
+    if (result !== undefined && host === this.#hostOf(check)) await this.#count(check, result)
     if (!isOver(check)) return this.#schedule(check)
     const all = this.#watched.get(taskKey(check.ref)) ?? []
     if (check.isWatched && all.filter(isStartup).every(isOver)) this.#begin(all)
+  }
+
+  #hostOf({ spec }: Watched): string {
+    return spec.loopback || this.#machine === undefined ? '127.0.0.1' : this.#machine.bind
   }
 
   async #count(check: Watched, result: CheckResult): Promise<void> {

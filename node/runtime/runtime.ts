@@ -8,6 +8,7 @@ import type { ObservedTask } from '../../protocol/contract/event.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
 import type { FilesReport } from '../files/task.ts'
+import type { Cgroup } from './cgroup.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
 import type { Guard } from './guard/guards.ts'
 import type { Client, Session } from './session.ts'
@@ -153,6 +154,8 @@ export interface Runtime {
   logs(ref: TaskRef, options: LogOptions): AsyncIterable<readonly LogLine[]>
   /** Undefined when the task does not run. */
   stats(ref: TaskRef): Promise<TaskStats | undefined>
+  /** What its conditions are found from. Undefined when the task does not run. */
+  examine(ref: TaskRef): Promise<TaskFacts | undefined>
   /** The variables that a running task was started with, secrets included. */
   environment(ref: TaskRef): Promise<{ readonly [name: string]: string }>
   /** Runs a command with the task's environment and limits. */
@@ -170,8 +173,31 @@ export interface Runtime {
   close(): Promise<void>
 }
 
+export interface TaskFacts {
+  /** Its first process. Undefined if that is not on this machine. */
+  readonly pid: number | undefined
+  readonly cgroup: Cgroup
+  readonly isPaused: boolean
+  /** The addresses of its node that it was started with. */
+  readonly env: {
+    readonly HOST?: string | undefined
+    readonly STARLING_ADVERTISED?: string | undefined
+  }
+  /** The addresses at which the engine publishes its ports. */
+  readonly publishedAt: readonly string[]
+}
+
+/** The default network of containers. */
+export interface EngineBridge {
+  /** The name of its interface. */
+  readonly name: string
+  /** The engine keeps firewall rules for it. */
+  readonly hasRules: boolean
+}
+
 /** What only the runtime of containers does. */
 export interface ContainerEngine {
+  bridge(): Promise<EngineBridge | undefined>
   pulls(): PullProgress[]
   /** The command of the HEALTHCHECK in the image of a running task. */
   healthCommand(ref: TaskRef): Promise<string[]>

@@ -21,6 +21,7 @@ import {
   type Runtime,
   RuntimeFailure,
   type TaskExit,
+  type TaskFacts,
   type TaskRef,
   type TaskStart,
   type TaskStarted,
@@ -45,6 +46,8 @@ export interface RuntimesOptions {
   readonly pollIntervalMs?: number
   /** How long `open` waits for the runtimes to say what they already run. @default 5000 */
   readonly openTimeoutMs?: number
+  /** The engine has refused to start a container. */
+  readonly onContainerFailed?: () => void
   readonly onKindsChanged?: (kinds: Kind[]) => void
   /** Called with all tasks of a runtime that has answered for the first time after `open`. */
   readonly onFound?: (tasks: ObservedTask[]) => void
@@ -205,6 +208,8 @@ export class Runtimes {
       return started
     } catch (error) {
       const { code, definite } = error as RuntimeFailure
+      if (kind === 'docker' && (code === 'start-failed' || code === 'network-failed'))
+        this.#options.onContainerFailed?.()
       if (code === 'engine-unavailable' && !definite) this.#stalledAt = performance.now()
       throw error
     }
@@ -275,6 +280,10 @@ export class Runtimes {
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     return await this.#runtimeOf(ref).stats(ref)
+  }
+
+  async examine(ref: TaskRef): Promise<TaskFacts | undefined> {
+    return await this.#runtimeOf(ref).examine(ref)
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {

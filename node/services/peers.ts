@@ -5,6 +5,7 @@ import { isLive } from '../../protocol/records/allocation.ts'
 import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { variableOf } from '../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { formatHostPort } from '../network/wire/address.ts'
 
 /** An environment has room for 128 KiB in one variable: 4,000 × 22 characters are 86 KiB. */
 const peersMax = 4000
@@ -28,7 +29,7 @@ export function peersOf(view: View, job: JobId): { readonly [port: string]: stri
     if (host === undefined) return
     for (const [name, port] of Object.entries(ports)) {
       const bySlot = peers.get(name) ?? new Map<number, string>()
-      peers.set(name, bySlot.set(slot, `${host}:${port}`))
+      peers.set(name, bySlot.set(slot, formatHostPort({ host, port })))
     }
   }
   for (const { slot, member, ports } of restingPlaces(view, job)) add(slot, member, ports)

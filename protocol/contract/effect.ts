@@ -186,6 +186,8 @@ export interface StopTask {
   readonly task: string
   readonly delayMs: Millis
   readonly graceMs: Millis
+  /** After the delay the driver waits for open requests, for another `graceMs` at most. */
+  readonly drains?: true
 }
 
 /**
@@ -288,6 +290,31 @@ export type Notification =
       readonly member: MemberId
       /** How far the clock of its machine is ahead of the cluster's time; 0 once it is right. */
       readonly aheadMs: Millis
+    }
+  | {
+      /** A condition of a running task has begun, changed or ended. */
+      readonly type: 'task-condition'
+      readonly allocation: AllocationId
+      readonly job: JobId
+      readonly member: MemberId
+      readonly task: string
+      readonly code: string
+      readonly isActive: boolean
+      readonly reason: string
+    }
+  | {
+      readonly type: 'node-condition'
+      readonly member: MemberId
+      readonly code: string
+      readonly isActive: boolean
+      readonly reason: string
+    }
+  | {
+      /** `address` and `previous` are the same if only the address behind a NAT has changed. */
+      readonly type: 'node-address-changed'
+      readonly member: MemberId
+      readonly address: string
+      readonly previous: string
     }
   | RebalanceChanged
   | { readonly type: 'storage-failed'; readonly code: string }

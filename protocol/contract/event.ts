@@ -1,6 +1,7 @@
 /** What the world tells the core, as plain data. The names are in the past tense. */
 import type { AllocationId, EffectId, MemberId, Millis, RequestId } from '../base/id.ts'
 import type { JobLoad } from '../placement/state/message.ts'
+import type { Condition } from '../records/condition.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
 import type { VolumeCopy } from '../records/volume.ts'
@@ -87,6 +88,14 @@ export type Event =
       readonly passing: boolean | null
       /** What a failing check answered, for a person. It is short, and has no value of a secret. */
       readonly output: string
+    }
+  /** All conditions that a running task has now. `restarts` says which of its runs was examined. */
+  | {
+      readonly type: 'task-examined'
+      readonly allocation: AllocationId
+      readonly task: string
+      readonly restarts: number
+      readonly conditions: readonly Condition[]
     }
   | TasksObserved
   | { readonly type: 'node-changed'; readonly node: NodeBody }

@@ -59,6 +59,8 @@ export function shownNode({
     labels: body?.labels ?? {},
     runtimes: body?.runtimes ?? [],
     troubles: body?.troubles ?? [],
+    ...(body?.conditions && { conditions: body.conditions }),
+    ...(body?.bindHost !== undefined && { bindAddress: body.bindHost }),
     ...(body?.policy && { policy: body.policy }),
     ...(clockAheadMs !== 0 && { clockAheadMs }),
     ...(votes && { votes }),
@@ -201,6 +203,7 @@ function shownTask({ name: task, state, restarts, ...rest }: TaskStatus) {
     ...(startedAt !== null && { startedAt }),
     ...(reason !== null && { reason }),
     ...(failingCheck !== undefined && { failingCheck }),
+    ...(rest.conditions && { conditions: rest.conditions }),
   }
 }
 

@@ -30,6 +30,7 @@ import type { Availability } from './state/availability.ts'
 import { AvailabilityTable } from './state/availability-table.ts'
 import { notificationsOf } from './state/change-notifications.ts'
 import { ClockNotifications } from './state/clock-notifications.ts'
+import { conditionNotifications } from './state/condition-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
@@ -359,6 +360,7 @@ export class Placement {
     const others = change.members.filter((member) => member !== this.#self)
     const news = [
       ...notificationsOf(change, sources),
+      ...conditionNotifications(change, this.inventory, sources),
       ...this.#clockNews.of(others, this.inventory),
       ...this.#documentNews.of(keys, this.#context, since),
       ...this.#volumeNews.of(keys, this.#context, since),

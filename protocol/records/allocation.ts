@@ -24,6 +24,7 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
+import { type Condition, conditionsSchema, disablingCondition } from './condition.ts'
 import { hostPorts } from './host-ports.ts'
 import {
   type Reservation,
@@ -61,6 +62,8 @@ export interface TaskStatus {
   readonly reason: string | null
   /** Which of its checks does not pass, and what that answered, for a person. Older agents do not write it. */
   readonly failingCheck?: string
+  /** What is wrong with it although it runs. Left out if nothing is. */
+  readonly conditions?: readonly Condition[]
   /** Left out for a main task. */
   readonly role?: TaskRole
 }
@@ -173,6 +176,10 @@ export function troubleOf(
   body: Pick<AllocationBody, 'state' | 'tasks' | 'healthy' | 'proven'>,
 ): string | undefined {
   if (!isLive(body.state) || isProven(body)) return undefined
+  for (const task of body.tasks) {
+    const condition = disablingCondition(task)
+    if (condition !== undefined) return `${task.name}: ${condition.message}`
+  }
   const isTroubled = ({ reason, failingCheck }: TaskStatus) => (failingCheck ?? reason) !== null
   const troubled = body.tasks.find(isTroubled)
   if (troubled === undefined) return undefined
@@ -245,6 +252,7 @@ const taskStatusSchema = object(
     exitCode: nullable(integer(-2_147_483_648, 4_294_967_295)),
     reason,
     failingCheck: optional(text({ max: 4096 })),
+    conditions: optional(conditionsSchema),
     role: optional(roleSchema),
   },
   open,

@@ -14,6 +14,7 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
+import { type Condition, conditionsSchema } from './condition.ts'
 import { type Devices, deviceCounts } from './devices/amounts.ts'
 import type { Resources } from './job/resources.ts'
 import { capacitySchema } from './job/resources.ts'
@@ -36,6 +37,8 @@ export interface NodeBody {
   readonly runtimes: readonly ('process' | 'docker')[]
   /** Why runtimes that the machine should have do not answer, for a person. */
   readonly troubles?: readonly string[] | undefined
+  /** Those of its troubles that have codes. Left out if there are none. */
+  readonly conditions?: readonly Condition[] | undefined
   /** What it lets jobs do. Agents of older releases tell none. */
   readonly policy?: Policy | undefined
   /** The names of the cluster keys that its agent accepts, first the one in use. Agents of older releases tell none. */
@@ -50,6 +53,8 @@ export interface NodeBody {
   readonly hasFrameworks?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
+  /** The address at which its tasks listen, if that is not `host`, as behind a NAT. Only the node itself connects to it. */
+  readonly bindHost?: string | undefined
   /** The port at which other machines reach the API of its agent there. Left out if they cannot. */
   readonly apiPort?: number | undefined
   /** Where it has the addresses of services. Left out if it is the usual range (discovery/address-range.ts). */
@@ -82,6 +87,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     realCpu: optional(natural),
     runtimes: list(literal('process', 'docker'), 8),
     troubles: optional(list(text({ max: 4096 }), troublesMax)),
+    conditions: optional(conditionsSchema),
     policy: optional(policySchema),
     keys: optional(list(text({ max: 64 }), 16)),
     hasRoster: optional(boolean()),
@@ -89,6 +95,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     canRebalance: optional(boolean()),
     hasFrameworks: optional(boolean()),
     host: text({ max: 256 }),
+    bindHost: optional(text({ max: 256 })),
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),
     version: text({ max: 256 }),

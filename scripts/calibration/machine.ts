@@ -79,7 +79,6 @@ async function containerStarts() {
       nodeId: 'calibrate',
       cluster: 'calibrate',
       onExit: () => undefined,
-      hostIp: '127.0.0.1',
       host: `unix://${engine.socketPath}`,
     })
     await runtime.available()

@@ -59,6 +59,8 @@ up() {
     enter=(nsenter "--net=/run/netns/$namespace")
     # There are no firewall rules. The engine's proxy publishes the ports.
     network=(--bip 10.77.0.1/24 --iptables=false --ip6tables=false --ip-forward=false --ip-masq=false)
+    # With this file it keeps firewall rules in its namespace, as on a real machine.
+    [ ! -e "$dir/firewall" ] || network=(--bip 10.77.0.1/24 --ip6tables=false)
   elif [ "${STARLING_SEALED:-}" != "$(readlink /proc/self/ns/net)" ]; then
     enter=("$(dirname "$0")/sealed.sh")
   fi

@@ -17,7 +17,7 @@ own('an agent that leaves waits for the delay before the stop signal, and for th
   const services = [{ name: 'web', port: 'http' }]
   agents.submit('a', { id: 'web', tasks: [task], services })
   agents.advance(10_000)
-  assert.is(longestStopMs(agents.core('a').view()), 7000)
+  assert.is(longestStopMs(agents.core('a').view()), 12_000, 'and for open requests')
 })
 
 own('an agent that leaves waits for the sidecars, and for each of the last tasks', () => {

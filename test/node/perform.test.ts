@@ -107,7 +107,7 @@ async function create(): Promise<Subject> {
     guards: createGuards(folder, { now: () => Math.floor(performance.now()) }),
     volumes: new VolumeDirectories(folder, { fetch: async () => 'none' }),
     transfers: { send: async () => undefined },
-    node: { name: 'n1', host: '127.0.0.1' },
+    node: { name: 'n1', machine: { bind: '127.0.0.1', advertised: '127.0.0.1' } },
     taskFiles: new TaskFiles({
       ...{ node: `perform${process.pid}`, dataDir: folder, runtimes },
       view: () => ({ secret: () => undefined, variable: () => undefined }),
@@ -122,7 +122,7 @@ async function create(): Promise<Subject> {
     artifacts: { prepare: () => ({}), cancel: () => undefined, fetchFor: async () => undefined },
     tell: (event) => told.push(event),
     taskAccess: { variablesOf: () => ({}), clusterVariablesOf: () => ({}) },
-    clientsHaveLeft: async () => undefined,
+    awaitClients: async () => undefined,
     slotAddress: () => undefined,
     servicesNear: () => ({}),
     resolverFor: async () => undefined,

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { AgentError } from '../../node/base/errors.ts'
-import { announced, hostOf, reachable, reachableUrl } from '../../node/node-description.ts'
+import { MachineAddresses, type Place } from '../../node/machine/addresses.ts'
+import { announced, reachable, reachableUrl } from '../../node/node-description.ts'
 import { withGpus } from '../../node/runtime/resources/offer.ts'
 import { readSettings } from '../../node/settings.ts'
 import { showSettings } from '../../node/settings-route.ts'
@@ -182,6 +183,7 @@ settings('keys that are nested in keys are refused, because the parser would han
 })
 
 const listen = { host: '10.0.0.5', port: 4601 }
+const hostOf = (place: Place) => new MachineAddresses(place).advertised
 
 settings('a node is reached where it listens, unless it is told otherwise', () => {
   assert.is(hostOf({ listen, advertise: undefined }), '10.0.0.5')
@@ -192,11 +194,11 @@ settings('a node is reached where it listens, unless it is told otherwise', () =
 })
 
 settings('an API that listens on all addresses is told by one that others can use', () => {
-  const urlOf = (host: string, advertise?: string) =>
-    reachableUrl({ advertise, api: { host, port: 0 } }, `http://${host}:4600`)
+  const urlOf = (host: string, advertised = '127.0.0.1') =>
+    reachableUrl({ api: { host, port: 0 } }, advertised, `http://${host}:4600`)
   assert.is(urlOf('127.0.0.1', 'n1.example'), 'http://127.0.0.1:4600')
   assert.is(urlOf('0.0.0.0', 'n1.example'), 'http://n1.example:4600')
-  assert.is(urlOf('0.0.0.0', 'fd00::1'), 'http://[fd00::1]:4600')
+  assert.is(urlOf('::', 'fd00::1'), 'http://[fd00::1]:4600')
   assert.not.match(urlOf('0.0.0.0'), /0\.0\.0\.0/)
 })
 

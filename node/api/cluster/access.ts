@@ -1,5 +1,5 @@
 /** What a client needs to reach the API of any agent with TLS: whom to trust, and where the agents are. */
-import { hostname, networkInterfaces } from 'node:os'
+import { hostname } from 'node:os'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { type Infer, integer, list, object, text } from '../../../protocol/base/schema.ts'
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
@@ -9,6 +9,7 @@ import type { Credentials } from '../../http/tls.ts'
 import { authorityCertificate, serverCredentials } from '../../identity/authority.ts'
 import { keyName } from '../../identity/cluster-key.ts'
 import type { Keyring } from '../../identity/keyring.ts'
+import type { MachineAddresses } from '../../machine/addresses.ts'
 import type { Backend } from '../backend.ts'
 
 /** Every agent is certified for this name, so a client may go on with any of them. */
@@ -68,13 +69,13 @@ function agentsOf(backend: Source): ApiAccess['agents'] {
 export async function credentialsOf(
   backend: Source,
   { keys, former }: Keyring,
+  machine: Pick<MachineAddresses, 'all' | 'advertised'>,
 ): Promise<Credentials> {
-  const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
   const advertised = hostName(new URL(backend.api()).host)
   const own = backend.view().node(backend.view().self)?.body
   const names = [apiName, ...forPods, rangeOf(own ?? {}).api, 'localhost', advertised, hostname()]
   // Clients refuse a whole certificate for one name that is not ASCII.
-  const hosts = [...names, ...addresses.map(({ address }) => address)].filter((host) =>
+  const hosts = [...names, machine.advertised, ...machine.all].filter((host) =>
     /^[\w.:-]+$/.test(host),
   )
   const accepted = keys.map(keyName)

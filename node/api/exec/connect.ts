@@ -1,6 +1,7 @@
 /** Connects to a TCP port of an instance of this node, for `starling forward` and for `port-forward` of Kubernetes. */
 import type { Socket } from 'node:net'
 import { connectTo, firstConnection } from '../../base/connect.ts'
+import { localView } from '../../machine/local-view.ts'
 import type { TaskRef } from '../../runtime/runtime.ts'
 import type { Backend } from '../backend.ts'
 
@@ -21,6 +22,6 @@ export async function connectToTask(backend: Backend, ref: TaskRef, port: number
   if (task === undefined) throw new Error('it is not running')
   if (task.containerId !== null)
     return await backend.engine!.connect({ ...ref, task: task.name }, port)
-  const hosts = ['127.0.0.1', '::1', view.node(view.self)!.body!.host]
+  const hosts = ['127.0.0.1', '::1', localView(view).node(view.self)!.body!.host]
   return await firstConnection(hosts.map((host) => () => connectTo(host, port)))
 }

@@ -68,8 +68,6 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
         subject: said('variable'),
         text: `was ${said('change')} at ${said('node')}`,
       }
-    case 'clock-changed':
-      return ofClock(Number(fields.aheadMs), aboutNode)
     case 'storage-failed':
       return {
         state: 'failing',
@@ -79,11 +77,38 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
     case 'storage-recovered':
       return { state: 'healthy', subject: 'This agent', text: 'can write to its disk again' }
     default:
-      return undefined
+      return ofMachine(event, type === 'task-condition' ? aboutJob : aboutNode)
   }
 }
 
 type Subject = Pick<Sentence, 'subject' | 'link'>
+
+function ofMachine(event: PublicEvent, about: Subject): Sentence | undefined {
+  const said = (name: string): string => String(event[name] ?? '')
+  switch (event.type) {
+    case 'task-condition':
+    case 'node-condition': {
+      const task = event.task ? `, in task ${said('task')} on ${said('node')}` : ''
+      if (event.isActive)
+        return { state: 'failing', ...about, text: `has a problem${task}: ${said('reason')}` }
+      return {
+        state: 'healthy',
+        ...about,
+        text: `no longer has the problem ${said('code')}${task}`,
+      }
+    }
+    case 'node-address-changed':
+      return {
+        state: 'waiting',
+        ...about,
+        text: `has changed its address, and is at ${said('address')}`,
+      }
+    case 'clock-changed':
+      return ofClock(Number(event.aheadMs), about)
+    default:
+      return undefined
+  }
+}
 
 function ofNode(state: string, previous: string | null, node: Subject): Sentence {
   switch (state) {

@@ -75,6 +75,14 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
           <dd>{describeTask(task)}</dd>
         </div>
       ))}
+      {tasks.map(({ name, conditions = [] }) =>
+        conditions.map(({ code, message }) => (
+          <div key={`${name} ${code}`}>
+            <dt>Problem of {name}</dt>
+            <dd>{harmless(message)}</dd>
+          </div>
+        )),
+      )}
       {tasks.map(({ name, failingCheck }) =>
         checksOf(job, name).map((check) => (
           <div key={`${name} ${check}`}>

@@ -14,6 +14,7 @@ import {
   text,
 } from '../../../protocol/base/schema.ts'
 import type { JobView, NodeView } from '../../../protocol/contract/view.ts'
+import { conditionsSchema } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../protocol/replication/store/record.ts'
@@ -21,6 +22,8 @@ import { knockResults } from '../../network/knock.ts'
 
 /** So many agents are examined, and each knocks at so many nodes: 32 × 32 × 5 = 5,120 short connections at most. */
 export const examinedMax = 32
+
+export const tasksToldMax = 32
 
 const open = { keepUnknown: true }
 const words = text({ max: 8192 })
@@ -42,6 +45,15 @@ const knockSchema = object(
 export const checkupSchema = object(
   {
     troubles: list(words, 64),
+    /** Those of the troubles that have codes. */
+    conditions: optional(conditionsSchema),
+    /** The running tasks of the node that have conditions. */
+    tasks: optional(
+      list(
+        object({ job: words, allocation: words, task: words, conditions: conditionsSchema }, open),
+        tasksToldMax,
+      ),
+    ),
     digest: words,
     /** For so long a neighbour has held other records. It is null if none has ever held the same. */
     apartMs: nullable(natural),

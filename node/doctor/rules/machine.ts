@@ -1,10 +1,11 @@
 /** These rules judge each living node by what it tells of its own machine. */
 import { clockTrouble } from '../../base/clock-trouble.ts'
+import { judgeCondition, judgeTaskCondition } from './conditions.ts'
 import type { Finding, Patient } from './facts.ts'
 import { forEach, living, problem, type Rule, warning } from './rule.ts'
 import { judgeTrouble } from './troubles.ts'
 
-export const machineRules: readonly Rule[] = [troubles, names, portRanges].map((judge) =>
+export const machineRules: readonly Rule[] = [troubles, tasks, names, portRanges].map((judge) =>
   forEach(living, judge),
 )
 
@@ -17,7 +18,17 @@ function troublesOf({ body, checkup, clockAheadMs }: Patient): string[] {
 }
 
 function troubles(node: Patient, name: string): Finding[] {
-  return troublesOf(node).map((trouble) => judgeTrouble(name, trouble))
+  const conditions = [...(node.checkup?.conditions ?? []), ...(node.body?.conditions ?? [])]
+  return troublesOf(node).map((trouble) => {
+    const condition = conditions.find(({ message }) => message === trouble)
+    return condition ? judgeCondition(name, condition) : judgeTrouble(name, trouble)
+  })
+}
+
+function tasks({ checkup }: Patient, name: string): Finding[] {
+  return (checkup?.tasks ?? []).flatMap((task) =>
+    task.conditions.map((condition) => judgeTaskCondition(task, name, condition)),
+  )
 }
 
 function names(node: Patient, name: string): Finding | undefined {

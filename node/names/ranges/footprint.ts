@@ -40,8 +40,3 @@ export function footprintOf(range: AddressRange): Footprint {
     socket: `/run/starling/names-${network}${suffix && `-${suffix}`}.sock`,
   }
 }
-
-/** Whether an address is only good on one link, as those of the links to services are. */
-export function isLinkLocal(address: string): boolean {
-  return address.startsWith('169.254.')
-}

@@ -17,6 +17,10 @@ export function parseHostPort(text: string): HostPort | undefined {
   return match?.[1] !== undefined && isIP(host) !== 6 ? undefined : { host, port }
 }
 
+export function formatHostPort({ host, port }: HostPort): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+}
+
 export function toMultiaddr({ host, port }: HostPort): string {
   const kind = { 4: 'ip4', 6: 'ip6' }[isIP(host)] ?? 'dns'
   return `/${kind}/${host}/tcp/${port}`

@@ -63,6 +63,9 @@ const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity
   'deployment-changed': unique,
   'slot-waiting': unique,
   'clock-changed': ({ member }, { self }) => (member === self ? unique() : undefined),
+  'task-condition': ofOwnNode,
+  'node-condition': ofOwnNode,
+  'node-address-changed': ofOwnNode,
   'storage-failed': unique,
   'storage-recovered': unique,
 }
@@ -72,6 +75,10 @@ export const eventTypes = Object.keys(identities) as Type[]
 export function identify(notification: Notification, view: Sources): Identity | undefined {
   if (notification.type === 'message-rejected') return undefined
   return identities[notification.type](notification as never, view)
+}
+
+function ofOwnNode({ member }: { member: MemberId }, { self }: Sources): Identity | undefined {
+  return member === self ? unique() : undefined
 }
 
 function ofWrite(key: string, origin: MemberId, view: Sources): Identity {

@@ -13,6 +13,7 @@ import { ask, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import { containerName, previousName, readLabels } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
+import { hasAddresses } from './examine.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
 import type { Images } from './images/images.ts'
@@ -84,7 +85,9 @@ export class ContainerCreator {
     await task.volumes
     const attached = { lent: await task.lent, group: await this.#networks.open(task), signed }
     const id =
-      had && isUpToDate(had, task, attached) ? had.Id : await this.#create(task, attached, signal)
+      had && this.#isUsable(had, task, attached)
+        ? had.Id
+        : await this.#create(task, attached, signal)
     await requireUser(this.#docker, this.#policy, id)
     if (task.spec.docker!.nonRoot) requireNonRoot((await inspect(this.#docker, id))?.Config.User)
     // Without a HEALTHCHECK the start fails now, and not when the grace of the check is over.
@@ -182,10 +185,14 @@ export class ContainerCreator {
     const found = await inspect(this.#docker, name)
     if (!found || readLabels(found.Config.Labels)?.node !== this.#settings.node)
       throw new RuntimeFailure('name-taken', `container ${name} is not this node's`, true)
-    if (found.State.Running || isUpToDate(found, task, attached)) return { id: found.Id }
+    if (found.State.Running || this.#isUsable(found, task, attached)) return { id: found.Id }
     if (isSpent(found, task)) await this.#setAside(found.Id, task)
     else await removeContainer(this.#docker, found.Id)
     return undefined
+  }
+
+  #isUsable(found: Docker.ContainerInspectInfo, task: TaskStart, attached: Given): boolean {
+    return isUpToDate(found, task, attached) && hasAddresses(found, this.#settings.hostIp, task.env)
   }
 
   async #setAside(id: string, task: TaskStart): Promise<void> {

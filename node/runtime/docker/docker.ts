@@ -26,6 +26,7 @@ import {
   type Runtime,
   RuntimeFailure,
   type TaskExit,
+  type TaskFacts,
   type TaskRef,
   type TaskStart,
   type TaskStarted,
@@ -53,6 +54,7 @@ import { EngineEvents } from './engine/events.ts'
 import { statusOf } from './engine/failure.ts'
 import { isHolder, tasksAmong } from './engine/labels.ts'
 import { removeVolume } from './engine/volumes.ts'
+import { bridgeOf, examineContainer } from './examine.ts'
 import { executeInside } from './exec.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { GroupNetworks } from './group-networks.ts'
@@ -69,7 +71,7 @@ export interface DockerRuntimeOptions extends EngineAddress {
   readonly cluster: string
   readonly onExit: ExitListener
   /** The host's address at which ports are published. @default '127.0.0.1' */
-  readonly hostIp?: string
+  readonly hostIp?: () => string
   /** @default the usual policy */
   readonly policy?: NodePolicy
   /** The size at which a log file is rotated. @default 10 MiB */
@@ -117,7 +119,9 @@ class DockerRuntime implements Runtime {
     this.#settings = {
       cluster: options.cluster,
       node: options.nodeId,
-      hostIp: options.hostIp ?? '127.0.0.1',
+      get hostIp() {
+        return options.hostIp?.() ?? '127.0.0.1'
+      },
       logBytesMax: options.logBytesMax ?? 10 * bytesPerMib,
       logFiles: Math.max(1, options.logFiles ?? 3),
     }
@@ -131,6 +135,7 @@ class DockerRuntime implements Runtime {
     const remove = (allocation: AllocationId) => this.remove(allocation)
     const tidier = new Tidier({ ...parts, docker: this.#docker, node: options.nodeId, remove })
     this.engine = {
+      bridge: () => bridgeOf(this.#docker),
       pulls: () => this.#images.pulls(),
       healthCommand: async (ref) => healthCommandOf(this.#docker, await this.#runningId(ref)),
       closeNetwork: (allocation) => this.#networks.close(allocation),
@@ -303,6 +308,12 @@ class DockerRuntime implements Runtime {
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     const known = await this.#known.find(ref)
     return known?.exit === undefined ? await known?.usage.measure(this.#docker) : undefined
+  }
+
+  async examine(ref: TaskRef): Promise<TaskFacts | undefined> {
+    const known = this.#known.get(ref)
+    if (known === undefined || known.exit !== undefined) return undefined
+    return await examineContainer(this.#docker, known)
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {

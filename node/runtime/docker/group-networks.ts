@@ -8,8 +8,16 @@ import type Docker from 'dockerode'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { type ContainerSettings, holderOptions } from './container.ts'
-import { ask, inspect, isRunningState, listOurs, stopContainer } from './engine/engine.ts'
+import {
+  ask,
+  inspect,
+  isRunningState,
+  listOurs,
+  removeContainer,
+  stopContainer,
+} from './engine/engine.ts'
 import { allocationOf, holderName, isHolder } from './engine/labels.ts'
+import { hasAddresses } from './examine.ts'
 import type { Images } from './images/images.ts'
 import type { KnownContainers } from './known-containers.ts'
 import { resolverFor } from './resolver.ts'
@@ -41,9 +49,14 @@ export class GroupNetworks {
     if (task.spec.docker?.network !== 'group') return undefined
     return await this.#inTurn(task.allocation, async () => {
       const name = holderName(task.allocation)
-      const found = await inspect(this.#docker, name)
+      let found = await inspect(this.#docker, name)
       if (found && found.Config.Labels['starling.node'] !== this.#settings.node)
         throw new RuntimeFailure('name-taken', `container ${name} is not this node's`, true)
+      if (found && !hasAddresses(found, this.#settings.hostIp)) {
+        await stopContainer(this.#docker, found.Id, 0)
+        await removeContainer(this.#docker, found.Id)
+        found = undefined
+      }
       const id = found?.Id ?? (await this.#create(task))
       this.#holders.set(task.allocation, id)
       if (!found?.State.Running) {

@@ -46,7 +46,7 @@ export class ContainerUsage {
 }
 
 /** The directories of the control groups that the container has for itself. */
-function groupsOf(pid: number, container: string): string[] {
+export function groupsOf(pid: number, container: string): string[] {
   try {
     const mounts = parseMounts(readFileSync('/proc/self/mounts', 'latin1'))
     return groupsIn(readFileSync(`/proc/${pid}/cgroup`, 'latin1'), container, mounts)

@@ -26,6 +26,7 @@ import {
   type Runtime,
   RuntimeFailure,
   type TaskExit,
+  type TaskFacts,
   type TaskRef,
   type TaskStart,
   type TaskStarted,
@@ -304,6 +305,14 @@ class LocalProcesses implements ProcessRuntime {
 
   async stats(ref: TaskRef): Promise<TaskStats | undefined> {
     return (await this.#find(ref))?.usage.measure()
+  }
+
+  async examine(ref: TaskRef): Promise<TaskFacts | undefined> {
+    const task = await this.#find(ref)
+    if (!task) return undefined
+    const { record, cgroup } = task
+    const isPaused = cgroup.isFrozen() ?? false
+    return { pid: record.command.pid, cgroup, isPaused, env: record.env, publishedAt: [] }
   }
 
   async environment(ref: TaskRef): Promise<{ readonly [name: string]: string }> {

@@ -18,6 +18,7 @@ import type { TaskSpec } from '../../records/job/task.ts'
 import type { LeaseVoters } from '../../records/voters.ts'
 import { StopDelay } from '../job/stop-delay.ts'
 import { haveVanished, isOnTrial, withNodeLoss } from '../quarantine/losses.ts'
+import type { Examined } from '../tasks/conditions.ts'
 import type { CheckReport } from '../tasks/health.ts'
 import { type PlannedEnd, plannedEndOf } from '../tasks/planned-end.ts'
 import type { RunStep, Step } from '../tasks/step.ts'
@@ -115,6 +116,10 @@ export class AllocationRunner implements Owner {
     return this.#stopDelay.leftMs(task, now)
   }
 
+  get mayHaveClients(): boolean {
+    return this.#stopDelay.mayHaveClients
+  }
+
   /** Takes over an edit of the job. Only its services concern an allocation of another version. */
   useSpec(spec: JobSpec, isCurrent: boolean): void {
     if (isCurrent) this.#spec = spec
@@ -205,6 +210,10 @@ export class AllocationRunner implements Owner {
 
   onCheckReported(task: string, check: number, report: CheckReport): void {
     this.#tasks.onCheckReported(task, check, report)
+  }
+
+  onTaskExamined(examined: Examined): void {
+    this.#tasks.onExamined(examined)
   }
 
   onEffectFailed(event: EffectFailed, now: Millis): void {

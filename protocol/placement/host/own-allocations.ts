@@ -207,6 +207,8 @@ export class OwnAllocations {
         const { allocation, task, check } = event
         return this.#tell(allocation, (runner) => runner.onCheckReported(task, check, event))
       }
+      case 'task-examined':
+        return this.#tell(event.allocation, (runner) => runner.onTaskExamined(event))
       case 'volume-measured': {
         const reason = this.volumes.noteSize(event)
         const user = this.volumes.userOf(event.volume)

@@ -15,6 +15,11 @@ export class StopDelay {
     return this.#hasService
   }
 
+  /** Whether it stops in good order, while clients of its services may have requests open. */
+  get mayHaveClients(): boolean {
+    return this.#hasService && this.#since !== undefined
+  }
+
   noteServices({ services }: Pick<JobSpec, 'services'>): void {
     if (services.length > 0) this.#hasService = true
   }

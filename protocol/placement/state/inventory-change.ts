@@ -1,6 +1,7 @@
 /** What has changed in the inventory, and how that is gathered while records are read. */
 import type { AllocationId, JobId, MemberId } from '../../base/id.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
+import type { NodeBody } from '../../records/node.ts'
 import type { Job } from '../job/job.ts'
 import type { Placed } from './placed.ts'
 
@@ -20,6 +21,8 @@ export interface InventoryChange {
   readonly before: {
     readonly jobs: ReadonlyMap<JobId, Job | undefined>
     readonly allocations: ReadonlyMap<AllocationId, Placed | undefined>
+    /** Only nodes that had a record before. */
+    readonly nodes: ReadonlyMap<MemberId, NodeBody>
   }
 }
 
@@ -27,6 +30,7 @@ export interface InventoryChange {
 export class Touched {
   /** As they were before the change. */
   readonly jobs = new SparseMap<JobId, Job | undefined>()
+  readonly nodes = new SparseMap<MemberId, NodeBody>()
   readonly members = new SparseSet<MemberId>()
   readonly allocations = new SparseMap<AllocationId, Placed | undefined>()
   readonly placedJobs = new SparseSet<JobId>()

@@ -250,6 +250,7 @@ export class Inventory {
     const body = kinds.node.read(this.#context.read(kinds.node.key(member))?.body ?? null)
     const held = this.#nodes.get(member)
     if (body === held) return
+    if (held !== undefined && !touched.nodes.has(member)) touched.nodes.set(member, held)
     if (body === undefined) this.#nodes.delete(member)
     else this.#nodes.set(member, body)
     if ((held === undefined) !== (body === undefined)) this.#nodeIds = undefined

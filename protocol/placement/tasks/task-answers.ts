@@ -4,6 +4,7 @@
  */
 import type { Millis } from '../../base/id.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
+import { hasMoved, restartedForAddress } from './conditions.ts'
 import type { EndRule } from './end-rule.ts'
 import { type PlannedEnd, stoppedFor } from './planned-end.ts'
 import {
@@ -57,6 +58,7 @@ export function onStopped(
   const stopped = stopAnswered(run, exitCode)
   const cause = run.restartCause
   if (stopped.mayRun || isStopping(run, facts) || cause === null) return stopped
+  if (hasMoved(run)) return restartedForAddress(stopped, now)
   return onEnded(stopped, { exitCode: stopped.status.exitCode, reason: cause }, facts, now)
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Millis } from '../../base/id.ts'
 import { hasDoneItsWork } from '../../records/allocation.ts'
+import { disablingCondition } from '../../records/condition.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { describeCheck, isReady, isStandby, restartDueAt } from './health.ts'
 import type { TaskRun } from './task-state.ts'
@@ -17,6 +18,7 @@ export function isRunning(run: TaskRun): boolean {
 }
 
 export function isHealthy(run: TaskRun): boolean {
+  if (disablingCondition(run.status) !== undefined) return false
   return isDone(run) || (isRunning(run) && isReady(run.spec?.checks ?? [], run.checks))
 }
 

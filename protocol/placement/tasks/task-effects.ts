@@ -49,7 +49,7 @@ export function stopTask(
   run: TaskRun,
   body: AllocationBody,
   { out, issue }: Step,
-  times: { delayMs?: Millis; graceMs?: Millis } = {},
+  times: { delayMs?: Millis; graceMs?: Millis; drains?: boolean } = {},
 ): TaskRun {
   const delayMs = asVictim(times.delayMs ?? 0, body)
   const graceMs = asVictim(times.graceMs ?? graceOf(run), body)
@@ -58,7 +58,19 @@ export function stopTask(
   const task = run.status.name
   const command = run.spec?.beforeStop
   const hook = command !== undefined && graceMs > 0 && { command }
-  out.push({ type: 'stop-task', id, allocation: body.id, task, delayMs, graceMs, ...hook })
+  // A sidecar stops after the main tasks have drained. A more urgent job waits for the room of a victim.
+  const mayDrain = run.status.role !== 'sidecar' && body.preemptedFor === undefined
+  const drain = times.drains && mayDrain && graceMs > 0 && { drains: true as const }
+  out.push({
+    type: 'stop-task',
+    id,
+    allocation: body.id,
+    task,
+    delayMs,
+    graceMs,
+    ...hook,
+    ...drain,
+  })
   return stopAsked(unwatched, id)
 }
 

@@ -10,10 +10,11 @@ import type { JobSpec } from '../../records/job/job.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import { mayRepeat, triesOf } from '../job/batch.ts'
 import { stopRetryAfterMs } from '../job/restart.ts'
+import { type Examined, examined, movedAddress } from './conditions.ts'
 import { type EndRule, endRuleOf } from './end-rule.ts'
 import type { CheckReport } from './health.ts'
 import { type PlannedEnd, stoppedFor } from './planned-end.ts'
-import type { RunStep, Step } from './step.ts'
+import type { RunStep } from './step.ts'
 import {
   type EndFacts,
   onExited,
@@ -56,6 +57,8 @@ export interface Owner {
   readonly given: GivenValues
   /** Set while the allocation is stopping. */
   readonly plannedEnd: PlannedEnd | undefined
+  /** It stops in good order, and a service has led to it. */
+  readonly mayHaveClients: boolean
   /** How long the task goes on before it gets its stop signal. */
   stopDelayMs(task: TaskSpec | undefined, now: Millis): Millis
 }
@@ -184,6 +187,14 @@ export class TaskGroup {
     )
   }
 
+  onExamined({ task, restarts, conditions }: Examined): void {
+    this.#update(
+      ({ status }) =>
+        status.name === task && status.state === 'running' && status.restarts === restarts,
+      (run) => examined(run, conditions),
+    )
+  }
+
   /** Returns how many tries were counted for a start that did not get as far as the task. */
   onEffectFailed(event: EffectFailed, now: Millis): number {
     const start = this.#runs.find((run) => run.starting === event.id)
@@ -245,7 +256,7 @@ export class TaskGroup {
       return step.now < heldUntil || !mayStart(run, this.#runs) ? run : this.#start(run, step)
     if (!run.mayRun) return run
     const { spec, body } = this.#owner
-    const cause = run.restartCause ?? failedCheck(run, step.now)
+    const cause = run.restartCause ?? movedAddress(run, spec) ?? failedCheck(run, step.now)
     if (cause !== null) return stopTask({ ...run, restartCause: cause }, body, step)
     return watchChecks(run, spec, body, step)
   }
@@ -260,13 +271,17 @@ export class TaskGroup {
     return { ...run, retryAt: null }
   }
 
-  #stop(run: TaskRun, end: PlannedEnd, step: Step): TaskRun {
+  #stop(run: TaskRun, end: PlannedEnd, step: RunStep): TaskRun {
     if (run.stopping !== null) return run
     if (!run.mayRun) return run.status.state === 'exited' ? run : stoppedFor(end, run)
     if (run.wasStopAsked) return run
     if (run.retryAt !== null && step.now < run.retryAt) return run
-    const { body } = this.#owner
-    return stopTask(run, body, step, { delayMs: this.#owner.stopDelayMs(run.spec, step.now) })
+    const { body, mayHaveClients } = this.#owner
+    const drains = mayHaveClients && (step.lease === undefined || step.lease.type === 'held')
+    return stopTask(run, body, step, {
+      delayMs: this.#owner.stopDelayMs(run.spec, step.now),
+      drains,
+    })
   }
 
   /** Nobody waits for a last task that takes too long, whether it runs or still gets its files. */

@@ -113,7 +113,8 @@ export function startAsked(run: TaskRun, id: EffectId): TaskRun {
     !run.mayRun,
     'a task was started again before it was certain that its last run had ended',
   )
-  const status = { ...run.status, state: 'starting' as const, pid: null, containerId: null }
+  const { conditions: _, ...rest } = run.status
+  const status = { ...rest, state: 'starting' as const, pid: null, containerId: null }
   const asked = { starting: id, mayRun: true, isUnobserved: false }
   return { ...run, status, ...asked, retryAt: null, earlyExit: null }
 }
@@ -209,8 +210,9 @@ export function settled(run: TaskRun, exitCode: number | null, reason: string | 
 }
 
 function over(run: TaskRun, exitCode: number | null, reason: string | null): TaskRun {
+  const { conditions: _, ...rest } = withFailingCheck(run.status, undefined)
   const status = {
-    ...withFailingCheck(run.status, undefined),
+    ...rest,
     state: 'exited' as const,
     pid: null,
     containerId: null,

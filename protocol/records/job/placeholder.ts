@@ -30,7 +30,7 @@ export function placeholderNames(
 ): string[] {
   const ports = tasks.flatMap((each) => each.ports.map(({ name }) => name))
   const inside = task.docker ? task.ports.map(({ name }) => `containerPort.${name}`) : []
-  const own = ['job', 'slot', 'allocation', 'instance', 'task', 'node', 'host']
+  const own = ['job', 'slot', 'allocation', 'instance', 'task', 'node', 'host', 'advertised']
   if (slotAddresses) own.push('address')
   const paths = volumes.map(({ name }) => `volume.${name}`)
   const reached = ports.flatMap((name) => [`port.${name}`, `peers.${name}`])
@@ -72,6 +72,11 @@ export function isHarmless(value: string | undefined): boolean {
   return value !== undefined && harmless.test(value)
 }
 
+/** Starling's own values may also have IPv6 addresses in brackets, as in `[fd00::7]:20001`. */
+export function isFillable(value: string | undefined): boolean {
+  return isHarmless(value?.replace(/\[([0-9a-f:.]{2,45})\](?=:\d)/gi, '$1'))
+}
+
 const form = /\\?\{starling\.([^{}]*)\}/g
 
 /**
@@ -82,7 +87,7 @@ export function fillIn(text: string, values: OwnValues, documents: OwnValues = {
   return text.replace(form, (found, name: string) => {
     if (found.startsWith('\\')) return found.slice(1)
     if (Object.hasOwn(documents, name)) return documents[name]!
-    return Object.hasOwn(values, name) && isHarmless(values[name]) ? values[name]! : found
+    return Object.hasOwn(values, name) && isFillable(values[name]) ? values[name]! : found
   })
 }
 

@@ -1,16 +1,15 @@
-/** Connections on the loopback, from the address that the proxy of services has there. */
+/** Connections on the loopback, as clients make them that have read the address of an instance from the API. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { proxySource } from '../../../node/base/proxied.ts'
 import { callersIn, untilUncalled } from '../../../node/runtime/callers.ts'
 
 const calling = suite('callers')
 
-calling('checks, listeners and other ports are not callers', () => {
+calling('listeners and other ports are not callers', () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when
    0: 00000000:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000
    1: 0100007F:1F90 0100007F:C001 01 00000000:00000000 00:00000000 00000000
@@ -18,10 +17,15 @@ calling('checks, listeners and other ports are not callers', () => {
    3: 0200420A:1F91 0100420A:C003 01 00000000:00000000 00:00000000 00000000
    0: 0000000000000000FFFF00000100007F:1F90 0000000000000000FFFF00000100007F:C004 06 00000000:00000000
    1: 0000000000000000FFFF00000200420A:1F90 0000000000000000FFFF00000100420A:C005 06 00000000:00000000`
-  const callers = ['0100420A:C002', '0000000000000000FFFF00000100420A:C005']
+  const callers = [
+    '0100007F:C001',
+    '0100420A:C002',
+    '0000000000000000FFFF00000100007F:C004',
+    '0000000000000000FFFF00000100420A:C005',
+  ]
   assert.equal(
     [...callersIn(table, [0x1f90])],
-    callers.map((each) => `1F90 ${each}`),
+    callers.map((each) => `8080 ${each}`),
   )
 })
 
@@ -32,13 +36,15 @@ calling('a task is called as long as new connections come', async () => {
   const { port } = server.address() as AddressInfo
   const clients: Socket[] = []
   const call = async () => {
-    const client = connect({ port, host: '127.0.0.1', localAddress: proxySource })
+    const client = connect({ port, host: '127.0.0.1' })
     clients.push(client)
     await once(client, 'connect')
   }
   await call()
   const states: string[] = []
-  const over = untilUncalled({ ports: [port], containers: [] }).then(() => states.push('uncalled'))
+  const over = untilUncalled({ ports: [port], containers: [] }, 500).then(() =>
+    states.push('uncalled'),
+  )
   // The first look takes half a second.
   for (let i = 0; i < 8; i++) {
     await call()
@@ -71,7 +77,7 @@ calling('so is a container, at whatever port it listens inside', async () => {
     return void process.stdout.write('skipped: no network can be made for a container\n')
   const states: string[] = []
   task.stdout.on('data', (said) => states.push(String(said)))
-  await untilUncalled({ ports: [1], containers: [task.pid!] })
+  await untilUncalled({ ports: [1], containers: [task.pid!] }, 500)
   assert.equal(states, ['1 left'])
   task.kill()
   await ended

@@ -22,6 +22,8 @@ interface EngineOptions {
   /** The same in a namespace that is there already. It ends with the engine. */
   readonly within?: string
   readonly isEmpty?: boolean
+  /** It keeps firewall rules in its namespace, which needs `iptables`. */
+  readonly hasFirewall?: boolean
 }
 
 let engines = 0
@@ -31,6 +33,7 @@ export function startEngine(options: EngineOptions = {}): TestEngine {
   const folder = mkdtempSync(join(tmpdir(), 'starling-engine-'))
   const namespace = options.isolated ? `starling-${process.pid}-${engines++}` : options.within
   if (options.within !== undefined) writeFileSync(join(folder, 'netns'), options.within)
+  if (options.hasFirewall) writeFileSync(join(folder, 'firewall'), '')
   const engine: TestEngine = {
     socketPath: join(folder, 'docker.sock'),
     namespace,

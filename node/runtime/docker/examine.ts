@@ -1,0 +1,81 @@
+/** What the engine and the kernel know of a running container, and of the engine's default bridge. */
+import type Docker from 'dockerode'
+import { Cgroup } from '../cgroup.ts'
+import type { EngineBridge, TaskFacts } from '../runtime.ts'
+import { variablesOf } from '../secret-variables.ts'
+import { ask, inspect, isLocal } from './engine/engine.ts'
+import { statusOf } from './engine/failure.ts'
+import type { KnownContainer } from './known-containers.ts'
+import { groupsOf } from './usage.ts'
+
+/** These stay as they are while a container runs, so the engine is asked once for each start. */
+const lasting = new WeakMap<KnownContainer, Omit<TaskFacts, 'isPaused'>>()
+
+export async function examineContainer(
+  docker: Docker,
+  known: KnownContainer,
+): Promise<TaskFacts | undefined> {
+  const facts = lasting.get(known) ?? (await readLasting(docker, known))
+  if (facts === undefined) return undefined
+  lasting.set(known, facts)
+  const isPaused = facts.cgroup.isFrozen() ?? (await inspect(docker, known.id))?.State.Paused
+  return { ...facts, isPaused: isPaused === true }
+}
+
+async function readLasting(
+  docker: Docker,
+  known: KnownContainer,
+): Promise<Omit<TaskFacts, 'isPaused'> | undefined> {
+  const found = await inspect(docker, known.id)
+  if (!found?.State.Running) return undefined
+  const [mode, holder] = (found.HostConfig.NetworkMode ?? '').split(':')
+  const publisher = mode === 'container' ? await inspect(docker, holder!) : found
+  const { HOST, STARLING_ADVERTISED } = variablesOf(found.Config.Env ?? [])
+  return {
+    pid: known.process?.pid,
+    cgroup: new Cgroup(groupsOf(found.State.Pid, found.Id)),
+    env: { HOST, STARLING_ADVERTISED },
+    publishedAt: publisher === undefined ? [] : publishedAt(publisher),
+  }
+}
+
+/** The addresses of the machine at which the container publishes ports. */
+export function publishedAt({ HostConfig }: Docker.ContainerInspectInfo): string[] {
+  const bindings: { [port: string]: { HostIp: string }[] | null } = HostConfig.PortBindings ?? {}
+  return [
+    ...new Set(Object.values(bindings).flatMap((each) => (each ?? []).map(({ HostIp }) => HostIp))),
+  ]
+}
+
+/** Undefined if the engine has no bridge, or runs on another machine. */
+export async function bridgeOf(docker: Docker): Promise<EngineBridge | undefined> {
+  if (!isLocal(docker)) return undefined
+  const asked = docker
+    .getNetwork('bridge')
+    .inspect()
+    .catch((error) => {
+      if (statusOf(error) !== 404) throw error
+    })
+  const options: { [name: string]: string | undefined } =
+    (await ask('inspect-failed', asked))?.Options ?? {}
+  const name = options['com.docker.network.bridge.name']
+  // An engine with `--iptables=false` switches masquerading off.
+  const hasRules = options['com.docker.network.bridge.enable_ip_masquerade'] === 'true'
+  return name === undefined ? undefined : { name, hasRules }
+}
+
+/** Whether the container was made with the addresses that its node has now. It keeps those for good. */
+export function hasAddresses(
+  found: Docker.ContainerInspectInfo,
+  hostIp: string,
+  env: TaskFacts['env'] = {},
+): boolean {
+  const had = variablesOf(found.Config.Env ?? [])
+  const isSame = (name: keyof TaskFacts['env']): boolean =>
+    had[name] === undefined || env[name] === undefined || had[name] === env[name]
+  return (
+    isSame('HOST') &&
+    isSame('STARLING_ADVERTISED') &&
+    publishedAt(found).every((each) => each === hostIp)
+  )
+}

@@ -1,0 +1,49 @@
+/** What the conditions of a running task make of it. */
+import type { Millis } from '../../base/id.ts'
+import {
+  areSameConditions,
+  type Condition,
+  conditionOf,
+  conditionsMax,
+} from '../../records/condition.ts'
+import type { JobSpec } from '../../records/job/job.ts'
+import { settled, type TaskRun } from './task-state.ts'
+
+export interface Examined {
+  readonly task: string
+  readonly restarts: number
+  readonly conditions: readonly Condition[]
+}
+
+export function examined(run: TaskRun, conditions: readonly Condition[]): TaskRun {
+  // A restart that has begun keeps its cause.
+  if (run.restartCause !== null || areSameConditions(run.status.conditions, conditions)) return run
+  const { conditions: _, ...status } = run.status
+  if (conditions.length === 0) return { ...run, status }
+  return { ...run, status: { ...status, conditions: conditions.slice(0, conditionsMax) } }
+}
+
+/** Why the task has to start again at the new address of its node. A batch would lose its work, so it goes on. */
+export function movedAddress({ status }: TaskRun, job: JobSpec | undefined): string | undefined {
+  return job?.type === 'batch' ? undefined : conditionOf(status, 'address-gone')?.message
+}
+
+/** Whether the task is being restarted for that reason. */
+export function hasMoved({ status, restartCause }: TaskRun): boolean {
+  return restartCause === conditionOf(status, 'address-gone')?.message
+}
+
+/** That is no fault of the task, so it costs no restart attempt and has no back-off. */
+export function restartedForAddress(run: TaskRun, now: Millis): TaskRun {
+  const over = settled(
+    run,
+    run.status.exitCode,
+    'restarted, because the address of its node has changed',
+  )
+  const status = {
+    ...over.status,
+    state: 'backing-off' as const,
+    restarts: run.status.restarts + 1,
+  }
+  return { ...over, status, retryAt: now }
+}
