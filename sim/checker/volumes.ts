@@ -162,6 +162,8 @@ export class VolumeChecker implements VolumeWatcher {
     if (dataset !== undefined && (isGift || (body.isUsed && before?.isUsed === false)))
       this.#makeCurrent(dataset, slot)
     if (body.allocation === null || body.allocation === before?.allocation) return
+    // The copy with which it begins was chosen when it was made.
+    if (volume.knew !== undefined && dataset === undefined) return
     const named = job?.activeSpec.volumes?.find(({ name }) => name === body.name)
     if (named !== undefined) slot.onLost = named.onLost
     volume.onLost = slot.onLost
