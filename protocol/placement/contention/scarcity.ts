@@ -7,6 +7,7 @@ import { Occupancy } from '../fit/occupancy.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { keyOfJob, type PlacementRing } from '../state/placement-ring.ts'
+import { BoundSlots } from './bound-slots.ts'
 import { Ledger } from './ledger.ts'
 import { Precedence } from './precedence.ts'
 import { victimsOn } from './preemption.ts'
@@ -21,6 +22,7 @@ export class Scarcity implements Sources {
   readonly inventory: Inventory
   readonly rules = new Rules()
   readonly ledger: Ledger
+  readonly bound: BoundSlots
   readonly precedence: Precedence
   readonly #refusals = new SparseMap<JobId, { because: string; retryAt: Millis }>()
 
@@ -28,11 +30,13 @@ export class Scarcity implements Sources {
     this.context = context
     this.inventory = inventory
     this.ledger = new Ledger(context, inventory)
+    this.bound = new BoundSlots(context, inventory)
     this.precedence = new Precedence(this)
   }
 
   note(change: InventoryChange): void {
     this.ledger.note(change)
+    this.bound.note(change)
     this.precedence.note(change)
   }
 

@@ -7,6 +7,7 @@ import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
 import { Contest } from '../contention/contest.ts'
+import { KeptRoom } from '../contention/kept-room.ts'
 import type { Scarcity } from '../contention/scarcity.ts'
 import { refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
@@ -246,12 +247,16 @@ export class SlotPlacer {
     if (because !== undefined) return { seen: 1, unplaced: refused(because) }
     const declines = this.#pending.declines(job.id, wanted.slot)
     const passedOver = new PassedOver(this.#pending, { job: job.id, slot: wanted.slot, now })
-    const skips = declines === 0 ? undefined : (member: MemberId) => passedOver.has(member)
+    const kept = this.#keptFrom(wanted, placing)
+    const skips =
+      declines === 0 && kept === undefined
+        ? undefined
+        : (member: MemberId) => passedOver.has(member) || kept?.has(member) === true
     const { old } = wanted
     if (old) slotSearch.occupancy.remove(old.member)
     const search = slotSearch.search(wanted.slot, skips)
     const unplaced = search.isEmpty
-      ? (withoutVolume(slotSearch, wanted.slot) ?? passedOver.outcome(slotSearch))
+      ? (withoutVolume(slotSearch, wanted.slot) ?? behind(kept) ?? passedOver.outcome(slotSearch))
       : undefined
     if (old) slotSearch.occupancy.add(old.member)
     const isFit = (member: MemberId): boolean =>
@@ -263,6 +268,12 @@ export class SlotPlacer {
     const { seen, unplaced: yielding } = this.#yieldOf(chosen, placing)
     if (yielding === undefined) this.#requests.send(wanted, { member: chosen }, placing)
     return { seen: search.seen + seen, unplaced: yielding }
+  }
+
+  /** A slot that has room already, or has just given it back for its next version, takes none from others. */
+  #keptFrom({ slot, old, isChanging }: Wanted, placing: Placing): KeptRoom | undefined {
+    if (old !== undefined || isChanging || this.#scarcity.bound.isEmpty) return undefined
+    return new KeptRoom(this.#scarcity, placing, slot)
   }
 
   /** A job that has waited leaves the room to a more urgent one that has, too. */
@@ -314,6 +325,10 @@ export class SlotPlacer {
     const among = Math.min(found.length, 4 ** Math.min(declines, wideningsMax))
     return found[this.#init.random.below(among)]?.member
   }
+}
+
+function behind(kept: KeptRoom | undefined): Unplaced | undefined {
+  return kept?.reason === undefined ? undefined : heldBack(kept.reason)
 }
 
 function sharesPort(ports: readonly number[], others: readonly Placed[]): boolean {
