@@ -72,5 +72,8 @@ function isUnconverted({ job, slot }: Slot, { context, inventory }: ConversionFa
     provenBody.generation > plain.generation
   const hasRunSince = ({ body }: Placed): boolean =>
     body.isStrict === true && body.runningSince !== null && body.createdStamp > plain.stamp
-  return !isProvenSince && !ofSlot(inventory.allocationsOf(job), slot).some(hasRunSince)
+  const instances = ofSlot(inventory.allocationsOf(job), slot)
+  if (instances.some(hasRunSince)) return false
+  // A version can prove itself while the node of one slot is away, and still runs the old one.
+  return !isProvenSince || instances.some(({ body }) => !body.isStrict && !isEnded(body.state))
 }

@@ -183,6 +183,20 @@ for (const count of [1, 3])
     )
   })
 
+voters('it also waits if the node is cut off in the middle of the roll-out', () => {
+  const agents = start([...'abc'], { id: 'one', count: 2 })
+  const alone = agents.tasks()[1].split('@')[1]
+  agents.submit('a', { ...singleton, count: 2 })
+  agents.advance(5 * second)
+  const { length } = agents.starts
+  agents.network.partition([alone], without('abc', alone))
+  agents.advance(8 * leaseMs)
+  assert.equal(
+    agents.starts.slice(length).filter(({ allocation }) => allocation.startsWith('one.1.')),
+    [],
+  )
+})
+
 voters('it waits no longer for a node that is forgotten, and only once', () => {
   const agents = start([...'abcde'], { id: 'one' })
   const lost = hostOf(agents)
