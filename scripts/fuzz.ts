@@ -9,16 +9,20 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fuzzLimits as limits } from '../sim/base/limits.ts'
 import { type Finding, verdictOf } from '../sim/fuzz/finding.ts'
+import { drawMixedScenario } from '../sim/fuzz/mixed.ts'
 import { shrink } from '../sim/fuzz/shrink.ts'
 import { writeScenario } from '../sim/scenario/file.ts'
 import { drawScenario, type SeededScenario } from '../sim/scenario/run.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 
 const usage = `usage: scripts/fuzz [--seconds N] [--seeds N] [--seed FIRST] [--members A..B] [--out DIR]
+                    [--plain] [--all]
   --seconds N      begin no new seed after N seconds (60, unless --seeds is given)
   --seeds N        run N seeds
   --seed FIRST     the first seed; without it a random one
-  --members A..B   the number of members of a scenario (5..30)
+  --members A..B   the number of members of a scenario (3..7, or 5..30 with --plain)
+  --plain          draw only plain services under short faults, instead of a mix of all features
+  --all            go on after a seed that breaks a promise, and make no scenario smaller
   --out DIR        the directory for the scenario that broke a promise (the system's directory for temporary files)
 exit codes: 0 nothing broke, 1 a promise or an invariant broke, 2 wrong usage
 example: scripts/fuzz --seeds 100 --seed 1 --members 5..15
@@ -33,13 +37,16 @@ interface Plan {
   readonly membersMin: number
   readonly membersMax: number
   readonly out: string
+  readonly isPlain: boolean
+  readonly goesOn: boolean
 }
 
 function planOf(): Plan {
   const option = { type: 'string' } as const
   const options = { seconds: option, seeds: option, seed: option, members: option, out: option }
-  const { values } = commandLine(usage, { options })
-  const [least, most] = (values.members ?? '5..30').split('..')
+  const flag = { type: 'boolean', default: false } as const
+  const { values } = commandLine(usage, { options: { ...options, plain: flag, all: flag } })
+  const [least, most] = (values.members ?? (values.plain ? '5..30' : '3..7')).split('..')
   const membersMin = whole('members', least ?? '', 1, 10_000)
   const seconds = values.seconds ?? (values.seeds === undefined ? '60' : undefined)
   const first = values.seed ?? String(randomInt(1_000_000_000))
@@ -50,6 +57,8 @@ function planOf(): Plan {
     membersMin,
     membersMax: whole('members', most ?? least ?? '', membersMin, 10_000),
     out: resolve(values.out ?? tmpdir()),
+    isPlain: values.plain,
+    goesOn: values.all,
   }
 }
 
@@ -59,14 +68,18 @@ function whole(flag: string, text: string, min: number, max: number): number {
 
 /** Returns the exit code. */
 function fuzz(plan: Plan): number {
+  const draw = plan.isPlain ? drawScenario : drawMixedScenario
+  let code = 0
   for (let i = 0; i < plan.seeds && performance.now() < plan.endMs; i++) {
-    const scenario = drawScenario(plan.first + i, plan)
+    const scenario = { ...draw(plan.first + i, plan), mayBeFull: true }
     const finding = tryOne(scenario)
     if (finding === undefined) continue
+    code = 1
+    if (plan.goesOn) continue
     reportBreak(scenario, finding, plan.out)
-    return 1
+    break
   }
-  return 0
+  return code
 }
 
 function tryOne(scenario: SeededScenario): Finding | undefined {
@@ -76,9 +89,10 @@ function tryOne(scenario: SeededScenario): Finding | undefined {
   const kinds = scenario.faults.map(({ fault }) => fault).join(' ')
   const verdict =
     finding === undefined ? `kept${isFull ? ' (full)' : ''}` : `BROKEN ${finding.text}`
-  const { seed, members, start } = scenario
+  const { seed, members, about, start } = scenario
+  const mix = scenario.name.startsWith('mixed-') ? about : start
   process.stdout.write(
-    `seed ${seed}  ${members.count} members  ${start}  ${strikes} strikes of ${kinds}  ${verdict}  ${seconds} s\n`,
+    `seed ${seed}  ${members.count} members  ${mix}  ${strikes} strikes of ${kinds}  ${verdict}  ${seconds} s\n`,
   )
   return finding
 }

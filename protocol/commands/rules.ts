@@ -34,6 +34,8 @@ const rules: Rules<CommandType> = {
   ...togetherRules({ decide, keysOf }),
 }
 
+export const commandTypes = Object.keys(rules) as readonly CommandType[]
+
 function ruleOf<Type extends CommandType>({ type }: { readonly type: Type }): Rule<Type> {
   return rules[type]
 }

@@ -22,8 +22,6 @@ export const fuzzLimits = {
   shrinkRuns: 200,
   /** 200 runs of a dozen members take 1.5 s each at first, and get shorter. A person waits for the result. */
   shrinkMs: 300_000,
-  /** Up to this use of the cluster every slot fits somewhere: the largest drawn slot takes a tenth of a machine. */
-  fullPercent: 75,
 }
 
 export const metricLimits = {

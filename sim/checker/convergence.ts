@@ -10,15 +10,24 @@ import type { CheckedCluster, CheckedMachine, CheckedTask } from './checked.ts'
 /** Pairs of members in one check: 1,024 members ask about each other, or 104 of 10,000 ask about all. */
 const pairsMax = 1_048_576
 /** More than a person reads. */
-const findingsMax = 100
+export const findingsMax = 100
+
+/** Whether a slot of the job is right not to run (waiting.ts). */
+export type MayWait = (job: string, slot: number) => boolean
+
+const never: MayWait = () => false
 
 /** Returns what still differs, at most so many findings. The list is empty if the cluster has converged. */
-export function divergences(cluster: CheckedCluster, most = findingsMax): string[] {
+export function divergences(
+  cluster: CheckedCluster,
+  most = findingsMax,
+  mayWait = never,
+): string[] {
   const up = cluster.up()
   const first = up[0]
   if (first === undefined) return []
   const found: string[] = []
-  for (const finding of allDivergences(cluster, up, first)) {
+  for (const finding of allDivergences(cluster, up, first, mayWait)) {
     found.push(finding)
     if (found.length >= most) break
   }
@@ -37,18 +46,19 @@ export function doMembersAgree(cluster: CheckedCluster, pairs: number): boolean 
   return differences.every((find) => find().next().done === true)
 }
 
-export function isConverged(cluster: CheckedCluster): boolean {
-  return divergences(cluster, 1).length === 0
+export function isConverged(cluster: CheckedCluster, mayWait = never): boolean {
+  return divergences(cluster, 1, mayWait).length === 0
 }
 
 function* allDivergences(
   cluster: CheckedCluster,
   up: readonly CheckedMachine[],
   first: CheckedMachine,
+  mayWait: MayWait,
 ) {
   yield* replicaDivergences(up, first)
   yield* membershipDivergences(cluster, up, pairsMax)
-  yield* countDivergences(cluster, first)
+  yield* countDivergences(cluster, first, mayWait)
 }
 
 function* replicaDivergences(up: readonly CheckedMachine[], first: CheckedMachine) {
@@ -79,7 +89,7 @@ export function witnesses<T>(machines: readonly T[], most: number): T[] {
   return Array.from({ length: most }, (_, i) => machines[Math.floor((i * machines.length) / most)]!)
 }
 
-function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine) {
+function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, mayWait: MayWait) {
   const running = new Map<string, CheckedTask[]>()
   for (const machine of cluster.machines)
     for (const task of machine.runtime.running()) {
@@ -92,7 +102,9 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine) {
     const slots = new Set(tasks.map((task) => task.slot))
     running.delete(job.id)
     if (job.spec.type === 'batch') continue
-    if (slots.size !== job.count || tasks.length !== job.count)
+    const isTooMany = tasks.length > slots.size || tasks.some(({ slot }) => slot >= job.count)
+    const wanted = Array.from({ length: job.count }, (_, slot) => slot)
+    if (isTooMany || wanted.some((slot) => !slots.has(slot) && !mayWait(job.id, slot)))
       yield `S4: ${job.id} runs ${tasks.length} tasks in ${slots.size} of ${job.count} slots`
   }
   for (const [job, tasks] of running) yield `S4: deleted ${job} runs ${tasks.length} tasks`

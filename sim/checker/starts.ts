@@ -1,6 +1,6 @@
 /**
  * Checks what must hold whenever a task starts. S1: no node runs more than its capacity. S5: a strict slot never runs
- * twice at once.
+ * twice at once; conversions.ts checks that against instances without a lease.
  */
 import { amountOf, isKind, wholeGpu } from '../../protocol/records/devices/amounts.ts'
 import { dimensions } from '../../protocol/records/job/resources.ts'
@@ -48,5 +48,5 @@ function* doubles(machine: CheckedHost, machines: readonly CheckedHost[]): Gener
 }
 
 function isRival(a: CheckedTask, b: CheckedTask): boolean {
-  return a.job === b.job && a.slot === b.slot && a.allocation !== b.allocation
+  return a.job === b.job && a.slot === b.slot && a.allocation !== b.allocation && a.isGuarded
 }

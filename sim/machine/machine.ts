@@ -111,14 +111,18 @@ export class Machine implements Agent, AgentMachine {
 
   #makeRuntime(): TaskRuntime {
     const runtime = new TaskRuntime(this, this.#random)
-    const { metrics } = this.#simulator
+    const { metrics, taskWatchers } = this.#simulator
     runtime.onStart = () => this.onStart?.(this)
     runtime.onChange = (task, change) =>
       change === 1 ? metrics.taskStarted(task, this.nowUs) : metrics.taskEnded(task)
     runtime.onAsked = (start) => {
       if (harmOf(start.task)) this.#simulator.harmListener?.onAsked(this, start)
     }
+    runtime.onStopAsked = (stop) => {
+      for (const watcher of taskWatchers) watcher.onStopAsked?.(this, stop)
+    }
     runtime.onBegun = (start, isRunning) => {
+      for (const watcher of taskWatchers) watcher.onBegun?.(this, start)
       const harm = harmOf(start.task)
       if (harm === undefined) return
       const { harmListener: listener, machines } = this.#simulator
@@ -296,7 +300,11 @@ export class Machine implements Agent, AgentMachine {
   request(command: Command, onReply: (reply: Reply) => void): void {
     this.#lastRequest++
     this.#replies ??= new Map()
-    this.#replies.set(this.#lastRequest, onReply)
+    this.#replies.set(this.#lastRequest, (reply) => {
+      if (reply.ok) this.#simulator.acceptedCommands.add(command.type)
+      onReply(reply)
+    })
+    this.#simulator.onCommand?.(command)
     this.receive({ type: 'request-received', request: this.#lastRequest, command })
   }
 

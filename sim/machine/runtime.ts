@@ -98,6 +98,7 @@ export class TaskRuntime {
   /** Called when the agent asks for a start, and when that task begins to run. */
   onAsked: ((effect: StartTask) => void) | undefined
   onBegun: ((effect: Omit<StartTask, 'type' | 'id'>, isRunning: () => boolean) => void) | undefined
+  onStopAsked: ((effect: StopTask) => void) | undefined
   readonly #machine: TaskMachine
   readonly #random: Random
   readonly #running = new Map<string, RunningTask>()
@@ -138,7 +139,9 @@ export class TaskRuntime {
     })
   }
 
-  stop({ id, allocation, task, delayMs, graceMs }: StopTask): void {
+  stop(effect: StopTask): void {
+    this.onStopAsked?.(effect)
+    const { id, allocation, task, delayMs, graceMs } = effect
     const { life, nowUs } = this.#machine
     const key = keyOf(allocation, task)
     const held = this.#running.get(key)

@@ -21,6 +21,8 @@ export interface Tally {
   effect: number
 }
 
+const overAtOnce: readonly FaultName[] = ['destroy', 'add-members', 'jump-clock']
+
 export class Nemesis {
   readonly tallies: Tally[] = []
   /** Broken promises that the faults themselves have found. */
@@ -29,12 +31,20 @@ export class Nemesis {
   readonly #topology: Topology
   readonly #random: Random
   readonly #standing = new Set<Undo>()
+  /** Those of them that disturb the members. */
+  readonly #disturbing = new Set<Undo>()
+  #disturbedUs = Number.NEGATIVE_INFINITY
   #isStopped = false
 
   constructor(simulator: Simulator, topology: Topology, random: Random) {
     this.#simulator = simulator
     this.#topology = topology
     this.#random = random
+  }
+
+  /** When a fault last held. A drain is no fault in this sense. */
+  get disturbedUs(): number {
+    return this.#disturbing.size > 0 ? this.#simulator.nowUs : this.#disturbedUs
   }
 
   /** Schedules the faults. Their times count from now. */
@@ -50,8 +60,7 @@ export class Nemesis {
 
   /** Ends all faults, repairs everything and starts every machine that is down. */
   heal(): void {
-    for (const undo of this.#standing) undo()
-    this.#standing.clear()
+    for (const undo of this.#standing) this.#end(undo)
     this.#isStopped = true
     for (const machine of this.#simulator.machines) restart(this.#simulator, machine, this.#random)
   }
@@ -94,11 +103,16 @@ export class Nemesis {
       complain: (violation) => this.violations.push(violation),
     })
     this.#standing.add(undo)
+    if (fault.fault !== 'drain') this.#disturbedUs = this.#simulator.nowUs
+    if (!overAtOnce.includes(fault.fault) && fault.fault !== 'drain') this.#disturbing.add(undo)
     const lasts = 'for' in fault ? fault.for : undefined
     if (lasts === undefined) return
-    this.#after(even(this.#random, durationRangeUs(lasts)), () => {
-      if (this.#standing.delete(undo)) undo()
-    })
+    this.#after(even(this.#random, durationRangeUs(lasts)), () => this.#end(undo))
+  }
+
+  #end(undo: Undo): void {
+    if (this.#disturbing.delete(undo)) this.#disturbedUs = this.#simulator.nowUs
+    if (this.#standing.delete(undo)) undo()
   }
 
   #others(fault: FaultShape): readonly Machine[] {

@@ -42,7 +42,9 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
     case 'power-off':
       return each(scene, (machine) => kill(scene, machine, 'machine'))
     case 'restart-agent':
-      return each(scene, (machine) => restartAgent(scene, machine))
+      return each(scene, (machine) => stopAgent(scene, machine, true))
+    case 'stop-agent':
+      return each(scene, (machine) => stopAgent(scene, machine, false))
     case 'freeze':
       return each(scene, (machine) => freeze(scene, machine))
     case 'destroy':
@@ -97,10 +99,14 @@ function kill(
   return () => restart(simulator, machine, random)
 }
 
-function restartAgent({ simulator, tally, random }: Scene, machine: Machine): Undo {
+function stopAgent(
+  { simulator, tally, random }: Scene,
+  machine: Machine,
+  keepTasks: boolean,
+): Undo {
   if (!machine.isUp) return () => {}
   tally.effect++
-  machine.receive({ type: 'leave-requested', keepTasks: true })
+  machine.receive({ type: 'leave-requested', keepTasks })
   return () => {
     if (machine.isUp) machine.killAgent()
     restart(simulator, machine, random)

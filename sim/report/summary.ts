@@ -1,5 +1,6 @@
 /** Makes the report of a run. It also works for a run that was interrupted. */
 import { measureAutoscaling } from '../autoscale/measures.ts'
+import { promiseOf } from '../fuzz/finding.ts'
 import { conditions } from '../metrics/metrics.ts'
 import { type Expectation, judge, parseExpectation } from '../scenario/expectation.ts'
 import { type Measured, measureNames } from '../scenario/measure.ts'
@@ -152,9 +153,10 @@ function gossipCounts({ simulator: { gossip } }: Run): { [name: string]: number 
  */
 function promisesOf({ scenario, violations, phase }: Run): ReportedPromise[] {
   const hasFramework = scenario.workload.some(({ load }) => load === 'framework')
-  const names = ['members', ...scenario.promises, ...(hasFramework ? ['Mesos'] : [])]
-  const nameOf = (text: string) =>
-    names.find((name) => name === /^\w+/.exec(text)?.[0]) ?? 'members'
+  const listed = ['members', ...scenario.promises, ...(hasFramework ? ['Mesos'] : [])]
+  const nameOf = (text: string) => (text.startsWith('boot:') ? 'members' : promiseOf(text))
+  // What is broken is shown under its own name, also if the scenario does not list it.
+  const names = [...new Set([...listed, ...violations.map(nameOf)])]
   return names.map((name) => {
     const findings = violations.filter((text) => nameOf(text) === name)
     const isOpen = phase !== 'over' && name !== 'S1' && name !== 'S5'

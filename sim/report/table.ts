@@ -83,6 +83,9 @@ const promised: { readonly [name: string]: string } = {
   S4: 'each job has exactly its count of live allocations',
   S5: 'a strict slot never runs twice at once',
   S6: 'nonsense changes nothing',
+  S9: 'a change never takes a job below its minHealthy',
+  quotas: 'no instance takes a folder beyond its limit',
+  blast: 'a bad release is stopped after two machines',
   S11: 'no volume loses data silently',
   Mesos: 'no update of a task is lost or invented, and no task starts twice',
 }

@@ -77,6 +77,8 @@ export const faultSchema = refine(
     'kill-agent': object({ fault: literal('kill-agent'), ...staggered }),
     /** Ends the agent with SIGTERM, as an upgrade does. It says goodbye, and its tasks go on. */
     'restart-agent': object({ fault: literal('restart-agent'), ...staggered }),
+    /** Shuts the machine down cleanly. The agent hands its work over, stops its tasks and leaves the cluster. */
+    'stop-agent': object({ fault: literal('stop-agent'), ...staggered }),
     /** Turns the machine off. Its tasks end, and nobody is told. It starts again when the fault ends. */
     'power-off': object({ fault: literal('power-off'), ...staggered }),
     /** Freezes the agent as SIGSTOP does. Its tasks go on, and its port still takes connections. */

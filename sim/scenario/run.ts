@@ -9,10 +9,15 @@ import { Random } from '../../protocol/base/random.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import { durationUs } from '../base/quantity.ts'
 import { BlastRadius } from '../checker/blast-radius.ts'
-import { divergences, isConverged } from '../checker/convergence.ts'
+import { Calm } from '../checker/calm.ts'
+import { divergences, doMembersAgree, findingsMax, isConverged } from '../checker/convergence.ts'
+import { ConversionChecker } from '../checker/conversions.ts'
 import { lostWrites } from '../checker/durability.ts'
+import { MinHealthyChecker } from '../checker/min-healthy.ts'
+import { QuotaChecker } from '../checker/quotas.ts'
 import { watchStarts } from '../checker/starts.ts'
 import { VolumeChecker } from '../checker/volumes.ts'
+import { Waiting } from '../checker/waiting.ts'
 import { Sampler, sampleUs } from '../metrics/sample.ts'
 import { Nemesis } from '../nemesis/nemesis.ts'
 import { Topology } from '../network/topology.ts'
@@ -59,6 +64,10 @@ export interface Outcome {
 
 /** How often convergence is checked in the liveness phase, and at the boot of a large cluster. */
 const checkUs = 1_000_000
+/** The operator tidies up at every so many of these checks. */
+const tidyRounds = 10
+const agreeWithinUs = 3_000_000
+const agreePairs = 1024
 
 export class Run {
   readonly scenario: SeededScenario
@@ -70,6 +79,9 @@ export class Run {
   readonly volumes: VolumeChecker
   readonly violations: string[] = []
   readonly blastRadius = new BlastRadius(this.violations)
+  readonly minHealthy: MinHealthyChecker
+  readonly quotas: QuotaChecker
+  readonly waiting: Waiting
   phase: Phase = 'boot'
   bootUs: number | undefined
   healedUs: number | undefined
@@ -77,6 +89,8 @@ export class Run {
   /** The simulated time of one step. The caller may change it between two steps. */
   stepUs = sampleUs
   readonly #arrivals: ArrivalSource | undefined
+  /** Undefined unless a checker needs it. */
+  readonly #calm: Calm | undefined
 
   constructor(scenario: SeededScenario, options: RunOptions = {}) {
     const { seed } = scenario
@@ -89,6 +103,18 @@ export class Run {
     this.sampler = new Sampler(this.simulator, this.workload.ledger)
     this.volumes = new VolumeChecker(this.simulator, this.violations)
     this.#arrivals = options.arrivals
+    const { simulator, violations } = this
+    const { ledger } = this.workload
+    const { promises, workload, mayBeFull = false } = scenario
+    const calm = new Calm(simulator, this.nemesis)
+    this.waiting = new Waiting(simulator, mayBeFull)
+    this.minHealthy = new MinHealthyChecker(calm, ledger, violations)
+    this.quotas = new QuotaChecker(simulator, calm, ledger, violations)
+    if (promises.includes('S9')) simulator.taskWatchers.push(this.minHealthy)
+    if (promises.includes('quotas')) simulator.taskWatchers.push(this.quotas)
+    if (simulator.taskWatchers.length > 0) this.#calm = calm
+    if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))
+      simulator.taskWatchers.push(new ConversionChecker(violations))
   }
 
   /** Runs the scenario and yields after each step. */
@@ -114,7 +140,7 @@ export class Run {
     this.healedUs = this.simulator.nowUs
     if (yield* this.#untilRest(durationUs(durations.liveness)))
       this.convergedUs = this.simulator.nowUs - this.healedUs
-    else this.violations.push(...divergences(this.simulator))
+    else yield* this.#reportUnrest()
     this.violations.push(...lostWrites(this.simulator, this.workload.ledger))
     this.violations.push(...this.workload.frameworks.violations())
     this.phase = 'over'
@@ -148,12 +174,24 @@ export class Run {
     const everyUs = isBoot && this.simulator.machines.length <= 1000 ? sampleUs : checkUs
     const isCold = isBoot && this.scenario.start === 'cold'
     const startedUs = isCold ? durationUs(this.scenario.durations.bootSpread) : 0
-    for (;;) {
+    for (let rounds = 0; ; ) {
       const mayRest = this.simulator.nowUs > startedUs && this.workload.frameworks.isAtRest
-      if (mayRest && isConverged(this.simulator)) return true
+      if (this.phase === 'liveness' && rounds++ % tidyRounds === 0) this.workload.tidyUp()
+      // Tasks may have taken all machines down, and nobody would disagree then.
+      const isAnyUp = () => this.simulator.machines.some(({ isUp }) => isUp)
+      if (mayRest && isAnyUp() && isConverged(this.simulator, this.waiting.isRight)) return true
       if (this.simulator.nowUs >= endUs) return false
       yield* this.#advance(Math.min(everyUs, endUs - this.simulator.nowUs))
     }
+  }
+
+  /** Replicas differ for a moment after each write, so they get some seconds in which to be equal once. */
+  *#reportUnrest(): Generator<void> {
+    const { simulator } = this
+    const endUs = simulator.nowUs + agreeWithinUs
+    while (simulator.nowUs < endUs && !doMembersAgree(simulator, agreePairs))
+      yield* this.#advance(sampleUs / 10)
+    this.violations.push(...divergences(simulator, findingsMax, this.waiting.isRight))
   }
 
   /** Lets simulated time pass in steps, and takes the samples that are due. */
@@ -167,6 +205,7 @@ export class Run {
       watchStarts(simulator, this.violations)
       if (simulator.nowUs % sampleUs === 0) sampler.take()
       this.volumes.look()
+      this.#calm?.look()
       yield
     }
   }

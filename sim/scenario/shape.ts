@@ -131,8 +131,11 @@ const durationsSchema = object({
   liveness: withDefault(duration, '90s'),
 })
 
-/** The promises that a run can check. The expectation `moves = 0` checks S7; S8 has a test of its own. */
-export const promises = ['S1', 'S2', 'S3', 'S4', 'S5', 'S6', 'S11'] as const
+/**
+ * The promises that a run can check. The expectation `moves = 0` checks S7; S8 has a test of its own.
+ * S9 and `quotas` are checked only if the scenario names them.
+ */
+export const promises = ['S1', 'S2', 'S3', 'S4', 'S5', 'S6', 'S9', 'S11', 'quotas'] as const
 
 /** For example `detection.p99 <= 3.5s`. The measures are in measure.ts. */
 const expectation: Schema<string> = text({ min: 1, max: 120 })
@@ -161,6 +164,8 @@ export const scenarioSchema = object({
   expect: withDefault(list(expectation, limits.expectations), []),
   /** Whether a run fails, or only says so, if a fault or another knob had no effect. */
   idleKnobs: withDefault(literal('fail', 'tell'), 'fail'),
+  /** True if users may want more than the cluster has. Then a slot that fits on no machine does not break S4. */
+  mayBeFull: optional(boolean()),
   promises: withDefault(list(literal(...promises), promises.length), ['S1', 'S2', 'S3', 'S4']),
   /** True to encode and decode every message, as agents do. The trace is the same either way. */
   encode: withDefault(boolean(), false),

@@ -5,7 +5,9 @@
  * `--trace` the jobs of a recorded cluster replace all this.
  */
 import {
+  anything,
   boolean,
+  dictionary,
   type Infer,
   integer,
   list,
@@ -75,6 +77,12 @@ const sizeFields = {
   takesMachineDown,
   /** The tasks have a health check, which passes so long after their agent has begun to run it. */
   healthyAfter: optional(durationRange),
+  /** A file of each task has the variable or the secret that `commands` sets. A new value is rolled out. */
+  setting: optional(literal('variable', 'secret')),
+  /** More fields of the jobs, as in a job file, such as `schedule` or `update`. */
+  fields: optional(dictionary(anything(), 32)),
+  /** `arrivals` with a group change only the jobs of that group. */
+  group: optional(shortName),
 }
 
 const jobsSchema = object({
@@ -178,6 +186,36 @@ const volumeCommandsSchema = object({
   pauses: withDefault(durationRange, '5s..60s'),
 })
 
+const operatorActs = literal(
+  'pause',
+  'promote',
+  'restart',
+  'rollback',
+  'cancel',
+  'dispatch',
+  'make-singleton',
+  'scale-together',
+  'stop-instance',
+  'cordon',
+  'label',
+  'forget',
+  'variable',
+  'secret',
+  'quota',
+  'preemption',
+  'cancel-rebalance',
+)
+
+/** An operator gives commands about the jobs and nodes that there are, at random moments (workload/operator.ts). */
+const commandsSchema = object({
+  load: literal('commands'),
+  at: withDefault(duration, '0s'),
+  until: optional(duration),
+  /** The mean interval between two commands. */
+  mean: duration,
+  acts: list(operatorActs, 100, 1),
+})
+
 /** A framework of Mesos, which subscribes at any agent. */
 const frameworkSchema = object({
   load: literal('framework'),
@@ -210,6 +248,7 @@ export const workloadSchema = refine(
     rebalance: rebalanceSchema,
     framework: frameworkSchema,
     'volume-commands': volumeCommandsSchema,
+    commands: commandsSchema,
   }),
   (entry, path, complain) => {
     if (entry.load === 'jobs' && (entry.jobs === undefined) === (entry.fill === undefined))
@@ -226,5 +265,7 @@ export type TrafficShape = Infer<typeof trafficSchema>
 export type MachinesShape = Infer<typeof machinesSchema>
 export type RebalanceShape = Infer<typeof rebalanceSchema>
 export type VolumeCommandsShape = Infer<typeof volumeCommandsSchema>
+export type CommandsShape = Infer<typeof commandsSchema>
+export type OperatorAct = Infer<typeof operatorActs>
 export type FrameworkShape = Infer<typeof frameworkSchema>
 export type ActShape = Infer<typeof actSchema>

@@ -10,6 +10,7 @@ import { Random } from '../../protocol/base/random.ts'
 import { shareAmongMembers } from '../../protocol/base/sharing.ts'
 import type { Effect, Notification } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import type { Command } from '../../protocol/contract/request.ts'
 import { isPreemption } from '../../protocol/placement/job/stop-reasons.ts'
 import { QuietRows } from '../../protocol/quiet/quiet-rows.ts'
 import { SharedDeaths } from '../../protocol/quiet/shared-deaths.ts'
@@ -20,6 +21,7 @@ import type { HarmListener } from '../machine/harm.ts'
 import { Machine } from '../machine/machine.ts'
 import type { MachineIdentity } from '../machine/machine-init.ts'
 import { MachineStates } from '../machine/machine-states.ts'
+import type { TaskWatcher } from '../machine/task-watcher.ts'
 import { SharedVolumes, type VolumeDisk } from '../machine/volume-disk.ts'
 import { Metrics } from '../metrics/metrics.ts'
 import type { Payload } from '../network/connection.ts'
@@ -90,6 +92,10 @@ const timerKind = kinds.indexOf('timer')
 export class Simulator {
   /** It is told of tasks that take their machine down. */
   harmListener: HarmListener | undefined
+  readonly taskWatchers: TaskWatcher[] = []
+  /** It is told of each command that anybody gives to an agent. */
+  onCommand: ((command: Command) => void) | undefined
+  readonly acceptedCommands = new Set<Command['type']>()
   readonly options: SimulatorOptions
   readonly config: Config
   readonly epochMs: number

@@ -31,6 +31,9 @@ export type Sizes = Pick<
   | 'stopGrace'
   | 'folder'
   | 'takesMachineDown'
+  | 'setting'
+  | 'fields'
+  | 'group'
 >
 
 /** The sizes of a job if nobody gives them. */
@@ -44,6 +47,9 @@ export const usualSizes = {
   constraints: [],
   lifetimes: 'even' as const,
 }
+
+/** The name of the variable and of the secret that jobs with a `setting` have. */
+export const settingName = 'setting'
 
 export interface DrawnJob {
   readonly spec: { readonly [field: string]: unknown }
@@ -78,6 +84,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
       ...(sizes.reserves ? { cpu: 0, memory: 0 } : { cpu, memory }),
       ...drawDevices(sizes, random),
     },
+    ...(sizes.setting && { files: [fileWith(sizes.setting)] }),
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))
@@ -92,8 +99,14 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.reserves && { reservation: { cpu, memory } }),
     ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
+    ...sizes.fields,
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
+}
+
+function fileWith(setting: 'variable' | 'secret'): object {
+  const text = `{starling.${setting === 'secret' ? 'secret' : 'var'}.${settingName}}`
+  return { path: 'setting', text, onChange: 'restart' }
 }
 
 function drawHarm({ takesMachineDown: harm }: Sizes, random: Random): object {

@@ -5,6 +5,7 @@
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
 import { lookUs, Provider } from '../autoscale/provider.ts'
 import { specOfTraffic, stepUs, Traffic } from '../autoscale/traffic.ts'
 import { even } from '../base/distribution.ts'
@@ -15,6 +16,7 @@ import type { Scenario } from '../scenario/shape.ts'
 import type {
   ActShape,
   ArrivalsShape,
+  CommandsShape,
   JobsShape,
   MachinesShape,
   RebalanceShape,
@@ -27,6 +29,7 @@ import type { ArrivalSource } from './arrival.ts'
 import { type Act, arrivalTimes, drawAct } from './arrivals.ts'
 import { type DrawnJob, drawJob, type Sizes, usualSizes } from './job.ts'
 import { Ledger } from './ledger.ts'
+import { Operator } from './operator.ts'
 import { Rebalances } from './rebalances.ts'
 import { VolumeOperator } from './volume-operator.ts'
 
@@ -57,12 +60,16 @@ export class Workload {
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #jobs: JobId[] = []
+  readonly #groups = new Map<JobId, string>()
+  /** Undefined unless the scenario has one. */
+  #operator: Operator | undefined
   #named = 0
   #isStopped = false
 
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
     this.#random = random
+    simulator.onCommand = (command) => this.ledger.noteGiven(command, simulator.nowUs)
     this.volumeOperator = new VolumeOperator(simulator, random)
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
@@ -79,6 +86,7 @@ export class Workload {
         this.#after(durationUs(entry.at), () => this.#playMachines(entry))
       else if (entry.load === 'rebalance') this.#playRebalance(entry)
       else if (entry.load === 'volume-commands') this.#playVolumeCommands(entry, endUs)
+      else if (entry.load === 'commands') this.#playCommands(entry, endUs)
       else if (entry.load === 'framework')
         this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
       else this.#after(durationUs(entry.at), () => this.#playActs(entry))
@@ -114,6 +122,12 @@ export class Workload {
   stop(): void {
     this.#isStopped = true
     this.frameworks.stop()
+  }
+
+  /** The operator ends what waits for a person. Call it from time to time once the faults are over. */
+  tidyUp(): void {
+    const operator = this.#operator
+    if (operator !== undefined) this.#command((view) => operator.tidyUp(view))
   }
 
   /** Submits a job to this machine. Its count and size are drawn if they are not given. */
@@ -204,6 +218,23 @@ export class Workload {
       })
   }
 
+  #playCommands(entry: CommandsShape, endUs: number): void {
+    const operator = this.#operator ?? new Operator(this.#simulator, this.#random)
+    if (this.#operator === undefined) this.#command((view) => operator.settings(view))
+    this.#operator = operator
+    for (const atUs of arrivalTimes({ ...entry, low: '100%' }, endUs, this.#random))
+      this.#after(atUs, () =>
+        this.#command((view) => [operator.draw(entry.acts, view) ?? []].flat()),
+      )
+  }
+
+  /** Looks at any agent, and gives it the commands that follow from that. */
+  #command(commandsFor: (view: ClusterView) => readonly Command[]): void {
+    const machine = this.#anyone()
+    if (machine === undefined || machine.isFrozen) return
+    for (const command of commandsFor(machine.core.view())) machine.request(command, () => {})
+  }
+
   #playRebalance(entry: RebalanceShape): void {
     this.#after(durationUs(entry.at), () => {
       const machine = this.#anyone()
@@ -226,7 +257,9 @@ export class Workload {
   }
 
   #act(act: Act, sizes: Sizes & { readonly type: string }): void {
-    const job = this.#random.pick(this.#jobs)
+    const { group } = sizes
+    const jobs = group ? this.#jobs.filter((each) => this.#groups.get(each) === group) : this.#jobs
+    const job = this.#random.pick(jobs)
     if (act === 'submit' || job === undefined) {
       const drawn = drawJob(this.#name(sizes), sizes, this.#random)
       const runsUs = sizes.type === 'batch' ? undefined : drawn.runsUs
@@ -267,9 +300,10 @@ export class Workload {
     return this.ledger.wanted.get(job) ?? 0
   }
 
-  #name({ folder }: Sizes): JobId {
-    this.#named++
-    return `${folder === undefined ? '' : `${folder}/`}job-${this.#named - 1}`
+  #name({ folder, group }: Sizes): JobId {
+    const job = `${folder === undefined ? '' : `${folder}/`}job-${this.#named++}`
+    if (group !== undefined) this.#groups.set(job, group)
+    return job
   }
 
   #askAnyone(job: JobId, slots: Slots, command: Command): void {

@@ -1,0 +1,75 @@
+/**
+ * Decides whether a slot that does not run is right to wait, so that it is no violation of S4. It goes by what runs on
+ * the machines, and not by the reason that an agent gives.
+ */
+import type { JobView } from '../../protocol/contract/view.ts'
+import { slotResources } from '../../protocol/records/job/job.ts'
+import { isWithin } from '../../protocol/records/job/job-id.ts'
+import { shortage, subtract } from '../../protocol/records/job/resources.ts'
+import { mayBorrow } from '../../protocol/records/quota.ts'
+import { harmOf } from '../machine/harm.ts'
+import type { Machine } from '../machine/machine.ts'
+import type { Simulator } from '../simulator/simulator.ts'
+import { measures, useOfFolder, useOfSlot } from './quotas.ts'
+
+/** A quarantine that ends within this time is waited for. */
+const quarantineMs = 130_000
+
+export class Waiting {
+  /** True once a slot was found to fit on no machine. */
+  wasFull = false
+  readonly #simulator: Simulator
+  readonly #mayBeFull: boolean
+
+  constructor(simulator: Simulator, mayBeFull: boolean) {
+    this.#simulator = simulator
+    this.#mayBeFull = mayBeFull
+  }
+
+  readonly isRight = (id: string, slot: number): boolean => {
+    const witness = this.#simulator.up()[0]!
+    const job = witness.core.view().job(id)!
+    if (isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
+    const holders = this.#holdersOf(job, slot, witness)
+    if (holders.some(({ isDestroyed }) => isDestroyed)) return true
+    if (!this.#mayBeFull) return false
+    const machines = holders.length > 0 ? holders : this.#simulator.up()
+    const isFull = !machines.some((machine) => hasRoom(machine, job))
+    this.wasFull ||= isFull
+    return isFull
+  }
+
+  /** A share bounds a folder, too, as far as its instances cannot be preempted. */
+  #isAtQuota({ id, activeSpec }: JobView, witness: Machine): boolean {
+    const quotas = witness.core.view().quotas().quotas
+    const need = useOfSlot(slotResources(activeSpec))
+    return quotas.some((quota) => {
+      if (!isWithin(quota.folder, id)) return false
+      const tasks = this.#simulator.machines.flatMap(({ runtime }) => runtime.running())
+      const used = useOfFolder(quota.folder, tasks, Math.max)
+      const share = mayBorrow(quota) ? (quota.share ?? { cpu: 0 }) : {}
+      const bounds: readonly Partial<typeof used>[] = [quota.limit ?? {}, share]
+      return bounds.some((most) =>
+        measures.some((each) => used[each] + need[each] > (most[each] ?? Infinity)),
+      )
+    })
+  }
+
+  /** The machines that have the slot's volumes. */
+  #holdersOf({ id }: JobView, slot: number, witness: Machine): Machine[] {
+    const volumes = witness.core.view().volumes()
+    return volumes
+      .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')
+      .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
+  }
+}
+
+function isQuarantined({ activeSpec, quarantine }: JobView, witness: Machine): boolean {
+  if (quarantine === undefined) return false
+  if (activeSpec.tasks.some((task) => harmOf(task) !== undefined)) return true
+  return (quarantine.retryAt ?? 0) > witness.core.view().time() + quarantineMs
+}
+
+function hasRoom({ capacity, runtime }: Machine, { activeSpec }: JobView): boolean {
+  return shortage(slotResources(activeSpec), subtract(capacity, runtime.used())) === undefined
+}

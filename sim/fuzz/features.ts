@@ -1,0 +1,217 @@
+/**
+ * The features that a mixed scenario can have. Each is drawn as a part of a scenario file. The loads are small, because
+ * many small runs find more than a few large ones in the same time.
+ */
+import type { Random } from '../../protocol/base/random.ts'
+import type { OperatorAct } from '../scenario/workload-shape.ts'
+
+export interface Dice {
+  readonly random: Random
+  readonly members: number
+  /** The fields that put a job into one of the folders with a quota, if there are any. */
+  folder(): object
+}
+
+export interface Part {
+  readonly workload: readonly object[]
+  readonly acts?: readonly OperatorAct[]
+  /** More fields of the scenario. */
+  readonly rules?: object
+}
+
+/** Each machine has so many millicores. */
+export const machineCpu = 4000
+
+const changes = { submit: 1, scale: 2, edit: 4, delete: 1 }
+const edits = { submit: 0, scale: 0, edit: 1, delete: 0 }
+
+function oneOf<T>({ random }: Dice, ...choices: T[]): T {
+  return random.pick(choices)!
+}
+
+function seconds({ random }: Dice, least: number, most: number): string {
+  return `${least + random.below(most - least + 1)}s`
+}
+
+/** Jobs that are there from the start, and users who change only these. */
+function changing(dice: Dice, group: string, job: object, acts: object = changes): object[] {
+  const shared = { group, cpu: '100..600', ...dice.folder(), ...job }
+  return [
+    { load: 'jobs', at: '1s', jobs: 1 + dice.random.below(2), ...shared },
+    { load: 'arrivals', at: '5s', mean: seconds(dice, 15, 40), acts, ...shared },
+  ]
+}
+
+/** The deadlines are shorter than by default, so that they are reached within a run. */
+function update(dice: Dice, more: object = {}): object {
+  return {
+    parallel: oneOf(dice, 1, 1, 2),
+    order: oneOf(dice, 'start-first', 'start-first', 'stop-first'),
+    healthyDeadline: '60s',
+    progressDeadline: '100s',
+    ...oneOf<object>(dice, {}, {}, { minHealthy: '50%' }),
+    ...more,
+  }
+}
+
+export const features = {
+  services: (dice) => ({
+    workload: changing(dice, 'services', {
+      count: '1..4',
+      ...oneOf<object>(dice, {}, { healthyAfter: '0s..5s' }, { stopGrace: seconds(dice, 1, 8) }),
+      fields: { update: update(dice) },
+    }),
+    acts: ['restart', 'stop-instance', 'cordon', 'label', 'scale-together'],
+  }),
+  rollbacks: (dice) => ({
+    workload: changing(
+      dice,
+      'releases',
+      {
+        count: '2..3',
+        ...oneOf<object>(dice, {}, { setting: 'variable' }, { setting: 'secret' }),
+        fields: { update: update(dice, oneOf<object>(dice, {}, { canary: 1 })) },
+      },
+      edits,
+    ),
+    acts: ['rollback', 'pause', 'promote', 'variable', 'secret'],
+  }),
+  'bad-releases': (dice) => {
+    const harm = { after: seconds(dice, 1, 6), for: seconds(dice, 5, 50), share: '50%' }
+    return { workload: changing(dice, 'bad', { count: '1..2', takesMachineDown: harm }) }
+  },
+  batches: (dice) => ({
+    workload: [
+      {
+        load: 'arrivals',
+        group: 'batches',
+        mean: seconds(dice, 10, 30),
+        acts: { submit: 4, scale: 1, edit: 1, delete: 1 },
+        type: 'batch',
+        count: '1..3',
+        runs: '1s..30s',
+        ...dice.folder(),
+        fields: oneOf<object>(
+          dice,
+          {},
+          { batch: { parallelism: 1 } },
+          { restart: { attempts: 0 } },
+        ),
+      },
+    ],
+    acts: ['cancel', 'stop-instance'],
+  }),
+  schedules: (dice) => {
+    const concurrency = oneOf(dice, 'allow', 'forbid', 'replace')
+    const schedule = { every: seconds(dice, 15, 40), concurrency }
+    const job = { load: 'jobs', jobs: 1, group: 'runs', type: 'batch', count: 1, runs: '1s..25s' }
+    const restart = { attempts: oneOf(dice, 0, 2) }
+    return {
+      workload: [
+        { ...job, ...dice.folder(), fields: { schedule, restart } },
+        { ...job, fields: { parameters: {} } },
+      ],
+      acts: ['dispatch', 'pause'],
+    }
+  },
+  singletons: (dice) => ({
+    workload: changing(dice, 'singletons', {
+      count: '1..2',
+      singleton: true,
+      ...oneOf<object>(dice, {}, { stopGrace: seconds(dice, 1, 40) }),
+    }),
+  }),
+  conversions: (dice) => ({
+    workload: [
+      { load: 'jobs', group: 'plain', jobs: 2, count: '1..2', ...dice.folder() },
+      { load: 'commands', at: '12s', mean: '25s', acts: ['make-singleton'] },
+    ],
+  }),
+  volumes: (dice) => ({
+    workload: [
+      ...changing(dice, 'volumes', {
+        count: '1..2',
+        onLost: oneOf(dice, 'wait', 'wait', 'copy', 'new'),
+        healthyAfter: oneOf(dice, '0s..3s', '0s..30s'),
+      }),
+      { load: 'volume-commands', at: '20s', mean: seconds(dice, 3, 12) },
+    ],
+  }),
+  quotas: (dice) => ({
+    workload: changing(dice, 'tight', { folder: 'lab', count: '1..4', cpu: '200..700' }),
+    acts: ['quota'],
+    rules: {
+      quotas: {
+        lab: { limit: { cpu: 1000 + 500 * dice.random.below(6) } },
+        data: { share: { cpu: 1000 * dice.members } },
+      },
+    },
+  }),
+  preemption: (dice) => {
+    const filler = {
+      load: 'jobs',
+      group: 'filler',
+      jobs: 1,
+      count: dice.members,
+      cpu: 2500,
+      priority: 20,
+    }
+    const kind = oneOf<object>(dice, { type: 'batch', runs: '30s..90s' }, { minHealthy: '50%' })
+    const urgent = {
+      type: 'batch',
+      count: '1..2',
+      cpu: '1600..3000',
+      runs: '3s..15s',
+      priority: 90,
+    }
+    return {
+      workload: [
+        { ...filler, ...kind, stopGrace: '2s', ...oneOf<object>(dice, {}, { folder: 'data' }) },
+        { load: 'arrivals', group: 'urgent', at: '12s', mean: '25s', ...urgent },
+      ],
+      acts: ['preemption'],
+      rules: { preemption: true },
+    }
+  },
+  autoscale: (dice) => ({
+    workload: [
+      {
+        load: 'traffic',
+        autoscale: { min: oneOf(dice, 1, 2), max: 4, requests: 2, cooldown: '5s' },
+        serves: 10,
+        rates: [
+          { at: '5s', rate: 1 },
+          { at: seconds(dice, 15, 35), rate: 7 },
+          { at: seconds(dice, 45, 65), rate: 1 },
+        ],
+      },
+    ],
+  }),
+  rebalance: (dice) => ({
+    workload: [
+      { load: 'jobs', group: 'movable', jobs: 2, count: '2..3', cpu: '200..700' },
+      {
+        load: 'rebalance',
+        at: seconds(dice, 20, 60),
+        ...oneOf<object>(dice, {}, { every: '15s' }),
+      },
+    ],
+    acts: ['cancel-rebalance', 'cordon'],
+  }),
+  frameworks: (dice) => ({
+    workload: [
+      {
+        load: 'framework',
+        tasks: 6,
+        atOnce: 2,
+        cpu: 300,
+        runs: '1s..20s',
+        kills: '20%',
+        checkpoint: dice.random.chance(1, 2),
+        partitionAware: dice.random.chance(1, 2),
+      },
+    ],
+  }),
+} satisfies { readonly [name: string]: (dice: Dice) => Part }
+
+export type FeatureName = keyof typeof features

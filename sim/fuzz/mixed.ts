@@ -1,0 +1,103 @@
+/**
+ * Draws a scenario in which features meet: a random subset of the features under a random subset of the faults. Faults
+ * last for longer than a lease and the wait for an agent that restarts. In one run of eight they also outlast the wait
+ * of an isolated node, which is the longest timeout.
+ */
+import { Random } from '../../protocol/base/random.ts'
+import { check } from '../../protocol/base/schema.ts'
+import type { SeededScenario } from '../scenario/draw.ts'
+import type { FaultName } from '../scenario/fault-shape.ts'
+import { promises, scenarioSchema } from '../scenario/shape.ts'
+import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
+
+export interface MixedLimits {
+  readonly membersMin: number
+  readonly membersMax: number
+}
+
+export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
+
+const one = { count: 1 }
+const some = { count: '1..2' }
+
+/** `lasts` is the range of times for which a fault holds. */
+const faults: { readonly [fault in FaultName]: (lasts: string, random: Random) => object } = {
+  'kill-agent': (lasts) => ({ target: some, for: lasts }),
+  'restart-agent': (lasts) => ({ target: some, for: lasts }),
+  'stop-agent': (lasts) => ({ target: some, for: lasts }),
+  'power-off': (lasts) => ({ target: some, for: lasts }),
+  freeze: (lasts) => ({ target: one, for: lasts }),
+  // If two machines lost their disks, a write with two copies could be lost.
+  destroy: () => ({ target: one, times: 1 }),
+  cut: (lasts) => ({ target: some, for: lasts }),
+  deafen: (lasts, random) => {
+    const direction = random.pick(['in', 'out'])
+    return { target: one, other: some, direction, for: lasts }
+  },
+  flap: (lasts) => ({ target: one, down: '200ms..8s', up: '200ms..3s', for: lasts }),
+  lose: () => ({ target: one, loss: '30%', for: '2s..20s' }),
+  slow: () => ({ target: one, delay: '10ms..1s', for: '2s..20s' }),
+  'fill-disk': (lasts) => ({ target: one, for: lasts }),
+  'jump-clock': (_, random) => ({ target: one, times: 1, by: random.pick(['17520h', '-17520h']) }),
+  drain: (lasts) => ({ target: one, for: lasts }),
+  'add-members': () => ({ count: 1, times: 2 }),
+  flood: () => ({ target: one, perSecond: 20, for: '1s..3s' }),
+  'fail-starts': () => ({ target: one, share: '50%', for: '1s..10s' }),
+}
+
+/** These come up more often, because most of the protocol is about them. */
+const frequent: readonly FaultName[] = [
+  'cut',
+  'cut',
+  'cut',
+  'power-off',
+  'stop-agent',
+  'stop-agent',
+]
+
+export function drawMixedScenario(seed: number, limits = usualMembers): SeededScenario {
+  const random = new Random(seed)
+  const more = (): number => random.below(limits.membersMax - limits.membersMin + 1)
+  // Some faults strike two members.
+  const members = Math.max(2, limits.membersMin + Math.min(more(), more()))
+  const names = random.sample(Object.keys(features) as FeatureName[], 2 + random.below(3)).sort()
+  const folders = names.includes('quotas') ? [{}, { folder: 'lab' }, { folder: 'data' }] : [{}]
+  const dice: Dice = { random, members, folder: () => random.pick(folders)! }
+  const parts: Part[] = names.map((name) => features[name](dice))
+  const acts = [...new Set(parts.flatMap((part) => part.acts ?? [])), 'forget']
+  const isLong = random.chance(1, 8)
+  const drawn = {
+    name: `mixed-${seed}`,
+    about: names.join(', '),
+    members: { count: members, classes: [{ name: 'usual', cpu: machineCpu, memory: 16_384 }] },
+    links: { sameRack: { latency: `200us..${1 + random.below(20)}ms` } },
+    clocks: { skew: `${random.below(300)}ms`, driftPpm: random.below(200) },
+    ...Object.assign({}, ...parts.map(({ rules }) => rules)),
+    workload: [
+      ...parts.flatMap(({ workload }) => workload),
+      { load: 'commands', at: '10s', mean: '12s', acts },
+    ],
+    faults: drawFaults(random, isLong),
+    start: 'warm',
+    durations: { safety: isLong ? '260s' : '110s', liveness: '400s' },
+    idleKnobs: 'tell',
+    mayBeFull: true,
+    promises: [...promises],
+    encode: random.chance(1, 8),
+  }
+  const checked = check(scenarioSchema, drawn)
+  if (!checked.ok)
+    throw new Error(`seed ${seed} draws no scenario: ${JSON.stringify(checked.issues)}`)
+  return { ...checked.value, seed }
+}
+
+function drawFaults(random: Random, isLong: boolean): object[] {
+  const all = Object.keys(faults) as FaultName[]
+  const names = new Set(random.sample([...all, ...frequent], 1 + random.below(4)))
+  // A run with rare faults has the calm in which S9 and quota limits are checked.
+  const mean = `${(isLong ? 2 : 1) * random.pick([25, 50, 100])!}s`
+  return [...names].map((fault) => {
+    const lasts = random.pick(['200ms..15s', '5s..80s', isLong ? '150s..240s' : '40s..80s'])!
+    return { fault, at: `${3 + random.below(40)}s`, mean, ...faults[fault](lasts, random) }
+  })
+}

@@ -1,0 +1,170 @@
+/**
+ * Plays the operator who steers jobs and nodes. Each command goes to an agent drawn at random, and is about something
+ * for which it makes sense as far as that agent knows. When the faults are over, the operator ends what would otherwise
+ * wait for a person.
+ */
+import type { Random } from '../../protocol/base/random.ts'
+import type { Command } from '../../protocol/contract/request.ts'
+import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
+import { frameworksIn } from '../../protocol/frameworks/records.ts'
+import type { OperatorAct } from '../scenario/workload-shape.ts'
+import type { Simulator } from '../simulator/simulator.ts'
+import { settingName } from './job.ts'
+
+const write = { copies: null } as const
+const guarded = { copies: null, ifMatch: null } as const
+
+interface Scene {
+  readonly view: ClusterView
+  readonly random: Random
+  readonly simulator: Simulator
+  /** Draws one of the users' jobs. */
+  job(suits: (job: JobView) => boolean): JobView | undefined
+}
+
+type Commands = { readonly [act in OperatorAct]: (scene: Scene) => Command | undefined }
+
+const isService = ({ spec }: JobView): boolean => spec.type === 'service'
+
+const commands: Commands = {
+  pause: ({ job }) => {
+    const found = job(({ spec }) => spec.type === 'service' || spec.schedule !== undefined)
+    return found && { type: 'pause-job', job: found.id, paused: !isPaused(found), ...guarded }
+  },
+  promote: ({ job }) => {
+    const found = job(({ deployment }) => deployment?.state === 'awaiting-promotion')
+    return found && { type: 'promote-job', job: found.id, ...guarded }
+  },
+  restart: ({ job }) => {
+    const found = job(isService)
+    return found && { type: 'restart-job', job: found.id, ...guarded }
+  },
+  rollback: ({ job }) => {
+    const found = job(isService)
+    return found && { type: 'roll-back-job', job: found.id, version: null, ...guarded }
+  },
+  cancel: ({ job }) => {
+    const found = job(({ spec, live }) => spec.type === 'batch' && live > 0)
+    return found && { type: 'cancel-job', job: found.id, ...guarded }
+  },
+  dispatch: ({ job, random }) => {
+    const found = job(({ state }) => state === 'ready' || state === 'scheduled')
+    const token = `token-${random.below(8)}`
+    return found && { type: 'dispatch-job', job: found.id, token, given: {}, ...write }
+  },
+  'make-singleton': ({ job }) => {
+    const found = job((each) => isService(each) && !each.spec.singleton)
+    if (found === undefined) return undefined
+    const spec = { ...found.spec, singleton: true }
+    return { type: 'submit-job', spec, mode: 'replace', ...guarded }
+  },
+  'scale-together': ({ job, random }) => {
+    const found = job(isService)
+    if (found === undefined) return undefined
+    const step = {
+      type: 'scale-job',
+      job: found.id,
+      count: 1 + random.below(3),
+      ...guarded,
+    } as const
+    return { type: 'write-together', documents: [], steps: [step], ...write }
+  },
+  'stop-instance': ({ view, random }) => {
+    const found = random.pick(view.allocations().filter(({ state }) => state === 'running'))
+    return (
+      found && { type: 'stop-allocation', allocation: found.body.id, isKill: random.chance(1, 2) }
+    )
+  },
+  cordon: ({ view, random }) => {
+    const { id, cordoned } = random.pick(view.nodes())!
+    return { type: 'cordon-node', member: id, cordoned: !cordoned, ...write }
+  },
+  label: ({ view, random }) => {
+    const labels = { tier: String(random.below(2)) }
+    return { type: 'label-node', member: random.pick(view.nodes())!.id, labels, ...write }
+  },
+  forget: ({ simulator, random }) => random.pick(forgetting(simulator)),
+  variable: ({ random }) => settingVariable(random),
+  secret: ({ random }) =>
+    random.chance(1, 4)
+      ? { type: 'delete-secret', name: settingName, ...guarded }
+      : settingSecret(random),
+  quota: ({ view, random }) => {
+    const found = random.pick(view.quotas().quotas.filter(({ limit }) => limit?.cpu))
+    if (found === undefined) return undefined
+    const cpu = Math.ceil((found.limit!.cpu! * (2 + random.below(5))) / 4)
+    return { type: 'set-quota', folder: found.folder, quota: { limit: { cpu } }, ...write }
+  },
+  preemption: ({ view }) => ({
+    type: 'set-preemption',
+    isOn: !view.quotas().isPreempting,
+    ...write,
+  }),
+  'cancel-rebalance': () => ({ type: 'cancel-rebalance', ...write }),
+}
+
+export class Operator {
+  readonly #simulator: Simulator
+  readonly #random: Random
+
+  constructor(simulator: Simulator, random: Random) {
+    this.#simulator = simulator
+    this.#random = random
+  }
+
+  /** Returns the command for one of the acts. Undefined if there is nothing for which that makes sense. */
+  draw(acts: readonly OperatorAct[], view: ClusterView): Command | undefined {
+    const random = this.#random
+    const job: Scene['job'] = (suits) => random.pick(jobsOfUsers(view).filter(suits))
+    return commands[random.pick(acts)!]({ view, random, simulator: this.#simulator, job })
+  }
+
+  /** Returns the commands that set the variable and the secret which jobs may name, if they are missing. */
+  settings(view: ClusterView): Command[] {
+    return [
+      ...(view.variable(settingName) === undefined ? [settingVariable(this.#random)] : []),
+      ...(view.secret(settingName) === undefined ? [settingSecret(this.#random)] : []),
+    ]
+  }
+
+  /** Returns the commands for all that waits for a person. */
+  tidyUp(view: ClusterView): Command[] {
+    const ofJobs = view.jobs().flatMap((job): Command[] => {
+      if (isPaused(job)) return [{ type: 'pause-job', job: job.id, paused: false, ...guarded }]
+      const isTried = job.deployment?.state === 'awaiting-promotion'
+      return isTried ? [{ type: 'promote-job', job: job.id, ...guarded }] : []
+    })
+    const ofNodes = view
+      .nodes()
+      .filter(({ cordoned, draining }) => cordoned && !draining)
+      .map(({ id }): Command => ({ type: 'cordon-node', member: id, cordoned: false, ...write }))
+    return [...this.settings(view), ...ofJobs, ...ofNodes, ...forgetting(this.#simulator)]
+  }
+}
+
+function isPaused({ state, deployment }: JobView): boolean {
+  return state === 'paused' || deployment?.state === 'paused'
+}
+
+/** The jobs of frameworks are left to these. */
+function jobsOfUsers(view: ClusterView): JobView[] {
+  const hasFrameworks = frameworksIn(view).length > 0
+  return view.jobs((id) => !(hasFrameworks && id.startsWith('mesos/')))
+}
+
+/** Only a machine that is destroyed may be forgotten. */
+function forgetting({ machines }: Simulator): Command[] {
+  return machines
+    .filter(({ isDestroyed }) => isDestroyed)
+    .map(({ id }) => ({ type: 'forget-node', member: id, ...write }))
+}
+
+function settingVariable(random: Random): Command {
+  return { type: 'set-variables', changes: { [settingName]: String(random.below(1000)) }, ...write }
+}
+
+function settingSecret(random: Random): Command {
+  const valueId = String(random.below(1_000_000))
+  const sealed = { key: 'simulated', text: valueId }
+  return { type: 'set-secret', name: settingName, sealed, valueId, mode: 'upsert', ...guarded }
+}

@@ -1,0 +1,48 @@
+/** A slice of the fuzzer's mixed scenarios keeps all promises, and leaves out no command, feature or fault. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { commandTypes } from '../../../protocol/commands/rules.ts'
+import { undrawnCommands } from '../../../sim/fuzz/commands.ts'
+import { features } from '../../../sim/fuzz/features.ts'
+import { judge } from '../../../sim/fuzz/finding.ts'
+import { drawMixedScenario } from '../../../sim/fuzz/mixed.ts'
+import { parseScenario, writeScenario } from '../../../sim/scenario/file.ts'
+import { Run } from '../../../sim/scenario/run.ts'
+import { seedsOf } from '../../protocol/worlds/seeds.ts'
+
+const mixed = suite('sim/fuzz/mixed')
+const seeds = seedsOf(1, 40)
+const accepted = new Set()
+const checked = { S9: 0, quotas: 0 }
+
+for (const seed of seeds)
+  mixed(`seed ${seed}`, () => {
+    const run = new Run(drawMixedScenario(seed))
+    assert.is(judge(run).finding?.text, undefined)
+    for (const type of run.simulator.acceptedCommands) accepted.add(type)
+    checked.S9 += run.minHealthy.checked
+    checked.quotas += run.quotas.checked
+  })
+
+mixed('each command of the core was accepted, or is listed with a reason', () => {
+  const isCovered = (type) => accepted.has(type) !== Object.hasOwn(undrawnCommands, type)
+  assert.equal(
+    commandTypes.filter((type) => !isCovered(type)),
+    [],
+  )
+})
+
+mixed('each feature was drawn, and the checkers of S9 and of quotas had work', () => {
+  const drawn = seeds.flatMap((seed) => drawMixedScenario(seed).about.split(', '))
+  assert.equal([...new Set(drawn)].sort(), Object.keys(features).sort())
+  assert.ok(checked.S9 > 0 && checked.quotas > 0, JSON.stringify(checked))
+})
+
+mixed('a drawn scenario can be written as a file and read again', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const scenario = drawMixedScenario(seed)
+    assert.equal({ ...parseScenario(writeScenario(scenario), 'drawn.yaml'), seed }, scenario)
+  }
+})
+
+mixed.run()
