@@ -148,7 +148,7 @@ export function createDiskParts(
     new WorkCare(settings.data, around.view),
     new EngineCare({ ...around, settings, logger }),
   ]
-  return { volumes, transfers: new VolumeTransfers(volumes, network), upgrader, diskChores }
+  return { volumes, transfers: new VolumeTransfers(volumes, network, tell), upgrader, diskChores }
 }
 
 export function createNames(

@@ -61,6 +61,7 @@ import type { Trust } from './trust/trust.ts'
 import { upgradeRoutes } from './upgrade/routes.ts'
 import type { Upgrader } from './upgrade/upgrader.ts'
 import type { UsageSampler } from './usage/sampler.ts'
+import { checkRecovery } from './volumes/recovery.ts'
 import { transferRoutes } from './volumes/routes.ts'
 import type { VolumeTransfers } from './volumes/transfers.ts'
 import { whatIfRoutes } from './what-if/routes.ts'
@@ -223,6 +224,9 @@ function createBackend(
     samples: (ref, since) => parts.usage.samples(ref, since),
     course: (since) => parts.usage.course(since),
     peaks: (since) => parts.usage.peaks(since),
+    checkRecovery(volume, signal) {
+      return checkRecovery(this, volume, signal)
+    },
     openStream: (member, signal) => network.openStream(member, signal),
     findProviders: (service, timeoutMs) => collectProviders(network, service, timeoutMs),
     subscribe: (listener) => notifications.subscribe(listener),

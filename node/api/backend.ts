@@ -6,6 +6,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import type { Notification } from '../../protocol/contract/effect.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { TokenSources } from '../access/identify.ts'
 import type { FilesReport } from '../files/task.ts'
@@ -52,6 +53,8 @@ export interface Backend extends TokenSources {
   peaks(since: number): ReadonlyMap<string, Peak>
   /** What all tasks of this node together have used since then. */
   course(since: number): Course
+  /** Rejects unless the copy of a lost volume is intact. Also tells whether this node has lost its directory. */
+  checkRecovery?(volume: VolumeView, signal: AbortSignal): Promise<{ readonly isMissing: boolean }>
   /** A connection to another agent's API, for what only that agent can answer. */
   openStream(member: MemberId, signal: AbortSignal): Promise<Duplex>
   /** The members that provide a service by what the DHT answers within the time. */

@@ -22,8 +22,10 @@ import { listOf, page } from '../http/page.ts'
 import { copies, flag, name, paging } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
+import { signalOf } from '../http/stream.ts'
 import type { Backend } from './backend.ts'
 import { findNode, nodeNames } from './find.ts'
+import { forward } from './proxy.ts'
 import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
 
 const volumeShape: Shape = {
@@ -37,13 +39,14 @@ const volumeShape: Shape = {
     name: anyText,
     /** MiB. */
     size: whole,
-    /** How much is in it, in MiB, to a tenth of its size. It may be more. */
+    /** How much is in it, in MiB, as last measured. It may be more than its size. */
     used: whole,
     node: anyText,
     nodeId: memberId,
     /**
      * `in-use`; `free`, and the slot gets it when it runs again; `moving`, while it is copied to another node;
-     * `left-behind`, since the slot has another one now; or `deleted`, while its node is gone and still has it.
+     * `left-behind`, since the slot has another one now; or `deleted`, while its node still has it: that node is
+     * gone, or the volume was recovered and no instance has been healthy with its copy yet.
      */
     state: literal('in-use', 'free', 'moving', 'left-behind', 'deleted'),
     /** When the newest copy on other nodes was begun, in milliseconds of Unix time. */
@@ -209,24 +212,32 @@ export async function giveVolume(backend: Backend, volume: VolumeView, job: JobI
   return reply
 }
 
+/** All of a copy is read before the answer comes. */
+const verifyingMs = 24 * 3600_000
+
 function recoverRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/recover',
     summary:
-      'Give up a volume whose node will not come back. Its slot goes on elsewhere with the newest copy of it',
+      'Give up a volume whose node or directory is lost. Its slot continues from the newest copy, if that is intact',
     query: copies,
-    answers: { 200: { shape: writtenShape }, 404: problem, 409: problem, 503: problem },
-    async handle({ params, query }) {
-      const { id: volume, member } = findVolume(params.id!, backend.view())
-      const command = {
-        type: 'delete-volume',
-        volume,
-        member,
-        isForced: true,
-        goesOn: true,
-      } as const
-      return toWritten(await backend.request({ ...command, copies: query.w ?? null }))
+    answers: {
+      200: { shape: writtenShape },
+      404: problem,
+      409: problem,
+      502: problem,
+      503: problem,
+    },
+    async handle({ params, query, request, reply }) {
+      const volume = findVolume(params.id!, backend.view())
+      // Only its own agent can tell whether the directory is gone.
+      if (volume.isNodeHere && volume.member !== backend.self)
+        return forward(backend, volume.member, request, reply, { timeoutMs: verifyingMs })
+      const found = await backend.checkRecovery?.(volume, signalOf(reply))
+      const how = { isForced: true, goesOn: true, ...found, copies: query.w ?? null }
+      const { id, member } = volume
+      return toWritten(await backend.request({ type: 'delete-volume', volume: id, member, ...how }))
     },
   })
 }

@@ -19,7 +19,7 @@ import { locate, type Machine, thisMachine } from './sources/sources.ts'
 import type { ArtifactStore, KeptFile } from './store.ts'
 
 /** Members that may have a file, because they cared for it before others came or went. */
-const keepersAsked = 6
+export const keepersAsked = 6
 const keeperPauseMs = 100
 /** A source that is not reached at all often does not answer, and a slow one should not be asked by many. */
 const sourcePauseMs = 1000

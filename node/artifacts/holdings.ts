@@ -4,6 +4,7 @@ import type { MemberId } from '../../protocol/base/id.ts'
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { boolean, list, object, optional } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { callerOf } from '../access/caller.ts'
 import { viewFor, visibleFiles } from '../access/visible.ts'
 import type { Backend } from '../api/backend.ts'
@@ -35,7 +36,7 @@ const arriving = object({
 
 const holding = object({
   sha256: anyText,
-  /** The name of the file, if a job says where it comes from. */
+  /** The name of the file, if a job says where it comes from, or what it is a copy of. */
   name: optional(anyText),
   /** What it takes of the disk of a node, with what was unpacked from it. 0 while it arrives. */
   bytes: whole,
@@ -44,7 +45,7 @@ const holding = object({
   /** The nodes that have it. */
   nodes: list(anyText, 100_000),
   arriving: list(arriving, 100_000),
-  /** The jobs that name it. */
+  /** The jobs that name it, or of whose volumes it is a copy. */
   jobs: list(anyText, 100_000),
 })
 
@@ -133,8 +134,8 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
         question,
         signalOf(reply),
       )
-      const items = merge([...own, ...answers.flatMap((each) => each.items)])
-      const wanted = job === undefined ? undefined : namedIn([findJob(view, job)])
+      const items = merge([...own, ...answers.flatMap((each) => each.items)], backend.view())
+      const wanted = job === undefined ? undefined : filesOf(view, job)
       const isWanted = ({ sha256 }: Holding) => wanted === undefined || wanted.has(sha256)
       const all = [...ownPulls, ...answers.flatMap((each) => each.pulls ?? [])]
       const pulls = all.filter(({ jobs }) => job === undefined || jobs.includes(job))
@@ -144,9 +145,17 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
   })
 }
 
+function filesOf(view: ClusterView, job: string): Set<string> {
+  const copies = view.volumes().flatMap((volume) => (volume.job === job ? volume.archives : []))
+  // Volumes outlive their job.
+  const jobs = copies.length > 0 && view.job(job) === undefined ? [] : [findJob(view, job)]
+  return new Set([...namedIn(jobs).keys(), ...copies])
+}
+
 function membersFor(view: ClusterView, job: string | undefined): MemberId[] {
   const present = view.nodes().flatMap(({ id, state }) => (isPresent(state) ? id : []))
-  if (job === undefined) return present
+  const isCopied = (volume: VolumeView) => volume.job === job && volume.archives.length > 0
+  if (job === undefined || view.volumes().some(isCopied)) return present
   // `status` asks, too, and must not wait for a node that is known to be gone.
   const hosts = new Set(view.allocations({ job }).map(({ member }) => member))
   return present.filter((id) => hosts.has(id))
@@ -168,7 +177,7 @@ async function holdingsHere(backend: Backend, artifacts: Artifacts): Promise<Hol
   return [...kept, ...coming]
 }
 
-/** What the jobs tell of a file: its name, and who needs it. */
+/** What jobs and volumes tell of a file: its name, and who needs it. */
 function usersIn(view: ClusterView): (sha256: string) => Pick<Holding, 'name' | 'jobs'> {
   const users = new Map<string, { name?: string; jobs: string[] }>()
   for (const job of view.jobs())
@@ -178,14 +187,23 @@ function usersIn(view: ClusterView): (sha256: string) => Pick<Holding, 'name' | 
       known.jobs.push(job.id)
       users.set(sha256, known)
     }
+  for (const { job, slot, name, archives } of view.volumes())
+    for (const sha256 of archives) {
+      const known = users.get(sha256) ?? { name: `copy of volume ${job}/${slot}:${name}`, jobs: [] }
+      if (!known.jobs.includes(job)) known.jobs.push(job)
+      users.set(sha256, known)
+    }
   return (sha256) => users.get(sha256) ?? { jobs: [] }
 }
 
 /** One item for each file, the largest first. */
-function merge(all: readonly Holding[]): Holding[] {
+function merge(all: readonly Holding[], view: ClusterView): Holding[] {
+  const about = usersIn(view)
   const merged = Map.groupBy(all, ({ sha256 }) => sha256).values()
   const items = [...merged].map((same) => ({
     ...same[0]!,
+    // An older agent does not tell what is a copy of a volume.
+    ...(same[0]!.jobs.length === 0 && about(same[0]!.sha256)),
     bytes: Math.max(...same.map(({ bytes }) => bytes)),
     usedAt: Math.max(...same.map(({ usedAt }) => usedAt)),
     nodes: same.flatMap(({ nodes }) => nodes).sort(),
@@ -198,11 +216,17 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
   return route({
     method: 'DELETE',
     path: '/v1/artifacts/:sha256',
-    summary: 'Remove a file from all nodes. No job may name it',
+    summary: 'Remove a file from all nodes. No job may name it, and it may be no copy of a volume',
     answers: { 200: { shape: removedShape }, 409: { shape: problemShape } },
     async handle({ params, request, reply }): Promise<RemovedArtifact> {
       const view = backend.view()
       const sha256 = params.sha256!
+      const copied = view.volumes().find(({ archives }) => archives.includes(sha256))
+      if (copied !== undefined)
+        throw new RequestProblem(
+          'exists',
+          `the file is part of the copy of volume ${copied.id} of the job ${copied.job}, and cannot be deleted`,
+        )
       const { jobs } = usersIn(view)(sha256)
       if (jobs.length > 0)
         throw new RequestProblem('exists', `the job ${jobs[0]} needs the file: stop that first`)

@@ -16,6 +16,7 @@ import {
 } from '../runtime/runtime.ts'
 import { Artifacts } from './artifacts.ts'
 import { ArtifactCare } from './care.ts'
+import { isKeptElsewhere } from './kept-copies.ts'
 import { askToFetch } from './needed-files.ts'
 import { type AgentLinks, type Cluster, clusterOf, isCarer } from './peers.ts'
 import { ArtifactFailure } from './sources/failure.ts'
@@ -71,6 +72,13 @@ export class TaskArtifacts {
     if (!isCarer(self, sha256, members(), artifactLimits.copies)) await this.#store.remove(sha256)
     if (held === 1)
       throw new ArtifactFailure('artifact-unreachable', 'no other node could take the copy')
+  }
+
+  /** Resolves with the first of the files that no other node has. A node that is alone cannot tell. */
+  async firstLostElsewhere(files: readonly string[]): Promise<string | undefined> {
+    if (this.#cluster.members().length < 2) return undefined
+    for (const sha256 of files) if (!(await isKeptElsewhere(this.#cluster, sha256))) return sha256
+    return undefined
   }
 
   /** Lets a node get all files that tasks of the job need, before one of them comes there. */

@@ -36,6 +36,8 @@ import { atRest, contentOf, copying, type VolumeDirectories } from './directorie
 const lookMs = 15_000
 /** After a failure, the next copy is tried this much later. */
 const retryMs = 60_000
+/** So often other nodes are asked whether they still have the newest copy. */
+const auditMs = 300_000
 /** A snapshot command may take ten times `every`, and an hour at most. */
 const [snapshotRounds, snapshotMaxMs] = [10, 3600_000]
 /** Each archive takes room on the disk, but one large volume must not hold up all others. */
@@ -47,7 +49,8 @@ const chainFile = 'chain.json'
 export interface VolumeCopiesInit {
   readonly self: MemberId
   readonly directories: VolumeDirectories
-  readonly artifacts: Pick<TaskArtifacts, 'keepElsewhere'>
+  readonly artifacts: Pick<TaskArtifacts, 'keepElsewhere'> &
+    Partial<Pick<TaskArtifacts, 'firstLostElsewhere'>>
   readonly runtimes: Pick<Runtime, 'exec'>
   view(): ClusterView
   tell(event: Event): void
@@ -72,6 +75,8 @@ export class VolumeCopies extends Chore {
   readonly #init: VolumeCopiesInit
   /** Maps each volume to the time when a copy of it last failed. */
   readonly #failedAt = new Map<string, number>()
+  /** Maps each volume to the time when it was last known that other nodes have its copy. */
+  #auditedAt = new Map<string, number>()
   readonly #underWay = new Map<string, Attempt>()
   readonly #packing = new Set<Promise<unknown>>()
 
@@ -92,9 +97,11 @@ export class VolumeCopies extends Chore {
     const idle = view()
       .volumes()
       .filter(({ id, member }) => member === self && !this.isCopying(id))
+    this.#auditedAt = new Map(idle.map(({ id }) => [id, this.#auditedAt.get(id) ?? now]))
     for (const volume of idle) {
       const settings = this.#settingsOf(volume)
       if (settings === undefined || now < (this.#failedAt.get(volume.id) ?? 0) + retryMs) continue
+      if (now >= this.#auditedAt.get(volume.id)! + auditMs) await this.#audit(volume, now)
       // Without a chain the content has come from elsewhere, as by a restore, so the newest copy may not have it.
       const copiedAt = (await exists(this.#place(volume, chainFile))) ? volume.copiedAt : null
       if (isDue({ ...volume, copiedAt }, settings, now) && !(await this.#isUnchanged(volume)))
@@ -105,6 +112,23 @@ export class VolumeCopies extends Chore {
           step: 'its snapshot command still runs',
         })
     }
+  }
+
+  /** If no other node has a part of the copy any more, a new one with all files is due at once. */
+  async #audit(volume: VolumeView, now: number): Promise<void> {
+    this.#auditedAt.set(volume.id, now)
+    if (volume.state !== 'in-use' && volume.state !== 'free') return
+    if ((await this.#init.artifacts.firstLostElsewhere?.(volume.archives)) === undefined) return
+    this.#tellFailure(volume, 'no other node has its last copy any more')
+    for (const name of [chainFile, atRest])
+      await rm(this.#place(volume, name), { force: true }).catch(() => undefined)
+  }
+
+  /** Returns the archives to which the next one can be added. It is of no use without all of them. */
+  async #chainOf(volume: VolumeView): Promise<readonly Archive[]> {
+    const chain = continued(await readChain(this.#place(volume, chainFile)))
+    const lost = await this.#init.artifacts.firstLostElsewhere?.(chain.map(({ sha256 }) => sha256))
+    return lost === undefined ? chain : []
   }
 
   isCopying(volume: string): boolean {
@@ -192,7 +216,7 @@ export class VolumeCopies extends Chore {
     // A task that begins from now on removes this mark.
     if (!isInUse) await writeFile(draft(atRest), '')
     if (!this.#isAsBefore(volume)) return
-    const chain = continued(await readChain(place(chainFile)))
+    const chain = await this.#chainOf(volume)
     if (chain.length > 0) await copyFile(place('index'), index)
     const sha256 = await packInto(path, contentOf(place('.')), { isInUse, index })
     const { size: bytes } = await stat(path)

@@ -47,6 +47,11 @@ export function contentOf(directory: string): string {
   return join(directory, 'data')
 }
 
+/** Where the content of a volume with a record is, in the data directory of its agent. */
+export function contentIn(dataDir: string, id: string): string {
+  return contentOf(join(dataDir, 'volumes', id))
+}
+
 /** What is on its way here, and what it replaces. No volume has a name with an underscore. */
 const [incomingEnd, oldEnd] = ['_incoming', '_old']
 
@@ -61,6 +66,8 @@ export interface Archives {
 export class VolumeDirectories {
   readonly #dataDir: string
   readonly #archives: Archives
+  /** The tasks of an instance start together, and a second unpacking would replace what the first task writes. */
+  readonly #unpacking = new Map<string, Promise<void>>()
   #tidied: Promise<unknown> = Promise.resolve()
 
   constructor(dataDir: string, archives: Archives) {
@@ -152,11 +159,25 @@ export class VolumeDirectories {
   }
 
   /** The volume is there when all of its archives are in it. */
-  async #makeFrom(archives: readonly string[], name: string): Promise<void> {
+  #makeFrom(archives: readonly string[], name: string): Promise<void> {
+    const unpacked =
+      this.#unpacking.get(name) ??
+      this.#unpack(archives, name).finally(() => this.#unpacking.delete(name))
+    this.#unpacking.set(name, unpacked)
+    return unpacked
+  }
+
+  async #unpack(archives: readonly string[], name: string): Promise<void> {
+    if (await isThere(contentOf(this.directoryOf(name)))) return
     await this.replace(name, async (incoming) => {
       for (const sha256 of archives) {
-        const path = await this.#archives.fetch(sha256)
-        await unpackInto(contentOf(incoming), createReadStream(path))
+        const path = await this.#archives.fetch(sha256).catch((error: RuntimeFailure) => {
+          throw error.code === 'artifact-missing'
+            ? unusable(name, sha256, 'is on no node that is up')
+            : error
+        })
+        const read = await unpackInto(contentOf(incoming), createReadStream(path))
+        if (read !== sha256) throw unusable(name, sha256, 'is damaged on this node')
       }
     })
   }
@@ -178,8 +199,9 @@ export class VolumeDirectories {
     if (isUsed)
       throw new RuntimeFailure(
         'volume-missing',
-        `the directory of volume ${name} is gone from this node: ${directory}. Bring it back, or let the slot begin ` +
-          `with an empty one by \`starling volume delete ${id}\``,
+        `the directory of volume ${name} is gone from this node: ${directory}. Bring it back, or let the slot ` +
+          `continue from its copy by \`starling volume recover ${id}\`, or with an empty one by ` +
+          `\`starling volume delete ${id}\``,
         true,
       )
     if (beginsWith !== undefined)
@@ -188,6 +210,11 @@ export class VolumeDirectories {
     if (inMemory === undefined) await mkdir(directory, { recursive: true, mode: 0o700 })
     await openTo(spec, directory)
   }
+}
+
+function unusable(volume: string, sha256: string, fault: string): RuntimeFailure {
+  const message = `volume ${volume} cannot be made from its copy: the archive ${sha256.slice(0, 12)} ${fault}`
+  return new RuntimeFailure('volume-failed', message, true)
 }
 
 async function openTo({ docker, process }: TaskSpec, directory: string): Promise<void> {

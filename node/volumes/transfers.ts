@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import type { SendVolumes } from '../../protocol/contract/effect.ts'
+import type { Event } from '../../protocol/contract/event.ts'
 import { send } from '../artifacts/peers.ts'
 import { archiveType } from '../http/archive.ts'
 import type { Network } from '../network/network.ts'
@@ -28,9 +29,15 @@ export const damaged = 'archive-damaged'
 export class VolumeTransfers {
   readonly #directories: VolumeDirectories
   readonly #network: Pick<Network, 'openStream'>
+  readonly #tell: (event: Event) => void
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor(directories: VolumeDirectories, network: Pick<Network, 'openStream'>) {
+  constructor(
+    directories: VolumeDirectories,
+    network: Pick<Network, 'openStream'>,
+    tell: (event: Event) => void = () => undefined,
+  ) {
+    this.#tell = tell
     this.#directories = directories
     this.#network = network
   }
@@ -89,11 +96,13 @@ export class VolumeTransfers {
       if (!isFree())
         throw new RuntimeFailure('volume-in-use', `volume ${id} is in use by now`, true)
     })
-    return await restored.catch((error) => {
+    const sha256 = await restored.catch((error) => {
       if (!(error instanceof RuntimeFailure) || error.code !== unreadable) throw error
       const why = `this is no tar archive, plain or with gzip, or a damaged one (${error.message})`
       throw new RuntimeFailure(damaged, `${why}: volume ${id} keeps what it has`, true, error)
     })
+    this.#tell({ type: 'volume-restored', volume: id })
+    return sha256
   }
 
   async #unpack(

@@ -1,11 +1,12 @@
 /** Real agents, only one of which reaches a server, run a program that comes from there. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { stringify } from 'yaml'
-import { LocalCluster } from '../../scripts/cluster/cluster.ts'
+import type { Volume } from '../../node/api/volumes.ts'
+import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { type Source, startSource } from '../node/artifacts/nodes.ts'
 import { said, says, starling } from './command-line.ts'
 
@@ -149,6 +150,53 @@ artifacts('a package takes no volume along that belongs to one with a longer nam
   await said(agent(0), 'uninstall db-prod --wait')
   assert.is(await said(agent(0), 'uninstall db --volumes --yes'), '')
   assert.match(await said(agent(0), 'uninstall db-prod --volumes --yes'), /of db-prod.* is deleted/)
+})
+
+artifacts('a copy of a volume is kept, verified, and used although its node returns', async () => {
+  const gate = join(cluster.directory, 'gate')
+  const script = 'echo $STARLING_NODE >> $VOLUME_DATA/s; cat $VOLUME_DATA/s; exec sleep 1000'
+  const check = { type: 'command', command: ['test', '-e', gate], interval: '1s', for: 'readiness' }
+  const slow = {
+    id: 'slow',
+    volumes: [{ name: 'data', size: 512, copies: 2, every: '1h' }],
+    tasks: [{ name: 'main', process: { command: ['sh', '-c', script] }, checks: [check] }],
+    update: { minHealthyTime: '1s' },
+  }
+  const volumesAt = async (at: LocalAgent) =>
+    (await at.get<{ items: Volume[] }>('/v1/volumes?job=slow')).items
+  writeFileSync(gate, '')
+  await said(agent(0), 'run - --wait', JSON.stringify(slow))
+  await says(agent(0), 'volumes slow', / 1\/512 MiB .* ago$/m)
+  const { id, node, archives } = (await volumesAt(agent(0)))[0]!
+  const host = cluster.agents.find(({ name }) => name === node)!
+  const others = cluster.agents.filter((each) => each !== host)
+  const other = others[0]!
+  await says(other, 'artifacts slow', /copy of volume slow\/0:data .* slow$/m)
+  const refused = await starling(other, `artifact delete ${archives[0]}`)
+  assert.match(refused.err, `part of the copy of volume ${id}`)
+  assert.match((await starling(other, 'volume recover slow')).err, 'on a node that is there')
+
+  await host.kill()
+  await says(other, 'volumes slow', /\(gone\)/)
+  const files = others.map(({ data }) => join(data, 'artifacts/files', archives[0]!))
+  for (const file of files) renameSync(file, `${file}.away`)
+  assert.match((await starling(other, 'volume recover slow')).err, 'Nothing was given up')
+  assert.is((await volumesAt(other))[0]!.state, 'in-use')
+  for (const file of files) renameSync(`${file}.away`, file)
+
+  rmSync(gate)
+  const recovered = said(other, 'volume recover slow --wait')
+  await until(async () => (await volumesAt(other)).length === 2, 'the slot has a new volume')
+  host.start()
+  const runsOld = () => host.taskAllocations().some((each) => each.startsWith('slow.'))
+  await until(() => !runsOld(), 'the old instance stops', 60_000)
+  assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is the last resort')
+  writeFileSync(gate, '')
+  await recovered
+  await until(async () => (await volumesAt(other)).length === 1, 'the old volume is removed')
+  const { id: next, node: nextNode } = (await volumesAt(other))[0]!
+  const { data } = others.find(({ name }) => name === nextNode)!
+  assert.is(readFileSync(join(data, 'volumes', next, 'data/s'), 'utf8'), `${node}\n${nextNode}\n`)
 })
 
 artifacts.run()

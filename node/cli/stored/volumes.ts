@@ -13,7 +13,7 @@ import { isConfirmed } from '../confirm.ts'
 import { CommandFailure } from '../failure.ts'
 import { jobPath, pathOf, readFolder } from '../names.ts'
 import { duration, table } from '../text/table.ts'
-import { addWaiting, type WaitOptions, waitFor } from '../wait.ts'
+import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import { fullNameOf, requireVolume, volumesNamed } from './volume-names.ts'
 
@@ -27,7 +27,7 @@ const help = `
   give ID JOB       it belongs to the same slot of that job from now on; no instance may use it
   archive ID FILE   writes all that is in it into a tar archive, with gzip for .gz and .tgz; - is the standard output
   restore ID FILE   puts what is in a tar archive in the place of all that is in it; no instance may use it
-  recover ID        its node will not come back: its slot goes on elsewhere with the newest copy of it
+  recover ID        its node or its directory is lost: verifies the newest copy, and lets its slot continue from that
   delete ID         deletes it with all that is in it
 
 An id changes when the volume moves. Except for delete, the job can stand in its place: db, db/0 or db/0:data.
@@ -53,7 +53,10 @@ export function addVolumes(program: Command): void {
     )
     .option('-y, --yes', 'delete or restore it without asking first')
     .addHelpText('after', help)
-  addWaiting(volume, 'until it has moved, and its service is healthy again').action(
+  addWaiting(
+    volume,
+    'until it has moved or was recovered, and its service is healthy again',
+  ).action(
     async (action: Action, id: string, to: string | undefined, options: VolumeOptions, command) => {
       if ((to === undefined) !== ['delete', 'recover'].includes(action))
         throw new InvalidArgumentError(`write \`starling volume ${usage[action]}\``)
@@ -183,9 +186,53 @@ async function agreeToLose(volume: Volume, question: string): Promise<void> {
   if (!(await isConfirmed(effect, question))) throw new CommandFailure('nothing was changed')
 }
 
-async function recover(client: Client, { id }: Volume): Promise<void> {
+async function recover(
+  client: Client,
+  lost: Volume,
+  _: string,
+  options: VolumeOptions,
+): Promise<void> {
+  const { id, job, slot, copiedAt } = lost
   await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/recover` })
   print(`the slot of ${id} goes on elsewhere with its newest copy\n`)
+  if (copiedAt !== null)
+    print(`the copy is intact and ${duration(Date.now() - copiedAt)} old: later writes are lost\n`)
+  const all = await client.list<Volume>('/v1/volumes', { job })
+  const isAwaited = (each: Volume) =>
+    each.id !== id && each.slot === slot && !each.isNodeHere && isCurrent(each) && !each.isOfNode
+  const others = all.filter(isAwaited).map((each) => each.id)
+  if (others.length > 0) {
+    const rest = `the slot still waits for ${others.join(', ')}: recover or delete that, too`
+    if (options.wait) throw new CommandFailure(rest)
+    return print(`${rest}\n`)
+  }
+  if (options.wait) await waitForRecovery(client, lost, options)
+}
+
+function isCurrent({ state }: Volume): boolean {
+  return state !== 'deleted' && state !== 'left-behind'
+}
+
+async function waitForRecovery(client: Client, lost: Volume, options: WaitOptions): Promise<void> {
+  const { id, job, slot } = lost
+  const found = await client.get<Job>(jobPath(job)).catch((error: unknown) => {
+    if ((error as { status?: number }).status === 404) return undefined
+    throw error
+  })
+  if (found === undefined || slot >= found.count)
+    return print(`the slot does not run now: it gets the copy when ${job} starts it again\n`)
+  const look = async () => {
+    const all = await client.list<Volume>('/v1/volumes', { job })
+    const next = volumesNamed(fullNameOf(lost), all).find((each) => each.id !== id)
+    const text =
+      next === undefined ? 'its slot waits for a node' : `it is ${next.id} on ${next.node} now`
+    return { text: `${id}: ${text}`, isDone: next !== undefined }
+  }
+  await waitFor(look, options.timeout ?? defaultTimeoutMs, (passed) => {
+    const advice = [`\`starling why ${job}\` shows what it waits for`]
+    return new CommandFailure(`the slot of ${id} has no node after ${passed}`, advice)
+  })
+  await waitForJob(client, job, { ...options, anyVersion: true })
 }
 
 async function remove(

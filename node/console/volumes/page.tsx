@@ -48,7 +48,10 @@ function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Vo
   state: State
   text: string
 } {
-  if (state === 'deleted') return { state: 'gone', text: 'deleted, once its node is back' }
+  if (state === 'deleted') {
+    const when = isNodeHere ? 'once its slot no longer needs it' : 'once its node is back'
+    return { state: 'gone', text: `deleted, ${when}` }
+  }
   if (state === 'left-behind')
     return { state: 'waiting', text: 'left behind: its slot has another one now' }
   if (!isNodeHere) return { state: 'failing', text: 'its node is gone' }
@@ -72,7 +75,7 @@ function sentenceOn(all: readonly Volume[]): string {
 }
 
 function Row({ volume }: { volume: Volume }) {
-  const { id, job, slot, name, size, node, isNodeHere, state, copiedAt } = volume
+  const { id, job, slot, name, size, used, node, isNodeHere, state, copiedAt } = volume
   const condition = conditionOf(volume)
   const remove = async () => {
     const path = `${pathOf('volumes', id)}${isNodeHere ? '' : '?force=true'}`
@@ -88,7 +91,9 @@ function Row({ volume }: { volume: Volume }) {
         <a href={linkTo('jobs', job)}>{job}</a> {slot}
       </td>
       <td class="wide">{name}</td>
-      <td class="wide">{bytes(size)}</td>
+      <td class="wide">
+        {bytes(used)} of {bytes(size)}
+      </td>
       <td>{node}</td>
       <td class="wide quiet">{condition.text}</td>
       <td class="wide quiet">{copiedAt === null ? 'never' : fromNow(copiedAt, Date.now())}</td>

@@ -52,6 +52,10 @@ class Bed {
       self: 'm1',
       directories: this.directories,
       artifacts: {
+        firstLostElsewhere: async (files) => {
+          const kept = await readdir(join(folder, 'others'))
+          return files.find((each) => !kept.includes(each))
+        },
         keepElsewhere: async ({ sha256, path }) => {
           await copyFile(path, await fetch(sha256))
           await this.meanwhile?.()
@@ -265,6 +269,26 @@ suiteOfCopies('a chain begins anew when its changes are more than all files were
   assert.is(isContinued(10, 4, 7), false)
   assert.is(isContinued(100, ...Array(10).fill(1)), true)
   assert.is(isContinued(100, ...Array(11).fill(1)), false)
+})
+
+for (const every of ['10m', '24h'])
+  suiteOfCopies(
+    `a copy that other nodes have lost is made again, with every: ${every}`,
+    async () => {
+      bed.settings = { ...bed.settings, every }
+      await bed.look()
+      await rm(join(bed.folder, 'others', bed.volume.archives[0]!))
+      bed.now += 10 * minute
+      await bed.look()
+      assert.equal(Object.keys(await bed.found()), ['large', 'old'])
+    },
+  )
+
+suiteOfCopies('no task starts with a damaged copy', async () => {
+  await bed.look()
+  const archive = join(bed.folder, 'others', bed.volume.archives[0]!)
+  await writeFile(archive, (await readFile(archive, 'latin1')).replace('xxxx', 'yyyy'), 'latin1')
+  assert.match(await bed.found().then(String, String), 'is damaged on this node')
 })
 
 suiteOfCopies.run()
