@@ -209,5 +209,6 @@ function createPlacement(
     canPersist: () => !replica.storageFailed,
   }
   const recordOf = (key: string) => replica.get(key)
-  return new Placement({ config, news, maps, random, node, recordOf, context })
+  const linked = () => membership.links.list()
+  return new Placement({ linked, config, news, maps, random, node, recordOf, context })
 }

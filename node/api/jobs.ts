@@ -126,6 +126,8 @@ const whyShape: Shape = {
     steward: nullable(object({ node: anyText, nodeId: memberId })),
     /** Why the roll-out does not go on. */
     note: optional(anyText),
+    /** It is there while the job waits because this node reaches too few others. Unix time at which that ends. */
+    isolatedUntil: optional(whole),
     slots: list(
       object({
         slot: whole,
@@ -154,11 +156,15 @@ const whyShape: Shape = {
 
 export type Why = ReturnType<typeof toWhy>
 
-export function toWhy({ job, steward, note, slots }: WhyView, nameOf: (member: string) => string) {
+export function toWhy(
+  { job, steward, note, isolatedUntil, slots }: WhyView,
+  nameOf: (member: string) => string,
+) {
   return {
     job,
     steward: steward === undefined ? null : { node: nameOf(steward), nodeId: steward },
     ...(note !== undefined && { note }),
+    ...(isolatedUntil !== undefined && { isolatedUntil }),
     slots: slots.map(({ slot, state, member, reason, until, candidates }) => ({
       slot,
       state,

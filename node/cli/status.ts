@@ -143,11 +143,11 @@ function scheduleHead(
   job: Job,
   { nextAt, lastSuccessAt }: NonNullable<Job['schedule']>,
   runs: readonly Run[],
-  { note }: Why,
+  { note, isolatedUntil }: Why,
 ): string {
   const { id, type, state, version } = job
   const follows = followed(job)
-  const noted = (follows || job.quarantine) && note ? `${note}\n` : ''
+  const noted = (follows || job.quarantine || isolatedUntil) && note ? `${note}\n` : ''
   const unknown = follows === undefined ? 'no run is to come' : `next run ${follows}`
   const active = (['running', 'pending'] as const)
     .map((state) => ({ state, count: runs.filter((run) => run.state === state).length }))

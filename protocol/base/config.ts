@@ -88,6 +88,11 @@ export interface Config {
    * quick, and an agent that is started again while its tasks still run is back in 5 s.
    */
   lostForGoodMs: number
+  /**
+   * A member that reaches too few others waits this long before it does what cannot be undone
+   * (placement/state/isolation.ts). A switch that has lost its power with the machines is back within minutes.
+   */
+  isolatedWaitMs: number
   /** Ended allocations are shown for this long, up to `endedPerJob` of each job. */
   endedRetentionMs: number
   /** An allocation whose job nobody knows is stopped after this. Its node may have been away for long. */
@@ -139,6 +144,7 @@ export const defaultConfig: Config = {
   unknownMemberMs: 5000,
   lostGraceMs: 0,
   lostForGoodMs: 15_000,
+  isolatedWaitMs: 180_000,
   endedRetentionMs: hourMs,
   unknownJobGraceMs: 60_000,
   awayMs: 60_000,

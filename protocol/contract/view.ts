@@ -283,6 +283,8 @@ export interface WhyView {
   steward: MemberId | undefined
   /** Why a roll-out does not go on. */
   note: string | undefined
+  /** Set while the job waits because this member reaches too few others: when it goes on without them. */
+  isolatedUntil?: Millis | undefined
   slots: WhySlot[]
 }
 

@@ -34,6 +34,7 @@ import { conditionNotifications } from './state/condition-notifications.ts'
 import type { PlacementContext } from './state/context.ts'
 import { DocumentNotifications } from './state/document-notifications.ts'
 import { Inventory, type InventoryChange } from './state/inventory.ts'
+import { Isolation, type IsolationInit } from './state/isolation.ts'
 import { recordsOfJob } from './state/job-records.ts'
 import type { PlacementMessage, StopRequest } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
@@ -44,7 +45,7 @@ import { Departures } from './volumes/departures.ts'
 import { type Place, type SlotVolumes, VolumeMoves } from './volumes/moves.ts'
 import { Witness } from './witness/witness.ts'
 
-export interface PlacementInit {
+export interface PlacementInit extends Pick<IsolationInit, 'linked'> {
   readonly config: Config
   readonly context: PlacementContext
   readonly random: Random
@@ -63,6 +64,7 @@ export class Placement {
   readonly availability: AvailabilityTable
   readonly strictSlots: StrictSlots
   readonly quarantines: Quarantines
+  readonly #isolation: Isolation
   readonly #contention: Contention
   readonly #witness: Witness
   readonly #moves: VolumeMoves
@@ -73,12 +75,14 @@ export class Placement {
   readonly #asked: PlacementMessage[] = []
   readonly #recordOf: PlacementInit['recordOf']
   readonly #news: 'all' | undefined
+  /** It has taken over what another member knows. */
+  #isInformed = false
   #newsSince: Millis | undefined
   readonly #clockNews = new ClockNotifications()
   readonly #documentNews = new DocumentNotifications()
   readonly #volumeNews = new VolumeNotifications()
 
-  constructor({ config, context, random, node, news, maps, recordOf }: PlacementInit) {
+  constructor({ config, context, random, node, news, maps, recordOf, linked }: PlacementInit) {
     this.#self = context.self
     this.#context = context
     this.#recordOf = recordOf
@@ -92,6 +96,7 @@ export class Placement {
       inventory: this.inventory,
       reconnected: this.#reconnected,
     })
+    this.#isolation = new Isolation({ config, context, inventory: this.inventory, linked })
     this.strictSlots = new StrictSlots({ config, context, inventory: this.inventory, recordOf })
     this.host = new Host({
       config,
@@ -102,6 +107,7 @@ export class Placement {
       node,
       recordOf,
       quarantines: this.quarantines,
+      isolation: this.#isolation,
       witnessOf: (job, now) => this.#witnessOf(job, now),
       judge: (question, now) => this.#witness.judge(question, now),
       leases: this.strictSlots.leases,
@@ -133,6 +139,7 @@ export class Placement {
       inventory: this.inventory,
       random: new Random(random.uint32()),
       quarantines: this.quarantines,
+      isolation: this.#isolation,
       maps,
       hooks: {
         availability: (member) => this.availability.get(member),
@@ -173,6 +180,7 @@ export class Placement {
 
   /** Takes over what another member knows of the cluster, but nothing of what it does itself. */
   adopt(other: Placement): void {
+    this.#isInformed = true
     this.inventory.adopt(other.inventory)
     this.availability.adopt(other.availability)
     this.steward.adopt(other.steward)
@@ -182,6 +190,7 @@ export class Placement {
 
   start(now: Millis): void {
     if (this.#news === 'all') this.#newsSince = now
+    if (!this.#isInformed) this.#isolation.start(now)
     this.strictSlots.start(now)
     this.host.start(now)
   }
@@ -243,6 +252,7 @@ export class Placement {
   onMembersChanged(members: readonly MemberId[], now: Millis, out: EffectSink): void {
     for (const member of members) this.#reconnected.note(member, this.#context.stateOf(member), now)
     for (const member of members) this.quarantines.onMemberChanged(member, now)
+    this.#isolation.review(now)
     this.strictSlots.onMembersChanged(now)
     this.#moves.touch()
     this.host.onMembersChanged(members, now, out)
@@ -315,11 +325,12 @@ export class Placement {
 
   deadline(): Millis | undefined {
     const next = earliest(this.host.deadline(), this.steward.deadline(), this.#moves.deadline())
-    const claims = this.#contention.claims.deadline()
+    const claims = earliest(this.#contention.claims.deadline(), this.#isolation.deadline())
     return earliest(earliest(next, claims), this.availability.deadline(), this.strictSlots.deadline)
   }
 
   onDeadlines(now: Millis, out: EffectSink): void {
+    this.#isolation.onDeadlines(now)
     this.strictSlots.onDeadlines(now, out)
     this.#moves.onDeadlines(now)
     this.host.onDeadlines(now, out)

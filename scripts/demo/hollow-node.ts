@@ -12,6 +12,7 @@ import { isMeantFor } from '../../protocol/placement/host/admission.ts'
 import { Host } from '../../protocol/placement/host/host.ts'
 import { Quarantines } from '../../protocol/placement/quarantine/quarantines.ts'
 import type { InventoryChange } from '../../protocol/placement/state/inventory.ts'
+import { Isolation } from '../../protocol/placement/state/isolation.ts'
 import type { PlaceRequest, StopRequest } from '../../protocol/placement/state/message.ts'
 import { StrictSlots } from '../../protocol/placement/strict/strict-slots.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
@@ -55,6 +56,7 @@ export class HollowNode implements AgentMachine {
       random,
       node,
       leases: new StrictSlots(shared).leases,
+      isolation: new Isolation({ ...shared, linked: () => [] }),
       quarantines: new Quarantines({ ...shared, isMeantFor }),
       witnessOf: () => undefined,
       judge: () => ({ mayBegin: true }),

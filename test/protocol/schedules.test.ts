@@ -84,7 +84,8 @@ for (const seed of seedsOf(1, 4))
   })
 
 schedules('each side of a partition runs each time once, and the doubles are shown', () => {
-  const agents = begun(new Agents())
+  // The smaller side begins no run before its wait is over.
+  const agents = begun(new Agents({ config: { isolatedWaitMs: 10 * second } }))
   agents.submit('a', tick(500))
   agents.advance(1 * second)
   const since = 10 * second * Math.ceil(agents.now / (10 * second))

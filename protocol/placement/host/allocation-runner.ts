@@ -102,6 +102,11 @@ export class AllocationRunner implements Owner {
     if (voters !== undefined && voters !== this.#body.voters) this.#change({ voters })
   }
 
+  /** Like `hold`, but an earlier hold that lasts longer stays. */
+  holdAtLeast(until: Millis, because: string): void {
+    this.hold(Math.max(until, this.#heldUntil), because)
+  }
+
   /** Whether some of its tasks may run. */
   get mayRun(): boolean {
     return this.#tasks.mayRun
@@ -249,7 +254,8 @@ export class AllocationRunner implements Owner {
     if (isNew) this.#change({ state: 'starting' })
     const tries = this.#tasks.goOn(step, this.#heldUntil)
     const { missing, failure } = this.#tasks
-    this.#wait(missing)
+    const isHeld = step.now < this.#heldUntil && !this.mayRun
+    this.#wait(missing ?? (isHeld && this.#isBatch ? this.#heldBecause : null))
     this.#countTries(tries)
     if (failure !== null) return this.stop({ state: 'failed', reason: failure }, step.now)
     if (this.#tasks.isDone) this.#plannedEnd = workIsDone

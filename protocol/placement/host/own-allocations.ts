@@ -27,6 +27,7 @@ import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
 import { scheduleOfRun } from '../job/scheduled-run.ts'
 import { isAlone } from '../state/context.ts'
+import type { Isolation } from '../state/isolation.ts'
 import type { BeginResponse } from '../state/message.ts'
 import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
@@ -50,6 +51,7 @@ export interface OwnAllocationsInit
     Pick<BeginRequestsInit, 'witnessOf' | 'judge' | 'recordOf'> {
   readonly config: Config
   readonly leases: Leases
+  readonly isolation: Isolation
   readonly hooks: SlotClaimsInit['hooks'] & {
     /** What the node has. */
     capacity(): Resources
@@ -295,6 +297,7 @@ export class OwnAllocations {
     if (!runner.isStopping) this.#judge(runner, now)
     const isWaiting = this.#beginRequests.isWaiting(id)
     if (isWaiting) runner.hold(now + 1)
+    const isIsolated = this.#holdIfIsolated(runner, now)
     const lease = reviewLease(this.#init.leases, runner, now)
     runner.advance({ ...this.#step(id, now, out), lease })
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
@@ -302,11 +305,22 @@ export class OwnAllocations {
     this.volumes.noteUse(runner.body)
     if (needsConfirming(runner, this.records.isOld(id), this.#init))
       this.records.writeAgain(runner.body)
-    if (isWaiting && !runner.isStopping) this.#askWitness(runner, now, out)
+    if (isWaiting && !runner.isStopping && !isIsolated) this.#askWitness(runner, now, out)
     const lookAt = lease && renewLease(this.#init.leases, runner, lease, now, out)
     const deadline = earliest(runner.deadline(now), lookAt)
     if (deadline !== undefined) this.#deadlines.setEarliest(id, deadline)
     if (runner.hasEnded) this.#remove(runner, now, out)
+  }
+
+  /** The other side may do the same work of a batch, or may have done it days ago. */
+  #holdIfIsolated(runner: AllocationRunner, now: Millis): boolean {
+    const { inventory, isolation } = this.#init
+    if (runner.spec?.type !== 'batch' || runner.mayRun) return false
+    if (!isolation.isStale && runner.body.state !== 'pending') return false
+    const job = inventory.job(runner.body.job)
+    const wait = job && isolation.ofJob(job, now)
+    if (wait !== undefined) runner.holdAtLeast(wait.reviewAt, wait.reason)
+    return wait !== undefined
   }
 
   /** To be called once the record says that the work has begun. */

@@ -25,6 +25,7 @@ import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { settingsSetSince } from '../job/settings.ts'
 import { limitPlan, reviewMs } from '../quarantine/gate.ts'
 import { blockingOf, clear, reasonOf } from '../quarantine/rules.ts'
+import type { IsolationWait } from '../state/isolation.ts'
 import { type Absences, type MemberStatus, statusesFor } from '../state/member-status.ts'
 import { otherJobs } from '../state/other-jobs.ts'
 import type { Placed } from '../state/placed.ts'
@@ -109,7 +110,8 @@ export class Evaluator {
     const wantedSlot = (other: Job) =>
       this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
     const evaluation = { job, statusOf, wantedSlot, budget, now, out }
-    const plan = this.#move(this.#reconcile(job, statusOf, now), evaluation)
+    const wanted = this.#withoutHaste(this.#reconcile(job, statusOf, now), now)
+    const plan = this.#move(wanted, evaluation)
     if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
@@ -129,6 +131,14 @@ export class Evaluator {
       this.#reasons.tell(id, { slot: awaiting.slot, because: awaiting.reason }, out)
     else if (this.#init.pending.slotsOf(id).size === 0) this.#settle(id)
     return 0
+  }
+
+  /** An isolated member does not give up a version for want of progress. It may go well on the other side. */
+  #withoutHaste(plan: JobPlan, now: Millis): JobPlan {
+    const { isolation } = this.#init.steward
+    const wait = plan.outcome?.isOverdue ? isolation.ofAnyHarm(now) : undefined
+    if (wait === undefined) return plan
+    return { ...plan, outcome: undefined, wakeAt: wait.reviewAt }
   }
 
   #reviewSchedule(job: Job, now: Millis): number {
@@ -164,7 +174,8 @@ export class Evaluator {
   }
 
   /** Once this is in the records, every member sees what the job is to run now. */
-  #note(job: Job, finding: Finding, out: EffectSink): void {
+  #note(job: Job, { state, reason }: Finding, out: EffectSink): void {
+    const finding = { state, reason }
     const { context } = this.#init.steward
     const { id, version } = job
     const outcomes = withOutcome(outcomesOf(id, context), { version: releaseOf(job), ...finding })
@@ -273,6 +284,7 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const isSystem = job.spec.type === 'system'
     const followed = followedBy(job, this.#otherJobs(now), inventory)
+    const plan = this.#reconcile(job, statusOf, now, isDryRun)
     const quarantine = isDryRun ? undefined : this.#init.steward.quarantines.of(id, now)
     const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
     return {
@@ -281,10 +293,11 @@ export class Evaluator {
       allocations: inventory
         .allocationsOf(id)
         .filter((each) => statusOf(each.member).type !== 'lost'),
-      plan: this.#reconcile(job, statusOf, now, isDryRun),
+      plan,
       moves: inventory.rebalance.movesOf(id),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       quarantine: quarantine && reasonOf(quarantine),
+      isolated: isDryRun ? undefined : this.#isolatedBecause(job, plan, now),
       ring,
       slotSearch,
       contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
@@ -293,6 +306,16 @@ export class Evaluator {
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,
       declined: (slot, member) => this.#init.pending.avoided(id, slot, member, now)?.reason,
     }
+  }
+
+  /** Says so if the job has something to be done that waits because this member is isolated. */
+  #isolatedBecause(job: Job, plan: JobPlan, now: Millis): IsolationWait | undefined {
+    const { isolation } = this.#init.steward
+    if (job.schedule !== undefined) return isolation.ofJob(job, now)
+    if (job.spec.type === 'system' || plan.place.length + plan.replace.length === 0)
+      return undefined
+    const mayPreempt = this.#init.slotPlacer.mayStopOthers(job)
+    return isolation.ofJob(job, now) ?? (mayPreempt ? isolation.ofAnyHarm(now) : undefined)
   }
 
   #reconcile(

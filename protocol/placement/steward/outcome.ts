@@ -17,7 +17,8 @@ import type { Placed } from '../state/placed.ts'
 import type { ReconcileInput } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
-export type Finding = Omit<Outcome, 'version'>
+/** `isOverdue`: nothing has failed, but the progress deadline is over. */
+export type Finding = Omit<Outcome, 'version'> & { readonly isOverdue?: true }
 
 const failuresMax = 2
 
@@ -40,7 +41,8 @@ export function findOutcome(
   if (isTried) return job.spec.update.autoPromote ? { state: 'promoted', reason: null } : undefined
   if (progressBy === undefined || now < progressBy) return undefined
   const within = job.spec.update.progressDeadline ?? progressDeadlineDefault
-  return { state: 'failed', reason: `no further instance became healthy within ${within}` }
+  const reason = `no further instance became healthy within ${within}`
+  return { state: 'failed', reason, isOverdue: true }
 }
 
 /** Whether the new version cannot run next to the old one, because the job says so or for want of room. */

@@ -115,6 +115,10 @@ export class SlotPlacer {
     )
   }
 
+  mayStopOthers({ spec }: Job): boolean {
+    return this.#scarcity.rules.mayStopOthers(spec)
+  }
+
   contestFor(slotSearch: SlotSearch, of: Pick<Evaluation, 'job' | 'ring' | 'now'>): Contest {
     return new Contest({ ...of, slotSearch, asked: () => this.#pending.all() }, this.#scarcity)
   }

@@ -73,6 +73,8 @@ export class SlotRequests {
     const mayStop = contest.mayStopOthers && wanted.stopsOld !== 'first'
     if (!mayStop || !unplaced?.hasNoRoom || unplaced.because.endsWith(noVictims))
       return { seen: 0, unplaced }
+    const wait = this.#init.isolation.ofAnyHarm(now)
+    if (wait !== undefined) return { seen: 0, unplaced: heldBack(wait.reason, wait.reviewAt) }
     const { slot, old } = wanted
     const skips = (member: MemberId) =>
       this.#parts.pending.avoided(job.id, slot, member, now)?.wasToMakeRoom ?? false

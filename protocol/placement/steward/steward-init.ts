@@ -7,6 +7,7 @@ import type { Quarantines } from '../quarantine/quarantines.ts'
 import type { Availability } from '../state/availability.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
+import type { Isolation } from '../state/isolation.ts'
 import type { PlacementMessage } from '../state/message.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
 
@@ -25,6 +26,7 @@ export interface StewardInit {
   readonly inventory: Inventory
   readonly reconnected?: ReconnectedMembers
   readonly quarantines: Quarantines
+  readonly isolation: Isolation
   readonly random: Random
   readonly maps?: BigMaps | undefined
   readonly hooks: StewardHooks

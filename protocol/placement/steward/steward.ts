@@ -173,7 +173,11 @@ export class Steward {
 
   /** Whether this member is the steward of the job, and knows enough to act. */
   decides(job: Job, now: Millis): boolean {
-    return this.stewardship.isMine(job.id) && this.#holdOff.until(job, now) === undefined
+    return this.stewardship.isMine(job.id) && this.#heldUntil(job, now) === undefined
+  }
+
+  #heldUntil(job: Job, now: Millis): Millis | undefined {
+    return this.#holdOff.until(job, now) ?? this.#init.isolation.ofJob(job, now)?.reviewAt
   }
 
   onScheduleTimeMoved(now: Millis): void {
@@ -337,7 +341,7 @@ export class Steward {
   #evaluate(id: JobId, budget: number, now: Millis, out: EffectSink): number {
     const job = this.#init.inventory.job(id)
     if (job === undefined || !this.stewardship.isMine(id)) return 0
-    const notBefore = this.#holdOff.until(job, now) ?? this.evaluator.pacedUntil(id) ?? now
+    const notBefore = this.#heldUntil(job, now) ?? this.evaluator.pacedUntil(id) ?? now
     if (now >= notBefore) return this.evaluator.evaluate(job, budget, now, out)
     this.#deadlines.set(`job ${id}`, notBefore)
     return 0

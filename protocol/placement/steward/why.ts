@@ -23,6 +23,7 @@ import { waitsFor } from '../job/system-rollout.ts'
 import { stopsFirst } from '../job/update-policy.ts'
 import { findCandidates } from '../search/candidates.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
+import type { IsolationWait } from '../state/isolation.ts'
 import type { Placed } from '../state/placed.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
 import { type JobPlan, type Wait, waitsForSlot0 } from './job-plan.ts'
@@ -37,6 +38,8 @@ export interface WhyFacts {
   readonly awaitedRuns: string | undefined
   /** Why the version is quarantined, if it is. */
   readonly quarantine?: string | undefined
+  /** Why the job waits, if that is because this member reaches too few others. */
+  readonly isolated?: IsolationWait | undefined
   readonly ring: PlacementRing
   readonly slotSearch: SlotSearch
   readonly contest: Contest
@@ -70,6 +73,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
   })
   const note =
     facts.quarantine ??
+    facts.isolated?.reason ??
     facts.awaitedRuns ??
     (hasOnlyRuns(facts.job.spec) ? 'only its runs have instances' : undefined) ??
     facts.plan.missing ??
@@ -83,7 +87,8 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     settingsNote(facts.job) ??
     unfinishedNote(facts) ??
     (facts.job.scaling && facts.job.count === 0 ? 'it sleeps until it is needed' : undefined)
-  return { job: facts.job.id, steward: facts.steward, note, slots }
+  const isolated = facts.isolated && { isolatedUntil: facts.isolated.endsAt }
+  return { job: facts.job.id, steward: facts.steward, note, ...isolated, slots }
 }
 
 /** Tells of the first slot that waits for a quota, or for others to stop. */
@@ -261,7 +266,7 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
     if (statuses[slot]?.state === 'waiting')
       set(slot, { member: holder.member, state: 'placed', ...whyPending(holder) })
   for (const { slot } of plan.place) {
-    const reason = contest.explain(slot) ?? slotSearch.volumeProblem(slot)
+    const reason = contest.explain(slot) ?? slotSearch.volumeProblem(slot) ?? facts.isolated?.reason
     set(slot, { member: undefined, state: 'waiting', reason })
   }
   return statuses

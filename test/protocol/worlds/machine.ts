@@ -22,6 +22,7 @@ import { Host } from '../../../protocol/placement/host/host.ts'
 import { Quarantines } from '../../../protocol/placement/quarantine/quarantines.ts'
 import type { Written } from '../../../protocol/placement/state/context.ts'
 import { Inventory } from '../../../protocol/placement/state/inventory.ts'
+import { Isolation } from '../../../protocol/placement/state/isolation.ts'
 import type { PlaceRequest, PlaceResponse } from '../../../protocol/placement/state/message.ts'
 import { StrictSlots } from '../../../protocol/placement/strict/strict-slots.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
@@ -107,6 +108,7 @@ export class Machine {
     const recordOf = (key: string) => this.records.get(key)
     const shared = { config: defaultConfig, context, inventory: this.inventory, recordOf }
     this.host = new Host({
+      isolation: new Isolation({ ...shared, linked: () => [] }),
       quarantines: new Quarantines({ isMeantFor, context, inventory: this.inventory }),
       ...shared,
       random: new Random(init.seed ?? 1),

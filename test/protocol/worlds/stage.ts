@@ -17,6 +17,7 @@ import { Quarantines } from '../../../protocol/placement/quarantine/quarantines.
 import type { Availability } from '../../../protocol/placement/state/availability.ts'
 import type { PlacementContext, Written } from '../../../protocol/placement/state/context.ts'
 import { Inventory } from '../../../protocol/placement/state/inventory.ts'
+import { Isolation } from '../../../protocol/placement/state/isolation.ts'
 import type { PlaceRequest, StopRequest } from '../../../protocol/placement/state/message.ts'
 import type { Placed } from '../../../protocol/placement/state/placed.ts'
 import { Steward } from '../../../protocol/placement/steward/steward.ts'
@@ -69,6 +70,12 @@ export class Stage {
     const context = this.#context()
     this.inventory = new Inventory(context)
     this.steward = new Steward({
+      isolation: new Isolation({
+        config: this.config,
+        context,
+        inventory: this.inventory,
+        linked: () => [],
+      }),
       quarantines: new Quarantines({ isMeantFor, context, inventory: this.inventory }),
       config: this.config,
       context,
