@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
 import type { MemberId } from '../protocol/base/id.ts'
 import type { ClusterView } from '../protocol/contract/view.ts'
+import type { DockerSpec } from '../protocol/records/job/docker.ts'
 import { AuditLog } from './access/audit-log.ts'
 import { hostsOf, noteLocalAccess } from './access/local-token.ts'
 import { readLoginSettings } from './access/login/rules.ts'
@@ -16,6 +17,7 @@ import type { Backend } from './api/backend.ts'
 import { accessRoute, credentialsOf } from './api/cluster/access.ts'
 import { engineRoutes } from './api/engine/routes.ts'
 import { forwardRoute } from './api/forward/route.ts'
+import { digestRoute, withImages } from './api/image-digests.ts'
 import { type Api, createApi } from './api/server.ts'
 import { holdingRoutes } from './artifacts/holdings.ts'
 import { neededFilesRoute } from './artifacts/needed-files.ts'
@@ -29,6 +31,7 @@ import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
 import type { NodeWatch } from './conditions/node-watch.ts'
 import { doctorRoutes } from './doctor/routes.ts'
+import { readLogins } from './documents/bundles.ts'
 import { variableRoutes } from './documents/routes.ts'
 import { dcosDoor } from './doors/dcos/mount.ts'
 import { kubernetesDoor } from './doors/kubernetes/mount.ts'
@@ -51,6 +54,7 @@ import type { Notifications } from './notifications.ts'
 import { OutletMount } from './outlets/mount.ts'
 import { quotaRoutes } from './quotas/routes.ts'
 import { rebalanceRoutes } from './rebalance/routes.ts'
+import type { ImageAccess } from './runtime/runtime.ts'
 import type { Runtimes } from './runtime/runtimes.ts'
 import type { Secrets } from './secrets/secrets.ts'
 import { isApiOpen, type Settings } from './settings.ts'
@@ -72,7 +76,7 @@ export interface BackendParts {
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
-  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles' | 'valueOf'>
+  readonly secrets: Pick<Secrets, 'sealer' | 'accounts' | 'troubles' | 'valueOf' | 'loginOf'>
   readonly driver: Driver
   readonly network: Network
   readonly runtimes: Runtimes
@@ -111,6 +115,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     ...artifactRoutes(parts.artifacts.artifacts),
     ...holdingRoutes(backend, parts.artifacts.artifacts, parts.runtimes.engine),
     ...engineRoutes(backend),
+    digestRoute(backend),
     forwardRoute(backend),
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
@@ -198,7 +203,7 @@ function createBackend(
   ingress: IngressMount,
 ): Backend {
   const { driver, network, runtimes, notifications, metrics } = parts
-  return {
+  const backend: Backend = {
     self: parts.self,
     version,
     get tokens() {
@@ -213,7 +218,14 @@ function createBackend(
     sealer: parts.secrets.sealer,
     view: () => parts.view(),
     request: (command, headers = {}) =>
-      outlets.request(command, headers, () => driver.request(command)),
+      outlets.request(
+        command,
+        headers,
+        () =>
+          withImages(backend, command)?.then((whole) => driver.request(whole)) ??
+          driver.request(command),
+      ),
+    digestOf: (docker) => runtimes.engine?.digestOf(accessTo(docker, parts)),
     logs: (ref, options) => runtimes.logs(ref, options),
     converse: (ref, session) => runtimes.converse(ref, session),
     engine: runtimes.engine,
@@ -232,23 +244,7 @@ function createBackend(
     subscribe: (listener) => notifications.subscribe(listener),
     metrics: () => metrics.text(),
     ready: () => parts.ready(),
-    troubles: () => {
-      const view = parts.view()
-      const clockAheadMs = view.node(parts.self)?.clockAheadMs ?? 0
-      return [
-        ...storageTroubles(parts.directory, view),
-        ...parts.nodeWatch.troubles(),
-        ...runtimes.troubles(),
-        ...parts.trust.troubles(),
-        ...network.troubles(),
-        ...network.refused(),
-        ...parts.secrets.troubles(),
-        ...parts.names.otherRanges,
-        ...ingress.troubles(),
-        ...parts.upgrader.unreadableJobs.troubles(),
-        clockTrouble(clockAheadMs) ?? [],
-      ].flat()
-    },
+    troubles: () => troublesOf(parts, ingress),
     conditions: () => parts.nodeWatch.conditions(),
     failingOutlets: () => outlets.failing(),
     api: () => parts.api(),
@@ -259,6 +255,12 @@ function createBackend(
       return { servicePath, ...(lack !== undefined && { servicePathReason: lack }) }
     },
   }
+  return backend
+}
+
+function accessTo(docker: DockerSpec, { secrets, view }: BackendParts): ImageAccess {
+  const logins = readLogins(docker, ({ name }) => view().secret(name) && secrets.valueOf(name))
+  return { spec: { docker }, ...secrets.loginOf({ docker }), logins }
 }
 
 /** Resolves with the providers that were found until an error or the time limit. Never rejects. */
@@ -275,4 +277,23 @@ async function collectProviders(
     // Providers are hints, so those that were found are enough.
   }
   return [...found]
+}
+
+function troublesOf(parts: BackendParts, ingress: IngressMount): string[] {
+  const { network, runtimes } = parts
+  const view = parts.view()
+  const clockAheadMs = view.node(parts.self)?.clockAheadMs ?? 0
+  return [
+    ...storageTroubles(parts.directory, view),
+    ...parts.nodeWatch.troubles(),
+    ...runtimes.troubles(),
+    ...parts.trust.troubles(),
+    ...network.troubles(),
+    ...network.refused(),
+    ...parts.secrets.troubles(),
+    ...parts.names.otherRanges,
+    ...ingress.troubles(),
+    ...parts.upgrader.unreadableJobs.troubles(),
+    clockTrouble(clockAheadMs) ?? [],
+  ].flat()
 }

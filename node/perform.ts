@@ -299,8 +299,9 @@ export class Performer {
       guard: this.#world.guards.guardFor(start, guardedUntil),
     }
     const more = { ...files, ...guard, ...login, logins, groupPorts, sharedGpu }
-    const { pid, containerId } = await startTask(this.#world.runtimes, {
+    const { pid, containerId, image } = await startTask(this.#world.runtimes, {
       ...whole,
+      imageDigest: effect.imageDigest,
       resolver,
       volumes,
       links,
@@ -311,7 +312,15 @@ export class Performer {
       await links.catch(() => undefined)
       throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
     })
-    return { type: 'task-started', id, allocation, task: start.task, pid, containerId }
+    return {
+      type: 'task-started',
+      id,
+      allocation,
+      task: start.task,
+      pid,
+      containerId,
+      ...(image !== undefined && { image }),
+    }
   }
 
   #placed(effect: StartTask | WatchChecks): PlacedTask {

@@ -24,6 +24,7 @@ import { isMeantFor } from './placement/host/admission.ts'
 import { completeSlots, failedForGood } from './placement/job/batch.ts'
 import { type BatchEnd, endOfBatch } from './placement/job/batch-end.ts'
 import { newestVersionOf } from './placement/job/deployment.ts'
+import { describeMixedImages } from './placement/job/images.ts'
 import { isCurrent, type Job, jobRevision } from './placement/job/job.ts'
 import { minHealthyOf } from './placement/job/update-policy.ts'
 import type { Placement } from './placement/placement.ts'
@@ -105,7 +106,7 @@ export function createView(sources: Sources): ClusterView {
       return job === undefined ? [] : viewDeployments(job, replica, present)
     },
     history: (id) => viewHistory(id, replica),
-    plan: (spec, ifMatch) => viewPlan(spec, ifMatch, sources),
+    plan: (spec, ifMatch, images) => viewPlan(spec, ifMatch, sources, images),
     foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
     rollbackOf: (job, version) => viewRollback(job, version, sources),
     runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
@@ -289,7 +290,7 @@ function viewJob(job: Job, sources: Sources): JobView {
   const isSkipped = end === undefined && job.skipped !== undefined
   const waiting = isSkipped ? 0 : Math.max(0, count - live - complete - failed)
   const counted = { live, running, healthy, comingUp, proven, complete, failed, waiting }
-  const { version, spec } = newestVersionOf(job)
+  const { version, spec, images } = newestVersionOf(job)
   return {
     id: job.id,
     version,
@@ -298,6 +299,8 @@ function viewJob(job: Job, sources: Sources): JobView {
     minHealthy: minHealthyOf(spec, count),
     spec,
     activeSpec: job.spec,
+    images,
+    mixedImages: describeMixedImages(job, present, (id) => inventory.node(id)?.name ?? id),
     deployment: viewDeployments(job, sources.replica, present)[0],
     schedule: viewSchedule(job, scheduleSources(sources)),
     quarantine: viewQuarantine(job, sources),

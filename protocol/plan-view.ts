@@ -2,6 +2,7 @@
  * What submitting a job would do, without doing it. The command's own rule decides whether the job is taken and what is
  * written, and the job is then read from these records as if they were there.
  */
+
 import { type Millis, stampAt } from './base/id.ts'
 import type { Write } from './commands/command.ts'
 import { keepsCount } from './commands/job.ts'
@@ -15,6 +16,7 @@ import type { Placement } from './placement/placement.ts'
 import type { Written } from './placement/state/context.ts'
 import { nextTimes } from './placement/timetable/timetable.ts'
 import { awaitedBy } from './records/job/dependencies.ts'
+import type { ResolvedImages } from './records/job/images.ts'
 import { kinds } from './records/kinds.ts'
 import type { Replica } from './replication/replica.ts'
 import type { Timekeeper } from './timekeeping/timekeeper.ts'
@@ -36,11 +38,12 @@ export function viewPlan(
   spec: unknown,
   ifMatch: string | null,
   sources: Sources,
+  images: ResolvedImages = {},
 ): PlanView | { readonly problem: Problem } {
   const { placement, replica, requests, now } = sources
   const clocks = sources.time() - sources.timekeeper.scheduleLagMs
   const command = { type: 'submit-job', mode: 'upsert', spec, ifMatch, copies: null } as const
-  const outcome = requests.foresee(command, now())
+  const outcome = requests.foresee({ ...command, images }, now())
   if ('problem' in outcome) return outcome
   const { id } = spec as { readonly id: string }
   const held = placement.inventory.job(id)
@@ -60,9 +63,11 @@ export function viewPlan(
       revision: jobRevision(newestVersionOf(held).version, replica.get(kinds.count.key(id))),
       count: held.count,
       spec: held.spec,
+      images: held.images,
     },
     takenBack: held?.deployment?.reverted?.version,
     to: { ...newestVersionOf(job).spec, count: countOf(job) },
+    images: newestVersionOf(job).images,
     keepsCount: keepsCount(spec, held),
     endsPause: writes.length > 0 && held?.deployment?.isPaused === true,
     nextTimes: job.spec.schedule ? nextTimes(job.spec.schedule, clocks, timesShown) : [],

@@ -155,6 +155,7 @@ const table: { readonly [role in AccessRole]: { readonly [subject in Subject]?: 
       'GET /v1/backup',
       'GET /v1/doctor',
       'GET /v1/doctor/checkup',
+      'GET /v1/image-digest',
       'POST /v1/restore',
       'GET /v1/snapshot',
       'GET /v1/join-tokens',

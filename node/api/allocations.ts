@@ -50,6 +50,8 @@ const taskSchema = object({
   startedAt: optional(whole),
   pid: optional(whole),
   containerId: optional(anyText),
+  /** The digest of the image that it last started with, or the id of a local image. */
+  image: optional(anyText),
   exitCode: optional(signed),
   /** How it last ended, or why it could not start. */
   reason: optional(anyText),

@@ -8,6 +8,7 @@ import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TokenSources } from '../access/identify.ts'
 import type { FilesReport } from '../files/task.ts'
 import type { ServicePath } from '../names/names.ts'
@@ -41,6 +42,8 @@ export interface Backend extends TokenSources {
   converse(ref: TaskRef, session: Session): Promise<number>
   /** Undefined if this node is not set up to run containers. */
   readonly engine?: ContainerEngine | undefined
+  /** Asks this node's engine, with the logins that the task names. Resolves with null for a local image. */
+  digestOf?(docker: DockerSpec): Promise<string | null> | undefined
   /** A tar archive of what is at a path of a task of this node. */
   copyFrom(ref: TaskRef, from: CopyFrom): AsyncIterable<Uint8Array>
   copyTo(ref: TaskRef, to: CopyTo): Promise<FilesReport>

@@ -66,6 +66,10 @@ const jobFields = {
       retryAt: optional(whole),
     }),
   ),
+  /** By task: the digest that the tag of its image stood for when the newest version was submitted. */
+  images: optional(textByName),
+  /** It is there if instances of one version run different images. */
+  mixedImages: optional(anyText),
   /** What a job with a schedule does, and has done. */
   schedule: optional(scheduleSchema),
   /** It is there if the count follows the load. */

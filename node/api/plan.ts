@@ -17,6 +17,7 @@ import {
 import type { PlannedSlot, PlannedVictim, PlanView } from '../../protocol/contract/plan.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import { isStrict, runsAlone } from '../../protocol/placement/job/strict.ts'
+import { digestOf } from '../../protocol/records/job/images.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import { followedText } from '../../protocol/records/job/schedule.ts'
 import { listenPortOf } from '../../protocol/records/job/service.ts'
@@ -32,6 +33,7 @@ import { type Route, route, type Shape } from '../http/route.ts'
 import { staleChecksum } from '../job-file/stale-checksum.ts'
 import type { Backend } from './backend.ts'
 import { nodeNames } from './find.ts'
+import { resolveImages } from './image-digests.ts'
 import { specWithCount } from './jobs.ts'
 import { anyText, memberId, whole } from './shapes.ts'
 import { jobSpecShape, specOf } from './submit.ts'
@@ -117,11 +119,14 @@ const answers = {
 }
 
 export function planRoutes(backend: Backend): Route[] {
-  const plan = (spec: unknown, request: Received & { headers: IncomingHttpHeaders }) => {
+  const plan = async (spec: unknown, request: Received & { headers: IncomingHttpHeaders }) => {
+    const { images, warnings } = await resolveImages(backend, spec, 'known')
     const view = backend.view()
-    const found = view.plan(spec, ifMatchOf(request.headers))
+    const found = view.plan(spec, ifMatchOf(request.headers), images)
     if ('problem' in found) throw fromCore(found.problem)
-    return toPlan(found, nodeNames(view), view.volumes(), (job) => covers(callerOf(request), job))
+    const sees = (job: string) => covers(callerOf(request), job)
+    const shown = toPlan(found, nodeNames(view), view.volumes(), sees)
+    return { ...shown, notes: [...warnings, ...shown.notes] }
   }
   const common = { method: 'POST', headers: ifMatch, body: jobSpecShape, answers } as const
   return [
@@ -150,7 +155,10 @@ export function toPlan(
 ) {
   const { effect, from, to } = plan
   const current = from && specWithCount(from)
-  const changes = current === undefined ? [] : differences(current, to, '').slice(0, changesMax)
+  const changes =
+    current === undefined
+      ? []
+      : [...differences(current, to, ''), ...movedTags(plan)].slice(0, changesMax)
   const isChanged = changes.some(({ path }) => path !== 'count')
   const slots = plan.slots.map((each) => ({
     ...toSlot(each, isChanged, nameOf),
@@ -191,6 +199,17 @@ export function toPlan(
       ...notesOn(to, effect === 'none' ? 0 : count('replace')),
     ],
   }
+}
+
+/** The tasks whose image has the same name as before, and another digest. */
+function movedTags({ from, to, images }: PlanView) {
+  return to.tasks.flatMap(({ name, docker }, i) => {
+    const before = from?.spec.tasks.find((task) => task.name === name)?.docker
+    if (docker === undefined || before?.image !== docker.image) return []
+    const named = (of: PlanView['images']) =>
+      [docker.image, digestOf(of, name) ?? []].flat().join('@')
+    return differences(named(from?.images), named(images), `tasks[${i}].docker.image`)
+  })
 }
 
 function toSlot(

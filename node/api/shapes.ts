@@ -3,6 +3,7 @@ import { limits } from '../../protocol/base/limits.ts'
 import {
   dictionary,
   integer,
+  list,
   nullable,
   object,
   optional,
@@ -45,12 +46,17 @@ export const resources = object({
 export const writtenFields = { id: anyText, version: nullable(anyText), copies: whole }
 
 /** The answer to a write. */
-export const writtenShape: Shape = { name: 'Written', schema: object(writtenFields) }
+export const writtenShape: Shape = {
+  name: 'Written',
+  schema: object({ ...writtenFields, warnings: optional(list(anyText, 64)) }),
+}
 
 export interface Written {
   id: string
   version: string | null
   copies: number
+  /** Of a submitted job: the images whose digests are not known. */
+  warnings?: readonly string[]
 }
 
 export function toWritten(reply: Reply): Written {

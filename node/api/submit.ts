@@ -16,6 +16,7 @@ import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { noJob } from './find.ts'
+import { resolveImages } from './image-digests.ts'
 import { toWritten, type Written, writtenShape } from './shapes.ts'
 
 export const jobSpecShape: Shape = {
@@ -155,14 +156,20 @@ async function submit(
   command: Omit<Extract<Command, { type: 'submit-job' }>, 'type'>,
   reply: Call<Record<never, never>>['reply'],
 ): Promise<Written> {
-  const answer = await backend.request({ type: 'submit-job', ...command }, reply.request.headers)
+  const scope = reply.request.method === 'PUT' ? 'unless-scaled' : 'all'
+  const { images, warnings } = await resolveImages(backend, command.spec, scope)
+  const resolved = Object.keys(images).length + warnings.length > 0 && { images }
+  const answer = await backend.request(
+    { type: 'submit-job', ...command, ...resolved },
+    reply.request.headers,
+  )
   const body = toWritten(answer)
   if (answer.ok && answer.created)
     reply.code(201).header('location', `/v1/jobs/${encodeURIComponent(body.id)}`)
   const job = backend.view().job(body.id)
   const tag = job?.version === body.version ? job?.revision : body.version
   if (tag) reply.header('etag', `"${tag}"`)
-  return body
+  return warnings.length === 0 ? body : { ...body, warnings }
 }
 
 function writtenJob(backend: Backend, id: string, reply: Reply): Written {

@@ -184,6 +184,9 @@ export async function submit(
   // Whoever was asked about a change has seen the notes with the plan.
   const isUnseen = effect === 'create' || (effect === 'change' && (options.yes || options.replace))
   if (isUnseen) for (const note of plan.notes) print(`${note}\n`)
+  for (const warning of written.warnings ?? [])
+    if (effect === 'none' || !plan.notes.includes(warning))
+      process.stderr.write(`warning: ${warning}\n`)
   for (const reason of reasonsToWait(plan)) print(`${written.id} waits: ${reason}\n`)
   if (effect !== 'create') await tellIfOver(client, written.id)
 }

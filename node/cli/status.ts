@@ -2,7 +2,9 @@
  * `status`: one page with everything about a job. It says what runs, how far the newest version is, how each slot last
  * failed, what is waited for, and what a person can do about it.
  */
+
 import type { Command } from 'commander'
+import { digestOf } from '../../protocol/records/job/images.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Run } from '../api/batches.ts'
 import type { Cluster } from '../api/cluster.ts'
@@ -126,8 +128,21 @@ function head({ job, runs, why, allocations, download }: Status): string {
     `${running} of ${count} running, ${healthy} healthy, ${waiting} waiting`,
     ...(backingOff > 0 ? [`${backingOff} backing off after a failure`] : []),
   ].join(', ')
-  const notes = [why.note, download, outOfReach(allocations)].filter((each) => each !== undefined)
+  const notes = [
+    why.note,
+    download,
+    outOfReach(allocations),
+    job.mixedImages,
+    ...pinnedImages(job),
+  ].filter((each) => each !== undefined)
   return `${id}: ${type}, ${state}, version ${version}\n${counts}${ended}\n${notes.map((each) => `${each}\n`).join('')}`
+}
+
+function pinnedImages({ spec, images }: Job): string[] {
+  return spec.tasks.flatMap(({ name, docker }) => {
+    const digest = digestOf(images, name)
+    return digest === undefined ? [] : `image ${docker?.image} is ${digest}`
+  })
 }
 
 /** A version counts as successful without the nodes that are gone, on which an earlier one may still run. */

@@ -42,6 +42,8 @@ export interface TaskStart extends TaskRef {
   readonly texts?: readonly TextFile[]
   /** Files that stay outside of the task's directory. It gets links to them. */
   readonly links?: Promise<readonly FileLink[]>
+  /** The digest that the version of the job has pinned for the tag of its image. */
+  readonly imageDigest?: string | undefined
   /** The image of a container, as a file that the node keeps. */
   readonly image?: Promise<NodeImage>
   /** The directories of the allocation's volumes, once they are there. */
@@ -110,6 +112,8 @@ export interface NodeImage {
 }
 
 export interface TaskStarted {
+  /** The digest of a container's image, or the id of a local image. */
+  readonly image?: string | undefined
   readonly pid: number | null
   readonly containerId: string | null
 }
@@ -212,8 +216,15 @@ export interface ContainerEngine {
   tidy(policy: TidyPolicy): Promise<void>
   /** Rejects with the code `image-missing` if the engine neither has the image nor gets it. */
   lookAtImage(name: string, mayPull: boolean): Promise<ImageFacts>
+  /** Asks the registry what the tag stands for. Resolves with null for a local image. Rejects with a RuntimeFailure. */
+  digestOf(task: ImageAccess): Promise<string | null>
   /** Rejects if a container that runs has the volume, or one of somebody else. */
   removeVolume(name: string): Promise<void>
+}
+
+/** An image, and the logins with which it may be pulled. */
+export type ImageAccess = Pick<TaskStart, 'registryPassword' | 'logins'> & {
+  readonly spec: Pick<TaskSpec, 'docker'>
 }
 
 /** What an image says of itself. */

@@ -46,7 +46,9 @@ function dispatch(command: CommandOf<'dispatch-job'>, facts: Facts): Outcome {
   const held = facts.record(kinds.spec.key(id))
   if (held === undefined) {
     const problem = job.spec.schedule?.concurrency === 'forbid' ? whyNotNow(of, facts) : undefined
-    return problem === undefined ? writeSpec(spec, undefined, facts) : { problem }
+    return problem === undefined
+      ? writeSpec(spec, undefined, facts, { images: job.images })
+      : { problem }
   }
   const run = facts.job(id)
   if (run !== undefined && !isSameContent(run.spec.run as Value, spec.run as Value))

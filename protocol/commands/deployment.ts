@@ -1,10 +1,11 @@
 /** Commands about the roll-out of a job's newest version: pausing it, promoting it, and going back. */
+
 import { isSameContent, type Value } from '../base/value.ts'
 import { hasCanaries, newestVersionOf } from '../placement/job/deployment.ts'
+import { areSameImages } from '../placement/job/images.ts'
 import { type Job, jobVersion } from '../placement/job/job.ts'
 import { type JobVersion, releaseOf } from '../placement/job/proven-version.ts'
 import { changedSettings, givenValues, newValuesOf } from '../placement/job/settings.ts'
-import type { JobSpec } from '../records/job/job.ts'
 import { kinds } from '../records/kinds.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
 import { keysOf, mismatch, noSuchJob, unchanged, writeSpec } from './job.ts'
@@ -57,7 +58,8 @@ function restart({ job: id, ifMatch }: CommandOf<'restart-job'>, facts: Facts): 
   if (job === undefined || problem !== undefined) return { problem: problem! }
   if (job.spec.type === 'batch')
     return { problem: refusal('invalid', `${id} is a batch: a restart would repeat its work`) }
-  return writeSpec({ ...job.spec, count: job.count }, job, facts, { restarted: facts.stamp() })
+  const said = { restarted: facts.stamp(), images: job.images }
+  return writeSpec({ ...job.spec, count: job.count }, job, facts, said)
 }
 
 function rollBack(command: CommandOf<'roll-back-job'>, facts: Facts): Outcome {
@@ -78,15 +80,16 @@ function rollBack(command: CommandOf<'roll-back-job'>, facts: Facts): Outcome {
   // A restart is a new version with the same content. Instances that it has not replaced yet stay as they are.
   const endsRestart =
     job.restarted !== undefined && earlier.version !== newest.version && !isThrough(job, facts)
-  if (isSame(newest.spec, earlier.spec, job) && !endsRestart)
+  if (isSame(newest, earlier, job) && !endsRestart)
     return { accepted: unchanged(job), confirm: keysOf(id) }
   const wasHealthy = provenVersions(job, facts).some((each) => each.version === earlier.version)
   const returnsTo = wasHealthy && { returnsTo: earlier.version }
-  return writeSpec(spec, job, facts, { restarted: null, ...returnsTo })
+  return writeSpec(spec, job, facts, { restarted: null, images: earlier.images, ...returnsTo })
 }
 
-function isSame(a: JobSpec, b: JobSpec, { count }: Job): boolean {
-  return isSameContent({ ...a, count } as Value, { ...b, count } as Value)
+function isSame(a: Known, b: Known, { count }: Job): boolean {
+  if (!areSameImages(a.images, b.images)) return false
+  return isSameContent({ ...a.spec, count } as Value, { ...b.spec, count } as Value)
 }
 
 /** Whether the newest version has proved itself. */
@@ -114,10 +117,7 @@ function wayBackToSettings(
   return `it has ${newValuesOf(changed)}: ${commands.join(' and ')} with the earlier value brings that back`
 }
 
-interface Known {
-  readonly version: string
-  readonly spec: JobSpec
-}
+type Known = Pick<JobVersion, 'version' | 'spec' | 'images'>
 
 function missing(id: string, version: string | null, known: readonly Known[]): string {
   if (version === null) return `${id} has no other version that was healthy`
@@ -139,8 +139,7 @@ function lastProven(job: Job, facts: Facts): Known | undefined {
   const isDone = isThrough(job, facts)
   if (target < 0)
     return proven.find(
-      ({ version, spec }) =>
-        version !== newest.version && !(isDone && isSame(spec, newest.spec, job)),
+      (each) => each.version !== newest.version && !(isDone && isSame(each, newest, job)),
     )
   const further = proven.slice(target).find(({ version }) => version !== returnsTo)
   return isDone ? further : proven[target]
@@ -159,7 +158,7 @@ function versionsOf(job: Job, facts: Facts): Known[] {
     const body = kinds.spec.read(record.body)
     if (body === undefined) return []
     const version = jobVersion(body.generation, record.author, record.counter)
-    return [{ version, spec: body.spec }]
+    return [{ version, spec: body.spec, images: body.images }]
   })
   return [...submitted, ...provenVersions(job, facts)]
 }

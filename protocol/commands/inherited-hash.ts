@@ -2,11 +2,14 @@
  * Finds out whether a new version of a job leaves its instances as they are. Then it has the hash of an earlier version
  * (see placement/job/spec-hash.ts).
  */
+
 import { isSameContent, type Value } from '../base/value.ts'
 import { rulesAboutSlots } from '../placement/fit/allowed-places.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
+import { areSameImages } from '../placement/job/images.ts'
 import type { Job } from '../placement/job/job.ts'
 import { hashesOf, isSameWork, specHashOf } from '../placement/job/spec-hash.ts'
+import type { Images } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Facts } from './command.ts'
@@ -16,14 +19,19 @@ export function inheritedHash(
   spec: JobSpec,
   job: Job | undefined,
   facts: Pick<Facts, 'versions' | 'allowsPlacesOf'>,
+  images?: Images,
 ): string | undefined {
   if (job === undefined) return undefined
   const kept = facts.versions(kinds.spec.key(job.id)).flatMap(({ body }) => {
     const known = kinds.spec.read(body)
-    return known === undefined ? [] : [{ spec: known.spec, ...hashesOf(known) }]
+    return known === undefined
+      ? []
+      : [{ spec: known.spec, images: known.images, ...hashesOf(known) }]
   })
   const earlier = [newestVersionOf(job), ...(job.proven ? [job.proven] : []), ...kept]
-  const same = earlier.find((each) => isSameWork(each.spec, spec))
+  const same = earlier.find(
+    (each) => isSameWork(each.spec, spec) && areSameImages(each.images, images),
+  )
   if (same === undefined || same.specHash === specHashOf(spec)) return undefined
   const mayStay = spec.type !== 'service' || isAlikeAboutSlots(same.spec, spec)
   return mayStay || facts.allowsPlacesOf(spec) ? same.specHash : undefined

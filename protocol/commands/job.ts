@@ -16,12 +16,14 @@ import { interrupts, isComplete } from '../placement/job/batch.ts'
 import { endOfBatch } from '../placement/job/batch-end.ts'
 import { cycleOf, relationIssues } from '../placement/job/dependencies.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
+import { areSameImages, hashWithImages, imagesFor, mayRunOthers } from '../placement/job/images.ts'
 import { countOf, type Job, jobRevision, jobVersion } from '../placement/job/job.ts'
 import { isFailing } from '../placement/job/proven-version.ts'
 import { cancellationKey } from '../placement/job/scheduled-run.ts'
 import { submittedJobSchema } from '../placement/job/submission.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { scheduleIssues } from '../placement/timetable/timetable.ts'
+import type { Images } from '../records/job/images.ts'
 import { countSchema, hasOnlyRuns, type JobBody, type JobSpec } from '../records/job/job.ts'
 import { slotsWithAddress } from '../records/job/service.ts'
 import { keysOfJob, kinds } from '../records/kinds.ts'
@@ -62,12 +64,20 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const cycle = cycleOf(spec, (id) => specOf(facts.job(id)))
   if (cycle !== undefined)
     return { problem: refusal('invalid', `the job would wait for itself: ${cycle}`) }
-  if (job === undefined) return withDocument(writeSpec(spec, undefined, facts), spec, facts)
+  // A client that repeats its request to create the job gets the version that it has made.
+  const resolved = job !== undefined && command.mode === 'create' ? undefined : command.images
+  const images = imagesFor(spec, resolved, job && newestVersionOf(job))
+  if (job === undefined)
+    return withDocument(writeSpec(spec, undefined, facts, { images }), spec, facts)
+  const hasSameImages = areSameImages(images, newestVersionOf(job).images)
   const allocations = facts.allocationsOf(job.id)
-  if (interrupts(spec, job, allocations)) return { problem: refusal('exists', underWay(job.id)) }
-  if (isSameJob(job, spec) && !isToBeTriedAgain(job, allocations, facts))
+  if (interrupts(spec, job, allocations, hasSameImages))
+    return { problem: refusal('exists', underWay(job.id)) }
+  if (isSameJob(job, spec) && hasSameImages && !isToBeTriedAgain(job, allocations, facts))
     return { accepted: unchanged(job), confirm: keysOf(job.id) }
-  return writeSpec(spec, job, facts)
+  const isPinnedAnew = images !== undefined && !hasSameImages && spec.type !== 'batch'
+  const restarts = isPinnedAnew && mayRunOthers(spec, images, allocations)
+  return writeSpec(spec, job, facts, { images, ...(restarts && { restarted: facts.stamp() }) })
 }
 
 /** A stopped job that is started again gets its document back, so that it is the same to the clients of its door. */
@@ -180,6 +190,7 @@ function underWay(id: JobId): string {
 /** What is said of a version besides its spec. See `JobBody`. */
 interface SaidOfVersion {
   readonly returnsTo?: string
+  readonly images?: Images | undefined
   /** Left out, it stays as it is. With null no instance is replaced only because of its age. */
   readonly restarted?: Stamp | null
 }
@@ -189,19 +200,20 @@ export function writeSpec(
   spec: JobSpec,
   job: Job | undefined,
   facts: Facts,
-  { restarted = job?.restarted ?? null, returnsTo }: SaidOfVersion = {},
+  { restarted = job?.restarted ?? null, returnsTo, images }: SaidOfVersion = {},
 ): Outcome {
   const issues = nodePortIssues(spec, job, () => facts.jobs())
   if (issues.length > 0)
     return { problem: { ...refusal('invalid', 'the job is not valid'), issues } }
   const generation = lastGeneration(spec.id, facts) + 1
-  const runs = inheritedHash(spec, job, facts)
+  const runs = inheritedHash(spec, job, facts, images) ?? (images && hashWithImages(spec, images))
   const born = job?.born ?? facts.stamp()
   const addresses = addressesToKeep(spec, () => facts.jobs())
   const claims = claimsToKeep(spec, facts)
   const body: JobBody = {
     ...{ generation, born, spec },
     ...(runs !== undefined && { runs }),
+    ...(images && { images }),
     ...(restarted !== null && { restarted }),
     ...(addresses && { addresses }),
     ...(claims && { claims }),

@@ -117,6 +117,8 @@ export interface StartTask {
   readonly job: JobId
   readonly slot: number
   readonly task: TaskSpec
+  /** The digest to run in place of the tag of its image. */
+  readonly imageDigest?: string
   /** A file for the task, in base64. */
   readonly payload?: string
   /**

@@ -52,6 +52,8 @@ export type Event =
       readonly task: string
       readonly pid: number | null
       readonly containerId: string | null
+      /** The digest of the container's image, or the id of a local image. */
+      readonly image?: string
     }
   | {
       readonly type: 'task-stopped'

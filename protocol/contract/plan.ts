@@ -1,15 +1,27 @@
 /** What submitting a job would do. */
+
 import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
+import type { Images } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
 
 /** What submitting a job would do, by what is known now. */
 export interface PlanView {
   effect: 'create' | 'change' | 'none'
   /** What runs now. Undefined for a new job. */
-  from: { version: string; revision: string; count: number; spec: JobSpec } | undefined
+  from:
+    | {
+        version: string
+        revision: string
+        count: number
+        spec: JobSpec
+        images?: Images | undefined
+      }
+    | undefined
   /** The newest version, if it has failed and an earlier one runs again. */
   takenBack?: string | undefined
   to: JobSpec
+  /** The digests that the new version would have. */
+  images?: Images | undefined
   /** The submission has no count, so the job keeps the one that it has. */
   keepsCount: boolean
   /** The roll-out of the version that would be replaced is paused. That of the new one would not be. */

@@ -4,6 +4,7 @@ import type { AllocationId, JobId, MemberId, Millis, Stamp } from '../base/id.ts
 import type { Issue } from '../base/schema.ts'
 import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
+import type { ResolvedImages } from '../records/job/images.ts'
 import type { Move, RebalanceOptions, RebalancePolicy } from '../records/rebalance.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { Rotation } from '../records/trust.ts'
@@ -102,6 +103,8 @@ export type Step =
       /** The job is what the client sent. The core checks it. */
       readonly spec: unknown
       readonly mode: WriteMode
+      /** What the tags of its images stand for now. */
+      readonly images?: ResolvedImages
     })
   | (GuardedWrite & { readonly type: 'scale-job'; readonly job: JobId; readonly count: unknown })
   | (GuardedWrite & { readonly type: 'delete-job'; readonly job: JobId })

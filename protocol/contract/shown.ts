@@ -85,6 +85,8 @@ export function shownJob(job: JobView, nameOf: NameOf) {
   const explained = {
     ...(reason && { reason }),
     ...(trouble && { trouble }),
+    ...(job.images && { images: job.images }),
+    ...(job.mixedImages && { mixedImages: job.mixedImages }),
     ...(deployment && { deployment }),
     ...(job.quarantine && { quarantine: shownQuarantine(job.quarantine, nameOf) }),
   }
@@ -198,6 +200,7 @@ function shownTask({ name: task, state, restarts, ...rest }: TaskStatus) {
     state,
     ...(pid !== null && { pid }),
     ...(containerId !== null && { containerId }),
+    ...(rest.image !== undefined && { image: rest.image }),
     ...(exitCode !== null && { exitCode }),
     restarts,
     ...(startedAt !== null && { startedAt }),

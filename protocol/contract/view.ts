@@ -8,6 +8,7 @@ import type { MemberState } from '../base/member-state.ts'
 import type { MovedAddress } from '../discovery/service-addresses.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import type { DocumentBody } from '../records/document.ts'
+import type { Images, ResolvedImages } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { JoinTokenBody } from '../records/join-token.ts'
@@ -80,7 +81,11 @@ export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews 
   /**
    * What submitting the job would do, or the problem for which it would be refused. `ifMatch` is as in the command.
    */
-  plan(spec: unknown, ifMatch: string | null): PlanView | { readonly problem: Problem }
+  plan(
+    spec: unknown,
+    ifMatch: string | null,
+    images?: ResolvedImages,
+  ): PlanView | { readonly problem: Problem }
   /** The problem for which the command would be refused now, or undefined if it would not. */
   foresee(command: Command): Problem | undefined
   /** What `roll-back-job` would submit now. Undefined if it would be refused, or change nothing. */
@@ -167,6 +172,10 @@ export interface JobView extends JobCounts {
   spec: JobSpec
   /** What the job runs. It is an earlier version than `spec`, if that has failed and was taken back. */
   activeSpec: JobSpec
+  /** The digests of the images of the newest version, by task. */
+  images?: Images | undefined
+  /** Set if instances of the version that runs have different images. For a person. */
+  mixedImages?: string | undefined
   /** The newest deployment; undefined for a job that is no service. */
   deployment?: DeploymentView | undefined
   /**

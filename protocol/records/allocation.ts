@@ -9,6 +9,7 @@
  * ```
  * No record ever says `lost`. That is what others call an allocation whose member is down or gone.
  */
+
 import type { AllocationId, JobId, Millis, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import {
@@ -26,6 +27,7 @@ import {
 } from '../base/schema.ts'
 import { type Condition, conditionsSchema, disablingCondition } from './condition.ts'
 import { hostPorts } from './host-ports.ts'
+import { type Images, imagesSchema } from './job/images.ts'
 import {
   type Reservation,
   type Reserved,
@@ -66,6 +68,8 @@ export interface TaskStatus {
   readonly conditions?: readonly Condition[]
   /** Left out for a main task. */
   readonly role?: TaskRole
+  /** The digest of the image that it last started with, or the id of a local image. Older agents do not write it. */
+  readonly image?: string
 }
 
 /** The body of an allocation's record. */
@@ -79,6 +83,8 @@ export interface AllocationBody {
   readonly specHash: string
   /** The `revision` of its first task, if that has one. Services can choose instances by it. */
   readonly revision?: string
+  /** The digests that its version has pinned. Left out if it has none. */
+  readonly images?: Images
   readonly state: AllocationState
   /** It runs and all its checks pass. From then on it gets requests. */
   readonly healthy: boolean
@@ -254,6 +260,7 @@ const taskStatusSchema = object(
     failingCheck: optional(text({ max: 4096 })),
     conditions: optional(conditionsSchema),
     role: optional(roleSchema),
+    image: optional(text({ max: 256 })),
   },
   open,
 )
@@ -266,6 +273,7 @@ export const allocationSchema: Schema<AllocationBody> = object(
     version: text({ max: 32 }),
     specHash: text({ max: 32 }),
     revision: optional(text({ max: 256 })),
+    images: optional(imagesSchema),
     state: literal('pending', 'starting', 'running', 'stopping', 'complete', 'failed'),
     healthy: boolean(),
     proven: optional(boolean()),

@@ -31,6 +31,7 @@ import {
   versionSchema,
 } from './deployment.ts'
 import { belongsToJob, documentSchema } from './document.ts'
+import { imagesSchema } from './job/images.ts'
 import { type JobBody, jobSchema, slotCount } from './job/job.ts'
 import { serviceAddresses } from './job/service.ts'
 import { admissionSchema, joinTokenSchema } from './join-token.ts'
@@ -61,6 +62,7 @@ const jobFields = {
   restarted: optional(natural),
   spec: jobSchema,
   runs: optional(text({ min: 1, max: 32 })),
+  images: optional(imagesSchema),
   returnsTo: optional(versionName),
   /** Those that are not the hash of their name (discovery/service-addresses.ts). */
   addresses: optional(serviceAddresses),

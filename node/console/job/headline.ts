@@ -96,7 +96,7 @@ function revertNote({ spec }: Job): string {
 
 function ofInstances({ job, why }: Facts, instances: readonly Instance[]): Headline {
   const { count, healthy, checked } = job
-  const note = why.note === undefined ? [] : [sentence(why.note)]
+  const note = [why.note ?? [], job.mixedImages ?? []].flat().map(sentence)
   const [failing = [], waiting = []] = (['failing', 'waiting'] as const).map((state) =>
     instances.filter((each) => each.state === state),
   )

@@ -1,8 +1,8 @@
-/** These rules find versions of jobs that the cluster has stopped. */
+/** These rules find versions of jobs that the cluster has stopped, or whose instances differ. */
 import type { Facts, Finding } from './facts.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
-export const jobRules: readonly Rule[] = [quarantines, failedVersions]
+export const jobRules: readonly Rule[] = [quarantines, failedVersions, mixedImages]
 
 const findingsMax = 32
 
@@ -15,6 +15,19 @@ function quarantines({ jobs = [] }: Facts): Finding[] {
           'quarantined',
           `Version ${version} of the job ${id} is quarantined: ${quarantine.reason}.`,
           'Read the logs of those machines. `starling run FILE` releases the quarantine, even without a change.',
+        ),
+  )
+  return findings.slice(0, findingsMax)
+}
+
+function mixedImages({ jobs = [] }: Facts): Finding[] {
+  const findings = jobs.flatMap(({ id, mixedImages }) =>
+    mixedImages === undefined
+      ? []
+      : warning(
+          'mixed-images',
+          `In the job ${id}, ${mixedImages}.`,
+          'Submit the job again while its registry answers, or send a local image with `starling push --image`.',
         ),
   )
   return findings.slice(0, findingsMax)

@@ -1,8 +1,10 @@
 /** Makes the container of a task, after pulling its image where that is needed. */
+
 import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
 import type { Wish } from '../../../protocol/placement/fit/policy/rules.ts'
+import { registryUnavailable } from '../../../protocol/placement/tasks/task-answers.ts'
 import { archiveOfTexts } from '../files.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
@@ -16,11 +18,16 @@ import { fillFromImage } from './engine/volumes.ts'
 import { hasAddresses } from './examine.ts'
 import type { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
+import { isLocalImage } from './images/digests.ts'
 import type { Images } from './images/images.ts'
+import { repositoryOf, withTag } from './images/name.ts'
 import { Signatures } from './images/signatures.ts'
 import { putNodeFiles } from './node-files.ts'
 import { requirePermission, requireUser, wishesOfFound } from './permission.ts'
 import { resolverFor } from './resolver.ts'
+
+/** The name in the job, on a container that was made of a digest. The policy of the node goes by that name. */
+const tagLabel = 'starling.image'
 
 /** Where a container finds the files that are kept elsewhere. */
 const linkedPath = '/starling-files'
@@ -66,7 +73,11 @@ export class ContainerCreator {
 
   /** Resolves with what a container has that an earlier agent has made, in the terms of a policy. */
   async wishesOf(found: Docker.ContainerInspectInfo): Promise<Wish[]> {
-    return wishesOfFound(found, this.#directory, await this.#signatures.askedAs(found.Config.Image))
+    return wishesOfFound(
+      found,
+      this.#directory,
+      (await this.#signatures.askedAs(found.Config.Image)) ?? found.Config.Labels?.[tagLabel],
+    )
   }
 
   /**
@@ -108,13 +119,18 @@ export class ContainerCreator {
     const [link] = (await task.links) ?? []
     const linked = link && { source: dirname(link.source), target: linkedPath, readOnly: true }
     const mounts = [...(volumes ?? []), ...(linked ? [linked] : [])]
-    const given = { ...attached, resolver, volumes: mounts, image: loaded ?? attached.signed }
+    const pinned = attached.signed ?? (await this.#pinned(task, signal))
+    const given = { ...attached, resolver, volumes: mounts, image: loaded ?? pinned }
     const options = containerOptions(task, this.#settings, given)
-    const { pull } = task.spec.docker!
+    const { pull, image } = task.spec.docker!
+    if (pinned !== attached.signed) options.Labels = { ...options.Labels, [tagLabel]: image }
     if ((pull === 'always' || pull === 'possible') && file === undefined)
-      await unlessCancelled(this.#images.pull(task, attached.signed), signal).catch(
+      await unlessCancelled(this.#images.pull(task, pinned), signal).catch(
         async (failure: RuntimeFailure) => {
-          const mayGoOn = pull === 'possible' && failure.code === 'image-missing'
+          const mayGoOn =
+            failure.code === registryUnavailable
+              ? pull === 'possible' || task.imageDigest !== undefined
+              : pull === 'possible' && failure.code === 'image-missing'
           if (!mayGoOn || !(await inspectImage(this.#docker, options.Image!))) throw failure
         },
       )
@@ -124,7 +140,7 @@ export class ContainerCreator {
         return (await this.#reuse(task, attached)) ?? (await create())
       if (statusOf(failure.cause) !== 404) throw failure
       if (pull === 'never') throw missingImage(options.Image!)
-      await unlessCancelled(this.#images.pull(task, attached.signed), signal)
+      await unlessCancelled(this.#images.pull(task, pinned), signal)
       return await ask('create-failed', create())
     })
     await this.#fillVolumes(task, options.Image!, volumes ?? [])
@@ -132,6 +148,23 @@ export class ContainerCreator {
     await putNodeFiles(this.#docker, created.id, files, this.#directory)
     if (task.payload !== undefined) await this.#addPayload(created.id, task.payload)
     return created.id
+  }
+
+  /**
+   * Resolves with the name of the digest that the version has pinned. A node that cannot pull it, and has got an image
+   * with that tag by hand, runs that one. `status` then shows the difference.
+   */
+  async #pinned(task: TaskStart, signal: AbortSignal): Promise<string | undefined> {
+    if (task.imageDigest === undefined) return undefined
+    const { image, pull } = task.spec.docker!
+    const pinned = `${repositoryOf(image)}@${task.imageDigest}`
+    if (pull === 'always' || (await inspectImage(this.#docker, pinned))) return pinned
+    if (!(await isLocalImage(this.#docker, withTag(image)))) return pinned
+    const pulling = this.#images.pull(task, pinned).then(
+      () => pinned,
+      () => undefined,
+    )
+    return await unlessCancelled(pulling, signal)
   }
 
   /** An image that begins with an init process of its own gets none of the engine, since that has to be the first. */

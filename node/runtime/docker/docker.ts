@@ -7,6 +7,7 @@
  * When a task is started again, its old container is started again: it keeps its logs and its files, as with
  * Docker's own restarts. With `fresh` it gets a new one, as in Kubernetes.
  */
+
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import type Docker from 'dockerode'
@@ -59,6 +60,7 @@ import { executeInside } from './exec.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { GroupNetworks } from './group-networks.ts'
 import { healthCommandOf } from './health-command.ts'
+import { imageOfContainer } from './images/digests.ts'
 import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readTaskLogs } from './logs.ts'
@@ -142,6 +144,7 @@ class DockerRuntime implements Runtime {
       ...reachInto(this.#docker, (ref) => this.#runningId(ref), this.#policy),
       tidy: (policy) => tidier.tidy(policy),
       lookAtImage: (name, mayPull) => this.#images.lookAt(name, mayPull),
+      digestOf: (task) => this.#images.digestOf(task),
       removeVolume: (name) => removeVolume(this.#docker, options.nodeId, name),
     }
     this.#events = new EngineEvents({
@@ -183,7 +186,7 @@ class DockerRuntime implements Runtime {
     const known = this.#known.get(task)
     // A person may have removed the container.
     const found = known && (await inspect(this.#docker, known.id))
-    if (found?.State.Running) return this.#addStarted(task, found)
+    if (found?.State.Running) return await this.#addStarted(task, found)
     const id = await this.#creator.prepare(task, found, signal)
     if (signal.aborted) throw cancelled()
     await task.guard?.({ group: id, engine: this.#place })
@@ -206,13 +209,14 @@ class DockerRuntime implements Runtime {
     // It may have ended before it was among the known ones, and then its end was ignored.
     const isOver = !found.State.Running || this.#starting.get(taskKey(task))?.hasEnded
     if (isOver) setImmediate(() => this.#onEnded(id))
-    return this.#addStarted(task, found)
+    return await this.#addStarted(task, found)
   }
 
-  #addStarted(task: TaskStart, found: Docker.ContainerInspectInfo): TaskStarted {
+  async #addStarted(task: TaskStart, found: Docker.ContainerInspectInfo): Promise<TaskStarted> {
     this.#signsOfLife++
     this.#known.addStarted({ allocation: task.allocation, task: task.task }, task.ports, found)
-    return { pid: found.State.Pid || null, containerId: found.Id }
+    const image = await imageOfContainer(this.#docker, found)
+    return { pid: found.State.Pid || null, containerId: found.Id, image }
   }
 
   #onEnded(id: string, ref?: TaskRef): void {

@@ -105,13 +105,13 @@ export class OwnAllocations {
     const { context, config, inventory, hooks } = this.#init
     const job = versionOf(inventory.job(wanted.job), wanted.specHash)
     invariant(job !== undefined, 'a slot was admitted although its job is not known')
-    const { spec } = job
+    const { spec, images } = job
     const instances = inventory.allocationsOf(job.id)
     const ports = stablePorts(spec, wanted.slot, instances, this.volumes.portsOf(spec, wanted))
     const volumes = this.volumes.take(wanted.allocation, spec, wanted, now)
     const free = subtract(hooks.capacity(), this.roster.committed)
     const plain = newAllocation(wanted, spec, context.stamp(now), { ports, volumes, free })
-    const body = this.roster.reservations.given(plain, spec)
+    const body = this.roster.reservations.given(images ? { ...plain, images } : plain, spec)
     const short = shortage(body.resources, free)
     invariant(short === undefined, `a slot was admitted although the node has too little ${short}`)
     const given = settingsOfAllocation(body, this.#init)

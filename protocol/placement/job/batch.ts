@@ -53,9 +53,14 @@ export function isComplete(job: Job, allocations: readonly Placed[]): boolean {
  * True if the new spec would stop work that is running and may not be repeated, and begin it again. Work that has ended
  * is no obstacle, because whoever changes the job then asks for new work.
  */
-export function interrupts(spec: JobSpec, job: Job, allocations: readonly Placed[]): boolean {
+export function interrupts(
+  spec: JobSpec,
+  job: Job,
+  allocations: readonly Placed[],
+  hasSameImages = true,
+): boolean {
   if (job.spec.type !== 'batch' || job.spec.restart.attempts > 0) return false
-  if (isSameWork(spec, job.spec)) return false
+  if (hasSameImages && isSameWork(spec, job.spec)) return false
   return allocations.some(
     ({ body }) => isLive(body.state) && isCurrent(job, body) && triesOf(body) > 0,
   )

@@ -50,8 +50,8 @@ export function deployed(submitted: Job, records: Records): Job {
   const deployment = { isPaused, isPromoted, failure, reverted: undefined, changedAt }
   const fallback = failure === undefined || !revertsItself(job.spec) ? undefined : fallbackOf(job)
   if (fallback === undefined) return { ...job, deployment }
-  const { version, specHash, spec, settings } = job
-  const reverted = { version, specHash, spec, settings }
+  const { version, specHash, spec, settings, images } = job
+  const reverted = { version, specHash, spec, settings, images }
   return { ...fallback, deployment: { ...deployment, reverted } }
 }
 
@@ -71,7 +71,8 @@ function withReturn(job: Job, outcomes: readonly Outcome[], records: Records): J
     if (name === version || !isGood) continue
     const settings = presentSettings(earlier.spec, records)?.settings
     const hashes = hashesWith(hashesOf(earlier), settings)
-    return { ...job, proven: { version: name, spec: earlier.spec, settings, ...hashes } }
+    const { spec, images } = earlier
+    return { ...job, proven: { version: name, spec, images, settings, ...hashes } }
   }
   return job
 }

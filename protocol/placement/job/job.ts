@@ -1,9 +1,11 @@
 /** A job as placement sees it, put together from its records. */
+
 import { hashText, hex32 } from '../../base/hash.ts'
 import type { JobId, MemberId, Stamp } from '../../base/id.ts'
 import { shared } from '../../base/sharing.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { Settings } from '../../records/deployment.ts'
+import type { Images } from '../../records/job/images.ts'
 import { hasOnlyRuns, type JobSpec } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { RunRecord } from '../../records/runs.ts'
@@ -27,6 +29,8 @@ export interface Job extends SpecHashes {
   /** Set if the count follows the load. */
   readonly scaling?: Scaling
   readonly spec: JobSpec
+  /** The digests of its images, as far as they were resolved. */
+  readonly images?: Images | undefined
   /** Left out if it has none, or if one of them is not set. */
   readonly settings?: Settings | undefined
   /** When the spec or a setting was last changed. */
@@ -144,6 +148,7 @@ const jobFrom = shared(
       generation: body.generation,
       count: kinds.count.read(counted?.body ?? null)?.count ?? body.spec.count,
       spec: body.spec,
+      ...(body.images && { images: body.images }),
       stamp: written.stamp,
       createdStamp,
       ...hashesOf(body),

@@ -7,11 +7,13 @@
  * after it. The record holds nothing that only its author can know, so any steward that finds the same writes the same.
  * People never write it, so no steward can undo what a person did.
  */
+
 import type { JobId, Stamp } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
 import type { Value } from '../../base/value.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { Settings } from '../../records/deployment.ts'
+import type { Images } from '../../records/job/images.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { ServiceSpec } from '../../records/job/service.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -25,6 +27,7 @@ import { hashesOf, isHashOf, type SpecHashes, withoutSettings } from './spec-has
 export interface JobVersion extends SpecHashes {
   readonly version: string
   readonly spec: JobSpec
+  readonly images?: Images | undefined
   readonly settings?: Settings | undefined
 }
 
@@ -52,8 +55,8 @@ export const provenFrom = remembered(
   (written: Written, job: JobId, born: Stamp): ProvenVersion | undefined => {
     const body = kinds.proven.read(written.body)
     if (body === undefined || body.spec.id !== job || body.born !== born) return undefined
-    const { version, spec, isPartial, settings } = body
-    return { version, spec, isPartial, settings, ...hashesWith(hashesOf(body), settings) }
+    const { version, spec, images, isPartial, settings } = body
+    return { version, spec, images, isPartial, settings, ...hashesWith(hashesOf(body), settings) }
   },
 )
 
@@ -65,6 +68,7 @@ export function provenBody(job: Job, proof: 'full' | 'partial'): Value {
   return {
     ...{ version, generation, born, spec },
     ...inherited,
+    ...(job.images && { images: job.images }),
     ...partial,
     ...(settings && { settings }),
   } as unknown as Value
@@ -80,7 +84,7 @@ export const fallbackOf = remembered((job: Job): Job | undefined => {
   if (spec.update.keepsTrying && !spec.update.canary) return undefined
   if (spec.type !== 'service' || proven.spec.type !== 'service') return undefined
   const { isPartial: _, ...version } = proven
-  return { ...job, ...version }
+  return { ...job, ...version, images: proven.images }
 })
 
 function runsSame({ specHash }: Job, proven: ProvenVersion): boolean {

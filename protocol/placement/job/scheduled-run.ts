@@ -114,7 +114,9 @@ export function* changedRuns(
     }
     const held = before.run(id)
     if (held && isSameRun(held, { scheduled: run, ...changing })) continue
-    const made = runJob(run, id, specOf(run, job!, records), job!.generation)
+    const { spec, images } = versionOfRun(run, job!, records)
+    const plain = runJob(run, id, spec, job!.generation)
+    const made = images === undefined ? plain : { ...plain, images }
     yield [id, changing.isCancelled || isLast ? { ...made, ...changing } : made]
   }
 }
@@ -149,17 +151,21 @@ const runJob = sharedOfRecord((run: RunRecord, id: JobId, of: JobSpec, generatio
 })
 
 /**
- * The spec with which the run began. If the schedule was changed eight times since, that is forgotten, and the newest
- * one has to do.
+ * The spec and the images with which the run began. If the schedule was changed eight times since, that is forgotten,
+ * and the newest one has to do.
  */
-function specOf({ version }: RunRecord, schedule: Job, { versions }: Records): JobSpec {
-  if (version === schedule.version) return schedule.spec
+function versionOfRun(
+  { version }: RunRecord,
+  schedule: Job,
+  { versions }: Records,
+): Pick<Job, 'spec' | 'images'> {
+  if (version === schedule.version) return schedule
   for (const { author, counter, body } of versions?.(kinds.spec.key(schedule.id)) ?? []) {
     const known = kinds.spec.read(body)
     if (known !== undefined && jobVersion(known.generation, author, counter) === version)
-      return known.spec
+      return known
   }
-  return schedule.spec
+  return schedule
 }
 
 /** What a run of a scheduled job does. Its program finds the time for which it runs in the environment. */

@@ -21,6 +21,10 @@ import {
 /** An effect that was put off, because the disk refused a write for instance, is asked for again after this time. */
 export const notDurableRetryMs = 1000
 
+/** The registry limits requests or is down. The driver backs off for each registry, and refuses at once meanwhile. */
+export const registryUnavailable = 'registry-unavailable'
+const registryRetryMs = 5000
+
 /**
  * The start did not get as far as the task: the disk refused a write, the machine lacked something, or a secret was not
  * there or did not open. That is no attempt.
@@ -31,7 +35,7 @@ export function wasNeverTried({ code }: Pick<EffectFailed, 'code'>): boolean {
 
 /** Another node would not fare better. A secret that is not set is waited for before the start is asked for. */
 function isPutOff(code: string): boolean {
-  return code === 'not-durable' || code === 'secret-missing'
+  return code === 'not-durable' || code === 'secret-missing' || code === registryUnavailable
 }
 
 export interface EndFacts extends EndRule {
@@ -41,11 +45,15 @@ export interface EndFacts extends EndRule {
 
 export function onStarted(
   run: TaskRun,
-  found: Pick<ObservedTask, 'pid' | 'containerId'>,
+  found: Pick<ObservedTask, 'pid' | 'containerId'> & { readonly image?: string },
   facts: EndFacts,
   now: Millis,
 ): TaskRun {
-  const running = started(run, found, now)
+  const begun = started(run, found, now)
+  // Without a restart, a reason is about a start that was put off.
+  const reason = run.status.restarts === 0 ? null : run.status.reason
+  const image = found.image !== undefined && { image: found.image }
+  const running = { ...begun, status: { ...begun.status, reason, ...image } }
   return run.earlyExit === null ? running : onEnded(running, run.earlyExit, facts, now)
 }
 
@@ -75,6 +83,7 @@ export function onStartFailed(
   facts: EndFacts,
   now: Millis,
 ): TaskRun {
+  if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, detail)
   if (isPutOff(code)) return startPutOff(run, now + notDurableRetryMs)
   if (!definite) return startUnknown(run, detail, now)
   const failed = { ...run, starting: null, wasStopAsked: false }

@@ -1,10 +1,12 @@
 /** The effects that start, watch and stop one task. Each function returns the state of the task after the request. */
+
 import type { Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import type { EffectSink, GivenValues } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { followsChanges } from '../../records/job/file.ts'
+import { digestOf } from '../../records/job/images.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { hasLiveDirectories } from '../../records/job/mount.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
@@ -27,7 +29,9 @@ export function startTask(
   const { payload } = spec.run ?? {}
   const volumes = own.forTasks(spec, body)
   const sharedGpu = task.resources.gpuShare && sharedGpuOf(body.resources)
+  const imageDigest = digestOf(body.images, task.name)
   const given = {
+    ...(imageDigest !== undefined && { imageDigest }),
     ...(sharedGpu !== undefined && { sharedGpu }),
     ...(payload !== undefined && { payload }),
     ...(Object.keys(settings).length > 0 && { given: settings }),

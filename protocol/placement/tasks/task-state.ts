@@ -152,9 +152,10 @@ function withFailingCheck(status: TaskStatus, text: string | undefined): TaskSta
 }
 
 /** The start did not happen, through no fault of the task. It is tried again a little later. */
-export function startPutOff(run: TaskRun, retryAt: Millis): TaskRun {
+export function startPutOff(run: TaskRun, retryAt: Millis, because?: string): TaskRun {
   const state = run.status.startedAt === null ? ('pending' as const) : ('backing-off' as const)
-  const status = { ...run.status, state }
+  const reason = because === undefined ? run.status.reason : shortReason(because)
+  const status = { ...run.status, state, reason }
   return { ...run, status, starting: null, wasStopAsked: false, mayRun: false, retryAt }
 }
 

@@ -162,7 +162,8 @@ const hostSchema = object({
 
 export const dockerSchema = part({
   image: described(
-    'The image. Without a tag it is `latest`.',
+    'The image. Without a tag it is `latest`. When the job is submitted, the tag is resolved to a digest, which ' +
+      'every start of that version gets. Submit the job again to roll out what the tag stands for then.',
     text({ min: 1, max: 512 }),
     'nginx:1.27',
   ),

@@ -26,6 +26,7 @@ import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
 import { afterSchema, needsSchema } from './dependencies.ts'
 import { duration } from './duration.ts'
+import type { Images } from './images.ts'
 import { jobIdSchema } from './job-id.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
@@ -300,6 +301,8 @@ export interface JobBody {
    * Otherwise it is computed from the spec.
    */
   runs?: string
+  /** Left out if no tag was resolved to a digest. */
+  images?: Images
   /** The version that was healthy before, if somebody has gone back to it with this one. */
   returnsTo?: string
   /** By name: the addresses that are not the hash of the name (discovery/service-addresses.ts). */

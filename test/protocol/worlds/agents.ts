@@ -55,6 +55,7 @@ export interface AgentsInit {
   diskMs?: number
   /** Whether all agents share one machine, and so its ports. */
   isOneMachine?: boolean
+  runtimes?: readonly ('process' | 'docker')[]
 }
 
 export class Agents {
@@ -65,6 +66,9 @@ export class Agents {
   readonly volumes = new VolumeContents()
   readonly network: Network
   stopTaskMs = 5
+  /** While it is set, every start fails with it. */
+  startRefusal: { readonly code: string; readonly detail: string } | undefined
+  readonly #runtimes: NonNullable<AgentsInit['runtimes']>
   readonly #agents = new Map<MemberId, Agent>()
   #seed: number
   #lastRequest = 0
@@ -77,6 +81,7 @@ export class Agents {
     const { seed = 1, config = {}, startMs, diskMs = 2, isOneMachine = false } = init
     this.#isOneMachine = isOneMachine
     this.#diskMs = diskMs
+    this.#runtimes = init.runtimes ?? ['process']
     this.#seed = seed * 1000
     this.config = { ...defaultConfig, ...config }
     const members = {
@@ -254,7 +259,7 @@ export class Agents {
         addresses: [],
         labels: {},
         capacity,
-        runtimes: ['process'],
+        runtimes: this.#runtimes,
         host: this.#isOneMachine ? '10.0.0.1' : member,
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
         hasFrameworks: true,
@@ -342,6 +347,13 @@ export class Agents {
       })
     }
     this.#after(startTaskMs, member, ({ tasks }) => {
+      if (this.startRefusal !== undefined)
+        return this.tell(member, {
+          type: 'effect-failed',
+          id,
+          definite: true,
+          ...this.startRefusal,
+        })
       this.network.print(`${member} starts ${slotOf(allocation)}`)
       const task = effect.task.name
       const command = effect.task.process?.command ?? []

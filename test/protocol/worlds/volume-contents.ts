@@ -15,6 +15,7 @@ export interface Start {
   readonly at: MemberId
   readonly ms: number
   readonly command: string
+  readonly digest: string | undefined
   readonly volumes: readonly (string | null)[]
   /** The archives from which they are made. */
   readonly archives: readonly string[]
@@ -22,7 +23,7 @@ export interface Start {
 }
 
 export function startOf(
-  { allocation, task, volumes = [], given = {} }: StartTask,
+  { allocation, task, volumes = [], given = {}, imageDigest }: StartTask,
   at: MemberId,
   ms: number,
 ): Start {
@@ -31,6 +32,7 @@ export function startOf(
     slot: slotOf(allocation),
     at,
     ms,
+    digest: imageDigest,
     command: (task.process?.command ?? []).join(' '),
     volumes: volumes.map((volume) => volume.id),
     archives: volumes.flatMap((volume) => volume.beginsWith ?? []),

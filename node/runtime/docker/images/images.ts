@@ -1,9 +1,12 @@
 /** Brings images into the engine: from registries, from files, and the one that holds networks. */
+
 import { createReadStream } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
+import { registryUnavailable } from '../../../../protocol/placement/tasks/task-answers.ts'
 import {
+  type ImageAccess,
   type ImageFacts,
   type NodeImage,
   type PullProgress,
@@ -13,12 +16,14 @@ import {
 import { readVersion } from '../engine/answers.ts'
 import { ask, inspectImage } from '../engine/engine.ts'
 import { BroughtImages } from './brought.ts'
+import { resolveDigest } from './digests.ts'
 import { factsOf } from './facts.ts'
 import { idleProgram } from './idle-program.ts'
 import { givenLogin, type Login, storedLogin } from './login.ts'
 import { nameOfFile, withTag } from './name.ts'
 import { requireNameless } from './nameless.ts'
 import { Pull } from './pull.ts'
+import { RegistryPauses, troubleIn } from './registry-pauses.ts'
 
 /** 10 GB at 20 MB/s. */
 const loadTimeoutMs = 10 * 60_000
@@ -38,6 +43,7 @@ export class Images {
   readonly #docker: Docker
   /** One after the other, since two files can have an image of the same name. */
   #loading: Promise<unknown> = Promise.resolve()
+  readonly #pauses = new RegistryPauses()
   readonly #pulling = new Map<string, SharedPull>()
 
   constructor(docker: Docker, dataDir: string | undefined) {
@@ -58,11 +64,24 @@ export class Images {
     if (!this.#pulling.has(key)) {
       const pull = new Pull(name)
       const run = async () =>
-        pull.run(this.#docker, login ?? (await storedLogin(this.#docker, name, logins)))
+        this.#run(pull, name, login ?? (await storedLogin(this.#docker, name, logins)))
       const done = this.brought.note(name, run).finally(() => this.#pulling.delete(key))
       this.#pulling.set(key, { pull, jobs: new Set(), done })
     }
     return this.#pulling.get(key)!
+  }
+
+  async #run(pull: Pull, name: string, login: Login): Promise<void> {
+    this.#pauses.requireOpen(name, login)
+    await pull.run(this.#docker, login).catch((failure: RuntimeFailure) => {
+      const trouble = pull.refusal && troubleIn(pull.refusal, name)
+      throw trouble ? this.#pauses.note(name, login, trouble, failure.message) : failure
+    })
+    this.#pauses.clear(name, login)
+  }
+
+  digestOf(task: ImageAccess): Promise<string | null> {
+    return resolveDigest(this.#docker, this.#pauses, task)
   }
 
   async lookAt(name: string, mayPull: boolean): Promise<ImageFacts> {
@@ -70,7 +89,10 @@ export class Images {
     if (facts !== undefined) return facts
     if (!mayPull)
       throw new RuntimeFailure('image-missing', `image ${name} is not on this node`, true)
-    await this.#share(withTag(name)).done
+    await this.#share(withTag(name)).done.catch((failure: RuntimeFailure) => {
+      if (failure.code !== registryUnavailable) throw failure
+      throw new RuntimeFailure('image-missing', failure.message, true)
+    })
     return await this.lookAt(name, false)
   }
 

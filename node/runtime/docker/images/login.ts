@@ -11,7 +11,7 @@ import type Docker from 'dockerode'
 import type { Infer } from '../../../../protocol/base/schema.ts'
 import { having, mapOf, maybe, readJson, unlimitedText } from '../../../base/json/shapes.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
-import type { TaskStart } from '../../runtime.ts'
+import type { ImageAccess } from '../../runtime.ts'
 import { infoOf } from '../engine/engine.ts'
 import { registryOf } from './name.ts'
 
@@ -36,7 +36,7 @@ const howToLogIn =
   'write docker.credentials in the task, or run `docker login` as the user of the agent'
 
 /** Returns the login that the job has in `docker.credentials`. */
-export function givenLogin({ spec, registryPassword }: TaskStart): Login | undefined {
+export function givenLogin({ spec, registryPassword }: ImageAccess): Login | undefined {
   const { user, password } = spec.docker?.credentials ?? {}
   if (password === undefined) return undefined
   return {

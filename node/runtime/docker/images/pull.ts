@@ -38,6 +38,11 @@ export class Pull {
     this.#image = image
   }
 
+  /** What the engine has said, if the pull has failed. */
+  get refusal(): string | undefined {
+    return this.#refusal
+  }
+
   progress(): Omit<PullProgress, 'jobs'> {
     const layers = [...this.#layers.values()]
     const sum = (of: 'received' | 'size') => layers.reduce((all, each) => all + (each[of] ?? 0), 0)

@@ -54,7 +54,8 @@ export class Signatures {
     const { image, archive, pull } = task.spec.docker!
     const asked = withTag(image)
     if (archive !== undefined || this.#policy.keysFor(asked).length === 0) return undefined
-    const trusted = await this.#trusted(asked)
+    const isOfVersion = ({ pinned }: Verified) => pinned.endsWith(task.imageDigest ?? '')
+    const trusted = (await this.#trusted(asked)).filter(isOfVersion)
     if (trusted.some(({ pinned }) => pinned === had)) return had
     const last = trusted[0] && (await inspectImage(this.#docker, trusted[0].pinned)) && trusted[0]
     if (last && (pull === 'missing' || pull === 'never')) return last.pinned
@@ -80,7 +81,12 @@ export class Signatures {
 
   /** Many instances of a job that start at once need only one cosign. */
   #share(task: TaskStart): Promise<string> {
-    const id = JSON.stringify([task.spec.docker!.image, givenLogin(task), task.logins])
+    const id = JSON.stringify([
+      task.spec.docker!.image,
+      task.imageDigest,
+      givenLogin(task),
+      task.logins,
+    ])
     const verify = () => this.#verify(task).finally(() => this.#underWay.delete(id))
     if (!this.#underWay.has(id)) this.#underWay.set(id, verify())
     return this.#underWay.get(id)!
@@ -90,7 +96,7 @@ export class Signatures {
     const asked = withTag(task.spec.docker!.image)
     if (!imageName.test(asked)) throw new Error('that is no name of an image')
     const { auth } = givenLogin(task) ?? (await storedLogin(this.#docker, asked, task.logins))
-    const digest = asked.split('@')[1] ?? (await this.#resolve(asked, auth))
+    const digest = asked.split('@')[1] ?? task.imageDigest ?? (await this.#resolve(asked, auth))
     const pinned = `${repositoryOf(asked)}@${digest}`
     const { RegistryConfig } = await infoOf(this.#docker)
     const isInsecure = RegistryConfig?.IndexConfigs?.[registryOf(asked) ?? '']?.Secure === false

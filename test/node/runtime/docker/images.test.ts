@@ -16,7 +16,7 @@ import {
   testDocker,
   withAgent,
 } from './containers.ts'
-import { login, password, startRegistry } from './registry.ts'
+import { login, outage, password, startRegistry } from './registry.ts'
 
 const credentials = { user: 'deploy', password: { secret: 'registry' } }
 
@@ -42,6 +42,41 @@ testDocker(
       assert.ok(await failureOf(runtime.engine!.lookAtImage(name, true)), name)
   }),
 )
+
+testDocker(
+  'a tag is resolved with the login of its job, and a start gets that digest',
+  withAgent(async ({ runtime }) => {
+    const host = await startRegistry(['first', 'second'])
+    const start = startOf(host, 'first')
+    const [own, other] = await Promise.all(
+      [start, startOf(host, 'second')].map((each) => runtime.engine!.digestOf(each)),
+    )
+    assert.match(own!, /^sha256:[0-9a-f]{64}$/)
+    assert.is.not(own, other)
+    // This registry has each digest in all repositories, as if the tag had stood for the other one before.
+    assert.is((await runtime.start({ ...start, imageDigest: other! })).image, other)
+    assert.ok(await failureOf(runtime.engine!.digestOf(startOf(host, 'first', {}))))
+  }),
+)
+
+for (const status of [429, 503])
+  testDocker(
+    `a registry that answers ${status} is left alone for a while, by all tasks`,
+    withAgent(async ({ runtime }) => {
+      const host = await startRegistry(['one', 'two'])
+      outage.status = status
+      try {
+        const first = await failureOf(runtime.start(startOf(host, 'one')))
+        assert.is(first.code, 'registry-unavailable', first.message)
+        const asked = outage.requests
+        const second = await failureOf(runtime.start(startOf(host, 'two')))
+        assert.is(second.code, 'registry-unavailable')
+        assert.is(outage.requests, asked)
+      } finally {
+        outage.status = undefined
+      }
+    }),
+  )
 
 testDocker(
   'a pull has the login of its job or of the node, and says how far it is',

@@ -10,11 +10,19 @@ export const password = 'correct:horse>>??'
 export const login = Buffer.from(`deploy:${password}`).toString('base64')
 const type = 'application/vnd.docker.distribution.manifest.v2+json'
 
+/** While `status` is set, every registry answers with it. `requests` counts what they were asked. */
+export const outage: { status: number | undefined; requests: number } = {
+  status: undefined,
+  requests: 0,
+}
+
 /** The end of each layer is sent when `held` resolves. */
 export async function startRegistry(names: readonly string[], held?: Promise<void>) {
   const contents = new Map<string, Buffer>()
   for (const name of names) await addImage(name, contents)
   const server = createServer(async ({ url = '', headers }, response) => {
+    outage.requests += 1
+    if (outage.status !== undefined) return void response.writeHead(outage.status).end()
     if (headers.authorization !== `Basic ${login}`) {
       response.writeHead(401, {
         'www-authenticate': 'Basic realm="test"',
