@@ -5,6 +5,7 @@
  * The last one is a question for each pair of members. In a large cluster only some members, evenly spread, are asked
  * about all others.
  */
+import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import type { CheckedCluster, CheckedMachine, CheckedTask } from './checked.ts'
 
 /** Pairs of members in one check: 1,024 members ask about each other, or 104 of 10,000 ask about all. */
@@ -97,7 +98,9 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, may
       if (tasks === undefined) running.set(task.job, [task])
       else tasks.push(task)
     }
+  const batches = new Set<string>()
   for (const job of witness.core.view().jobs()) {
+    if (job.spec.type === 'batch') batches.add(job.id)
     const tasks = running.get(job.id) ?? []
     const slots = new Set(tasks.map((task) => task.slot))
     running.delete(job.id)
@@ -107,5 +110,7 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, may
     if (isTooMany || wanted.some((slot) => !slots.has(slot) && !mayWait(job.id, slot)))
       yield `S4: ${job.id} runs ${tasks.length} tasks in ${slots.size} of ${job.count} slots`
   }
-  for (const [job, tasks] of running) yield `S4: deleted ${job} runs ${tasks.length} tasks`
+  // The runs of a schedule are not listed as jobs.
+  for (const [job, tasks] of running)
+    if (!batches.has(jobOfRun(job))) yield `S4: deleted ${job} runs ${tasks.length} tasks`
 }

@@ -32,7 +32,8 @@ export function floodMachine(scene: Scene, machine: Machine, perSecond: number):
   return () => {
     isOver = true
     // The agent could not write to its disk since its start. It keeps what comes until it can begin, and drops it then.
-    if (machine.isUp && !hasBegun(machine)) return sent
+    // So does one that is frozen.
+    if (machine.isUp && (machine.isFrozen || !hasBegun(machine))) return sent
     const dropped = Math.max(0, rejectedBy(machine) - before)
     // If the agent has restarted, it counts from zero.
     if (machine.isUp && machine.life === life && dropped < sent)
