@@ -13,8 +13,14 @@ import type { Placed } from '../state/placed.ts'
 import { withEnd } from './batch-end.ts'
 import { isCurrent, type Job, jobVersion } from './job.ts'
 import { fallbackOf, type JobVersion, releaseOf } from './proven-version.ts'
-import { changedSettings, hashesWith, newValuesOf, presentSettings } from './settings.ts'
-import { hashesOf } from './spec-hash.ts'
+import {
+  changedSettings,
+  hashesWith,
+  newValuesOf,
+  presentSettings,
+  unknownSettings,
+} from './settings.ts'
+import { hashesOf, withoutSettings } from './spec-hash.ts'
 import { canariesOf, revertsItself } from './update-policy.ts'
 
 /** What people and stewards have said about the newest version. */
@@ -35,7 +41,7 @@ type Records = Pick<PlacementContext, 'read' | 'versions'>
 export function deployed(submitted: Job, records: Records): Job {
   if (submitted.spec.type === 'batch') return withEnd(submitted, records)
   const outcomes = outcomesOf(submitted.id, records)
-  const job = withReturn(submitted, outcomes, records)
+  const job = withUsableFallback(withReturn(submitted, outcomes, records), records)
   const pause = records.read(kinds.pause.key(job.id))
   const promotion = records.read(kinds.promotion.key(job.id))
   const release = releaseOf(job)
@@ -75,6 +81,23 @@ function withReturn(job: Job, outcomes: readonly Outcome[], records: Records): J
     return { ...job, proven: { version: name, spec, images, settings, ...hashes } }
   }
   return job
+}
+
+/**
+ * The value of a secret or a variable with which a version has proved itself can be gone, as after a deletion. No
+ * instance could ever start with it again, so the version takes the present values.
+ */
+function withUsableFallback(job: Job, records: Records): Job {
+  const { proven } = job
+  if (proven?.settings === undefined || unknownSettings(proven, records).length === 0) return job
+  const values = presentSettings(proven.spec, records)?.settings.values
+  if (values === undefined) return job
+  const settings = { ...proven.settings, values }
+  const plain = {
+    specHash: withoutSettings(proven.specHash),
+    plainHash: proven.plainHash && withoutSettings(proven.plainHash),
+  }
+  return { ...job, proven: { ...proven, ...hashesWith(plain, settings), settings } }
 }
 
 /** The newest version that somebody has submitted, whether the job runs it or not. */

@@ -203,8 +203,9 @@ export class Inventory {
   #refreshUsers(key: string, touched: Touched): void {
     for (const { id, spec } of this.#runs.values())
       if (isNamedIn(spec, key)) this.#touchJob(id, touched)
-    for (const { id, spec } of [...this.#jobs.values()])
-      if (isNamedIn(spec, key)) this.#refreshJob(id, touched)
+    for (const { id, spec, proven } of [...this.#jobs.values()])
+      if (isNamedIn(spec, key) || proven?.settings?.values[key] !== undefined)
+        this.#refreshJob(id, touched)
   }
 
   /** Something has changed that the job waits for, or that its member has to see to. */

@@ -119,6 +119,16 @@ function rolledOut(update: object): Agents {
   return agents
 }
 
+variables('a lost slot runs again after its secret was deleted and set anew', () => {
+  const agents = rolledOut({ canary: 1, order: 'stop-first' })
+  agents.ask('a', { type: 'delete-secret', name: 'shop/key', ifMatch: null, copies: null })
+  for (const member of ['b', 'c']) agents.powerOff(member)
+  agents.advance(30 * second)
+  setKey(agents, 'two')
+  agents.advance(120 * second)
+  assert.equal(valuesGiven(agents), Array(5).fill('100 two'))
+})
+
 function setKey(agents: Agents, text: string): void {
   const value = { sealed: { key: 'k', text }, valueId: text } as const
   const command = { type: 'set-secret', name: 'shop/key', ifMatch: null, copies: null } as const
