@@ -20,6 +20,8 @@ export class Waiting {
   wasFull = false
   readonly #simulator: Simulator
   readonly #mayBeFull: boolean
+  /** The jobs whose quarantine was found too long to wait for. */
+  readonly #longQuarantined = new Set<string>()
 
   constructor(simulator: Simulator, mayBeFull: boolean) {
     this.#simulator = simulator
@@ -29,7 +31,7 @@ export class Waiting {
   readonly isRight = (id: string, slot: number): boolean => {
     const witness = this.#simulator.up()[0]!
     const job = witness.core.view().job(id)!
-    if (isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
+    if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (!this.#mayBeFull) return false
@@ -37,6 +39,14 @@ export class Waiting {
     const isFull = !machines.some((machine) => hasRoom(machine, job))
     this.wasFull ||= isFull
     return isFull
+  }
+
+  #isQuarantined({ id, activeSpec, quarantine }: JobView, witness: Machine): boolean {
+    if (quarantine === undefined) return false
+    if (activeSpec.tasks.some((task) => harmOf(task) !== undefined)) return true
+    const leftMs = (quarantine.retryAt ?? 0) - witness.core.view().time()
+    if (leftMs > quarantineMs) this.#longQuarantined.add(id)
+    return leftMs > 0 && this.#longQuarantined.has(id)
   }
 
   /** A share bounds a folder, too, as far as its instances cannot be preempted. */
@@ -62,12 +72,6 @@ export class Waiting {
       .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
-}
-
-function isQuarantined({ activeSpec, quarantine }: JobView, witness: Machine): boolean {
-  if (quarantine === undefined) return false
-  if (activeSpec.tasks.some((task) => harmOf(task) !== undefined)) return true
-  return (quarantine.retryAt ?? 0) > witness.core.view().time() + quarantineMs
 }
 
 function hasRoom({ capacity, runtime }: Machine, { activeSpec }: JobView): boolean {

@@ -6,7 +6,6 @@
 import type { Random } from '../../protocol/base/random.ts'
 import type { Command } from '../../protocol/contract/request.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
-import { frameworksIn } from '../../protocol/frameworks/records.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
@@ -70,7 +69,8 @@ const commands: Commands = {
     return { type: 'write-together', documents: [], steps: [step], ...write }
   },
   'stop-instance': ({ view, random }) => {
-    const found = random.pick(view.allocations().filter(({ state }) => state === 'running'))
+    const running = view.allocations().filter(({ state }) => state === 'running')
+    const found = random.pick(running.filter(({ body }) => isOfUsers(body.job)))
     return (
       found && { type: 'stop-allocation', allocation: found.body.id, isKill: random.chance(1, 2) }
     )
@@ -115,7 +115,7 @@ export class Operator {
   /** Returns the command for one of the acts. Undefined if there is nothing for which that makes sense. */
   draw(acts: readonly OperatorAct[], view: ClusterView): Command | undefined {
     const random = this.#random
-    const job: Scene['job'] = (suits) => random.pick(jobsOfUsers(view).filter(suits))
+    const job: Scene['job'] = (suits) => random.pick(view.jobs(isOfUsers).filter(suits))
     return commands[random.pick(acts)!]({ view, random, simulator: this.#simulator, job })
   }
 
@@ -147,9 +147,8 @@ function isPaused({ state, deployment }: JobView): boolean {
 }
 
 /** The jobs of frameworks are left to these. */
-function jobsOfUsers(view: ClusterView): JobView[] {
-  const hasFrameworks = frameworksIn(view).length > 0
-  return view.jobs((id) => !(hasFrameworks && id.startsWith('mesos/')))
+function isOfUsers(job: string): boolean {
+  return !job.startsWith('mesos/')
 }
 
 /** Only a machine that is destroyed may be forgotten. */
