@@ -12,6 +12,9 @@ import type { Machine } from '../machine/machine.ts'
 /** This is a little less than the first delay of a quarantine. */
 const quietUs = 100_000_000
 
+/** The outages of versions that have been replaced are only counted. */
+const released = 'released'
+
 interface Outage {
   readonly machine: string
   readonly allocation: string
@@ -40,8 +43,8 @@ export class BlastRadius implements HarmListener {
     const { nowUs, name } = machine
     if (this.#askedUs.has(start.allocation)) return
     this.#askedUs.set(start.allocation, nowUs)
-    const version = versionOf(start)
-    if (this.#excused.has(version)) return
+    const version = versionOf(start, machine)
+    if (version === undefined || this.#excused.has(version)) return
     const known = (this.#outages.get(version) ?? []).filter((each) => isKnown(each, machine))
     for (const second of known.filter(({ downUs }) => nowUs - downUs < quietUs)) {
       const first = known.find(({ downUs }) => downUs < second.askedUs)
@@ -56,7 +59,7 @@ export class BlastRadius implements HarmListener {
 
   onOutage(machine: Machine, start: HarmfulStart, isLate: boolean): void {
     const { allocation } = start
-    const version = versionOf(start)
+    const version = versionOf(start, machine) ?? released
     const askedUs = this.#askedUs.get(allocation) ?? machine.nowUs
     this.#askedUs.delete(allocation)
     if (isLate) this.#excused.add(version)
@@ -65,8 +68,12 @@ export class BlastRadius implements HarmListener {
   }
 }
 
-function versionOf({ job, task }: HarmfulStart): string {
-  return `${jobOfRun(job)} ${task.env.EDITION}`
+/** Undefined if somebody has submitted the job again since, which releases a quarantine. */
+function versionOf({ job, allocation }: HarmfulStart, machine: Machine): string | undefined {
+  const view = machine.core.view()
+  const version = view.allocation(allocation)?.body.version
+  const id = jobOfRun(job)
+  return version === view.job(id)?.version ? `${id} ${version}` : undefined
 }
 
 function isKnown({ allocation }: Outage, machine: Machine): boolean {

@@ -70,6 +70,6 @@ export function refusalToRestart(
   if (fallback !== undefined && isCurrent(fallback, body)) return undefined
   const hasFailed = job.deployment?.failure !== undefined && job.deployment.reverted === undefined
   const isWanted = isCurrent(job, body) && !hasFailed
-  if (isWanted && quarantines.blocking(job.id, now) === undefined) return undefined
+  if (isWanted && quarantines.of(job.id, now) === undefined) return undefined
   return 'its node went down soon after it started, so it is not started again'
 }

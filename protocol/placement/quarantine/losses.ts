@@ -59,7 +59,7 @@ export function withNodeLoss({ nodeLosses = [] }: AllocationBody, stamp: Stamp):
 /** Clocks differ a little, and a replacement is admitted within milliseconds of a death. */
 const marginMs = 500
 /** No replacement begins sooner than this after the instance that it replaces. */
-const sameWaveMs = 1000
+export const sameWaveMs = 1000
 
 /**
  * Groups losses whose instances ran at the same time. One wave looks like a rack outage or a network partition. A
@@ -68,6 +68,7 @@ const sameWaveMs = 1000
 export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis): Loss[][] {
   const waves: Loss[][] = []
   let endsAt = Number.NEGATIVE_INFINITY
+  const slots = new Set<string>()
   const noticedAt = new Map<MemberId, Millis>()
   for (const loss of losses.toSorted((a, b) => a.began - b.began)) {
     // A node that had several instances has failed once.
@@ -75,13 +76,14 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
     if (Math.abs(loss.noticedAt - before) < marginMs) continue
     noticedAt.set(loss.member, loss.noticedAt)
     const began = toNow(millisOf(loss.began))
-    if (began > endsAt) {
+    // The next instance of a slot has replaced the one before, even if nobody knows when that was lost.
+    if (began > endsAt || slots.has(loss.slot)) {
+      slots.clear()
       waves.push([])
       endsAt = Number.POSITIVE_INFINITY
     }
-    // After a reboot, nobody knows when the machine went down.
-    const lostAt = loss.evidence === 'confirmed' ? began : loss.noticedAt - marginMs
-    endsAt = Math.min(endsAt, Math.max(lostAt, began + sameWaveMs))
+    endsAt = Math.min(endsAt, Math.max(loss.noticedAt - marginMs, began + sameWaveMs))
+    slots.add(loss.slot)
     waves.at(-1)!.push(loss)
   }
   return waves

@@ -22,6 +22,7 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
+import { Bystanders } from './bystanders.ts'
 import { beganAt, isOnTrial, type Loss, mayHaveBegun } from './losses.ts'
 import {
   blockingOf,
@@ -49,6 +50,7 @@ export interface QuarantinesInit {
 
 export class Quarantines {
   readonly #init: QuarantinesInit
+  readonly #bystanders: Bystanders
   /** By submitted job: its allocations that may be evidence, and when their members went missing. */
   readonly #suspects = new SparseMap<JobId, Map<AllocationId, Millis>>()
   /** The jobs whose evidence has changed since the last `tell`. */
@@ -60,6 +62,7 @@ export class Quarantines {
 
   constructor(init: QuarantinesInit) {
     this.#init = init
+    this.#bystanders = new Bystanders(init.context)
   }
 
   adopt(other: Quarantines): void {
@@ -68,6 +71,7 @@ export class Quarantines {
 
   onMemberChanged(member: MemberId, now: Millis): void {
     const isAlive = this.#isAlive(member)
+    this.#bystanders.onMemberChanged(member, now)
     for (const placed of this.#init.inventory.allocationsOn(member)) {
       const job = jobOfRun(placed.body.job)
       if (!isAlive) this.#note(placed, now)
@@ -138,6 +142,7 @@ export class Quarantines {
       allocations: () => this.#allocationsOf(job),
       isBelieved: (placed) =>
         this.#isAlive(placed.member) && this.#absenceOf(placed, now) === undefined,
+      hasBystanders: (wave) => this.#bystanders.existFor(wave),
       nameOf: (member) => inventory.node(member)?.name ?? member,
       toNow: (time) => context.toNow(time),
       isInMinority: 2 * context.presentCount() < inventory.nodeCount,
@@ -235,7 +240,9 @@ export class Quarantines {
 
   #lossesOf(placed: Placed, missingSince: Millis, now: Millis): Loss[] {
     const { member, body } = placed
-    const slot = slotOf(placed)
+    // A system job has the same slot on each node.
+    const isSystem = this.#init.inventory.job(body.job)?.spec.type === 'system'
+    const slot = isSystem ? `${slotOf(placed)} ${member}` : slotOf(placed)
     const { nodeLosses = [], createdStamp } = body
     const losses = nodeLosses.map(
       (stamp, i): Loss => ({

@@ -9,7 +9,7 @@ import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import type { Placed } from '../state/placed.ts'
-import { beganAt, type Loss, wavesOf } from './losses.ts'
+import { beganAt, type Loss, sameWaveMs, wavesOf } from './losses.ts'
 
 export type QuarantineReason = `version ${string} is quarantined: ${string}`
 
@@ -40,6 +40,8 @@ export interface Evidence {
   allocations(): Iterable<Placed>
   /** Whether its member is alive, and has not been away since it wrote the record. */
   isBelieved(placed: Placed): boolean
+  /** Whether nodes without the version failed together with these. */
+  hasBystanders(wave: readonly Loss[]): boolean
   nameOf(member: MemberId): string
   toNow(time: Millis): Millis
   /** True if this member sees fewer than half of the nodes. */
@@ -84,19 +86,29 @@ export function judge(evidence: Evidence): Standing {
   const waves = wavesOf(isSerious ? evidence.losses : unexcused(evidence), toNow)
   const losses = waves.flat()
   if (losses.length < lossesMax) return losses.length === 0 ? clear : probation
+  // One outage counts once, however many instances it has hit.
+  if (waves.length === 1 && evidence.hasBystanders(losses)) return probation
   const members = [...new Set(losses.map(({ member }) => member))]
   const noticedAt = Math.max(...losses.map((loss) => loss.noticedAt))
   const isCertain = losses.filter((loss) => loss.evidence !== 'suspected').length >= lossesMax
-  const delayMs = Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
   return {
     type: 'quarantined',
     job,
     members,
     cause: describe(members.map(evidence.nameOf), losses.length),
     isCertain,
-    retryAt: canRevert ? undefined : noticedAt + delayMs,
+    retryAt: canRevert ? undefined : noticedAt + retryDelayMs(waves),
     revertAt: canRevert && isCertain ? revertTime(waves, noticedAt, evidence) : undefined,
   }
+}
+
+/** After a single wave, a node that is back may try one instance at once. That harms no further machine. */
+function retryDelayMs(waves: readonly Loss[][]): Millis {
+  const [first = []] = waves
+  const beganTogether = millisOf(first.at(-1)!.began) - millisOf(first[0]!.began) < sameWaveMs
+  const isBack = first.some(({ evidence }) => evidence === 'confirmed')
+  if (waves.length === 1 && beganTogether && isBack) return 0
+  return Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
 }
 
 /** Returns the quarantine unless its delay is over. */
@@ -112,8 +124,8 @@ function revertTime(
   { isInMinority }: Evidence,
 ): Millis | undefined {
   const confirmed = waves.flat().filter((loss) => loss.evidence === 'confirmed')
-  if (waves.length > 1 || confirmed.length >= lossesMax) return noticedAt
-  return isInMinority ? undefined : noticedAt + partitionNoticedMs
+  if (waves.length > 1) return noticedAt
+  return isInMinority && confirmed.length < lossesMax ? undefined : noticedAt + partitionNoticedMs
 }
 
 /** Returns the losses that still count, given the instances of the version that have done no harm. */
@@ -121,7 +133,7 @@ function unexcused(evidence: Evidence): readonly Loss[] {
   const { job, losses, toNow } = evidence
   const isOneWave = wavesOf(losses, toNow).length === 1
   const slots = new Set(losses.map(({ slot }) => slot))
-  const followsSlot = job.spec.type !== 'system' && slots.size < losses.length
+  const followsSlot = slots.size < losses.length
   const lifetimes = losses.map(({ began, noticedAt }) => noticedAt - toNow(millisOf(began)))
   const longestMs = Math.max(...lifetimes)
   let survivors = 0

@@ -100,7 +100,7 @@ for (const [name, fields] of Object.entries(newJobs))
   quarantine(`a new ${name} is quarantined after two machines, also after their reboots`, () => {
     const cluster = new Cluster(5)
     cluster.submit({ tasks: poison, ...fields })
-    cluster.advance(4 * minute)
+    cluster.advance(2.8 * minute)
     assert.is(cluster.outages.length, 2)
     for (const member of cluster.agents.members()) {
       const view = cluster.agents.core(member).view()
@@ -132,8 +132,9 @@ quarantine('a single node is taken down twice, and then stays up', () => {
 quarantine('a new job with many slots takes its first nodes, and no others', () => {
   const cluster = new Cluster(8)
   cluster.submit({ count: 3, tasks: poison })
-  cluster.advance(2 * minute)
-  assert.ok(cluster.outages.length <= 4, cluster.outages.join())
+  cluster.advance(5 * minute)
+  assert.ok(new Set(cluster.outages).size <= 4, cluster.outages.join())
+  assert.is(cluster.outages.length, new Set(cluster.outages).size + 1, 'one node tries it again')
   assert.ok(cluster.job.quarantine)
 })
 
@@ -142,21 +143,21 @@ quarantine('a system job stays in its old version on the other nodes', () => {
   cluster.submit({ type: 'system', tasks: good })
   cluster.advance(15 * second)
   cluster.submit({ type: 'system', tasks: poison })
-  cluster.advance(4 * minute)
+  cluster.advance(2.5 * minute)
   assert.is(cluster.outages.length, 2)
   assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
   cluster.isHarmful = false
-  cluster.advance(9 * minute)
+  cluster.advance(3 * minute)
   assert.equal(cluster.agents.running('app'), Array(5).fill('poison'))
 })
 
-quarantine('a new system job does not start again after the reboots', () => {
+quarantine('a new system job is tried again on one node only after the reboots', () => {
   const cluster = new Cluster(3)
   cluster.submit({ type: 'system', tasks: poison })
-  cluster.advance(2.5 * minute)
+  cluster.advance(30 * second)
   assert.equal(cluster.outages.toSorted(), ['a', 'b', 'c'])
-  cluster.advance(3 * minute)
-  assert.is(cluster.outages.length, 4, 'one node tries it again')
+  cluster.advance(5 * minute)
+  assert.is(cluster.outages.length, 4)
 })
 
 quarantine('it outlives a restart of all, and is tried again on a node that it took down', () => {
@@ -194,6 +195,44 @@ quarantine('an innocent job whose nodes are all gone for good runs again after t
   cluster.advance(2 * minute)
   assert.is(cluster.job.healthy, 2)
   assert.is(cluster.job.quarantine, undefined)
+})
+
+quarantine('a rack outage that also takes a node without the job holds nothing up', () => {
+  const cluster = new Cluster(7)
+  cluster.submit({ count: 2, tasks: good })
+  cluster.advance(2 * second)
+  const bystander = cluster.agents.members().find((each) => !cluster.hosts.includes(each))!
+  for (const member of [...cluster.hosts, bystander]) cluster.agents.powerOff(member)
+  cluster.advance(15 * second)
+  assert.is(cluster.job.healthy, 2)
+})
+
+for (const [size, withinMs] of [
+  [5, 9 * second],
+  [3, 25 * second],
+] as const)
+  quarantine(`a new job of three runs again after a power cut of all ${size} nodes`, () => {
+    const cluster = new Cluster(size)
+    cluster.submit({ count: 3, tasks: good })
+    cluster.advance(2 * second)
+    for (const member of cluster.agents.members()) cluster.agents.powerOff(member)
+    cluster.advance(30 * second)
+    for (const member of cluster.agents.members()) cluster.agents.start(member)
+    cluster.advance(withinMs)
+    assert.is(cluster.job.healthy, 3)
+    assert.is(cluster.job.quarantine, undefined)
+  })
+
+quarantine('a power cut of all nodes does not revert a release', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ count: 3, tasks: good, update: { parallel: 2 } })
+  cluster.advance(15 * second)
+  cluster.submit({ count: 3, tasks: tasksOf('sleep', '2'), update: { parallel: 2 } })
+  cluster.advance(2 * second)
+  for (const member of cluster.agents.members()) cluster.agents.powerOff(member)
+  for (const member of cluster.agents.members()) cluster.agents.start(member)
+  cluster.advance(2 * minute)
+  assert.is(cluster.job.deployment!.state, 'successful')
 })
 
 quarantine('an instance that proves itself ends the quarantine after a rack outage', () => {

@@ -1,0 +1,47 @@
+/**
+ * A bystander is a node that failed at the same time as others, without an instance of the version that is judged. It
+ * shows that the failures have another cause, such as a rack outage or a network partition.
+ */
+import { type MemberId, type Millis, millisOf } from '../../base/id.ts'
+import { SparseMap } from '../../base/sparse.ts'
+import type { PlacementContext } from '../state/context.ts'
+import type { Loss } from './losses.ts'
+
+const rememberedMax = 64
+/** The deaths of one outage are noticed within this time of each other. */
+const sameOutageMs = 10_000
+
+export class Bystanders {
+  readonly #context: PlacementContext
+  /** The latest deaths and restarts that this member has seen, the oldest first. */
+  readonly #deaths = new SparseMap<MemberId, Millis>()
+  readonly #restarts = new SparseMap<MemberId, Millis>()
+
+  constructor(context: PlacementContext) {
+    this.#context = context
+  }
+
+  onMemberChanged(member: MemberId, now: Millis): void {
+    const state = this.#context.stateOf(member)
+    if (state === 'down') remember(this.#deaths, member, now)
+    if (state === 'alive' && (this.#context.incarnationOf(member) ?? 0) > 1)
+      remember(this.#restarts, member, now)
+  }
+
+  /** Whether others failed together with these. After a power cut of all, only their restarts were seen. */
+  existFor(wave: readonly Loss[]): boolean {
+    const victims = new Set(wave.map(({ member }) => member))
+    const from = this.#context.toNow(millisOf(Math.min(...wave.map(({ began }) => began))))
+    const to = Math.max(...wave.map(({ noticedAt }) => noticedAt)) + sameOutageMs
+    const hasRebooted = wave.some(({ evidence }) => evidence === 'confirmed')
+    const events = [...this.#deaths, ...(hasRebooted ? this.#restarts : [])]
+    return events.some(([member, at]) => at > from && at < to && !victims.has(member))
+  }
+}
+
+function remember(events: SparseMap<MemberId, Millis>, member: MemberId, now: Millis): void {
+  events.delete(member)
+  events.set(member, now)
+  const [oldest] = events.keys()
+  if (events.size > rememberedMax) events.delete(oldest!)
+}
