@@ -3,7 +3,7 @@
  * UDP port of each service and for the resolver of each folder.
  */
 import type { Socket as UdpSocket } from 'node:dgram'
-import { isIP, type Server, type Socket } from 'node:net'
+import { createServer, isIP, type Server, type Socket } from 'node:net'
 import type { DatagramProxy } from './datagram-proxy.ts'
 import type { DnsServer } from './dns/server.ts'
 import type { ServiceProxy } from './proxy.ts'
@@ -14,6 +14,11 @@ import type { NamedService, NameTable } from './table.ts'
 const dnsPort = 53
 /** With a connection to each of them, too, they are a tenth of the files that a process may have. */
 const socketsMax = 6000
+/**
+ * Clients wait in this queue while the proxy lacks CPU. If it is full, the kernel drops their packets, and they come
+ * back after ever longer pauses or are reset. The kernel lowers the number to its `somaxconn`.
+ */
+const backlog = 16_384
 
 export interface Servers {
   readonly connections: ServiceProxy
@@ -63,9 +68,11 @@ export class Listeners {
     }
     const missing = [...wanted.values()].filter((each) => !this.#sockets.has(keyOf(each)))
     await this.#make(missing, (each, socket) => {
-      this.#sockets.set(keyOf(each), socket)
       if (each.type === 'udp') this.#serveUdp(socket as UdpSocket, each)
-      else this.#serveTcp(socket as Server)
+      this.#sockets.set(
+        keyOf(each),
+        each.type === 'udp' ? socket : this.#serveTcp(socket as Server),
+      )
     })
   }
 
@@ -75,11 +82,17 @@ export class Listeners {
     else datagrams.serve(socket, address, port)
   }
 
-  #serveTcp(server: Server): void {
+  /** Node.js listens with a backlog of 511 on a socket that another process has sent, so this listens on it again. */
+  #serveTcp(given: Server): Server {
     const { dns, connections } = this.#servers
     // A client may end its side first, and still wait for the answer.
-    Object.assign(server, { allowHalfOpen: true, pauseOnConnect: true })
-    server.on('connection', (client: Socket) => {
+    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }).listen(
+      given,
+      backlog,
+    )
+    // A process without a free file refuses a connection, and goes on.
+    server.on('error', () => undefined)
+    return server.on('connection', (client: Socket) => {
       const isForResolver = client.localPort === dnsPort && dns.isResolver(client.localAddress)
       if (isForResolver) dns.serveTcp(client.resume())
       else void connections.accept(client)

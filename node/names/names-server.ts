@@ -1,6 +1,7 @@
 /** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
 import { rmSync } from 'node:fs'
 import { Meters } from '../autoscale/traffic/meters.ts'
+import { lacksDescriptors } from '../base/errors.ts'
 import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
 import { apiService } from './api-service.ts'
 import { Balancer } from './balancer.ts'
@@ -77,7 +78,8 @@ export class NamesServer {
     if (this.#predecessor?.isThere === false) return this.end()
     this.#predecessor?.say({ type: 'reachable' })
     // Without the link nobody reaches this process. The agents start another one, or say why that cannot be.
-    setInterval(() => mendRoute(this.#footprint).catch(() => this.end()), mendMs)
+    const endUnlessOverloaded = (error: unknown) => lacksDescriptors(error) || this.end()
+    setInterval(() => mendRoute(this.#footprint).catch(endUnlessOverloaded), mendMs)
   }
 
   end(): void {

@@ -10,13 +10,17 @@
 import type { Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Meter, Meters } from '../autoscale/traffic/meters.ts'
+import { fileLimitOf } from '../base/file-limit.ts'
 import { type Balancer, keyOf } from './balancer.ts'
 import { dial } from './dial.ts'
 import { relay } from './relay.ts'
 import type { Instance } from './table.ts'
 
-/** Two files for each connection. Those of all sockets here are fewer than 65,536, which a machine allows at least. */
-const connectionsMax = 24_000
+/** Two files for each connection. A fifth of the limit is left for listeners, DNS and the rest of the process. */
+const connectionsMax = Math.min(
+  24_000,
+  process.platform === 'linux' ? 0.4 * fileLimitOf('self') : 24_000,
+)
 /** By then a client or an instance that is gone without a word is noticed. */
 const keepAliveMs = 60_000
 /** How long a client may wait for an instance that answers. */

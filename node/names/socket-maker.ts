@@ -5,6 +5,7 @@
  */
 import type { SendHandle } from 'node:child_process'
 import { createSocket } from 'node:dgram'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 
 /** `udp` needs an address, since Node.js does not tell to which one a packet was sent. */
@@ -23,6 +24,7 @@ export interface MadeSocket {
 }
 
 const lookMs = 500
+const backlogMax = 16_384
 
 function answer(made: MadeSocket, socket?: SendHandle): void {
   process.send!(made, socket)
@@ -35,10 +37,16 @@ function make({ type, port, address }: WantedSocket, index: number): void {
     socket.bind(port, address, () => answer({ index }, socket))
   } else {
     const server = createServer().once('error', fail)
-    server.listen({ port, host: address, backlog: 1024 }, () => answer({ index }, server))
+    server.listen({ port, host: address }, () => answer({ index }, server))
   }
 }
 
+try {
+  // The setting belongs to this network namespace alone.
+  writeFileSync('/proc/sys/net/core/somaxconn', String(backlogMax))
+} catch {
+  // In a container /proc/sys may be read-only.
+}
 process.once('message', (wanted: readonly WantedSocket[]) => wanted.forEach(make))
 // While this program had them open, too, the system would give it every second connection.
 process.once('disconnect', () => process.exit())

@@ -38,7 +38,7 @@ export function socketsIn(network: number): MakeSockets {
 }
 
 async function listen({ port, address }: WantedSocket): Promise<Server> {
-  const server = createServer().listen({ port, host: address, backlog: 1024 })
+  const server = createServer().listen({ port, host: address })
   await once(server, 'listening')
   return server
 }
