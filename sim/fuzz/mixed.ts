@@ -20,8 +20,11 @@ export const usualMembers: MixedLimits = { membersMin: 3, membersMax: 7 }
 const one = { count: 1 }
 const some = { count: '1..2' }
 
+/** A simulated change of address only restarts tasks on their node. */
+type DrawnFault = Exclude<FaultName, 'change-address'>
+
 /** `lasts` is the range of times for which a fault holds. */
-const faults: { readonly [fault in FaultName]: (lasts: string, random: Random) => object } = {
+const faults: { readonly [fault in DrawnFault]: (lasts: string, random: Random) => object } = {
   'kill-agent': (lasts) => ({ target: some, for: lasts }),
   'restart-agent': (lasts) => ({ target: some, for: lasts }),
   'stop-agent': (lasts) => ({ target: some, for: lasts }),
@@ -46,7 +49,7 @@ const faults: { readonly [fault in FaultName]: (lasts: string, random: Random) =
 }
 
 /** These come up more often, because most of the protocol is about them. */
-const frequent: readonly FaultName[] = [
+const frequent: readonly DrawnFault[] = [
   'cut',
   'cut',
   'cut',
@@ -92,7 +95,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
 }
 
 function drawFaults(random: Random, isLong: boolean): object[] {
-  const all = Object.keys(faults) as FaultName[]
+  const all = Object.keys(faults) as DrawnFault[]
   const names = new Set(random.sample([...all, ...frequent], 1 + random.below(4)))
   // A run with rare faults has the calm in which S9 and quota limits are checked.
   const mean = `${(isLong ? 2 : 1) * random.pick([25, 50, 100])!}s`

@@ -63,6 +63,8 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
       return each(scene, (machine) => fillDisk(scene, machine))
     case 'jump-clock':
       return each(scene, (machine) => jumpClock(scene, machine, fault.by))
+    case 'change-address':
+      return each(scene, (machine) => changeAddress(scene, machine))
     case 'drain':
       return each(scene, (machine) => drain(scene, machine))
     case 'add-members':
@@ -239,6 +241,21 @@ function jumpClock(scene: Scene, machine: Machine, by: string): Undo {
   if (machine.isUp) scene.tally.effect++
   machine.jumpClock(isBack ? -us : us)
   mark(scene, [machine], 'clock off')
+  return () => {}
+}
+
+/** Simulated links have no addresses, so only the tasks notice it. */
+function changeAddress({ tally }: Scene, machine: Machine): Undo {
+  if (!machine.isUp) return () => {}
+  const conditions = [{ code: 'address-gone', message: 'it uses the former address of its node' }]
+  for (const { body } of machine.core.view().allocations({ member: machine.id })) {
+    if (Object.keys(body.ports).length === 0) continue
+    for (const { name: task, state, restarts } of body.tasks) {
+      if (state !== 'running') continue
+      tally.effect++
+      machine.receive({ type: 'task-examined', allocation: body.id, task, restarts, conditions })
+    }
+  }
   return () => {}
 }
 

@@ -118,6 +118,8 @@ export const faultSchema = refine(
         hint: 'must be a duration, with a minus when back',
       }),
     }),
+    /** Gives the targets a new address. Their tasks with ports were bound to the old one, and are restarted. */
+    'change-address': object({ fault: literal('change-address'), ...timing, target: targetSchema }),
     /** Drains the targets, and takes them back into use when the fault ends. */
     drain: object({ fault: literal('drain'), ...striking }),
     'add-members': object({
