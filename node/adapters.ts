@@ -196,6 +196,7 @@ export function createChecks(
   { machine, driver }: AdapterInit,
   runtimes: Runtimes,
   secretsOf: TaskFiles['secretsOf'],
+  beforeFailure?: (ref: TaskRef) => Promise<void>,
 ): CheckMonitor {
   return new CheckMonitor({
     exec: (ref, command, timeoutMs) => runtimes.exec(ref, command, timeoutMs),
@@ -203,6 +204,7 @@ export function createChecks(
     environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...secretsOf(ref) }),
     onChange: (change) => driver.tell({ type: 'check-reported', ...change }),
     machine,
+    beforeFailure,
   })
 }
 

@@ -12,7 +12,7 @@ import { Chore } from '../base/chore.ts'
 import { within } from '../base/within.ts'
 import type { MachineAddresses } from '../machine/addresses.ts'
 import { readProcess } from '../runtime/process-identity.ts'
-import type { Runtime, TaskFacts } from '../runtime/runtime.ts'
+import type { Runtime, TaskFacts, TaskRef } from '../runtime/runtime.ts'
 import { type RunningTask, runningTasks } from '../usage/own-usage.ts'
 import { reachedFileLimit } from './file-limit.ts'
 import { staleAddressOf } from './stale-address.ts'
@@ -53,6 +53,12 @@ export class TaskWatch extends Chore {
   /** For the start of the agent, and for a change of the node's address. */
   async lookAtAll(): Promise<void> {
     await this.#examineAll(runningTasks(this.#init.view()))
+  }
+
+  async lookAt({ allocation: id, task: name }: TaskRef): Promise<void> {
+    const allocation = this.#init.view().allocation(id)?.body
+    const task = allocation?.tasks.find((each) => each.name === name && each.state === 'running')
+    if (allocation && task) await this.#examineAll([{ allocation, task }])
   }
 
   async #examineAll(tasks: readonly RunningTask[]): Promise<void> {

@@ -20,42 +20,47 @@ export interface Called {
 }
 
 /**
- * Returns who is or was connected to these ports, or to all on which somebody listens. `connections` has the form of
- * `/proc/net/tcp`. The system remembers a connection for a minute.
+ * Returns who is or was connected to these ports, or to all on which somebody listens, and whether they still are.
+ * `connections` has the form of `/proc/net/tcp`. The system remembers a connection for a minute.
  */
-export function callersIn(connections: string, ports?: readonly number[]): Set<string> {
+export function callersIn(connections: string, ports?: readonly number[]): Map<string, boolean> {
   const all = parseSockets(connections, ports)
   const wanted = new Set(
     ports ?? all.flatMap(({ port, state }) => (state === 'listening' ? port : [])),
   )
   const callers = all.filter(({ port, state }) => wanted.has(port) && state !== 'listening')
-  return new Set(callers.map(({ port, peer }) => `${port} ${peer}`))
+  return new Map(
+    callers.map(({ port, peer, state }) => [`${port} ${peer}`, state === 'established']),
+  )
 }
 
-async function callersOf({ ports, containers }: Called): Promise<Set<string>> {
+async function callersOf({ ports, containers }: Called): Promise<Map<string, boolean>> {
   const callers = callersIn(await readSockets('self', 'tcp'), ports)
   for (const pid of containers)
     if (await hasOwnNetwork(pid))
-      for (const caller of callersIn(await readSockets(pid, 'tcp'))) callers.add(caller)
+      for (const [caller, isOpen] of callersIn(await readSockets(pid, 'tcp')))
+        callers.set(caller, isOpen)
   return callers
 }
 
 /**
  * Resolves when `delayMs` is over and nobody new has connected for half a second, and 5 s later at the latest. The end
  * of the delay counts as the first half second, so earlier connections, such as those of health checks, cost no time.
+ * It resolves with whether somebody is still connected.
  */
-export async function untilUncalled(called: Called, delayMs: number): Promise<void> {
-  if (called.ports.length === 0) return
-  const until = performance.now() + delayMs + patienceMs
-  let quietMs = Math.min(lookMs, delayMs)
-  await new Promise<void>((resolve) => after(delayMs - quietMs, resolve))
-  const known = await callersOf(called)
-  while (performance.now() < until) {
-    await pause(quietMs)
+export async function untilUncalled(called: Called, delayMs: number): Promise<boolean> {
+  if (called.ports.length === 0) return false
+  let lookAt = performance.now() + delayMs
+  const until = lookAt + patienceMs
+  await new Promise<void>((resolve) => after(Math.max(0, delayMs - lookMs), resolve))
+  const known = new Set((await callersOf(called)).keys())
+  do {
+    await pause(Math.max(0, lookAt - performance.now()))
     const now = await callersOf(called)
-    if ([...now].every((each) => known.has(each))) return
+    if ([...now.keys()].every((each) => known.has(each))) return [...now.values()].includes(true)
     // While connections come and go, the system may leave some out.
-    for (const each of now) known.add(each)
-    quietMs = lookMs
-  }
+    for (const each of now.keys()) known.add(each)
+    lookAt = performance.now() + lookMs
+  } while (performance.now() < until)
+  return true
 }

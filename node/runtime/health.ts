@@ -40,6 +40,8 @@ export interface CheckMonitorOptions {
   /** The variables that a running task was started with. */
   readonly environment: Runtime['environment']
   readonly onChange: (change: CheckChange) => void
+  /** Is awaited before a check is reported as failing, so that a cause outside of the task is reported first. */
+  readonly beforeFailure?: ((ref: TaskRef) => Promise<void>) | undefined
   /** Where the ports of tasks are reached. @default the loopback */
   readonly machine?: Machine
   /** Checks that run at the same time. Each has a socket or a process. @default 32 */
@@ -96,6 +98,7 @@ export class CheckMonitor {
   readonly #engine: CheckTarget['engine']
   readonly #environment: Runtime['environment']
   readonly #onChange: (change: CheckChange) => void
+  readonly #beforeFailure: CheckMonitorOptions['beforeFailure']
   readonly #machine: Machine | undefined
   readonly #concurrency: number
   readonly #random: () => number
@@ -108,6 +111,7 @@ export class CheckMonitor {
     this.#engine = options.engine
     this.#environment = options.environment
     this.#onChange = options.onChange
+    this.#beforeFailure = options.beforeFailure
     this.#machine = options.machine
     this.#concurrency = options.concurrency ?? 32
     this.#random = options.random ?? Math.random
@@ -234,6 +238,7 @@ export class CheckMonitor {
     if (passing) {
       if (isTurn) this.#tell(check, passing, '')
     } else if (isTurn || isPatienceOver(check)) {
+      if (isTurn) await this.#beforeFailure?.(check.ref)
       const output = await this.#shown(check, result)
       if (check.isWatched && (isTurn || output !== check.told)) this.#tell(check, passing, output)
     }

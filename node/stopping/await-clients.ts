@@ -23,8 +23,9 @@ export async function awaitClients(
   // The health checks of a sidecar would look like clients, and decide nothing any more.
   for (const { name } of body.tasks) checks.unwatch(allocation, name)
   const containers = body.tasks.flatMap(({ containerId, pid }) => (containerId && pid ? [pid] : []))
-  if (delayMs > 0) await untilUncalled({ ports: Object.values(body.ports), containers }, delayMs)
-  if (drains) await untilAnswered(await servedPorts(body, spec), graceMs)
+  const called = { ports: Object.values(body.ports), containers }
+  const mayBeConnected = delayMs === 0 || (await untilUncalled(called, delayMs))
+  if (drains && mayBeConnected) await untilAnswered(await servedPorts(body, spec), graceMs)
 }
 
 /**

@@ -1,4 +1,5 @@
 /** What the engine and the kernel know of a running container, and of the engine's default bridge. */
+import { readFile } from 'node:fs/promises'
 import type Docker from 'dockerode'
 import { Cgroup } from '../cgroup.ts'
 import type { EngineBridge, TaskFacts } from '../runtime.ts'
@@ -6,7 +7,7 @@ import { variablesOf } from '../secret-variables.ts'
 import { ask, inspect, isLocal } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
 import type { KnownContainer } from './known-containers.ts'
-import { groupsOf } from './usage.ts'
+import { groupsIn, groupsOf } from './usage.ts'
 
 /** These stay as they are while a container runs, so the engine is asked once for each start. */
 const lasting = new WeakMap<KnownContainer, Omit<TaskFacts, 'isPaused'>>()
@@ -33,10 +34,18 @@ async function readLasting(
   const { HOST, STARLING_ADVERTISED } = variablesOf(found.Config.Env ?? [])
   return {
     pid: known.process?.pid,
-    cgroup: new Cgroup(groupsOf(found.State.Pid, found.Id)),
+    cgroup: new Cgroup([...groupsOf(found.State.Pid, found.Id), ...(await freezerOf(found))]),
     env: { HOST, STARLING_ADVERTISED },
     publishedAt: publisher === undefined ? [] : publishedAt(publisher),
   }
+}
+
+/** In version 1 of control groups, the engine pauses a container in a hierarchy that limits nothing. */
+async function freezerOf({ Id, State }: Docker.ContainerInspectInfo): Promise<string[]> {
+  const groups = await readFile(`/proc/${State.Pid}/cgroup`, 'latin1').catch(() => '')
+  return groupsIn(groups, Id, [
+    { path: '/sys/fs/cgroup/freezer', version: 1, controllers: ['freezer'] },
+  ])
 }
 
 /** The addresses of the machine at which the container publishes ports. */

@@ -11,6 +11,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Node } from '../../../node/api/nodes.ts'
 import type { Report } from '../../../node/doctor/rules/facts.ts'
+import { usualRange } from '../../../protocol/discovery/address-range.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { whyNoEngine } from '../../node/runtime/docker/engine.ts'
 import { hasNft } from '../beds/firewall.ts'
@@ -71,6 +72,37 @@ step('behind a NAT a task binds the local address, and is reached from all nodes
   await bed.answers(1, 'http://10.66.0.103:30003', expected)
   const { address, bindAddress } = await nodeOf('n3')
   assert.equal([address, bindAddress], ['10.66.0.103', '10.66.0.3'])
+})
+
+/** Stops the names process, as a lack of CPU would, and prints how many of 900 clients get a connection meanwhile. */
+const crowd = `const [pid, host] = process.argv.slice(2)
+process.kill(Number(pid), 'SIGSTOP')
+let connected = 0
+const end = () => {
+  process.kill(Number(pid), 'SIGCONT')
+  process.stdout.write(String(connected), () => process.exit())
+}
+setTimeout(end, 30000)
+for (let i = 0; i < 900; i++) require('node:net').connect(80, host, () => ++connected === 900 && end())`
+
+step('clients of a service address queue up while the proxy gets no CPU', async () => {
+  const listed = await bed.sh(3, 'ss -Hltnp sport = :30003')
+  const [, pid] = /pid=(\d+)/.exec(listed)!
+  const file = join(bed.cluster.directory, 'crowd.cjs')
+  writeFileSync(file, crowd)
+  assert.is(await bed.sh(3, `${process.execPath} ${file} ${pid} ${usualRange.api}`), '900')
+})
+
+step('the proxy outlives a time without file descriptors', async () => {
+  const pidOf = async () => /pid=(\d+)/.exec(await bed.sh(3, 'ss -Hltnp sport = :30003'))?.[1]
+  const pid = await pidOf()
+  // It checks its route every 2 s, and nothing tells of a check that has failed.
+  await bed.sh(
+    3,
+    `prlimit --pid ${pid} --nofile=3: && sleep 3; prlimit --pid ${pid} --nofile=1024:`,
+  )
+  await bed.answers(3, await bed.urlOf('behind'), '10.66.0.3 10.66.0.103')
+  assert.is(await pidOf(), pid)
 })
 
 /** Ends at SIGTERM. It answers `/held` once the file is there, and never closes an idle connection. */

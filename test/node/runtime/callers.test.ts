@@ -24,7 +24,7 @@ calling('listeners and other ports are not callers', () => {
     '0000000000000000FFFF00000100420A:C005',
   ]
   assert.equal(
-    [...callersIn(table, [0x1f90])],
+    [...callersIn(table, [0x1f90]).keys()],
     callers.map((each) => `8080 ${each}`),
   )
 })
