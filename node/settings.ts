@@ -156,7 +156,7 @@ export const settingTable = {
   },
   listen: {
     value: 'HOST:PORT',
-    help: 'address for other agents; 0.0.0.0:4601 for several machines',
+    help: 'address for other agents; 0.0.0.0:4601 or [::]:4601 for several machines',
     fallback: `127.0.0.1:${defaultPort}`,
   },
   advertise: {

@@ -143,7 +143,8 @@ export const taskSchema = refine(
       [{ type: 'http', port: 'http', path: '/healthz' }],
     ),
     stopGrace: described(
-      'How long the task has to end after its stop signal. Then it is killed.',
+      'How long the task has to end after its stop signal. Then it is killed. Before that signal, an instance of a ' +
+        'service waits for its open requests, for this time at most.',
       withDefault(duration, '10s'),
     ),
     stopSignal: described(
