@@ -8,7 +8,7 @@ import { rulesAboutSlots } from '../placement/fit/allowed-places.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
 import { areSameImages } from '../placement/job/images.ts'
 import type { Job } from '../placement/job/job.ts'
-import { hashesOf, isSameWork, specHashOf } from '../placement/job/spec-hash.ts'
+import { hashesOf, isSameWork, specHashOf, withoutSettings } from '../placement/job/spec-hash.ts'
 import type { Images } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { kinds } from '../records/kinds.ts'
@@ -32,9 +32,12 @@ export function inheritedHash(
   const same = earlier.find(
     (each) => isSameWork(each.spec, spec) && areSameImages(each.images, images),
   )
-  if (same === undefined || same.specHash === specHashOf(spec)) return undefined
+  if (same === undefined) return undefined
+  // The hash of the settings is added when the version is read.
+  const hash = withoutSettings(same.specHash)
+  if (hash === specHashOf(spec)) return undefined
   const mayStay = spec.type !== 'service' || isAlikeAboutSlots(same.spec, spec)
-  return mayStay || facts.allowsPlacesOf(spec) ? same.specHash : undefined
+  return mayStay || facts.allowsPlacesOf(spec) ? hash : undefined
 }
 
 function isAlikeAboutSlots(a: JobSpec, b: JobSpec): boolean {

@@ -28,8 +28,9 @@ export interface SpecHashes {
 
 export function hashesOf({ runs, spec }: Pick<JobBody, 'runs' | 'spec'>): SpecHashes {
   const plainHash = specHashOf(spec)
-  if (runs === undefined || runs === plainHash) return { specHash: plainHash, plainHash: undefined }
-  return { specHash: runs, plainHash }
+  // Earlier releases wrote the hash of the settings into this field, too.
+  const specHash = runs === undefined ? plainHash : withoutSettings(runs)
+  return { specHash, plainHash: specHash === plainHash ? undefined : plainHash }
 }
 
 /** A version whose settings are not all set is the same whatever they were. */

@@ -129,6 +129,21 @@ variables('a lost slot runs again after its secret was deleted and set anew', ()
   assert.equal(valuesGiven(agents), Array(5).fill('100 two'))
 })
 
+variables('an edit that keeps the tasks keeps the instances, and lost ones come back once', () => {
+  const agents = rolledOut({})
+  const before = agents.tasks((allocation) => allocation)
+  const { spec } = agents.core('a').view().job('web')
+  agents.submit('a', { ...spec, labels: { team: 'shop' } })
+  agents.advance(60 * second)
+  assert.equal(
+    agents.tasks((allocation) => allocation),
+    before,
+  )
+  agents.powerOff('b')
+  agents.advance(60 * second)
+  assert.equal([agents.tasks().length, agents.core('a').view().job('web').healthy], [5, 5])
+})
+
 function setKey(agents: Agents, text: string): void {
   const value = { sealed: { key: 'k', text }, valueId: text } as const
   const command = { type: 'set-secret', name: 'shop/key', ifMatch: null, copies: null } as const
