@@ -16,6 +16,8 @@ import type { Calm } from './calm.ts'
 export const measures = ['cpu', 'memory', 'instances'] as const
 export type Use = { [measure in (typeof measures)[number]]: number }
 
+export type Taken = Pick<RunningTask, 'job' | 'slot' | 'resources'>
+
 /** A keeper may act on the limit as it was so long ago. */
 const newsUs = 3_000_000
 
@@ -26,7 +28,7 @@ export function useOfSlot({ cpu, memory }: Pick<Resources, 'cpu' | 'memory'>): U
 /** A slot with two instances counts as the smaller or the larger one. */
 export function useOfFolder(
   folder: string,
-  tasks: readonly RunningTask[],
+  tasks: readonly Taken[],
   choose: (a: number, b: number) => number,
 ): Use {
   const slots = new Map<string, Use>()

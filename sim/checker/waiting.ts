@@ -10,7 +10,7 @@ import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'
-import { measures, useOfFolder, useOfSlot } from './quotas.ts'
+import { measures, type Taken, useOfFolder, useOfSlot } from './quotas.ts'
 
 /** A quarantine that ends within this time is waited for. */
 const quarantineMs = 130_000
@@ -56,7 +56,7 @@ export class Waiting {
     return quotas.some((quota) => {
       if (!isWithin(quota.folder, id)) return false
       const tasks = this.#simulator.machines.flatMap(({ runtime }) => runtime.running())
-      const used = useOfFolder(quota.folder, tasks, Math.max)
+      const used = useOfFolder(quota.folder, [...tasks, ...keptPlaces(witness, id)], Math.max)
       const share = mayBorrow(quota) ? (quota.share ?? { cpu: 0 }) : {}
       const bounds: readonly Partial<typeof used>[] = [quota.limit ?? {}, share]
       return bounds.some((most) =>
@@ -72,6 +72,16 @@ export class Waiting {
       .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
+}
+
+/** A slot of a service keeps its place in a quota while it has no instance. These are the slots of other jobs. */
+function keptPlaces({ core }: Machine, except: string): Taken[] {
+  const view = core.view()
+  const services = view.jobs((id) => id !== except).filter(({ spec }) => spec.type === 'service')
+  return services.flatMap(({ id, count }) => {
+    const last = new Map(view.allocations({ job: id }).map(({ body }) => [body.slot, body]))
+    return [...last.values()].filter(({ slot }) => slot < count)
+  })
 }
 
 function hasRoom({ capacity, runtime }: Machine, { activeSpec }: JobView): boolean {
