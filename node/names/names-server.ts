@@ -1,5 +1,6 @@
 /** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
 import { rmSync } from 'node:fs'
+import type { Socket } from 'node:net'
 import { Meters } from '../autoscale/traffic/meters.ts'
 import { lacksDescriptors } from '../base/errors.ts'
 import { leadsToSquatter } from '../runtime/isolation/squatters.ts'
@@ -23,6 +24,16 @@ const successionMs = 3_600_000
 const lookMs = 1000
 const mendMs = 2000
 
+/** Without a descriptor the check cannot be made, and then the connection is not used. */
+function mayBeSquatter(server: Socket): boolean {
+  try {
+    return leadsToSquatter(server)
+  } catch (error) {
+    if (lacksDescriptors(error)) return true
+    throw error
+  }
+}
+
 export class NamesServer {
   readonly #footprint: Footprint
   readonly #network: number
@@ -33,7 +44,7 @@ export class NamesServer {
     this.#balancer,
     this.#meters,
     (server) =>
-      server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && leadsToSquatter(server),
+      server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && mayBeSquatter(server),
   )
   readonly #datagrams = new DatagramProxy(this.#balancer, this.#meters)
   readonly #dns = new DnsServer()

@@ -5,6 +5,7 @@
  */
 import { connect, isIP, type Socket } from 'node:net'
 import { setImmediate as afterEvents, setTimeout as pause } from 'node:timers/promises'
+import { lacksDescriptors } from '../base/errors.ts'
 import type { HostPort } from '../network/wire/address.ts'
 import type { NameTable } from './table.ts'
 
@@ -115,8 +116,10 @@ export async function answers(agent: HostPort, withinMs: number): Promise<boolea
       const socket = connect(agent)
       sockets.push(socket)
       socket.once('connect', hear)
-      socket.on('error', ({ code }: NodeJS.ErrnoException) => {
-        if (code === 'ECONNREFUSED' || code === 'ECONNRESET') hear()
+      socket.on('error', (error: NodeJS.ErrnoException) => {
+        // A machine that could not be asked does not count as silent.
+        if (error.code === 'ECONNREFUSED' || error.code === 'ECONNRESET' || lacksDescriptors(error))
+          hear()
       })
       await pause(againMs, undefined, { signal: ended.signal }).catch(() => undefined)
     }
