@@ -129,7 +129,7 @@ variables('a lost slot runs again after its secret was deleted and set anew', ()
   assert.equal(valuesGiven(agents), Array(5).fill('100 two'))
 })
 
-variables('an edit that keeps the tasks keeps the instances, and lost ones come back once', () => {
+variables('an edit that keeps the tasks keeps the instances, and a new value still comes', () => {
   const agents = rolledOut({})
   const before = agents.tasks((allocation) => allocation)
   const { spec } = agents.core('a').view().job('web')
@@ -139,9 +139,9 @@ variables('an edit that keeps the tasks keeps the instances, and lost ones come 
     agents.tasks((allocation) => allocation),
     before,
   )
-  agents.powerOff('b')
+  setKey(agents, 'two')
   agents.advance(60 * second)
-  assert.equal([agents.tasks().length, agents.core('a').view().job('web').healthy], [5, 5])
+  assert.equal(valuesGiven(agents), Array(5).fill('100 two'))
 })
 
 function setKey(agents: Agents, text: string): void {
