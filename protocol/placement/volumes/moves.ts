@@ -110,8 +110,11 @@ export class VolumeMoves {
     if (ids === undefined) return false
     this.#underWay.delete(event.id)
     this.touch()
-    const volumes = this.#init.own.all().filter(({ id }) => ids.includes(id))
+    const { own, known, context } = this.#init
+    const volumes = own.all().filter(({ id }) => ids.includes(id))
     if (event.type === 'effect-failed') this.#giveUp(volumes, event.detail, now)
+    // The slot may have gone on without it, and must not get it back under another id.
+    else if (volumes.some(({ id }) => known.isGivenUp(context.self, id))) this.#keep(volumes)
     else this.#offer(volumes, now, out)
     return true
   }

@@ -201,6 +201,18 @@ volumes('the version that a slot falls back to loses no more than the newest one
   assert.equal(places(agents), [])
 })
 
+volumes('a volume that is deleted while it moves does not come back on the other node', () => {
+  const [agents, old] = begin()
+  stopJob(agents)
+  const to = agents.members().find((each) => each !== old.member)!
+  agents.ask(to, { type: 'move-volume', member: old.member, volume: old.id, to, copies: null })
+  agents.advance(second / 2)
+  assert.is(volumesOf(agents)[0]!.state, 'moving')
+  assert.ok(giveUp(agents, old, {}).ok)
+  agents.advance(20 * second)
+  assert.equal(volumesOf(agents), [])
+})
+
 volumes('the size of a volume is told although it is a small part of its limit', () => {
   const [agents, { id: volume, member }] = begin({ ...job, volumes: [{ ...data, size: 512 }] })
   for (const used of [39, 41, 1]) {
