@@ -177,6 +177,11 @@ export class VolumeChecker implements VolumeWatcher {
     const inherited = dataset.source && this.#replaced.get(dataset.source.dataset)
     const replaced = this.#replaced.get(dataset) ?? new Set(inherited)
     this.#replaced.set(dataset, replaced)
+    const { follows } = volume.body!
+    const followed = follows && this.#track(follows.member, follows.volume)
+    // A recovery may follow another one before an instance was healthy.
+    if (followed?.isRecovered && followed.directory && dataset.source && isTrial(followed.body!))
+      replaced.add(followed.directory.dataset)
     let isAllowed = false
     for (const last of slot.current) {
       if (replaced.has(last)) isAllowed = true
