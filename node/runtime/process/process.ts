@@ -164,7 +164,7 @@ class LocalProcesses implements ProcessRuntime {
     })
     const started = this.#remember(record, 'started')
     started.watchChild(wrapper)
-    this.#logs.hold(task).watch()
+    this.#logs.watch(task)
     open()
     return { pid: record.command.pid, containerId: null }
   }
@@ -208,7 +208,7 @@ class LocalProcesses implements ProcessRuntime {
       .adopt(this.#bootId)
       .then(() => {
         if (task.exit === undefined) {
-          this.#logs.hold(record).watch()
+          this.#logs.watch(record)
           return task
         }
         this.#retire(task, task.exit)

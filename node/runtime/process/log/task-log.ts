@@ -44,7 +44,7 @@ const burstBytesMax = 64 * 1024
 /** 24 bytes each: 10 MiB, which is enough for a log of lines of 80 bytes. */
 const momentsMax = 400_000
 /** How much of a full log stays. */
-const keptShare = 0.75
+export const keptShare = 0.75
 const newline = 10
 
 export class TaskLog {

@@ -1,7 +1,8 @@
 /** The logs that are in use: of tasks that run, and those that somebody reads. Of others nothing is in memory. */
 import { type TaskRef, taskKey } from '../../runtime.ts'
 import { taskPaths } from '../../task-directory.ts'
-import { TaskLog } from './task-log.ts'
+import { LogKeeper } from './keeper.ts'
+import { keptShare, TaskLog } from './task-log.ts'
 
 /** A task that writes 100 MB/s exceeds its limit by 100 MB. */
 const trimIntervalMs = 1000
@@ -16,11 +17,24 @@ export class TaskLogs {
   readonly #dataDir: string
   readonly #bytesMax: number
   readonly #held = new Map<string, Held>()
+  readonly #keeper: LogKeeper
+  #isKept = false
   readonly #timer = setInterval(() => this.#trim(), trimIntervalMs).unref()
 
   constructor(dataDir: string, bytesMax: number) {
     this.#dataDir = dataDir
     this.#bytesMax = bytesMax
+    this.#keeper = new LogKeeper({ dataDir, bytesMax, bytesKept: Math.ceil(keptShare * bytesMax) })
+  }
+
+  /** Follows the log of a task that runs, until `end`. */
+  watch(ref: TaskRef): void {
+    const log = this.hold(ref)
+    log.watch()
+    // The keeper may have freed its beginning while no agent ran.
+    log.trimIfFull().catch(() => undefined)
+    if (!this.#isKept) this.#keeper.beat()
+    this.#isKept = true
   }
 
   /** Each `hold` needs a `release`. */
@@ -47,12 +61,14 @@ export class TaskLogs {
   }
 
   #trim(): void {
+    if (this.#isKept) this.#keeper.beat()
     // The disk is probably full. The next second brings another attempt.
     for (const { log } of this.#held.values()) log.trimIfFull().catch(() => undefined)
   }
 
   async close(): Promise<void> {
     clearInterval(this.#timer)
+    this.#keeper.close()
     await Promise.all([...this.#held.values()].map(({ log }) => log.close()))
   }
 }
