@@ -252,6 +252,11 @@ export class Agent {
   leave(): number {
     this.#isLeaving = true
     const keepTasks = this.#init.settings.onStop === 'keep'
+    if (this.#directory.journal.isUnwritten) {
+      // The core has not begun, so there is nobody to tell.
+      void (keepTasks ? this.close() : this.#giveWay())
+      return keepTasks ? 0 : longestStopMs(this.view())
+    }
     this.#driver.tell({ type: 'leave-requested', keepTasks })
     return keepTasks ? 0 : longestStopMs(this.view())
   }
@@ -379,6 +384,8 @@ export class Agent {
   #followNotifications(): void {
     const nameOf = (member: MemberId) => nodeName(this.view(), member)
     this.#notifications.subscribe(({ notification }) => {
+      // If the disk refuses the epoch, reads are answered from the journal meanwhile.
+      if (notification.type === 'storage-failed') this.#begun.resolve()
       this.#metrics.count(notification)
       this.#names.follow()
       if (notification.type === 'job-changed') this.#addressNews.follow()

@@ -141,6 +141,11 @@ export class MemberCore implements Core {
   #begin(event: Event, now: Millis, out: Effect[]): void {
     const { epoch, placement, membership } = this.parts
     const held = epoch.hold(event, () => this.#nextEffectId(), now, out)
+    if (!epoch.isDurable && epoch.hasFailed && !this.#isInformed) {
+      // The view shows what the journal has meanwhile. Nothing of it may be said to others yet.
+      placement.onRecordsChanged(this.#journaledKeys(), now, [])
+      this.#isInformed = true
+    }
     if (!epoch.isDurable) return
     this.#time.begin(now)
     if (!this.#isInformed) placement.onRecordsChanged(this.#journaledKeys(), now, out)

@@ -1,7 +1,8 @@
 /**
  * The epoch: how often this member has started. It is the incarnation that the member starts with and the
  * upper half of every counter that it uses, so it must be durable before anything is said: a crash between
- * saying and writing would otherwise use a dot twice. Until then events are held, in order and bounded.
+ * saying and writing would otherwise use a dot twice. Until then events are held, in order and bounded. If the
+ * disk refuses the epoch, clients are told so, and what other members send is dropped.
  */
 import { type EffectId, type Millis, numbersPerEpoch } from './base/id.ts'
 import { limits } from './base/limits.ts'
@@ -11,6 +12,13 @@ import type { Event } from './contract/event.ts'
 const key = 'self/epoch'
 const saltKey = 'self/salt'
 const retryMs = 1000
+const repeated: readonly Event['type'][] = [
+  'message-received',
+  'broadcast-received',
+  'message-refused',
+  'loop-delayed',
+  'volume-measured',
+]
 
 /** What the journal says after so many starts. */
 export function epochWrite(starts: number): StoreWrite {
@@ -32,6 +40,8 @@ export class Epoch {
   #held: Event[] | undefined = []
   #id: EffectId | undefined
   #retryAt: Millis | undefined
+  /** The disk has refused the epoch at least once. */
+  hasFailed = false
 
   constructor(journal: Iterable<StoreWrite>) {
     let last = 0
@@ -57,13 +67,19 @@ export class Epoch {
     if (event.type === 'persisted' && event.id === this.#id) {
       this.#held = undefined
       this.#retryAt = undefined
+      if (this.hasFailed) out.push({ type: 'notify', notification: { type: 'storage-recovered' } })
       return held
     }
     if (event.type === 'effect-failed' && event.id === this.#id) {
       this.#id = undefined
       this.#retryAt = now + retryMs
-      out.push({ type: 'notify', notification: { type: 'storage-failed', code: event.code } })
-    } else if (event.type !== 'tick' && held.length < limits.heldEvents) held.push(event)
+      if (!this.hasFailed)
+        out.push({ type: 'notify', notification: { type: 'storage-failed', code: event.code } })
+      this.hasFailed = true
+      this.#held = held.filter((each) => outlastsFailure(each, out))
+    } else if (event.type !== 'tick' && (!this.hasFailed || outlastsFailure(event, out))) {
+      if (held.length < limits.heldEvents) held.push(event)
+    }
     const isFirst = this.#id === undefined && this.#retryAt === undefined
     if (isFirst || (this.#retryAt !== undefined && now >= this.#retryAt)) {
       this.#retryAt = undefined
@@ -72,4 +88,13 @@ export class Epoch {
     }
     return []
   }
+}
+
+/** The wait may be long, so only what nobody would repeat is held. Answers the event if it is a request. */
+function outlastsFailure(event: Event, out: EffectSink): boolean {
+  if (event.type !== 'request-received') return !repeated.includes(event.type)
+  const detail = 'the disk of this node refuses writes; nothing was changed, ask another node'
+  const reply = { ok: false, problem: { code: 'storage-failed', detail } } as const
+  out.push({ type: 'reply', request: event.request, reply })
+  return false
 }

@@ -208,9 +208,11 @@ function monitoringRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: readinessShape }, 503: { shape: problemShape } },
       open: true,
       handle() {
-        if (!backend.ready())
-          throw new RequestProblem('not-ready', 'the agent is starting or leaving')
         const troubles = backend.troubles()
+        if (!backend.ready()) {
+          const detail = ['the agent is starting or leaving', ...troubles].join('; ')
+          throw new RequestProblem('not-ready', detail)
+        }
         if (troubles.length === 0) return { status: 'ok' }
         const conditions = backend.conditions?.() ?? []
         return { status: 'degraded', troubles, ...(conditions.length > 0 && { conditions }) }

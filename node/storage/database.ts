@@ -26,7 +26,8 @@ export type Database = ClassicLevel<string, Uint8Array>
 export type Salvage = (found: readonly StoreWrite[]) => Promise<readonly StoreWrite[]>
 
 export interface Checked {
-  readonly database: Database
+  /** A failure if the disk has no room to open it. Then its entries were read from the files. */
+  readonly database: Database | StoreFailure
   readonly tally: Tally
   /** All entries but the tally. */
   readonly values: Map<string, Value>
@@ -56,6 +57,7 @@ export async function openChecked(
     return await openSound(directory)
   } catch (error) {
     const failure = storeFailure(error)
+    if (failure.code === 'disk-full' && hasRun) return readClosed(directory, failure)
     if (failure.code !== 'corrupt' || salvage === undefined) throw failure
     await replace(directory, () => salvage(foundIn(directory)))
     return { ...(await openSound(directory)), damage: failure.message }
@@ -83,6 +85,18 @@ async function openSound(directory: string): Promise<Checked> {
     await database.close()
     throw error
   }
+}
+
+/** LevelDB writes when it is opened. The files have passed their checksums by now. */
+function readClosed(directory: string, failure: StoreFailure): Checked {
+  const tally = new Tally()
+  const values = new Map<string, Value>()
+  for (const [key, value] of readable(journalIn(directory))) {
+    if (key === tallyKey) continue
+    tally.add(key, value)
+    values.set(key, read(key, value))
+  }
+  return { database: failure, tally, values }
 }
 
 function read(key: string, bytes: Uint8Array): Value {

@@ -53,12 +53,20 @@ export class DiskWatch extends Chore {
         'the agent has stood still: it was frozen, it waited for a disk, or its machine was overloaded',
       )
     this.#journal.look()
+    if (!this.#journal.isHung) void this.#journal.reserve.fill()
   }
 }
 
 /** The command `doctor` knows a hung disk by this text. */
 export const hungDisk =
   'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
+
+const unwrittenDisk =
+  'the disk refuses writes, since it is full or read-only. This agent watches its tasks and answers reads, and joins ' +
+  'its cluster once it can write'
+
+const spentReserve =
+  'the disk is full: this agent has used its reserve to start, and will soon refuse changes'
 
 /** What the node's record and `/readyz` both say of the disk. */
 export function storageTroubles(
@@ -67,10 +75,12 @@ export function storageTroubles(
 ): string[] {
   // To look for a damaged journal might block the agent.
   if (journal.isHung) return [hungDisk]
+  if (journal.isUnwritten) return [unwrittenDisk]
   const refusal = view?.counts().storageFailed
     ? [
         'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only',
       ]
     : []
+  if (refusal.length === 0 && journal.reserve.isSpent) refusal.push(spentReserve)
   return [...refusal, ...journal.troubles(), ...setAside.troubles(view)]
 }

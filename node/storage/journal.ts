@@ -27,6 +27,7 @@ import {
   type Salvage,
 } from './database.ts'
 import { inodeOf, OpenFiles } from './lost-files.ts'
+import { Reserve } from './reserve.ts'
 import { type Store, StoreFailure, storeFailure } from './store.ts'
 import { type Operation, type Tally, tallyKey } from './tally.ts'
 
@@ -70,15 +71,18 @@ export async function openJournal(
   salvage?: Salvage,
   hasRun = false,
 ): Promise<Journal> {
+  const reserve = new Reserve(directory)
+  if (hasRun) await reserve.releaseIfFull()
   const checked = await openChecked(directory, salvage, hasRun)
   await writeFile(pidFile(directory), `${process.pid}\n`).catch(() => undefined)
-  return new Journal(directory, checked)
+  return new Journal(directory, checked, reserve)
 }
 
 export class Journal implements Store {
   readonly counters: JournalCounters = { batches: 0, writes: 0, failures: 0, seconds: 0 }
   /** What was wrong with the journal that this start has set aside. */
   readonly damage: string | undefined
+  readonly reserve: Reserve
   listener: JournalListener | undefined
   readonly #directory: string
   readonly #inode: string | undefined
@@ -100,10 +104,12 @@ export class Journal implements Store {
   #writing: Promise<void> | undefined
   #isClosed = false
 
-  constructor(directory: string, { database, tally, values, damage }: Checked) {
+  constructor(directory: string, { database, tally, values, damage }: Checked, reserve: Reserve) {
+    this.reserve = reserve
     this.#directory = directory
     this.#inode = inodeOf(directory)
-    this.#files = new OpenFiles(database)
+    if (database instanceof StoreFailure) this.#failure = database
+    else this.#files = new OpenFiles(database)
     this.#tally = tally
     this.#values = values
     this.damage = damage
@@ -111,6 +117,11 @@ export class Journal implements Store {
 
   get isHung(): boolean {
     return this.#looks >= hungLooks
+  }
+
+  /** The disk has refused every write since the start, so the agent has not joined its cluster. */
+  get isUnwritten(): boolean {
+    return this.#failure !== undefined && this.counters.batches === 0
   }
 
   /** Has to be called every five seconds. It finds a hung disk and lost files also while nothing is written. */

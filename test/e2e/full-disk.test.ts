@@ -3,11 +3,22 @@
  * again when there is room. Its data directory is a small memory disk, which needs root.
  */
 import { spawnSync } from 'node:child_process'
-import { closeSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { starling } from './command-line.ts'
 import {
   agree,
   type ClusterShape,
@@ -153,6 +164,64 @@ full('it is itself again when there is room, and has lost nothing', async () => 
   small().start()
   await cluster.whole()
   await settles(cluster.agents, wanted, 30_000)
+})
+
+const detailOf = async (path: string) => await (await small().request('GET', path)).text()
+
+full('an agent starts on a full disk with its reserve, and says so', async () => {
+  await until(() => existsSync(join(folder, 'reserve')), 'the reserve is there', 30_000)
+  await small().kill()
+  fill()
+  small().start()
+  await cluster.whole()
+  assert.match(await detailOf('/readyz'), 'the disk is full')
+  await settles(cluster.agents, wanted, 30_000)
+})
+
+full(
+  'without a reserve it adopts its tasks, answers reads, and joins when there is room',
+  async () => {
+    const pids = small().taskPids()
+    await small().kill()
+    fill()
+    small().start()
+    const says = async () => /the disk refuses writes/.test(await detailOf('/readyz').catch(String))
+    await until(says, 'it says why it is not ready', 60_000)
+    await until(async () => (await small().request('GET', '/v1/jobs/steady')).ok, 'it knows jobs')
+    await isRefused(await submit(small(), 'refused', 1))
+    assert.match((await starling(small(), 'doctor')).out, 'the disk refuses writes')
+    assert.ok(pids.length > 0 && pids.every(isProcess))
+    rmSync(join(folder, 'ballast'))
+    await cluster.whole()
+    assert.is((await submit(small(), 'later', 1)).status, 201)
+    await settles(cluster.agents, wanted, 60_000)
+    assert.not.match(small().log(), 'the journal was damaged')
+  },
+)
+
+full('a log stays within its limit while the agent is dead or frozen', async () => {
+  const gate = join(cluster.directory, 'flood')
+  const script = `while :; do until rm ${gate}; do sleep 0.1; done 2>&-; yes | head -c 80000000; done`
+  const constraints = [{ attribute: 'node.name', operator: '=', value: 'n2' }]
+  const tasks = [{ name: 'main', process: { command: ['sh', '-c', script] } }]
+  await other().request('POST', '/v1/jobs', { id: 'flood', constraints, tasks })
+  await until(() => isRunning(other(), 'flood', 1), 'it runs', 30_000)
+  const allocation = other()
+    .taskAllocations()
+    .find((each) => each.startsWith('flood.'))!
+  const log = join(other().data, 'allocations', allocation, 'main/stdout.log')
+  const isLimited = (bytes: number) => () =>
+    statSync(log).size >= bytes && statSync(log).blocks * 512 <= 33 * 2 ** 20
+  process.kill(other().pid, 'SIGSTOP')
+  writeFileSync(gate, '')
+  await until(isLimited(80e6), 'the log is trimmed while the agent is frozen', 60_000).finally(() =>
+    other().kill(),
+  )
+  writeFileSync(gate, '')
+  await until(isLimited(160e6), 'the log is trimmed while the agent is dead', 60_000)
+  const keeper = Number(readFileSync(join(other().data, 'log-keeper.pid'), 'utf8'))
+  other().killTasks()
+  await until(() => !isProcess(keeper), 'the keeper ends with the last task', 60_000)
 })
 
 disk.run()

@@ -13,7 +13,7 @@ const table: readonly Row[] = [
     'Start the engine anew with `systemctl restart docker`. If it answers, see whether the agent may use its socket.',
   ],
   [
-    /^the disk refuses writes|is not on the disk/,
+    /^the disk (refuses writes|is full)|is not on the disk/,
     problem,
     'disk-full',
     'Make room on the disk of its data directory. If there is room, see whether the disk is read-only or broken.',
