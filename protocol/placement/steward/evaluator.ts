@@ -107,8 +107,7 @@ export class Evaluator {
     this.autoscaler.follow(job, now)
     if (job.schedule !== undefined) return this.#reviewSchedule(job, now)
     const statusOf = this.statuses(job, now)
-    const wantedSlot = (other: Job) =>
-      this.#reconcile(other, this.statuses(other, now), now).place[0]?.slot
+    const wantedSlot = (other: Job) => this.#wantedSlot(other, now)
     const evaluation = { job, statusOf, wantedSlot, budget, now, out }
     const wanted = this.#withoutHaste(this.#reconcile(job, statusOf, now), now)
     const plan = this.#move(wanted, evaluation)
@@ -287,6 +286,8 @@ export class Evaluator {
     const plan = this.#reconcile(job, statusOf, now, isDryRun)
     const quarantine = isDryRun ? undefined : this.#init.steward.quarantines.of(id, now)
     const slotSearch = this.#init.slotPlacer.searchFor({ job, ring, statusOf, now })
+    const contest = this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now })
+    const wantedSlot = (other: Job) => this.#wantedSlot(other, now)
     return {
       job,
       steward: isSystem ? undefined : this.#init.stewardship.stewardOf(id),
@@ -300,7 +301,9 @@ export class Evaluator {
       isolated: isDryRun ? undefined : this.#isolatedBecause(job, plan, now),
       ring,
       slotSearch,
-      contest: this.#init.slotPlacer.contestFor(slotSearch, { job, ring, now }),
+      contest,
+      keptFrom: (slot) =>
+        this.#init.slotPlacer.whyKept(slot, { job, slotSearch, contest, wantedSlot }),
       config,
       settingsSince: (since) => settingsSetSince(job.spec, since, context),
       asked: (slot) => this.#init.pending.slotsOf(id).get(slot)?.member,
@@ -316,6 +319,10 @@ export class Evaluator {
       return undefined
     const mayPreempt = this.#init.slotPlacer.mayStopOthers(job)
     return isolation.ofJob(job, now) ?? (mayPreempt ? isolation.ofAnyHarm(now) : undefined)
+  }
+
+  #wantedSlot(job: Job, now: Millis): number | undefined {
+    return this.#reconcile(job, this.statuses(job, now), now).place[0]?.slot
   }
 
   #reconcile(

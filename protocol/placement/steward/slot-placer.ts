@@ -7,7 +7,7 @@ import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
 import { Contest } from '../contention/contest.ts'
-import { KeptRoom } from '../contention/kept-room.ts'
+import { type Asking, KeptRoom } from '../contention/kept-room.ts'
 import type { Scarcity } from '../contention/scarcity.ts'
 import { refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
@@ -272,6 +272,15 @@ export class SlotPlacer {
     const { seen, unplaced: yielding } = this.#yieldOf(chosen, placing)
     if (yielding === undefined) this.#requests.send(wanted, { member: chosen }, placing)
     return { seen: search.seen + seen, unplaced: yielding }
+  }
+
+  /** Returns the reason if all the room in which the slot would fit is kept for others. */
+  whyKept(slot: number, asking: Asking): string | undefined {
+    if (this.#scarcity.bound.isEmpty) return undefined
+    const kept = new KeptRoom(this.#scarcity, asking, slot)
+    return asking.slotSearch.search(slot, (member) => kept.has(member)).isEmpty
+      ? kept.reason
+      : undefined
   }
 
   /** A slot that has room already, or has just given it back for its next version, takes none from others. */

@@ -43,6 +43,8 @@ export interface WhyFacts {
   readonly ring: PlacementRing
   readonly slotSearch: SlotSearch
   readonly contest: Contest
+  /** Returns why the slot may not take the room that there is, if that is kept for a slot of another job. */
+  readonly keptFrom?: (slot: number) => string | undefined
   readonly config: Config
   /** The variables and secrets of the job that somebody has set after this time. */
   readonly settingsSince: (since: Stamp) => readonly Setting[]
@@ -79,6 +81,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     facts.plan.missing ??
     facts.plan.explain ??
     contested ??
+    (facts.plan.place[0] && facts.keptFrom?.(facts.plan.place[0].slot)) ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
     (facts.plan.place[0] && facts.contest.hindrance(facts.plan.place[0].slot)) ??
