@@ -9,7 +9,7 @@ import { type LocalAgent, LocalCluster } from '../cluster/cluster.ts'
 import { EngineLink } from './engine-link.ts'
 import type { Inside } from './inside.ts'
 
-export const capacity = { cpu: 1000, memory: 1024, disk: 0, gpu: 0 }
+export const capacity = { cpu: 1000, memory: 1024, disk: 1024, gpu: 0 }
 /** An agent complains of less than 1 GiB. A memory disk takes only what is written. */
 export const diskSize = '2g'
 

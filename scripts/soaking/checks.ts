@@ -14,6 +14,7 @@ import { excesses } from '../../sim/checker/starts.ts'
 import type { Ledger } from '../../sim/workload/ledger.ts'
 import type { LocalAgent } from '../cluster/cluster.ts'
 import { capacity } from './bed.ts'
+import { statefulPrefix } from './stateful.ts'
 import { runningTasks, taskResources } from './tasks.ts'
 
 /** S1 and S5, which hold at every moment. */
@@ -62,7 +63,8 @@ function jobsIn(records: readonly ReplicaRecord[]): CheckedJob[] {
   const newest = new Map(records.toSorted(compareRecords).map(({ key, body }) => [key, body]))
   return [...newest].flatMap(([key, body]) => {
     const spec = kinds.spec.isKindOf(key) ? kinds.spec.read(body)?.spec : undefined
-    if (spec === undefined) return []
+    // Those jobs have checks of their own.
+    if (spec === undefined || spec.id.startsWith(statefulPrefix)) return []
     const [id] = kinds.spec.idsOf(key) as [string]
     const count = kinds.count.read(newest.get(kinds.count.key(id)) ?? null)?.count ?? spec.count
     return [{ id, count, spec }]

@@ -2,9 +2,13 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { commandLine, wholeNumber, wrongUsage } from '../command-line.ts'
+import { enterSealedNetwork } from '../testbed/sealed.ts'
 import { Bed } from './bed.ts'
 import { faults } from './faults.ts'
 import { Soak } from './soak.ts'
+import { findPostgres, StatefulJobs } from './stateful.ts'
+
+enterSealedNetwork()
 
 const usage = `usage: scripts/soak [OPTIONS] [FAULT...]
 
@@ -16,6 +20,7 @@ or memory, descriptors or disk grow. It needs Linux, and root for the faults of 
   --rounds N    how often the faults pause and the cluster has to come to rest (one in 5 minutes, and at least 2)
   --every N     seconds between two faults, on average (3)
   --forget N    minutes after which agents forget a deletion; their default of 1440 would hide a leak for a day (10)
+  --stateful    also run PostgreSQL with a volume and a writer, a singleton with a lock, and a schedule
   --seed N      (1)
   --out DIR     where logs and snapshots are written after a failure (.starling/soak)
 
@@ -30,6 +35,7 @@ const { values, positionals } = commandLine(usage, {
     rounds: { type: 'string' },
     every: { type: 'string', default: '3' },
     forget: { type: 'string', default: '10' },
+    stateful: { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
     out: { type: 'string', default: '.starling/soak' },
   },
@@ -48,6 +54,8 @@ const tombstoneTtlMs = 60_000 * wholeNumber(usage, 'forget', values.forget, 10, 
 const seed = wholeNumber(usage, 'seed', values.seed, 0, 2 ** 31)
 for (const given of positionals)
   if (!faults.some(({ name }) => name === given)) wrongUsage(usage, `no fault is called ${given}`)
+if (values.stateful && findPostgres() === undefined)
+  wrongUsage(usage, '--stateful needs PostgreSQL in /usr/lib/postgresql')
 
 const say = (line: string) =>
   process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`)
@@ -63,7 +71,8 @@ const possible = faults
   })
 if (possible.length === 0) process.exit(1)
 
-const soak = new Soak({ bed, faults: possible, seed, everyMs, say })
+const stateful = values.stateful ? new StatefulJobs(bed) : undefined
+const soak = new Soak({ bed, faults: possible, stateful, seed, everyMs, say })
 await soak.run(rounds, (minutes * 60_000) / rounds)
 const { acknowledged, refused } = soak.users.ledger
 const deletions = acknowledged.filter(({ type }) => type === 'delete-job').length
@@ -73,6 +82,7 @@ say(
   `${acknowledged.length} writes were checked (${deletions} deletions), ${refused} had no two copies`,
 )
 say(`${mended.length} journals were rebuilt`)
+if (stateful !== undefined) say(stateful.summary())
 if (soak.broken.size > 0) await keepEvidence(values.out)
 say(
   soak.broken.size === 0

@@ -6,6 +6,7 @@ import type { Bed } from './bed.ts'
 import { brokenAtRest, brokenNow } from './checks.ts'
 import type { Fault } from './faults.ts'
 import { type Footprint, footprintOf, growths } from './footprint.ts'
+import type { StatefulJobs } from './stateful.ts'
 import { Users } from './users.ts'
 
 /** A strict slot moves 45 s after its host was last heard, and a job whose starts have failed pauses for a while. */
@@ -15,6 +16,7 @@ const longestFaultMs = 12_000
 export interface SoakInit {
   readonly bed: Bed
   readonly faults: readonly Fault[]
+  readonly stateful?: StatefulJobs | undefined
   readonly seed: number
   readonly everyMs: number
   readonly say: (line: string) => void
@@ -41,6 +43,7 @@ export class Soak {
     const watch = setInterval(() => this.#watch(), 500)
     try {
       await this.users.begin()
+      await this.#init.stateful?.submit()
       for (let round = 1; round <= rounds && this.broken.size === 0; round++) {
         await this.#torment(roundMs)
         if (this.broken.size === 0) await this.#rest(round)
@@ -89,11 +92,13 @@ export class Soak {
   }
 
   async #rest(round: number): Promise<void> {
-    const { bed, say } = this.#init
+    const { bed, say, stateful } = this.#init
+    stateful?.mark()
     let left: string[] = []
     const look = async () => {
       const undeleted = (await this.users.tidy()).map((job) => `${job} cannot be deleted`)
-      return [...undeleted, ...(await brokenAtRest(bed.agents, this.users.ledger))]
+      const ofData = (await stateful?.brokenAtRest(bed.agents[0]!)) ?? []
+      return [...undeleted, ...(await brokenAtRest(bed.agents, this.users.ledger)), ...ofData]
     }
     const isAtRest = async () => {
       const [before] = left
@@ -124,6 +129,7 @@ export class Soak {
       ),
     )
     this.#note(brokenNow(agents))
+    this.#note(this.#init.stateful?.brokenNow() ?? [])
   }
 
   #note(found: readonly string[]): undefined {
