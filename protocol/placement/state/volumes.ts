@@ -106,9 +106,12 @@ export class Volumes {
   /** Whether the slot has lost the volume, and an instance was healthy with the one that has taken its place. */
   isSuperseded(body: VolumeBody): boolean {
     const { job, slot, name } = body
-    for (const { body: other } of this.#wantedOf(job))
-      if (isOfSlot(other, slot, name) && other.isUsed)
-        if (generationOf(other) > generationOf(body)) return true
+    for (const placed of this.#wantedOf(job)) {
+      const other = placed.body
+      const isLater = isOfSlot(other, slot, name) && generationOf(other) > generationOf(body)
+      // The old copy of a volume that was moved and then deleted would outdate each new one.
+      if (isLater && other.isUsed && this.#counts(placed)) return true
+    }
     return false
   }
 

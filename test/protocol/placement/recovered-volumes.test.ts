@@ -213,6 +213,24 @@ volumes('a volume that is deleted while it moves does not come back on the other
   assert.equal(volumesOf(agents), [])
 })
 
+volumes('a slot starts anew after its recovered volume was moved and then deleted', () => {
+  const [agents, old] = begin()
+  agents.powerOff(old.member)
+  agents.advance(20 * second)
+  giveUp(agents, old, { goesOn: true })
+  const { member, id: volume } = inUse(agents)
+  const to = agents.network.running().find((each) => each !== member)!
+  agents.ask(to, { type: 'move-volume', member, volume, to, copies: null })
+  agents.advance(20 * second)
+  const moved = inUse(agents)
+  stopJob(agents)
+  assert.ok(giveUp(agents, moved, {}).ok)
+  agents.submit(to, job)
+  agents.advance(20 * second)
+  assert.is(places(agents).length, 1)
+  assert.equal(agents.starts.at(-1)!.archives, [])
+})
+
 volumes('the size of a volume is told although it is a small part of its limit', () => {
   const [agents, { id: volume, member }] = begin({ ...job, volumes: [{ ...data, size: 512 }] })
   for (const used of [39, 41, 1]) {
