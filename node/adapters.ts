@@ -13,6 +13,7 @@ import { TaskAccess } from './access/task-access.ts'
 import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import type { Chore } from './base/chore.ts'
 import type { Logger } from './base/logger.ts'
+import type { TaskWatch } from './conditions/task-watch.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
 import { isLoopback } from './http/auth.ts'
@@ -195,16 +196,16 @@ export function createTaskAccess(
 export function createChecks(
   { machine, driver }: AdapterInit,
   runtimes: Runtimes,
-  secretsOf: TaskFiles['secretsOf'],
-  beforeFailure?: (ref: TaskRef) => Promise<void>,
+  files: Pick<TaskFiles, 'secretsOf'>,
+  watch: Pick<TaskWatch, 'lookAt'>,
 ): CheckMonitor {
   return new CheckMonitor({
     exec: (ref, command, timeoutMs) => runtimes.exec(ref, command, timeoutMs),
     engine: runtimes.engine,
-    environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...secretsOf(ref) }),
+    environment: async (ref) => ({ ...(await runtimes.environment(ref)), ...files.secretsOf(ref) }),
     onChange: (change) => driver.tell({ type: 'check-reported', ...change }),
     machine,
-    beforeFailure,
+    beforeFailure: (ref) => watch.lookAt(ref),
   })
 }
 

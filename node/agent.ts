@@ -135,7 +135,7 @@ export class Agent {
       ...{ secrets: this.#secrets, runtimes: this.#runtimes },
       ...{ view: () => this.view(), warn: (text) => logger.warn(text) },
     })
-    this.#checks = createChecks(shared, this.#runtimes, (ref) => this.#taskFiles.secretsOf(ref))
+    this.#checks = createChecks(shared, this.#runtimes, this.#taskFiles, this.#taskWatch)
     this.#network = connectAgent(shared, this.#networkHooks())
     const own = {
       view: () => this.view(),

@@ -41,7 +41,7 @@ export interface CheckMonitorOptions {
   readonly environment: Runtime['environment']
   readonly onChange: (change: CheckChange) => void
   /** Is awaited before a check is reported as failing, so that a cause outside of the task is reported first. */
-  readonly beforeFailure?: ((ref: TaskRef) => Promise<void>) | undefined
+  readonly beforeFailure?: (ref: TaskRef) => Promise<void>
   /** Where the ports of tasks are reached. @default the loopback */
   readonly machine?: Machine
   /** Checks that run at the same time. Each has a socket or a process. @default 32 */
