@@ -16,7 +16,7 @@ import { isGoneForGood } from './voters.ts'
 
 export interface ConversionFacts {
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf' | 'known'>
-  readonly inventory: Pick<Inventory, 'job' | 'allocationsOf' | 'isDraining'>
+  readonly inventory: Pick<Inventory, 'job' | 'allocationsOf'>
 }
 
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
@@ -43,10 +43,11 @@ export function membersToAsk(
   facts: ConversionFacts,
 ): MemberId[] {
   if (!isUnconverted(slot, facts)) return []
-  const { context, inventory } = facts
+  const { context } = facts
   // A member that has left runs nothing. But it may start an old version when it comes back, unless it is drained.
   const cannotStart = (member: MemberId): boolean =>
-    context.stateOf(member) === 'left' && inventory.isDraining(member)
+    context.stateOf(member) === 'left' &&
+    kinds.drain.read(context.read(kinds.drain.key(member))?.body ?? null)?.draining === true
   return [...new Set([...context.known(), ...voters])].filter(
     (member) => member !== context.self && !cannotStart(member) && !isGoneForGood(context, member),
   )

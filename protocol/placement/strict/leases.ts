@@ -24,7 +24,7 @@ import { majorityOf, type VoterList, type Voters } from './voters.ts'
 export interface LeasesInit {
   readonly config: Pick<Config, 'leaseMs' | 'writeRetryMs'>
   readonly context: PlacementContext
-  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf' | 'isDraining'>
+  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
   readonly voters: Voters
   readonly answers: Answers
   readonly promises: Promises

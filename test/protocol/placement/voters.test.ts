@@ -197,6 +197,21 @@ voters('it also waits if the node is cut off in the middle of the roll-out', () 
   )
 })
 
+for (const isDrained of [false, true])
+  voters(`it waits for a node that was shut down, unless that was drained: ${isDrained}`, () => {
+    const agents = start([...'abc'], { id: 'one' })
+    const gone = hostOf(agents)
+    const [asked] = without('abc', gone)
+    if (isDrained)
+      agents.ask(asked, { type: 'drain-node', member: gone, draining: true, copies: null })
+    agents.advance(second)
+    shutDown(agents, gone)
+    agents.advance(20 * second)
+    agents.submit(asked, singleton)
+    agents.advance(20 * second)
+    assert.is(agents.tasks().length, isDrained ? 1 : 0)
+  })
+
 voters('it waits no longer for a node that is forgotten, and only once', () => {
   const agents = start([...'abcde'], { id: 'one' })
   const lost = hostOf(agents)
