@@ -80,7 +80,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
     ],
-    faults: drawFaults(random, isLong),
+    faults: [...drawFaults(random, isLong), ...drawEpisode(random, members, isLong)],
     start: 'warm',
     durations: { safety: isLong ? '260s' : '110s', liveness: '400s' },
     idleKnobs: 'tell',
@@ -103,4 +103,26 @@ function drawFaults(random: Random, isLong: boolean): object[] {
     const lasts = random.pick(['200ms..15s', '5s..80s', isLong ? '150s..240s' : '40s..80s'])!
     return { fault, at: `${3 + random.below(40)}s`, mean, ...faults[fault](lasts, random) }
   })
+}
+
+const outages: readonly FaultName[] = [
+  'stop-agent',
+  'stop-agent',
+  'power-off',
+  'kill-agent',
+  'restart-agent',
+]
+
+/** Independent faults rarely strike the same machines. Here some machines come back before their network does. */
+function drawEpisode(random: Random, members: number, isLong: boolean): object[] {
+  if (!random.chance(1, 3)) return []
+  const names = Array.from({ length: members }, (_, index) => `n${index}`)
+  const target = { members: random.sample(names, 1 + random.below(members - 1)).sort() }
+  const at = 5 + random.below(25)
+  const down = 2 + random.below(20)
+  const cutAt = `${at + random.below(down)}s`
+  return [
+    { fault: random.pick(outages), at: `${at}s`, target, for: `${down}s` },
+    { fault: 'cut', at: cutAt, target, for: isLong ? '150s..240s' : '60s..100s' },
+  ]
 }

@@ -177,9 +177,9 @@ export class Run {
     for (let rounds = 0; ; ) {
       const mayRest = this.simulator.nowUs > startedUs && this.workload.frameworks.isAtRest
       if (this.phase === 'liveness' && rounds++ % tidyRounds === 0) this.workload.tidyUp()
-      // Tasks may have taken all machines down, and nobody would disagree then.
-      const isAnyUp = () => this.simulator.machines.some(({ isUp }) => isUp)
-      if (mayRest && isAnyUp() && isConverged(this.simulator, this.waiting.isRight)) return true
+      // A task may have taken a machine down, which can have the only copy of a write until it is back.
+      const areAllUp = () => this.simulator.machines.every((each) => each.isUp || each.isDestroyed)
+      if (mayRest && areAllUp() && isConverged(this.simulator, this.waiting.isRight)) return true
       if (this.simulator.nowUs >= endUs) return false
       yield* this.#advance(Math.min(everyUs, endUs - this.simulator.nowUs))
     }
