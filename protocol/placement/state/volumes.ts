@@ -97,7 +97,9 @@ export class Volumes {
   /** Whether another volume has taken its place, or somebody has recovered the slot from a copy that is no older. */
   isOutdated(body: VolumeBody): boolean {
     if (body.isOfNode) return false
-    const isNoOlder = (other: PlacedVolume) => generationOf(other.body) >= generationOf(body)
+    // A recovered volume may have taken a later generation before its node heard of the recovery.
+    const isNoOlder = (other: PlacedVolume) =>
+      generationOf(other.body) >= generationOf(body) && body.follows?.volume !== other.id
     return (
       this.isSuperseded(body) || this.recoveredOf(body.job, body.slot, body.name).some(isNoOlder)
     )
