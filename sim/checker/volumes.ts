@@ -183,14 +183,18 @@ export class VolumeChecker implements VolumeWatcher {
     if (followed?.isRecovered && followed.directory && dataset.source && isTrial(followed.body!))
       replaced.add(followed.directory.dataset)
     let isAllowed = false
+    let isFork = false
     for (const last of slot.current) {
       if (replaced.has(last)) isAllowed = true
       const reason = replaced.has(last) ? undefined : this.#reasonToLeave(last, volume, slot)
       if (reason === undefined) continue
       isAllowed = true
       this.changes[reason]++
-      if (reason !== 'partitioned') replaced.add(last)
+      if (reason === 'partitioned') isFork = true
+      else replaced.add(last)
     }
+    // Also a volume on trial is one of the slot's two from now on.
+    if (isFork) slot.current.add(dataset)
     return isAllowed
   }
 
@@ -207,6 +211,10 @@ export class VolumeChecker implements VolumeWatcher {
     // The record of the new volume is what tells people of the loss.
     if (body?.follows === undefined) return undefined
     const { source } = directory!.dataset
+    // Somebody has recovered a volume on trial, and was told which copy that has.
+    const followed = this.#track(body.follows.member, body.follows.volume)
+    const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
+    if (followed.isRecovered && isItsCopy && isTrial(followed.body!)) return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     if (isNewestCopy && copies.some(({ isRecovered }) => isRecovered)) return 'recovered'
     const isAllowed =
