@@ -189,14 +189,15 @@ export const features = {
   }),
   rebalance: (dice) => ({
     workload: [
-      { load: 'jobs', group: 'movable', jobs: 2, count: '2..3', cpu: '200..700' },
-      {
-        load: 'rebalance',
-        at: seconds(dice, 20, 60),
-        ...oneOf<object>(dice, {}, { every: '15s' }),
-      },
+      { load: 'jobs', group: 'movable', jobs: 3, count: '1..2', cpu: '200..900' },
+      oneOf<object>(
+        dice,
+        { load: 'rebalance', at: seconds(dice, 20, 60), every: '15s', tolerance: 1 },
+        { load: 'commands', at: '20s', mean: '15s', acts: ['rebalance'] },
+        { load: 'commands', at: '20s', mean: '4s', acts: ['rebalance', 'cancel-rebalance'] },
+      ),
     ],
-    acts: ['cancel-rebalance', 'cordon'],
+    acts: ['cordon'],
   }),
   frameworks: (dice) => ({
     workload: [

@@ -203,6 +203,7 @@ const operatorActs = literal(
   'secret',
   'quota',
   'preemption',
+  'rebalance',
   'cancel-rebalance',
 )
 

@@ -100,6 +100,15 @@ const commands: Commands = {
     isOn: !view.quotas().isPreempting,
     ...write,
   }),
+  rebalance: ({ view, random }) => {
+    const options = {
+      tolerance: 1,
+      stopFirst: random.chance(1, 2),
+      moveVolumes: random.chance(1, 2),
+    }
+    const { moves } = view.planRebalance(options)
+    return moves.length > 0 ? { type: 'begin-rebalance', moves, options, ...write } : undefined
+  },
   'cancel-rebalance': () => ({ type: 'cancel-rebalance', ...write }),
 }
 

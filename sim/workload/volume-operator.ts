@@ -99,10 +99,10 @@ function scaling({ job }: VolumeView, count: number): Command {
   return { type: 'scale-job', job, count, ifMatch: null, copies: null }
 }
 
-/** The jobs with volumes that have none in that place, as the API demands. */
+/** The jobs that have no volume in that place, as the API demands. One of them does not exist. */
 function takersOf({ slot, name }: VolumeView, machine: Machine): string[] {
   const all = machine.core.view().volumes()
   const taken = all.filter((each) => each.slot === slot && each.name === name)
-  const jobs = new Set(all.map(({ job }) => job))
+  const jobs = new Set([...all.map(({ job }) => job), 'spare'])
   return [...jobs].filter((job) => !taken.some((each) => each.job === job))
 }
