@@ -24,6 +24,8 @@ const turnMs = 2000
 /** A voter that shuts down waits this long, in case all others are being shut down too, and one more step by rank. */
 const resignMs = 100
 const resignStepMs = 40
+/** A former voter that is back votes again after this time. Until then, one crash more can cost the quorum. */
+const returnMs = 1000
 /** Among so few voters, one that shuts down first looks for a member that takes its place. */
 const fewVoters = 3
 /** So many attempts at the first list wait for all members that are present. */
@@ -211,7 +213,7 @@ export class VoterKeeper {
 
   /** A member votes once it has stayed for a while, or at once if it takes the place of this one. */
   #newcomer(electorate: readonly MemberId[], now: Millis): MemberId | undefined {
-    const { config, context } = this.#init
+    const { config, context, voters } = this.#init
     if (electorate.length >= limits.voters) return undefined
     const others = context
       .present()
@@ -220,12 +222,14 @@ export class VoterKeeper {
     for (const member of this.#newcomers.keys())
       if (!others.includes(member)) this.#newcomers.delete(member)
     for (const member of others) if (!this.#newcomers.has(member)) this.#newcomers.set(member, now)
-    const [first] = [...this.#newcomers].sort(([, a], [, b]) => a - b)
-    if (first === undefined) return undefined
-    const [member, since] = first
-    if (this.isResigning) return electorate.length <= fewVoters && since <= now ? member : undefined
-    if (now >= since + config.leaseMs) return member
-    this.#lookAt = since + config.leaseMs
+    const waiting = [...this.#newcomers].map(([member, since]) => {
+      const stayMs = voters.hasVoted(member) ? returnMs : config.leaseMs
+      return { member, dueAt: this.isResigning ? since : since + stayMs }
+    })
+    const [first] = waiting.sort((a, b) => a.dueAt - b.dueAt)
+    if (first === undefined || (this.isResigning && electorate.length > fewVoters)) return undefined
+    if (now >= first.dueAt) return first.member
+    if (!this.isResigning) this.#lookAt = first.dueAt
     return undefined
   }
 

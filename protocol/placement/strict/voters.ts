@@ -50,6 +50,12 @@ export class Voters {
     return this.current()?.members
   }
 
+  /** Whether one of the last few lists has the member. */
+  hasVoted(member: MemberId): boolean {
+    const versions = [...(this.#context.versions?.(votersKey) ?? [])]
+    return versions.some(({ body }) => kinds.voters.read(body)?.members.includes(member))
+  }
+
   nextGeneration(): number {
     const newest = this.#context.read(votersKey)
     return newest === undefined ? 1 : generationOf(this.#highest(newest)) + 1

@@ -102,6 +102,22 @@ voters('a slot follows a quick rolling reboot', () => {
   }
 })
 
+voters('a voter that has rebooted votes again soon, so the cluster survives a crash', () => {
+  const agents = start([...'abc'], singleton)
+  const [rebooted, crashed] = without('abc', hostOf(agents))
+  const before = agents.tasks((allocation) => allocation)
+  shutDown(agents, rebooted)
+  agents.advance(5 * second)
+  agents.start(rebooted)
+  agents.advance(5 * second)
+  agents.network.partition([crashed], without('abc', crashed))
+  watch(agents, 4 * leaseMs)
+  assert.equal(
+    agents.tasks((allocation) => allocation),
+    before,
+  )
+})
+
 voters('voters that leave take no lease away from under a host that hears only them', () => {
   const agents = start([...'abcde'], singleton)
   const host = hostOf(agents)
