@@ -245,7 +245,7 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
   if (newest?.state === 'reverted' && newest.runs === undefined)
     return [`\`starling rollback ${id}\` says how the earlier value is set again`]
   if (newest?.state === 'reverted' || newest?.state === 'failed')
-    return [...(output ? [output] : []), `mend the job and run it again: \`starling run FILE\``]
+    return [...(output ? [output] : []), `fix the job and run it again: \`starling run FILE\``]
   if (why.slots.some(({ state }) => state === 'waiting'))
     return [`\`starling why ${id}\` shows what each node lacks`]
   const isBroken = job.state !== 'running' && job.state !== 'complete'

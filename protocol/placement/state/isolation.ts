@@ -7,15 +7,18 @@
  * - `minority`: it has lost most of its cluster while it ran. It replaces the instances of services at once, as that
  *   can be undone. It begins no batch work, preempts nothing, and gives up no version.
  *
+ * Batches also wait while a member that has started does not know what happened in its downtime (downtime.ts).
+ *
  * A job that somebody submits to this member meanwhile is placed at once. A cluster of one node never waits.
  */
 import type { Config } from '../../base/config.ts'
-import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
+import { Downtime } from './downtime.ts'
 import type { Inventory } from './inventory.ts'
 
 export interface IsolationInit {
@@ -55,9 +58,8 @@ const linksEnough = 3
 export class Isolation {
   readonly #init: IsolationInit
   #episode: Episode | undefined
+  #downtime: Downtime | undefined
   #reviewAt: Millis | undefined
-  /** When this member has first had a link since its start. */
-  #linkedAt: Millis | undefined
 
   constructor(init: IsolationInit) {
     this.#init = init
@@ -69,6 +71,9 @@ export class Isolation {
     let knownUpTo: Stamp = 0
     for (const id of inventory.jobIds()) knownUpTo = Math.max(knownUpTo, inventory.job(id)!.stamp)
     this.#episode = { type: 'stale', since: now, knownUpTo }
+    // In a larger cluster a member has no link to most others, so it cannot tell soon that all are back.
+    if (this.#expected() <= this.#init.config.fullMeshMax)
+      this.#downtime = new Downtime(this.#init, knownUpTo, now)
     this.#reviewAt = now + reviewMs
   }
 
@@ -82,9 +87,18 @@ export class Isolation {
 
   /** To be called when members have changed. */
   review(now: Millis): void {
+    this.#reviewAt = undefined
+    this.#reviewEpisode(now)
+    if (this.#downtime === undefined) return
+    const reached = this.#reached()
+    const areAllBack = reached.length + 1 >= this.#expected()
+    if (this.#downtime.review(reached, areAllBack, now)) this.#downtime = undefined
+    else this.#reviewAt = now + reviewMs
+  }
+
+  #reviewEpisode(now: Millis): void {
     const { config, context } = this.#init
     const episode = this.#episode
-    this.#reviewAt = undefined
     if (episode === undefined || episode.settledAt !== undefined) {
       if (this.#isCutOff())
         this.#episode = { type: 'minority', since: now, knownUpTo: context.stamp(now) }
@@ -92,8 +106,7 @@ export class Isolation {
     }
     const isOver = now >= episode.since + config.isolatedWaitMs
     const isStale = episode.type === 'stale' && !isOver
-    if (isStale && this.#reached() > 0) this.#linkedAt ??= now
-    if (isStale ? this.#isInformed(episode, now) : !this.#isCutOff()) {
+    if (isStale ? this.#isInformed() : !this.#isCutOff()) {
       const wasLong = !isOver && now - episode.since > config.unknownMemberMs
       this.#episode = { ...episode, settledAt: now + (wasLong ? 2 * config.placementSettleMs : 0) }
     } else if (isStale) this.#reviewAt = now + reviewMs
@@ -101,14 +114,37 @@ export class Isolation {
 
   /** Returns the wait if the steward may decide nothing about the job, and a host may begin no work of it. */
   ofJob(job: Job, now: Millis): IsolationWait | undefined {
+    return this.#ofEpisode(job, now) ?? this.#ofDowntime(job, now)
+  }
+
+  #ofEpisode(job: Job, now: Millis): IsolationWait | undefined {
     const episode = this.#episode
     if (episode === undefined) return undefined
     if (episode.type === 'minority' && job.spec.type !== 'batch') return undefined
-    const submitted = job.scheduled ? (this.#init.inventory.job(jobOfRun(job.id)) ?? job) : job
-    if (submitted.stamp > episode.knownUpTo) return undefined
+    if (this.#submittedAt(job) > episode.knownUpTo) return undefined
     // Of two nodes, the loss of the other one is an ordinary failure.
     if (episode.type === 'minority' && this.#expected() <= 2) return undefined
     return this.#waitOf(episode, 'acts on this job', now)
+  }
+
+  #ofDowntime(job: Job, now: Millis): IsolationWait | undefined {
+    const { context, inventory } = this.#init
+    const downtime = this.#downtime
+    if (downtime === undefined || job.spec.type !== 'batch') return undefined
+    if (this.#submittedAt(job) > downtime.knownUpTo) return undefined
+    const name = inventory.node(context.self)?.name ?? context.self
+    const endsAt = downtime.waitsUntil - context.toNow(0)
+    return {
+      endsAt,
+      reviewAt: now + reviewMs,
+      reason:
+        `${name} was off, and an absent node may have done this work meanwhile, ` +
+        `so it waits for that node until ${plainTime(endsAt)}`,
+    }
+  }
+
+  #submittedAt(job: Job): Stamp {
+    return (job.scheduled ? (this.#init.inventory.job(jobOfRun(job.id)) ?? job) : job).stamp
   }
 
   /** Returns the wait if no instance may be preempted, and no version given up. */
@@ -141,25 +177,19 @@ export class Isolation {
   }
 
   /** Two nodes that were off together know no more than each of them, unless they are half of the cluster. */
-  #isInformed({ since }: Episode, now: Millis): boolean {
-    const { config, context } = this.#init
+  #isInformed(): boolean {
     const expected = this.#expected()
-    const reached = this.#reached()
+    const reached = this.#reached().length
     if (expected <= 1 || reached >= linksEnough) return true
     if (reached === 0) return false
     if (2 * (reached + 1) >= expected) return true
-    // By then the record of a neighbour that has just started has arrived.
-    if (now < (this.#linkedAt ?? now) + 2 * config.placementSettleMs) return false
-    return this.#init.linked().some((member) => {
-      const record = context.read(kinds.node.key(member))
-      return record && context.toNow(millisOf(record.stamp)) < since - config.isolatedWaitMs
-    })
+    return this.#downtime === undefined && expected <= this.#init.config.fullMeshMax
   }
 
   #isCutOff(): boolean {
     const { config, context, inventory } = this.#init
     if (inventory.nodeCount <= 1) return false
-    if (this.#reached() === 0) return this.#expected() > 1
+    if (this.#reached().length === 0) return this.#expected() > 1
     // The deaths of one network partition are noticed one after the other, so suspects do not count.
     const present =
       context.presentCount() > config.fullMeshMax
@@ -168,9 +198,9 @@ export class Isolation {
     return 2 * present < inventory.nodeCount && 2 * present < this.#expected()
   }
 
-  #reached(): number {
+  #reached(): MemberId[] {
     const { context, linked } = this.#init
-    return linked().filter((member) => context.stateOf(member) === 'alive').length
+    return linked().filter((member) => context.stateOf(member) === 'alive')
   }
 
   /** How many members should be there: all but those that have left, or that somebody has forgotten. */

@@ -40,7 +40,7 @@ function withOldState(members: string, off: string): Agents {
   for (const member of off) agents.powerOff(member)
   for (const job of ['gone', 'purge'])
     agents.ask('a', { type: 'delete-job', job, ifMatch: null, copies: null })
-  agents.advance(2 * minute)
+  agents.advance(10 * minute)
   return agents
 }
 
@@ -92,6 +92,53 @@ isolation('a node that boots next to the only survivor does not wait', () => {
   agents.advance(20 * second)
   assert.is(agents.running('w').length, 4)
   assert.not.match(noteOf(agents, 'b', 'w'), /has not reached/)
+})
+
+for (const stop of ['shutdown', 'power cut'])
+  isolation(`after a ${stop}, a majority does not repeat the runs of the last node`, () => {
+    const agents = cluster('abc')
+    const turnOff = (member: string) =>
+      stop === 'shutdown'
+        ? agents.tell(member, { type: 'leave-requested', keepTasks: false })
+        : agents.powerOff(member)
+    agents.submit('a', {
+      id: 'pay',
+      type: 'batch',
+      schedule: { every: '1m' },
+      restart: { attempts: 0 },
+    })
+    agents.advance(15 * second)
+    for (const member of 'bc') turnOff(member)
+    agents.advance(5 * minute - (agents.now % minute) + 5 * second)
+    turnOff('a')
+    agents.advance(10 * second)
+    assert.ok(agents.starts.some(({ at }) => at === 'a'))
+    for (const member of 'bc') agents.start(member)
+    agents.advance(minute)
+    const note = noteOf(agents, 'b', 'pay')
+    agents.start('a')
+    const before = agents.starts.length
+    agents.advance(70 * second)
+    const slots = agents.starts.map(({ slot }) => slot)
+    assert.equal(slots, [...new Set(slots)])
+    assert.ok(slots.length > before, 'the schedule goes on')
+    assert.match(note, /was off, .* until 1970-/)
+  })
+
+isolation('a node that restarts next to one that stayed up runs batches at once', () => {
+  const agents = cluster('abc')
+  agents.submit('a', {
+    id: 'pay',
+    type: 'batch',
+    schedule: { every: '1m' },
+    restart: { attempts: 0 },
+  })
+  agents.advance(15 * second)
+  for (const member of 'ab') agents.powerOff(member)
+  agents.advance(5 * second)
+  agents.start('b')
+  agents.advance(10 * second)
+  assert.not.match(noteOf(agents, 'b', 'pay'), /waits for/)
 })
 
 isolation('a batch is not begun again after a reboot before the others are heard', () => {
