@@ -1,6 +1,6 @@
 /** What this member says of itself: its node's record, written again when it is another than others hold. */
 
-import type { Millis } from './base/id.ts'
+import type { Millis, Stamp } from './base/id.ts'
 import { isSameContent, type Value } from './base/value.ts'
 import type { EffectSink } from './contract/effect.ts'
 import type { Placement } from './placement/placement.ts'
@@ -19,6 +19,7 @@ export interface OwnNodeParts {
 export class OwnNode {
   readonly #parts: OwnNodeParts
   readonly #labelsKey: string
+  readonly #forgottenKey: string
   /** What the agent says. */
   #own: NodeBody
   /** The same, with the labels that people have changed. */
@@ -26,12 +27,15 @@ export class OwnNode {
   #labels: Value | undefined
   #clockAheadMs: Millis = 0
   #isBehind = false
+  /** When an operator has last said that this node is gone for good. */
+  #forgottenAt: Stamp = 0
 
   constructor(parts: OwnNodeParts, body: NodeBody) {
     this.#parts = parts
     this.#own = body
     this.#body = body
     this.#labelsKey = kinds.labels.key(parts.replica.self)
+    this.#forgottenKey = kinds.forgotten.key(parts.replica.self)
   }
 
   change(body: NodeBody, now: Millis, out: EffectSink): void {
@@ -42,6 +46,11 @@ export class OwnNode {
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis, out: EffectSink): void {
     const { replica } = this.#parts
+    const forgottenAt = replica.get(this.#forgottenKey)?.stamp ?? 0
+    if (forgottenAt !== this.#forgottenAt) {
+      this.#forgottenAt = forgottenAt
+      this.write(now)
+    }
     const labels = replica.value(this.#labelsKey)
     if (labels === this.#labels && replica.antiEntropy.failures.isBehind === this.#isBehind) return
     this.#labels = labels
@@ -78,6 +87,9 @@ export class OwnNode {
     const behind = this.#isBehind && { isBehind: true, troubles }
     const body = { ...this.#body, ...clock, ...behind } as unknown as Value
     const held = replica.value(key)
-    if (held === undefined || !isSameContent(held, body)) replica.writeOwn(key, body, now)
+    // A newer record tells the others that a forgotten node is back, and counts again.
+    const isForgotten = this.#forgottenAt > (replica.get(key)?.stamp ?? 0)
+    if (held === undefined || isForgotten || !isSameContent(held, body))
+      replica.writeOwn(key, body, now)
   }
 }

@@ -14,8 +14,8 @@
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
-import { kinds } from '../../records/kinds.ts'
 import type { Job } from '../job/job.ts'
+import { isGoneForGood } from '../strict/voters.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
 import { Downtime } from './downtime.ts'
@@ -210,7 +210,7 @@ export class Isolation {
       if (member === context.self) return false
       const state = context.stateOf(member)
       if (state === undefined || state === 'left') return false
-      return state !== 'down' || !context.read(kinds.forgotten.key(member))?.body
+      return state !== 'down' || !isGoneForGood(context, member)
     }
     return 1 + inventory.nodeIds().filter(isExpected).length
   }

@@ -244,4 +244,19 @@ voters('it waits no longer for a node that is forgotten, and only once', () => {
   assert.is(agents.tasks().length, 1)
 })
 
+voters('it waits again for a forgotten node that has come back', () => {
+  const agents = start([...'abc'], { id: 'one', count: 3 })
+  agents.powerOff('c')
+  agents.advance(20 * second)
+  forget(agents, 'a', 'c')
+  agents.advance(5 * second)
+  agents.start('c')
+  agents.advance(20 * second)
+  agents.network.partition(['c'], ['a', 'b'])
+  agents.advance(20 * second)
+  agents.submit('a', { ...singleton, count: 3 })
+  agents.advance(8 * leaseMs)
+  assert.match(reasonAt(agents, 'a'), /^c may still run/)
+})
+
 voters.run()
