@@ -72,7 +72,7 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
       {tasks.map((task) => (
         <div key={task.name}>
           <dt>{task.role === undefined ? task.name : `${task.name} (${task.role})`}</dt>
-          <dd>{describeTask(task)}</dd>
+          <dd>{allocation.state === 'lost' ? 'unknown' : describeTask(task)}</dd>
         </div>
       ))}
       {tasks.map(({ name, conditions = [] }) =>

@@ -55,13 +55,16 @@ export function Versions({ facts, refresh }: VersionsProps) {
           const isOpen = version === shown
           const went = outcomes.get(version)
           const isPresent = version === runs && !isUnderWay
-          const word = isPresent
-            ? wordOfPresent(job)
-            : went
-              ? words[went]
-              : at < lastStop
-                ? 'before the last stop'
-                : outcome
+          const isQuarantined = version === job.version && job.quarantine !== undefined
+          const word = isQuarantined
+            ? 'is quarantined'
+            : isPresent
+              ? wordOfPresent(job)
+              : went
+                ? words[went]
+                : at < lastStop
+                  ? 'before the last stop'
+                  : outcome
           return (
             <li key={version}>
               <button
