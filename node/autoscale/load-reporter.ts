@@ -2,6 +2,7 @@
  * Tells the core every two seconds what this agent has measured of jobs with `autoscale`: the requests that its proxies
  * see, the use of its instances, and for the jobs of which it is the steward, their queues and queries.
  */
+
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
@@ -10,6 +11,7 @@ import { type JobLoad, loadMax } from '../../protocol/placement/state/message.ts
 import type { Source } from '../../protocol/records/job/autoscale.ts'
 import { Chore } from '../base/chore.ts'
 import type { Logger } from '../base/logger.ts'
+import { localView } from '../machine/local-view.ts'
 import type { ReadStats } from '../usage/own-usage.ts'
 import { InstanceUse, type JobUse } from './instance-use.ts'
 import { readSource } from './sources.ts'
@@ -119,7 +121,8 @@ export class LoadReporter extends Chore {
   async #ask(source: Source, polled: Polled, view: ClusterView): Promise<void> {
     polled.dueAt = performance.now() + pollMs
     try {
-      polled.reading = { value: thousandths(await readSource(source, { ...this.#init, view })) }
+      const around = { ...this.#init, view: localView(view) }
+      polled.reading = { value: thousandths(await readSource(source, around)) }
     } catch (error) {
       const trouble = (error as Error).message.slice(0, 200)
       if (trouble !== polled.reading?.trouble)

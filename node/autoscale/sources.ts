@@ -8,10 +8,9 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Source } from '../../protocol/records/job/autoscale.ts'
 import { httpFor } from '../base/http.ts'
 import { proxySource } from '../base/proxied.ts'
-import { localView } from '../machine/local-view.ts'
 
 export interface Surroundings {
-  readonly view: ClusterView
+  readonly view: Pick<ClusterView, 'service'>
   /** Throws if the secret is not set. */
   secret(name: string): string
 }
@@ -42,7 +41,7 @@ export async function readSource(source: Source, around: Surroundings): Promise<
 }
 
 function placeOf({ service, port }: Source, { view }: Surroundings): string {
-  const found = localView(view).service(service!)
+  const found = view.service(service!)
   if (found === undefined) throw new Error(`there is no service ${service}`)
   const fitting = found.endpoints.filter(
     ({ healthy, isUdp, portName }) => healthy && !isUdp && (port ?? portName) === portName,
