@@ -5,7 +5,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, setPriority } from 'node:os'
 import type { Outcome } from './run-files.ts'
-import { compileCache, countsOf, type Result, timeLimitMs } from './test-file.ts'
+import { compileCache, countsOf, type Result } from './test-file.ts'
+import { limitTime } from './time-limit.ts'
 
 const program = new URL('./run-files.ts', import.meta.url).pathname
 /** Those that have no file at the moment. */
@@ -44,7 +45,7 @@ async function outcomeOf(child: ChildProcess, file: string): Promise<Outcome> {
     lastWords += chunk
   }
   child.stderr!.on('data', append)
-  const timer = setTimeout(() => child.kill('SIGKILL'), timeLimitMs)
+  const endLimit = limitTime(true, () => child.kill('SIGKILL'))
   const outcome = await new Promise<Outcome>((resolve) => {
     const onClose = () =>
       resolve({ output: `${lastWords}\nits process ended`, code: 1, cpuSeconds: 0 })
@@ -55,7 +56,7 @@ async function outcomeOf(child: ChildProcess, file: string): Promise<Outcome> {
     })
     child.send(file)
   })
-  clearTimeout(timer)
+  endLimit()
   child.stderr!.off('data', append)
   return outcome
 }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { constants, setPriority } from 'node:os'
 import { resolve } from 'node:path'
+import { limitTime, timeLimitMs } from './time-limit.ts'
 
 export interface Result {
   readonly file: string
@@ -17,8 +18,6 @@ export interface Result {
 
 /** Types are stripped once, and not by each of the processes. */
 export const compileCache = resolve('node_modules/.cache/compile')
-/** What only computes yields to real agents, so on a busy machine it takes long. */
-export const timeLimitMs = 1_200_000
 /** What a failed test has left open may keep its process alive after the summary: it is ended after this time. */
 const lingerMs = 20_000
 const outputCharacters = 200_000
@@ -49,7 +48,7 @@ export async function runTestFile(file: string, isBackground: boolean): Promise<
   }
   child.stdout.on('data', append)
   child.stderr.on('data', append)
-  const timer = setTimeout(endFor, timeLimitMs, `it took over ${timeLimitMs / 1000} s`)
+  const endLimit = limitTime(isBackground, () => endFor(`it took over ${timeLimitMs / 1000} s`))
   let cpuSeconds = 0
   child.on('exit', () => {
     const ofAll = cpuSecondsOfEnded()
@@ -57,7 +56,7 @@ export async function runTestFile(file: string, isBackground: boolean): Promise<
     countedCpuSeconds = ofAll
   })
   const code = await new Promise<number | null>((resolve) => child.on('close', resolve))
-  clearTimeout(timer)
+  endLimit()
   clearTimeout(linger)
   if (endedFor !== undefined) output += `\nended: ${endedFor}`
   const seconds = (performance.now() - startedAt) / 1000
