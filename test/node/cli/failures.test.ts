@@ -53,7 +53,7 @@ test('ps shows how the one before has failed until the next one is healthy', () 
 
 test('status says where an earlier version may still run', () => {
   const old = allocation('old', 1, { state: 'lost', current: false, node: 'n3' })
-  const job = { ...web, state: 'running', version: '2' } as Job
+  const job = { ...web, state: 'running', version: '2', spec: { tasks: [] } } as Job
   const rest = {
     runs: [],
     deployments: [],
