@@ -57,7 +57,7 @@ export function explainStrict(
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) ?? rule }
   const names = absent.map((member) => inventory.node(member)?.name ?? member).join(', ')
   const missing =
-    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). Start them again. If they are gone for good, ` +
-    '`starling nodes forget NODE` stops counting them'
+    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} here (missing: ${names}). ` +
+    'Start them again. If they are gone for good, `starling nodes forget NODE` stops counting them'
   return { ...why, note: missing }
 }

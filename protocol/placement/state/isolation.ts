@@ -15,10 +15,10 @@ import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
 import type { Job } from '../job/job.ts'
-import { isGoneForGood } from '../strict/voters.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
 import { Downtime } from './downtime.ts'
+import { isGoneForGood } from './forgotten.ts'
 import type { Inventory } from './inventory.ts'
 
 export interface IsolationInit {

@@ -9,10 +9,10 @@ import { kinds } from '../../records/kinds.ts'
 import { isCurrent } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
+import { isGoneForGood } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
-import { isGoneForGood } from './voters.ts'
 
 export interface ConversionFacts {
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf' | 'known'>

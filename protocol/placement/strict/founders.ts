@@ -12,7 +12,7 @@ import { limits } from '../../base/limits.ts'
 import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { isGoneForGood } from './voters.ts'
+import { isGoneForGood } from '../state/forgotten.ts'
 
 export interface FoundersInit {
   readonly config: Pick<Config, 'fullMeshMax'>

@@ -10,11 +10,12 @@ import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PlacementContext } from '../state/context.ts'
+import { isGoneForGood } from '../state/forgotten.ts'
 import type { Acceptor } from './acceptor.ts'
 import type { Founders } from './founders.ts'
 import type { VotersResponse } from './message.ts'
 import { type Change, Proposal } from './proposer.ts'
-import { isGoneForGood, majorityOf, type VoterList, type Voters, votersKey } from './voters.ts'
+import { majorityOf, type VoterList, type Voters, votersKey } from './voters.ts'
 
 /** An attempt is given up after this time. It doubles with each attempt, up to `retryMaxMs`. */
 const retryMs = 250

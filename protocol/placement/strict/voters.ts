@@ -2,10 +2,11 @@
  * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
  * them. One record has the list. Only a quorum of the list changes it (proposer.ts), or an operator's `nodes forget`.
  */
-import type { MemberId, Stamp } from '../../base/id.ts'
+import type { MemberId } from '../../base/id.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
+import { isForgotten } from '../state/forgotten.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
 
@@ -71,24 +72,6 @@ export class Voters {
 
 function generationOf({ body }: Written): number {
   return kinds.voters.read(body)?.generation ?? 0
-}
-
-/** Whether an operator has said, after that time, that the member is gone for good. */
-export function isForgotten(
-  context: Pick<PlacementContext, 'read'>,
-  member: MemberId,
-  after: Stamp,
-): boolean {
-  return (context.read(kinds.forgotten.key(member))?.stamp ?? 0) > after
-}
-
-/** Whether the member is absent, and was forgotten after it had last described its node. */
-export function isGoneForGood(
-  context: Pick<PlacementContext, 'read' | 'stateOf'>,
-  member: MemberId,
-): boolean {
-  if (context.stateOf(member) === 'alive') return false
-  return isForgotten(context, member, context.read(kinds.node.key(member))?.stamp ?? 0)
 }
 
 /** The size of a quorum among so many voters. */

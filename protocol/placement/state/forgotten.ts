@@ -1,0 +1,22 @@
+/** `starling nodes forget`: an operator says that a member is gone for good. That holds until the member is back. */
+import type { MemberId, Stamp } from '../../base/id.ts'
+import { kinds } from '../../records/kinds.ts'
+import type { PlacementContext } from './context.ts'
+
+/** Whether an operator has said, after that time, that the member is gone for good. */
+export function isForgotten(
+  context: Pick<PlacementContext, 'read'>,
+  member: MemberId,
+  after: Stamp,
+): boolean {
+  return (context.read(kinds.forgotten.key(member))?.stamp ?? 0) > after
+}
+
+/** Whether the member is absent, and was forgotten after it had last described its node. */
+export function isGoneForGood(
+  context: Pick<PlacementContext, 'read' | 'stateOf'>,
+  member: MemberId,
+): boolean {
+  if (context.stateOf(member) === 'alive') return false
+  return isForgotten(context, member, context.read(kinds.node.key(member))?.stamp ?? 0)
+}
