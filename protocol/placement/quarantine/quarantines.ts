@@ -21,6 +21,7 @@ import { fallbackOf } from '../job/proven-version.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
+import { ofSlot } from '../state/placed-list.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
 import { Bystanders } from './bystanders.ts'
 import { beganAt, isOnTrial, type Loss, mayHaveBegun } from './losses.ts'
@@ -254,9 +255,18 @@ export class Quarantines {
       }),
     )
     const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
-    if (evidence)
-      losses.push({ member, slot, began: beganAt(body), noticedAt: missingSince, evidence })
-    return losses
+    if (!evidence) return losses
+    const noticedAt = isSystem ? missingSince : Math.min(missingSince, this.#replacedAt(placed))
+    return [...losses, { member, slot, began: beganAt(body), noticedAt, evidence }]
+  }
+
+  /** A member that was away hears of all deaths at once. The next instance of the slot shows when others noticed one. */
+  #replacedAt({ member, body }: Placed): Millis {
+    const { inventory, context } = this.#init
+    const successors = ofSlot(inventory.allocationsOf(body.job), body.slot).filter(
+      (other) => other.member !== member && other.body.createdStamp > beganAt(body),
+    )
+    return Math.min(...successors.map((each) => context.toNow(millisOf(each.body.createdStamp))))
   }
 
   /** A member that has left, or has announced a restart of its agent, has not failed. */
