@@ -246,8 +246,9 @@ export class Timekeeper {
 
   #followMachines(aheadMs: Millis, now: Millis): void {
     this.#machines = undefined
-    this.#togetherUntil = now + aheadMs + togetherMs
     this.#settleOn(this.time.offsetMs + aheadMs, now)
+    // `now` leaps by less than `aheadMs` if it was ahead of the cluster's time already.
+    this.#togetherUntil = now + this.#nextLeapMs + togetherMs
   }
 
   /** By how much most machines are ahead at least. */

@@ -294,4 +294,18 @@ for (const [name, aheadMs] of [...wrong, ['as when it went off', -offMs] as cons
     },
   )
 
+clocks(
+  'a member that followed its wrong clock while it was alone comes back to the cluster',
+  () => {
+    const agents = cluster('a', 'b', 'c')
+    agents.start('d', {}, 2 * year)
+    const jobs = submitMany(agents, 'a', 'm', 6)
+    assertRest(agents, jobs, 20 * second)
+    agents.network.partition(['d'], ['a', 'b', 'c'])
+    agents.advance(2 * minute)
+    agents.network.healAll()
+    assertRest(agents, jobs, minute)
+  },
+)
+
 clocks.run()
