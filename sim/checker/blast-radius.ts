@@ -18,6 +18,8 @@ const released = 'released'
 interface Outage {
   readonly machine: string
   readonly allocation: string
+  /** How often the same allocation had lost its node before. */
+  readonly lossesBefore: number
   readonly askedUs: number
   readonly downUs: number
 }
@@ -63,7 +65,14 @@ export class BlastRadius implements HarmListener {
     const askedUs = this.#askedUs.get(allocation) ?? machine.nowUs
     this.#askedUs.delete(allocation)
     if (isLate) this.#excused.add(version)
-    const outage = { machine: machine.name, allocation, askedUs, downUs: machine.nowUs }
+    const lossesBefore = machine.core.view().allocation(allocation)?.body.nodeLosses?.length ?? 0
+    const outage = {
+      machine: machine.name,
+      allocation,
+      lossesBefore,
+      askedUs,
+      downUs: machine.nowUs,
+    }
     this.#outages.set(version, [...(this.#outages.get(version) ?? []), outage])
   }
 }
@@ -76,9 +85,11 @@ function versionOf({ job, allocation }: HarmfulStart, machine: Machine): string 
   return version === view.job(id)?.version ? `${id} ${version}` : undefined
 }
 
-function isKnown({ allocation }: Outage, machine: Machine): boolean {
+function isKnown({ allocation, lossesBefore }: Outage, machine: Machine): boolean {
   const known = machine.core.view().allocation(allocation)
   if (known === undefined) return false
   const { state, body } = known
-  return body.nodeLosses !== undefined || (state === 'lost' && body.state === 'running')
+  const losses = body.nodeLosses?.length ?? 0
+  const isDown = state === 'lost' && body.state === 'running'
+  return losses > lossesBefore || (losses === lossesBefore && isDown)
 }

@@ -11,7 +11,8 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-const seeds = seedsOf(1, 40)
+/** In 211 a node hears of two losses at once, and in 477 it has an old record of an instance that was lost twice. */
+const seeds = [...seedsOf(1, 40), 211, 477]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
