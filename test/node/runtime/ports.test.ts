@@ -85,8 +85,8 @@ for (const host of ['127.0.0.1', '0.0.0.0'])
 
 test('a fixed port for UDP may be in use by TCP, and not by UDP', async () => {
   const socket = createSocket('udp4')
-  await once(socket.bind(0, '127.0.0.1'), 'listening')
-  const { port } = socket.address()
+  const [port] = await freeRange(1)
+  await once(socket.bind(port, '127.0.0.1'), 'listening')
   const table = new PortTable()
   const fixed = { name: 'dns', host: port }
   const asUdp = table.reserve('a', [{ ...fixed, protocol: 'udp' }])
