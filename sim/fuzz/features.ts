@@ -25,6 +25,18 @@ export const machineCpu = 4000
 const changes = { submit: 1, scale: 2, edit: 4, delete: 1 }
 const edits = { submit: 0, scale: 0, edit: 1, delete: 0 }
 
+/** The `onLost` of the first jobs with volumes, and that of their edits and of later jobs. */
+const onLostEdits = [
+  ['wait', 'wait'],
+  ['wait', 'wait'],
+  ['wait', 'wait'],
+  ['wait', 'copy'],
+  ['copy', 'copy'],
+  ['copy', 'wait'],
+  ['new', 'new'],
+  ['new', 'wait'],
+] as const
+
 function oneOf<T>({ random }: Dice, ...choices: T[]): T {
   return random.pick(choices)!
 }
@@ -127,16 +139,18 @@ export const features = {
       { load: 'commands', at: '12s', mean: '25s', acts: ['make-singleton'] },
     ],
   }),
-  volumes: (dice) => ({
-    workload: [
-      ...changing(dice, 'volumes', {
-        count: '1..2',
-        onLost: oneOf(dice, 'wait', 'wait', 'copy', 'new'),
-        healthyAfter: oneOf(dice, '0s..3s', '0s..30s'),
-      }),
-      { load: 'volume-commands', at: '20s', mean: seconds(dice, 3, 12) },
-    ],
-  }),
+  volumes: (dice) => {
+    const [onLost, later] = dice.random.pick(onLostEdits)!
+    const healthyAfter = oneOf(dice, '0s..3s', '0s..30s')
+    const [jobs, arrivals] = changing(dice, 'volumes', { count: '1..2', onLost, healthyAfter })
+    return {
+      workload: [
+        jobs!,
+        { ...arrivals, onLost: later },
+        { load: 'volume-commands', at: '20s', mean: seconds(dice, 3, 12) },
+      ],
+    }
+  },
   quotas: (dice) => ({
     workload: changing(dice, 'tight', { folder: 'lab', count: '1..4', cpu: '200..700' }),
     acts: ['quota'],
