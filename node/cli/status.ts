@@ -114,7 +114,7 @@ export function showStatus(status: Status, now: number): string {
     showConditions(status),
     showMissingCopies(status, now),
     ...outputs.map(showOutput),
-    ...adviceOn(status).map((line) => `→ ${line}\n`),
+    ...[...adviceOn(status), ...adviceOnVolumes(status)].map((line) => `→ ${line}\n`),
   ]
   return sections.filter((text) => text !== '').join(job.type === 'service' ? '\n' : '')
 }
@@ -250,6 +250,18 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
     return [`\`starling why ${id}\` shows what each node lacks`]
   const isBroken = job.state !== 'running' && job.state !== 'complete'
   return isBroken && output ? [output] : []
+}
+
+/** A slot waits for the node of its volume. */
+function adviceOnVolumes({ job, volumes = [] }: Status): string[] {
+  if (job.waiting === 0) return []
+  return volumes
+    .filter(({ state, isNodeHere }) => !isNodeHere && (state === 'in-use' || state === 'free'))
+    .filter(({ copiedAt }) => copiedAt !== null)
+    .map(
+      ({ id, node }) =>
+        `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest copy`,
+    )
 }
 
 function adviceOnQuarantine({ retryAt }: NonNullable<Job['quarantine']>): string[] {

@@ -64,6 +64,17 @@ test('status says where an earlier version may still run', () => {
   assert.match(shown, 'n3 does not answer, and may still run an earlier version until it is back')
 })
 
+test('status names the recovery of a volume whose node is gone, if it has a copy', () => {
+  const job = { ...web, state: 'pending', version: '1', spec: { tasks: [] } }
+  const why = { job: 'web', steward: null, slots: [] }
+  const rest = { job, why, allocations: [], runs: [], deployments: [], outputs: [] }
+  const lost = { id: 'v.data', node: 'n3', state: 'in-use', copyFailure: null, copiedAt: 500 }
+  const shown = (volume) => showStatus({ ...rest, volumes: [{ ...lost, ...volume }] }, 1000)
+  assert.match(shown({ isNodeHere: false }), '`starling volume recover v.data`')
+  assert.not.match(shown({ isNodeHere: true }), 'recover')
+  assert.not.match(shown({ isNodeHere: false, copiedAt: null }), 'recover')
+})
+
 test('a failed slot is shown while it waits for its next allocation', () => {
   assert.equal(failedAndAwaited([crashed, stopping], [web]), [crashed])
   assert.equal(failedAndAwaited([crashed, again], [web]), [])
