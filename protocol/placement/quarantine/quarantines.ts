@@ -10,6 +10,7 @@ import {
   type MemberId,
   type Millis,
   millisOf,
+  type Stamp,
 } from '../../base/id.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
@@ -245,26 +246,23 @@ export class Quarantines {
     const isSystem = this.#init.inventory.job(body.job)?.spec.type === 'system'
     const slot = isSystem ? `${slotOf(placed)} ${member}` : slotOf(placed)
     const { nodeLosses = [], createdStamp } = body
-    const losses = nodeLosses.map(
-      (stamp, i): Loss => ({
-        member,
-        slot,
-        began: nodeLosses[i - 1] ?? createdStamp,
-        noticedAt: this.#init.context.toNow(millisOf(stamp)),
-        evidence: 'confirmed',
-      }),
-    )
+    const lossOf = (began: Stamp, noticedAt: Millis, evidence: Loss['evidence']): Loss => {
+      const lostBy = isSystem ? noticedAt : Math.min(noticedAt, this.#replacedAt(placed, began))
+      return { member, slot, began, noticedAt, lostBy, evidence }
+    }
+    const losses = nodeLosses.map((stamp, i) => {
+      const rebootedAt = this.#init.context.toNow(millisOf(stamp))
+      return lossOf(nodeLosses[i - 1] ?? createdStamp, rebootedAt, 'confirmed')
+    })
     const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
-    if (!evidence) return losses
-    const noticedAt = isSystem ? missingSince : Math.min(missingSince, this.#replacedAt(placed))
-    return [...losses, { member, slot, began: beganAt(body), noticedAt, evidence }]
+    return evidence ? [...losses, lossOf(beganAt(body), missingSince, evidence)] : losses
   }
 
-  /** A member that was away hears of all deaths at once. The next instance of the slot shows when others noticed one. */
-  #replacedAt({ member, body }: Placed): Millis {
+  /** When the slot first got an instance on another node after that stamp. Infinite if it has got none. */
+  #replacedAt({ member, body }: Placed, after: Stamp): Millis {
     const { inventory, context } = this.#init
     const successors = ofSlot(inventory.allocationsOf(body.job), body.slot).filter(
-      (other) => other.member !== member && other.body.createdStamp > beganAt(body),
+      (other) => other.member !== member && other.body.createdStamp > after,
     )
     return Math.min(...successors.map((each) => context.toNow(millisOf(each.body.createdStamp))))
   }

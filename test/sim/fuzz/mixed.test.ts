@@ -11,8 +11,8 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/** In 211 a node hears of two losses at once, and in 477 it has an old record of an instance that was lost twice. */
-const seeds = [...seedsOf(1, 40), 211, 477]
+/** In 211 and 287 two losses in a row are noticed together. In 477 a node knows of only one loss of an instance. */
+const seeds = [...seedsOf(1, 40), 211, 287, 477]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
