@@ -11,10 +11,12 @@
  * So at any moment at most one node may use them, even if agents end between two steps or messages are lost. The
  * steward lets the slot's instance stop before, as in a roll-out.
  */
+
 import { Deadlines } from '../../base/deadline.ts'
 import { hashText, hex32 } from '../../base/hash.ts'
 import type { EffectId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
+import { isSameContent, type Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event } from '../../contract/event.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -153,7 +155,7 @@ export class VolumeMoves {
       return
     }
     if (known.holderOf(job, slot) !== context.self) {
-      if (wish !== undefined) this.#giveUp(volumes, 'its slot has another volume now', now)
+      if (wish !== undefined) this.#giveUpOutdated(volumes, now)
       else if (move !== undefined) this.#keep(volumes)
       return
     }
@@ -212,6 +214,16 @@ export class VolumeMoves {
       this.#endWish(id)
     }
     this.#deadlines.setEarliest('look', now + lookMs)
+  }
+
+  /** The wish of a rebalance outlasts this. Writing the same failure again would cause the next review at once. */
+  #giveUpOutdated(volumes: readonly OwnVolume[], now: Millis): void {
+    const moveFailure = 'its slot has another volume now'
+    const isNoted = ({ body }: OwnVolume): boolean =>
+      isSameContent(body as Value, { ...withoutMove(body), moveFailure } as Value)
+    for (const { id } of volumes.filter(isNoted)) this.#endWish(id)
+    const others = volumes.filter((each) => !isNoted(each))
+    this.#giveUp(others, moveFailure, now)
   }
 
   #keep(volumes: readonly OwnVolume[]): void {

@@ -11,8 +11,11 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/** In 211 and 287 two losses in a row are noticed together. In 477 a node knows of only one loss of an instance. */
-const seeds = [...seedsOf(1, 40), 211, 287, 477]
+/**
+ * In 211 and 287 two losses in a row are noticed together. In 477 a node knows of only one loss of an instance. In 5438
+ * a rebalance wants to move a slot that has got another volume.
+ */
+const seeds = [...seedsOf(1, 40), 211, 287, 477, 5438]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
