@@ -17,6 +17,7 @@ import {
   type ResolvedImages,
 } from '../../protocol/records/job/images.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
+import { within } from '../base/within.ts'
 import { name, parameterProblem } from '../http/parameter.ts'
 import { problemShape } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
@@ -141,14 +142,10 @@ async function askSomeEngine(backend: Backend, docker: DockerSpec): Promise<Answ
 }
 
 async function askOwn(backend: Backend, docker: DockerSpec): Promise<Answer> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<Answer>((resolve) => {
-    const problem = `its registry has not answered within ${answerMs / 1000}s`
-    timer = setTimeout(() => resolve({ problem }), answerMs)
-  })
   const asking = async (): Promise<Answer> => ({ digest: await backend.digestOf?.(docker) })
   const answer = asking().catch((error: Error) => ({ problem: error.message.slice(0, 1000) }))
-  return await Promise.race([answer, late]).finally(() => clearTimeout(timer))
+  const problem = `its registry has not answered within ${answerMs / 1000}s`
+  return await within(answer, answerMs, () => ({ problem }))
 }
 
 export function digestRoute(backend: Backend): Route {

@@ -62,7 +62,7 @@ const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity
   'job-conflict': ({ job, winner, loser }) => ({ key: [job, winner, loser], keepers: 0 }),
   'deployment-changed': unique,
   'slot-waiting': unique,
-  'clock-changed': ({ member }, { self }) => (member === self ? unique() : undefined),
+  'clock-changed': ofOwnNode,
   'task-condition': ofOwnNode,
   'node-condition': ofOwnNode,
   'node-address-changed': ofOwnNode,
