@@ -3,36 +3,50 @@
  * that has taken down another, no further instance may start before the shortest quarantine is over.
  *
  * Instances that began at the same time cannot be stopped by anybody, so they count as one. A node is only blamed for
- * what it can know: it has to have the records of both instances, and has to know that they were lost.
+ * what it can know when it decides: it has to have the records of both instances, and has to know that they were lost.
+ * If it learned of the first loss only after the second instance began, and other machines failed too, it cannot tell
+ * the two losses from one outage. They count as one then (protocol/placement/quarantine/README.md, "Innocent jobs").
  */
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import type { HarmfulStart, HarmListener } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
+import { type Condition, conditions } from '../metrics/metrics.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /** This is a little less than the first delay of a quarantine. */
 const quietUs = 100_000_000
 
+/** The conditions in which others may find a machine dead. */
+const failures: ReadonlySet<Condition> = new Set(['deaf', 'frozen', 'cut off', 'agent down', 'off'])
+
 /** The outages of versions that have been replaced are only counted. */
 const released = 'released'
 
-interface Outage {
-  readonly machine: string
+interface Asked {
+  readonly askedUs: number
+  /** For each earlier outage of the version, the machines that knew of it by then. */
+  readonly informed: ReadonlyMap<Outage, ReadonlySet<Machine>>
+}
+
+interface Outage extends Asked {
+  readonly machine: Machine
   readonly allocation: string
   /** How often the same allocation had lost its node before. */
   readonly lossesBefore: number
-  readonly askedUs: number
   readonly downUs: number
 }
 
 export class BlastRadius implements HarmListener {
+  readonly #simulator: Simulator
   readonly #violations: string[]
   readonly #outages = new Map<string, Outage[]>()
   /** By allocation: its first start since its machine has booted. */
-  readonly #askedUs = new Map<string, number>()
+  readonly #asked = new Map<string, Asked>()
   /** Versions that have run for long enough to prove themselves. */
   readonly #excused = new Set<string>()
 
-  constructor(violations: string[]) {
+  constructor(simulator: Simulator, violations: string[]) {
+    this.#simulator = simulator
     this.#violations = violations
   }
 
@@ -43,17 +57,19 @@ export class BlastRadius implements HarmListener {
 
   onAsked(machine: Machine, start: HarmfulStart): void {
     const { nowUs, name } = machine
-    if (this.#askedUs.has(start.allocation)) return
-    this.#askedUs.set(start.allocation, nowUs)
+    if (this.#asked.has(start.allocation)) return
     const version = versionOf(start, machine)
+    const outages = (version === undefined ? undefined : this.#outages.get(version)) ?? []
+    const informed = new Map(outages.map((outage) => [outage, this.#whoKnows(outage)]))
+    this.#asked.set(start.allocation, { askedUs: nowUs, informed })
     if (version === undefined || this.#excused.has(version)) return
-    const known = (this.#outages.get(version) ?? []).filter((each) => isKnown(each, machine))
+    const known = outages.filter((each) => isKnown(each, machine))
     for (const second of known.filter(({ downUs }) => nowUs - downUs < quietUs)) {
-      const first = known.find(({ downUs }) => downUs < second.askedUs)
+      const first = known.find((each) => this.#isEarlier(each, second, machine))
       if (first === undefined) continue
       this.#violations.push(
         `blast radius: ${start.allocation} starts on ${name} after its version took down ` +
-          `${first.machine} and then ${second.machine} (at ${nowUs} µs)`,
+          `${first.machine.name} and then ${second.machine.name} (at ${nowUs} µs)`,
       )
       return
     }
@@ -62,18 +78,28 @@ export class BlastRadius implements HarmListener {
   onOutage(machine: Machine, start: HarmfulStart, isLate: boolean): void {
     const { allocation } = start
     const version = versionOf(start, machine) ?? released
-    const askedUs = this.#askedUs.get(allocation) ?? machine.nowUs
-    this.#askedUs.delete(allocation)
+    const asked = this.#asked.get(allocation) ?? { askedUs: machine.nowUs, informed: new Map() }
+    this.#asked.delete(allocation)
     if (isLate) this.#excused.add(version)
     const lossesBefore = machine.core.view().allocation(allocation)?.body.nodeLosses?.length ?? 0
-    const outage = {
-      machine: machine.name,
-      allocation,
-      lossesBefore,
-      askedUs,
-      downUs: machine.nowUs,
-    }
+    const outage = { ...asked, machine, allocation, lossesBefore, downUs: machine.nowUs }
     this.#outages.set(version, [...(this.#outages.get(version) ?? []), outage])
+  }
+
+  #whoKnows(outage: Outage): Set<Machine> {
+    const running = this.#simulator.machines.filter(({ isUp, isLazy }) => isUp && !isLazy)
+    return new Set(running.filter((machine) => isKnown(outage, machine)))
+  }
+
+  /** Whether the machine can tell that the second instance began after the first was lost. */
+  #isEarlier(first: Outage, second: Outage, machine: Machine): boolean {
+    if (first.downUs >= second.askedUs) return false
+    if (first.machine === second.machine || second.informed.get(first)?.has(machine)) return true
+    const victims = [first.machine.index, second.machine.index]
+    return !this.#simulator.metrics.marks.some(
+      ([atUs, index, condition]) =>
+        atUs > first.askedUs && !victims.includes(index) && failures.has(conditions[condition]!),
+    )
   }
 }
 
@@ -85,11 +111,12 @@ function versionOf({ job, allocation }: HarmfulStart, machine: Machine): string 
   return version === view.job(id)?.version ? `${id} ${version}` : undefined
 }
 
-function isKnown({ allocation, lossesBefore }: Outage, machine: Machine): boolean {
-  const known = machine.core.view().allocation(allocation)
+function isKnown({ machine: lost, allocation, lossesBefore }: Outage, machine: Machine): boolean {
+  const view = machine.core.view()
+  const known = view.allocation(allocation)
   if (known === undefined) return false
-  const { state, body } = known
+  const { body } = known
   const losses = body.nodeLosses?.length ?? 0
-  const isDown = state === 'lost' && body.state === 'running'
+  const isDown = view.memberState(lost.id) === 'down' && body.state === 'running'
   return losses > lossesBefore || (losses === lossesBefore && isDown)
 }

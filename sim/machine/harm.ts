@@ -16,7 +16,7 @@ export interface Harm {
 export type HarmfulStart = Pick<StartTask, 'allocation' | 'job' | 'task'>
 
 export interface HarmListener {
-  /** The agent has asked for the start of a harmful task. */
+  /** The core has decided to start a harmful task. The start may still wait for the disk. */
   onAsked(machine: Machine, start: HarmfulStart): void
   /** `isLate`: the task has run for longer than it should, because no agent ran. */
   onOutage(machine: Machine, start: HarmfulStart, isLate: boolean): void

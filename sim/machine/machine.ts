@@ -115,9 +115,6 @@ export class Machine implements Agent, AgentMachine {
     runtime.onStart = () => this.onStart?.(this)
     runtime.onChange = (task, change) =>
       change === 1 ? metrics.taskStarted(task, this.nowUs) : metrics.taskEnded(task)
-    runtime.onAsked = (start) => {
-      if (harmOf(start.task)) this.#simulator.harmListener?.onAsked(this, start)
-    }
     runtime.onStopAsked = (stop) => {
       for (const watcher of taskWatchers) watcher.onStopAsked?.(this, stop)
     }
@@ -339,6 +336,9 @@ export class Machine implements Agent, AgentMachine {
     this.#recorder?.onStepped(effects)
     this.#simulator.stepping = undefined
     this.#simulator.recordStep(this.index, event)
+    for (const effect of effects)
+      if (effect.type === 'start-task' && harmOf(effect.task))
+        this.#simulator.harmListener?.onAsked(this, effect)
     this.#performer.performAll(effects)
     effects.length = 0
     effectLists.push(effects)

@@ -95,8 +95,7 @@ export class TaskRuntime {
   onChange: ((task: RunningTask, change: 1 | -1) => void) | undefined
   /** Called after each start, for the capacity checker. */
   onStart: (() => void) | undefined
-  /** Called when the agent asks for a start, and when that task begins to run. */
-  onAsked: ((effect: StartTask) => void) | undefined
+  /** Called when a task begins to run. */
   onBegun: ((effect: Omit<StartTask, 'type' | 'id'>, isRunning: () => boolean) => void) | undefined
   onStopAsked: ((effect: StopTask) => void) | undefined
   readonly #machine: TaskMachine
@@ -126,7 +125,6 @@ export class TaskRuntime {
     const { life } = this.#machine
     const key = keyOf(effect.allocation, effect.task.name)
     const { beginsAtUs, endsAtUs } = this.#starting.get(key) ?? this.#drawStart(key, effect)
-    this.onAsked?.(effect)
     const outcome = this.#outcome()
     const { nowUs } = this.#machine
     this.#later(beginsAtUs - nowUs, () => {

@@ -78,7 +78,7 @@ export class Run {
   readonly sampler: Sampler
   readonly volumes: VolumeChecker
   readonly violations: string[] = []
-  readonly blastRadius = new BlastRadius(this.violations)
+  readonly blastRadius: BlastRadius
   readonly minHealthy: MinHealthyChecker
   readonly quotas: QuotaChecker
   readonly waiting: Waiting
@@ -97,6 +97,7 @@ export class Run {
     this.scenario = scenario
     this.topology = new Topology(scenario.members)
     this.simulator = new Simulator(simulatorOptions(scenario, this.topology, options))
+    this.blastRadius = new BlastRadius(this.simulator, this.violations)
     this.simulator.harmListener = this.blastRadius
     this.workload = new Workload(this.simulator, new Random(seed + 1))
     this.nemesis = new Nemesis(this.simulator, this.topology, new Random(seed + 2))
