@@ -102,6 +102,7 @@ export class Settlement {
       // Two that leave together must not both remember that the other one left first (strict/founders.ts).
       if (!leaving.isGone || update.member === replica.self) memberJournal.note(update, now)
       founders.onStateChanged(update.member, update.state, previous)
+      placement.quarantines.bystanders.onUpdate(update, previous, now)
       out.push({ type: 'notify', notification: { type: 'member-changed', update, previous } })
     }
     if (changes.some(isArrival)) placement.availability.noteArrival(now)

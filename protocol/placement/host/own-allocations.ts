@@ -26,6 +26,7 @@ import { missingDocument } from '../job/documents.ts'
 import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
 import { scheduleOfRun } from '../job/scheduled-run.ts'
+import { reasonToHold, reviewMs } from '../quarantine/gate.ts'
 import { isAlone } from '../state/context.ts'
 import type { Isolation } from '../state/isolation.ts'
 import type { BeginResponse } from '../state/message.ts'
@@ -299,6 +300,7 @@ export class OwnAllocations {
     if (isWaiting) runner.hold(now + 1)
     const isIsolated = this.#holdIfIsolated(runner, now)
     const lease = reviewLease(this.#init.leases, runner, now)
+    this.#holdIfQuarantined(runner, now)
     runner.advance({ ...this.#step(id, now, out), lease })
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
@@ -321,6 +323,13 @@ export class OwnAllocations {
     const wait = job && isolation.ofJob(job, now)
     if (wait !== undefined) runner.holdAtLeast(wait.reviewAt, wait.reason)
     return wait !== undefined
+  }
+
+  #holdIfQuarantined(runner: AllocationRunner, now: Millis): void {
+    const { inventory, quarantines } = this.#init
+    const job = runner.mayRun ? undefined : inventory.job(runner.body.job)
+    const reason = job && reasonToHold(job, runner.body, quarantines, now)
+    if (reason !== undefined) runner.holdAtLeast(now + reviewMs, reason)
   }
 
   /** To be called once the record says that the work has begun. */
@@ -359,7 +368,7 @@ export class OwnAllocations {
     const ours = [...this.roster.ofSlot(body.job, body.slot)].map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
-    const reason = this.#claims.stopReason(body, ours, { now, judgeAgainAt }) ?? lost
+    const reason = this.#claims.stopReason(runner, ours, { now, judgeAgainAt }) ?? lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }
 

@@ -13,6 +13,7 @@ import { refusalToRestart, reviewMs } from '../quarantine/gate.ts'
 import type { Quarantines } from '../quarantine/quarantines.ts'
 import { needsProof } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
+import type { AllocationRunner } from './allocation-runner.ts'
 import {
   begunElsewhere,
   canBeTakenOver,
@@ -70,7 +71,7 @@ export class SlotClaims {
    * Returns why the allocation has to stop, or undefined when it goes on. `ours` are all of this member in its slot.
    */
   stopReason(
-    body: AllocationBody,
+    { body, mayRun }: Pick<AllocationRunner, 'body' | 'mayRun'>,
     ours: readonly AllocationBody[],
     judgement: Judgement,
   ): string | undefined {
@@ -87,7 +88,7 @@ export class SlotClaims {
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
       winner: hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined,
       isTurn: isSystem && this.#isTurn(job, body, judgement),
-      noRestart: job && refusalToRestart(job, body, quarantines, now),
+      noRestart: job && !mayRun ? refusalToRestart(job, body, quarantines, now) : undefined,
       begunElsewhere: job && begunElsewhere(job, body, this.#init),
       drainedFrom: this.#drainedFrom(judgement),
       batchEnd: job && this.#batchEnd(job, judgement),

@@ -3,7 +3,9 @@
  * shows that the failures have another cause, such as a rack outage or a network partition.
  */
 import { type MemberId, type Millis, millisOf } from '../../base/id.ts'
+import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
+import type { MemberUpdate } from '../../membership/member.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Loss } from './losses.ts'
 
@@ -22,10 +24,14 @@ export class Bystanders {
   }
 
   onMemberChanged(member: MemberId, now: Millis): void {
-    const state = this.#context.stateOf(member)
-    if (state === 'down') remember(this.#deaths, member, now)
-    if (state === 'alive' && (this.#context.incarnationOf(member) ?? 0) > 1)
-      remember(this.#restarts, member, now)
+    if (this.#context.stateOf(member) === 'down') remember(this.#deaths, member, now)
+  }
+
+  /** The return of a member that was known to be gone says nothing about when it failed. */
+  onUpdate(update: MemberUpdate, previous: MemberState | null, now: Millis): void {
+    const { member, state, incarnation } = update
+    const wasHere = member === this.#context.self || isPresent(previous ?? undefined)
+    if (state === 'alive' && incarnation > 1 && wasHere) remember(this.#restarts, member, now)
   }
 
   /** Whether others failed together with these. After a power cut of all, only their restarts were seen. */

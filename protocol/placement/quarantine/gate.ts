@@ -1,13 +1,12 @@
 /** What stewards and hosts may start of a version that is on probation or quarantined. */
 import { earliest } from '../../base/deadline.ts'
 import type { Millis } from '../../base/id.ts'
-import type { AllocationBody } from '../../records/allocation.ts'
+import { type AllocationBody, isProven } from '../../records/allocation.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import type { JobPlan, SlotToPlace, SlotToReplace, Wait } from '../steward/job-plan.ts'
-import { mayHaveBegun } from './losses.ts'
 import type { Quarantines } from './quarantines.ts'
-import { reasonOf, type Standing } from './rules.ts'
+import { type QuarantineReason, reasonOf, type Standing } from './rules.ts'
 
 export const waitsForTrial = 'a node was lost with this version, so one instance is tried at a time'
 
@@ -58,18 +57,30 @@ export function limitPlan(plan: JobPlan, { job, standing, hasTrial, now }: PlanF
   }
 }
 
-/** Returns why an instance is not started again after its machine went down under it. */
+/** Returns why an instance that does not run is not started again after its machine went down under it. */
 export function refusalToRestart(
   job: Job,
   body: AllocationBody,
   quarantines: Quarantines,
   now: Millis,
 ): string | undefined {
-  if (body.nodeLosses === undefined || mayHaveBegun(body)) return undefined
+  if (body.nodeLosses === undefined) return undefined
   const fallback = fallbackOf(job)
   if (fallback !== undefined && isCurrent(fallback, body)) return undefined
   const hasFailed = job.deployment?.failure !== undefined && job.deployment.reverted === undefined
   const isWanted = isCurrent(job, body) && !hasFailed
   if (isWanted && quarantines.of(job.id, now) === undefined) return undefined
   return 'its node went down soon after it started, so it is not started again'
+}
+
+/** Returns why an instance that does not run has to wait. It may have been admitted before the quarantine was known. */
+export function reasonToHold(
+  job: Job,
+  body: AllocationBody,
+  quarantines: Quarantines,
+  now: Millis,
+): QuarantineReason | undefined {
+  const quarantine = quarantines.blocking(job.id, now)
+  if (quarantine === undefined || isProven(body) || !isCurrent(job, body)) return undefined
+  return reasonOf(quarantine)
 }

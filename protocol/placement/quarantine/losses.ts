@@ -37,10 +37,12 @@ export function isOnTrial(body: AllocationBody, time: Millis): boolean {
   return time - millisOf(beganAt(body)) < batchTrialMs
 }
 
-/** Whether its tasks may be running. A record that says `pending` without a reason may be a moment behind. */
-export function mayHaveBegun({ state, reason, tasks }: AllocationBody): boolean {
-  if (state === 'pending') return reason === null
-  return tasks.some((task) => task.state === 'starting' || task.state === 'running')
+/**
+ * Whether its tasks may be running. The last record of a lost node may be behind: tasks that were about to start, or to
+ * start again, may have done so since.
+ */
+export function mayHaveBegun({ state, reason }: AllocationBody): boolean {
+  return state !== 'pending' || reason === null
 }
 
 /** Whether the tasks that the record lists as running have all vanished without an exit of their own. */

@@ -51,8 +51,8 @@ export interface QuarantinesInit {
 }
 
 export class Quarantines {
+  readonly bystanders: Bystanders
   readonly #init: QuarantinesInit
-  readonly #bystanders: Bystanders
   /** By submitted job: its allocations that may be evidence, and when their members went missing. */
   readonly #suspects = new SparseMap<JobId, Map<AllocationId, Millis>>()
   /** The jobs whose evidence has changed since the last `tell`. */
@@ -64,7 +64,7 @@ export class Quarantines {
 
   constructor(init: QuarantinesInit) {
     this.#init = init
-    this.#bystanders = new Bystanders(init.context)
+    this.bystanders = new Bystanders(init.context)
   }
 
   adopt(other: Quarantines): void {
@@ -73,7 +73,7 @@ export class Quarantines {
 
   onMemberChanged(member: MemberId, now: Millis): void {
     const isAlive = this.#isAlive(member)
-    this.#bystanders.onMemberChanged(member, now)
+    this.bystanders.onMemberChanged(member, now)
     for (const placed of this.#init.inventory.allocationsOn(member)) {
       const job = jobOfRun(placed.body.job)
       if (!isAlive) this.#note(placed, now)
@@ -144,7 +144,7 @@ export class Quarantines {
       allocations: () => this.#allocationsOf(job),
       isBelieved: (placed) =>
         this.#isAlive(placed.member) && this.#absenceOf(placed, now) === undefined,
-      hasBystanders: (wave) => this.#bystanders.existFor(wave),
+      hasBystanders: (wave) => this.bystanders.existFor(wave),
       nameOf: (member) => inventory.node(member)?.name ?? member,
       toNow: (time) => context.toNow(time),
       isInMinority: 2 * context.presentCount() < inventory.nodeCount,
