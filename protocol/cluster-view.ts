@@ -60,7 +60,7 @@ interface Sources {
   readonly rebalancer: Rebalancer
   readonly rejections: ReadonlyMap<string, number>
   readonly now: () => Millis
-  readonly timekeeper: Pick<Timekeeper, 'scheduleLagMs' | 'aheadOfMost'>
+  readonly timekeeper: Pick<Timekeeper, 'scheduleLagMs' | 'aheadOfMost' | 'isKnown'>
   /** The cluster's. */
   readonly time: () => Millis
   /** Where this node has the addresses of services. */
@@ -78,6 +78,7 @@ export function createView(sources: Sources): ClusterView {
   return {
     self,
     time: () => sources.time(),
+    isTimeKnown: () => sources.timekeeper.isKnown,
     digest: () => replica.root(),
     apartMs: () => replica.antiEntropy.apartMs(sources.now()),
     travelTimes: () => replica.travelTimes(),

@@ -20,6 +20,7 @@ import type { MembershipHooks, MembershipInit, RecordedMembers } from './members
 import type { MemberRings } from './membership/ring.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
+import { expectedMembers } from './placement/state/forgotten.ts'
 import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
 import { Replica } from './replication/replica.ts'
@@ -70,6 +71,8 @@ export function createParts(
   const random = new Random(init.seed)
   const { self, seal } = init
   const epoch = new Epoch(journal)
+  const machineAheadOf = (member: MemberId): Millis =>
+    placement.inventory.node(member)?.clockAheadMs ?? 0
   const timekeeper: Timekeeper = new Timekeeper({
     self,
     maxClockDriftMs: init.config.maxClockDriftMs,
@@ -78,8 +81,14 @@ export function createParts(
     machinesAhead: () => {
       const present = membership.census.present()
       if (2 * placement.steward.stewardship.workerOnlyCount <= present.length) return []
-      return present.map((member) => placement.inventory.node(member)?.clockAheadMs ?? 0)
+      return present.map(machineAheadOf)
     },
+    machineAheadOf,
+    expected: () =>
+      expectedMembers(
+        { self, read: (key) => replica.get(key), stateOf: (member) => membership.stateOf(member) },
+        placement.inventory.nodeIds(),
+      ),
   })
   const made = { epoch, random, hooks, journal, timekeeper, maps }
   const onAck: MembershipHooks['onAck'] = (from, ack, askedAt, now, out) => {
@@ -203,6 +212,7 @@ function createPlacement(
     nextEffectId: () => hooks.nextEffectId(),
     stamp: (now) => replica.stamp(now),
     medianTime: (now) => timekeeper.medianAt(now),
+    hasSurelyPassed: (until, keepMs) => timekeeper.hasSurelyPassed(until, keepMs, hooks.now()),
     scheduleLag: () => timekeeper.scheduleLagMs,
     steadyTime: (now) => timekeeper.steadyTime(now),
     toNow: (time) => timekeeper.time.toNow(time),

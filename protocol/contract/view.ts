@@ -30,6 +30,8 @@ export interface ClusterView extends AutoscaleViews, QuotaViews, RebalanceViews 
   readonly self: MemberId
   /** The cluster's time. It is the machine's time while the machine's clock is right. */
   time(): Millis
+  /** False after a start until the time was compared with another member's, for 10 s at most. */
+  isTimeKnown(): boolean
   /** The root hash of the replicated state. Members that hold the same have the same one. */
   digest(): string
   /**

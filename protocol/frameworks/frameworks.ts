@@ -83,7 +83,7 @@ export class Frameworks {
     return this.#holders.size > 0 || this.#tasks.some(isOwn)
   }
 
-  /** The stream begins, with `hold`, once the command has succeeded. */
+  /** The stream begins, with `hold`, once the command has succeeded. The newest stream wins, so the time has to be known. */
   subscribing(view: ClusterView, asked: Subscription): { holder: Holder; command: Command } {
     const [now, before] = [view.time(), frameworkOf(view, asked.key)]
     const since = Math.max(now, (before?.stream.since ?? 0) + 1)
@@ -122,7 +122,9 @@ export class Frameworks {
     const now = view.time()
     this.#read(view)
     const kept = [this.#frameworks, this.#tasks, this.#reservations]
-    if (kept.every(({ length }) => length === 0)) return { events: [], commands: [] }
+    // A task that was given up for a timeout cannot be taken back, so nothing is decided by a time that may be wrong.
+    if (!view.isTimeKnown() || kept.every(({ length }) => length === 0))
+      return { events: [], commands: [] }
     if (Math.abs(now - this.#nodesAt) >= frameworkTimes.allocationMs) {
       this.#nodesAt = now
       this.#hasNews = true

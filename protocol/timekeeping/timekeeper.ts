@@ -7,11 +7,13 @@
  * Somebody may set the machine's clock later. That moves nobody, unless most members find their machines ahead of the
  * cluster's time for a minute: then all go forward together. So a site that started without NTP comes to the right
  * time once it has it. Together they never go back, because what was written last would then be older than what it
- * replaced. Only schedules do (schedule-lag.ts).
+ * replaced. Only schedules do (schedule-lag.ts). Absent members count too, so the minority side of a network partition
+ * does not follow its own machines.
  *
  * The journal may know a later time than the machine. Then either the journal was written by a clock that was ahead,
  * or the machine has lost its time. The journal is believed until others have been heard or nobody has been there for
- * a while. If there never was another member, and the machine's time is possible, the machine is believed.
+ * a while. If there never was another member, and the machine's time is possible, the machine is believed. A machine
+ * that was known to be ahead is taken to be ahead still.
  */
 import { ClusterTime } from '../base/cluster-time.ts'
 import { earliest } from '../base/deadline.ts'
@@ -36,6 +38,8 @@ const togetherMs = 10_000
 const earliestPossibleMs = 1_735_689_600_000
 /** A board without a battery begins with a time that it saved at most this long ago. */
 const savedWithinMs = 86_400_000
+/** In a large cluster a member compares its clock with a few others only. */
+const witnessesEnough = 4
 
 export interface TimekeeperInit {
   readonly self: MemberId
@@ -49,6 +53,10 @@ export interface TimekeeperInit {
    * are wrong that they cannot be most.
    */
   readonly machinesAhead: () => readonly Millis[]
+  /** How far the member last said that its machine is ahead of the cluster's time. */
+  readonly machineAheadOf: (member: MemberId) => Millis
+  /** All members but those that have left or were forgotten, this one included. */
+  readonly expected: () => readonly MemberId[]
 }
 
 export class Timekeeper {
@@ -73,6 +81,7 @@ export class Timekeeper {
   #machines: { readonly aheadMs: Millis; readonly followedAt: Millis } | undefined
   #togetherUntil: Millis = Number.NEGATIVE_INFINITY
   #hasMoved = false
+  #hasStarted = false
 
   constructor(init: TimekeeperInit) {
     this.#init = init
@@ -104,6 +113,7 @@ export class Timekeeper {
    * life said that its machine was ahead.
    */
   start(lastMs: Millis | undefined, toldAheadMs: Millis, now: Millis): void {
+    this.#hasStarted = true
     this.#since = now
     this.#toldAheadMs = toldAheadMs
     if (lastMs === undefined) return
@@ -111,7 +121,14 @@ export class Timekeeper {
     const isBehind = lastMs > now + this.#init.maxClockDriftMs
     if (isBehind && this.#isMachineBelieved(lastMs, now)) return
     if (isBehind) this.time.offsetMs = lastMs - now
+    else if (this.#isStillAhead(lastMs, now)) this.time.offsetMs = -toldAheadMs
     this.#lag.correct(-toldAheadMs)
+  }
+
+  /** If the machine was set right meanwhile, the corrected time would be earlier than the journal's. */
+  #isStillAhead(lastMs: Millis, now: Millis): boolean {
+    if (this.#toldAheadMs <= 0 || this.#init.isLone()) return false
+    return now - this.#toldAheadMs >= lastMs - this.#init.maxClockDriftMs
   }
 
   /** A board without a battery begins with a year long past, or with the time that it saved within the last day. */
@@ -122,6 +139,12 @@ export class Timekeeper {
   /** Whether others have to be asked for the time before anybody is told how long we were away. */
   get isDoubted(): boolean {
     return this.#doubtedUntil !== undefined
+  }
+
+  /** A member that knows no other has nobody to ask. */
+  get isKnown(): boolean {
+    if (!this.#hasStarted || this.#nextLeapMs !== 0) return false
+    return !this.isDoubted || this.#init.isLone()
   }
 
   /** Whether our time is the driver's, and nothing is about to change that. */
@@ -164,6 +187,22 @@ export class Timekeeper {
 
   agreesWith(member: MemberId): boolean {
     return this.#peers.has(member) && !this.#peers.differs(member, this.time.offsetMs)
+  }
+
+  /**
+   * Whether it is safe to delete what was to be kept for `keepMs`, until `until`. Our time may be wrong, so either we
+   * have counted that long ourselves, or a quorum has our time and machines that are past `until` too.
+   */
+  hasSurelyPassed(until: Millis, keepMs: Millis, now: Millis): boolean {
+    if (now < until) return false
+    if (now - this.#since >= keepMs) return true
+    const { self, isPresent, expected, machineAheadOf } = this.#init
+    const agreeing = this.#peers
+      .readings(isPresent, now)
+      .map(({ member }) => member)
+      .filter((member) => this.agreesWith(member))
+    const witnesses = [self, ...agreeing].filter((member) => now + machineAheadOf(member) >= until)
+    return witnesses.length >= witnessesEnough || 2 * witnesses.length > expected().length
   }
 
   /** Whether a time that somebody tells now is about ours. */
@@ -253,7 +292,11 @@ export class Timekeeper {
 
   /** By how much most machines are ahead at least. */
   #machinesAheadMs(): Millis {
-    const sorted = [...this.#init.machinesAhead()].sort((a, b) => a - b)
+    const { machinesAhead, machineAheadOf, expected } = this.#init
+    if (machinesAhead().length === 0) return 0
+    const sorted = expected()
+      .map(machineAheadOf)
+      .sort((a, b) => a - b)
     return Math.max(0, sorted[Math.floor((sorted.length - 1) / 2)] ?? 0)
   }
 

@@ -122,6 +122,7 @@ export class HollowCluster {
       nextEffectId: () => ++this.#lastEffect,
       stamp: (now) => replica.stamp(now),
       medianTime: (now) => now,
+      hasSurelyPassed: () => false,
       scheduleLag: () => 0,
       steadyTime: (now) => now,
       toNow: (time) => time,

@@ -85,6 +85,7 @@ export class Scheduler {
     const isReached = simulator.network.connects(this.#home, machine.index) && !machine.isFrozen
     this.#retryAtUs = simulator.nowUs + (machine.isUp && isReached ? silenceUs : reconnectUs)
     if (!machine.isUp || !isReached) return
+    if (!machine.core.view().isTimeKnown()) return this.#disconnect()
     const door = this.#doors.of(machine)
     const { holder, command } = door.frameworks.subscribing(machine.core.view(), {
       ...{ key: fingerprint(id), id, folder: `${folder}/${id}`, roles: ['*'], info: {} },

@@ -308,4 +308,41 @@ clocks(
   },
 )
 
+clocks('a member that is cut off does not follow its own machine', () => {
+  const agents = cluster('a', 'b', 'c')
+  agents.setClock('c', 2 * year)
+  agents.advance(second)
+  agents.network.partition(['c'], ['a', 'b'])
+  agents.advance(2 * minute)
+  assert.ok(agents.core('c').view().time() < startMs + hour)
+})
+
+clocks('a machine that was known to be ahead is not believed after a restart', () => {
+  const agents = cluster('a', 'b', 'c')
+  agents.setClock('c', 2 * year)
+  agents.advance(second)
+  agents.network.partition(['c'], ['a', 'b'])
+  agents.kill('c')
+  agents.start('c', {}, 2 * year)
+  agents.advance(20 * second)
+  assert.ok(agents.core('c').view().time() < startMs + hour)
+})
+
+clocks('a member that starts alone with a clock far ahead deletes no ended batch', () => {
+  const agents = cluster('a', 'b', 'c')
+  agents.submit('a', { id: 'once', type: 'batch' })
+  agents.advance(5 * second)
+  const [{ member, body }] = agents.core('a').view().allocations()
+  agents.exit(member, body.id, 0)
+  agents.advance(2 * minute)
+  agents.powerOff('c')
+  agents.network.partition(['c'], ['a', 'b'])
+  agents.start('c', {}, 2 * year)
+  agents.advance(5 * minute)
+  assert.equal(jobsAt(agents, 'c'), ['once'])
+  agents.network.healAll()
+  agents.advance(minute)
+  for (const each of ['a', 'b', 'c']) assert.equal(jobsAt(agents, each), ['once'])
+})
+
 clocks.run()

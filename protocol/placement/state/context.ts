@@ -53,6 +53,8 @@ export interface PlacementContext {
   stamp(now: Millis): Stamp
   /** What time it is: the median of the clocks of the members that this one compares with. */
   medianTime(now: Millis): Millis
+  /** Whether something that was to be kept for `keepMs`, until that `now`, may go even if our clock is wrong. */
+  hasSurelyPassed(until: Millis, keepMs: Millis): boolean
   /** How far the time by which schedules go is behind that (timekeeping/schedule-lag.ts). */
   scheduleLag(): Millis
   /** The monotonic time of the driver at our `now`, which leaps where the clock was far behind. */

@@ -20,3 +20,17 @@ export function isGoneForGood(
   if (context.stateOf(member) === 'alive') return false
   return isForgotten(context, member, context.read(kinds.node.key(member))?.stamp ?? 0)
 }
+
+/** The members that should be there: this one, and all nodes but those that have left or are gone for good. */
+export function expectedMembers(
+  context: Pick<PlacementContext, 'self' | 'read' | 'stateOf'>,
+  nodes: readonly MemberId[],
+): MemberId[] {
+  const isExpected = (member: MemberId): boolean => {
+    if (member === context.self) return false
+    const state = context.stateOf(member)
+    if (state === undefined || state === 'left') return false
+    return state !== 'down' || !isGoneForGood(context, member)
+  }
+  return [context.self, ...nodes.filter(isExpected)]
+}

@@ -18,7 +18,7 @@ import type { Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
 import { Downtime } from './downtime.ts'
-import { isGoneForGood } from './forgotten.ts'
+import { expectedMembers } from './forgotten.ts'
 import type { Inventory } from './inventory.ts'
 
 export interface IsolationInit {
@@ -206,12 +206,6 @@ export class Isolation {
   /** How many members should be there: all but those that have left, or that somebody has forgotten. */
   #expected(): number {
     const { context, inventory } = this.#init
-    const isExpected = (member: MemberId): boolean => {
-      if (member === context.self) return false
-      const state = context.stateOf(member)
-      if (state === undefined || state === 'left') return false
-      return state !== 'down' || !isGoneForGood(context, member)
-    }
-    return 1 + inventory.nodeIds().filter(isExpected).length
+    return expectedMembers(context, inventory.nodeIds()).length
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { type Deadlines, earliest } from '../../base/deadline.ts'
-import type { JobId, MemberId, Millis } from '../../base/id.ts'
+import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
@@ -52,6 +52,9 @@ const slotsPerMs = 64
 
 /** A node that cannot take a slot of a rebalance is looked at again after this time. */
 const moveRetryMs = 2000
+
+/** An ended batch is looked at again after this time if no quorum has confirmed that it is due for deletion. */
+const askTimeAgainMs = 60_000
 
 /** What the steward shares with its evaluator. */
 export interface EvaluatorInit {
@@ -202,8 +205,11 @@ export class Evaluator {
       })
       return undefined
     }
-    const until = context.toNow(keptUntil(job, endedAt))
-    if (now < until && !this.#init.endedBatches.isCrowdedOut(id)) return until
+    const keptTo = keptUntil(job, endedAt)
+    const until = context.toNow(keptTo)
+    const isKept = !context.hasSurelyPassed(until, keptTo - millisOf(endedAt))
+    if (isKept && !this.#init.endedBatches.isCrowdedOut(id))
+      return now < until ? until : now + askTimeAgainMs
     context.expire(keysOfJob(id), endedAt)
     return undefined
   }

@@ -40,6 +40,7 @@ export function createMemoryView(cluster: MemoryCluster, self: MemberId): Cluste
     },
     rebalance: () => undefined,
     rebalancePolicy: () => undefined,
+    isTimeKnown: () => true,
     apartMs: () => 0,
     travelTimes: () => [10, 20, 30],
     records: () => recordsOf(cluster),

@@ -30,6 +30,7 @@ export function contextOf({ records, states, ...init }: ContextInit): PlacementC
     stamp: (now: Millis) => now * stampsPerMs,
     medianTime: (now) => now,
     scheduleLag: () => 0,
+    hasSurelyPassed: () => true,
     steadyTime: (now) => now,
     toNow: (time) => time,
     canPersist: () => true,

@@ -112,6 +112,8 @@ export class Scheduler {
       stream.end()
       return reply
     }
+    if (!this.#driver.view().isTimeKnown())
+      throw new Refusal(503, 'This agent has just started and is checking its clock. Try again.')
     const subscription = { ...describedBy(info, id, folder), stream: streamId }
     const { holder, command } = frameworks.subscribing(this.#driver.view(), subscription)
     const problem = await write(this.#agent, command)
