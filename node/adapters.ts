@@ -262,6 +262,10 @@ export function connectAgent(
       },
       refusalOf: (member) => unwelcome[roster.standingOfKeyHolder(member, hooks.view())],
       addressesOf: (member) => (roster.isRevoked(member) ? [] : hooks.addressesOf(member)),
+      stoppedAddresses: () =>
+        (hooks.view()?.nodes() ?? [])
+          .filter(({ state }) => state === 'left')
+          .flatMap(({ body }) => body?.addresses ?? []),
     },
   })
   keyring.follow(() => {

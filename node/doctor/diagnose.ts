@@ -5,13 +5,17 @@ import type { Facts, Finding } from './rules/facts.ts'
 import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
 import { reachRules } from './rules/reach.ts'
+import { waitRules } from './rules/waits.ts'
 
 const rules = [...reachRules, ...machineRules, ...clusterRules, ...jobRules]
 
-/** Nodes that have left on purpose, or were revoked, are nobody's worry. */
+/** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */
 export function diagnose(facts: Facts): Finding[] {
   const nodes = facts.nodes.filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
-  const findings = rules.flatMap((rule) => rule({ ...facts, nodes }))
+  const findings = [
+    ...rules.flatMap((rule) => rule({ ...facts, nodes })),
+    ...waitRules.flatMap((rule) => rule(facts)),
+  ]
   const isWarning = ({ severity }: Finding) => Number(severity === 'warning')
   return findings.sort((a, b) => isWarning(a) - isWarning(b))
 }

@@ -71,6 +71,7 @@ async function examine(
     ...trustFacts((key) => view.record(key), view.time()),
     isLocked: roster.isLocked,
     jobs: view.jobs(),
+    volumes: view.volumes(),
     certificates: new Overview(backend, settings.ingress).certificateProblems(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length

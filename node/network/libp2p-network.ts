@@ -192,7 +192,8 @@ class Libp2pNetwork implements Network {
   }
 
   troubles(): readonly string[] {
-    return this.#parts?.links.count === 0 ? this.#joins.troubles() : []
+    if (this.#parts?.links.count !== 0) return []
+    return this.#joins.troubles(this.#init.handlers.stoppedAddresses?.())
   }
 
   refused(): readonly string[] {

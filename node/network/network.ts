@@ -97,6 +97,8 @@ export interface NetworkHandlers {
   onReport?(level: 'info' | 'warn', text: string): void
   /** The multiaddrs of a member, or none if they are unknown. */
   addressesOf(member: MemberId): readonly string[]
+  /** The multiaddrs of the members that were stopped cleanly. Nobody is expected to answer there. */
+  stoppedAddresses?(): readonly string[]
 }
 
 /** Another running agent with our identity. */

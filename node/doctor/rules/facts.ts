@@ -14,6 +14,7 @@ import {
   text,
 } from '../../../protocol/base/schema.ts'
 import type { JobView, NodeView } from '../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { conditionsSchema } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../../protocol/records/trust.ts'
@@ -24,6 +25,9 @@ import { knockResults } from '../../network/knock.ts'
 export const examinedMax = 32
 
 export const tasksToldMax = 32
+
+/** A rule about jobs names at most this many. */
+export const findingsMax = 32
 
 const open = { keepUnknown: true }
 const words = text({ max: 8192 })
@@ -83,6 +87,7 @@ export type Knock = Infer<typeof knockSchema>
 
 export interface Patient extends Pick<NodeView, 'id' | 'state' | 'body' | 'clockAheadMs'> {
   readonly isRevoked?: boolean | undefined
+  readonly votes?: boolean | undefined
   readonly cordoned: boolean
   readonly draining: boolean
   /** It is left out if the agent was not asked, or has not told. */
@@ -99,6 +104,7 @@ export interface Facts {
   readonly certificates?: readonly string[]
   /** A snapshot has none, because their state depends on who is alive. */
   readonly jobs?: readonly JobView[]
+  readonly volumes?: readonly VolumeView[]
   /** The newest rotation. `ageMs` counts from its start, and `hasGrace` says that the earlier key still counts. */
   readonly rotation?: { key: string; ageMs: number; hasGrace: boolean } | undefined
 }

@@ -1,10 +1,8 @@
 /** These rules find versions of jobs that the cluster has stopped, or whose instances differ. */
-import type { Facts, Finding } from './facts.ts'
+import { type Facts, type Finding, findingsMax } from './facts.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
 export const jobRules: readonly Rule[] = [quarantines, failedVersions, mixedImages]
-
-const findingsMax = 32
 
 function quarantines({ jobs = [] }: Facts): Finding[] {
   // A run that was dispatched has the quarantine of its job.

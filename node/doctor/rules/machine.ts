@@ -1,12 +1,13 @@
 /** These rules judge each living node by what it tells of its own machine. */
+import type { Condition } from '../../../protocol/records/condition.ts'
 import { clockTrouble } from '../../base/clock-trouble.ts'
 import { judgeCondition, judgeTaskCondition } from './conditions.ts'
 import type { Finding, Patient } from './facts.ts'
 import { forEach, living, problem, type Rule, warning } from './rule.ts'
 import { judgeTrouble } from './troubles.ts'
 
-export const machineRules: readonly Rule[] = [troubles, tasks, names, portRanges].map((judge) =>
-  forEach(living, judge),
+export const machineRules: readonly Rule[] = [conditions, troubles, tasks, names, portRanges].map(
+  (judge) => forEach(living, judge),
 )
 
 /** A new agent waits up to 10 s for the others before it serves names, and a busy machine needs as long again. */
@@ -17,12 +18,22 @@ function troublesOf({ body, checkup, clockAheadMs }: Patient): string[] {
   return [...new Set(all.flat())]
 }
 
+/** Each code gives one finding. The checkup is newer than the node's record, so its message counts. */
+function conditions(node: Patient, name: string): Finding[] {
+  const byCode = new Map(conditionsOf(node).map((condition) => [condition.code, condition]))
+  return [...byCode.values()].map((condition) => judgeCondition(name, condition))
+}
+
+function conditionsOf({ body, checkup }: Patient): Condition[] {
+  return [...(body?.conditions ?? []), ...(checkup?.conditions ?? [])]
+}
+
+/** An agent repeats its conditions among its troubles, for readers that know no codes. Those copies are left out. */
 function troubles(node: Patient, name: string): Finding[] {
-  const conditions = [...(node.checkup?.conditions ?? []), ...(node.body?.conditions ?? [])]
-  return troublesOf(node).map((trouble) => {
-    const condition = conditions.find(({ message }) => message === trouble)
-    return condition ? judgeCondition(name, condition) : judgeTrouble(name, trouble)
-  })
+  const copies = new Set(conditionsOf(node).map(({ message }) => message))
+  return troublesOf(node)
+    .filter((trouble) => !copies.has(trouble))
+    .map((trouble) => judgeTrouble(name, trouble))
 }
 
 function tasks({ checkup }: Patient, name: string): Finding[] {

@@ -112,28 +112,29 @@ export class JoinLoop {
 
   async #try(address: string): Promise<void> {
     const since = Date.now()
-    const error = await this.#dialAny(address)
+    const { error, targets } = await this.#dialAny(address)
     const isOwn = isOurselves(error)
     if (error === undefined || isOwn) this.#answered.add(address)
     if (error === undefined) this.#onJoined(address)
     // Operators give all agents the same list, so our own address is often on it. Only alone it is a mistake.
     else if (!isOwn || this.#init.given.length === 1)
-      this.#onFailed(address, joinProblem(error), since)
+      this.#onFailed(address, joinProblem(error), since, targets)
   }
 
   /**
-   * Tries all IP addresses behind the address. Resolves with the error if none could be linked, and with undefined
-   * otherwise. If only some of them are our own, the errors of the others count.
+   * Tries all IP addresses behind the address. Resolves with them, and with the error if none could be linked.
+   * If only some of them are our own, the errors of the others count.
    */
-  async #dialAny(address: string): Promise<unknown> {
+  async #dialAny(address: string): Promise<{ targets: string[]; error?: unknown }> {
+    let targets: string[] = []
     try {
-      const targets = await (this.#init.find ?? resolveAll)(address)
+      targets = await (this.#init.find ?? resolveAll)(address)
       await Promise.any(targets.map((target) => this.#init.links.dialAddress(target)))
-      return undefined
+      return { targets }
     } catch (error) {
-      if (!(error instanceof AggregateError)) return error
+      if (!(error instanceof AggregateError)) return { targets, error }
       const others = error.errors.filter((each) => !isOurselves(each))
-      return others.length > 0 ? new AggregateError(others) : error.errors[0]
+      return { targets, error: others.length > 0 ? new AggregateError(others) : error.errors[0] }
     }
   }
 
@@ -142,10 +143,10 @@ export class JoinLoop {
     this.#init.report.onJoined(address)
   }
 
-  #onFailed(address: string, problem: JoinProblem, since: number): void {
+  #onFailed(address: string, problem: JoinProblem, since: number, targets: string[]): void {
     const { given, links, report } = this.#init
     if (!this.#stopped && given.includes(address))
-      report.onFailed(address, problem, { isAlone: links.count === 0, since })
+      report.onFailed(address, problem, { isAlone: links.count === 0, since, targets })
   }
 }
 

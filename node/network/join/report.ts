@@ -4,6 +4,7 @@
  *
  * Its memory is limited by the number of given addresses, and by the number of reasons in problem.ts.
  */
+import { toHostPort } from '../wire/address.ts'
 import { type JoinProblem, portToJoin } from './problem.ts'
 
 export type Report = (level: 'info' | 'warn', text: string) => void
@@ -19,11 +20,14 @@ interface Attempt {
   readonly isAlone: boolean
   /** When the attempt began. */
   readonly since: number
+  /** The multiaddrs behind the address. */
+  readonly targets?: readonly string[]
 }
 
 interface FailedAddress {
   readonly since: number
   problem: JoinProblem
+  targets: readonly string[]
   reportedAt: number
   /** The reasons that were reported. */
   readonly reported: Set<string>
@@ -37,16 +41,18 @@ export class JoinReport {
     this.#report = report
   }
 
-  onFailed(address: string, problem: JoinProblem, { isAlone, since }: Attempt): void {
+  onFailed(address: string, problem: JoinProblem, { isAlone, since, targets = [] }: Attempt): void {
     const now = Date.now()
     const failed = this.#failed.get(address) ?? {
       since,
       problem,
+      targets,
       reportedAt: 0,
       reported: new Set(),
     }
     this.#failed.set(address, failed)
     failed.problem = problem
+    failed.targets = targets
     if (!problem.isLasting && now - failed.since < graceMs) return
     const isNew = !failed.reported.has(problem.reason)
     if (!isNew && (!isAlone || now - failed.reportedAt < reportAgainMs)) return
@@ -62,9 +68,14 @@ export class JoinReport {
       this.#report('info', `joined ${address} at last`)
   }
 
-  /** One line for each address that was reported, and not too many. */
-  troubles(): string[] {
-    const reported = [...this.#failed].filter(([, { reported }]) => reported.size > 0)
+  /** One line for each address that was reported, and not too many. One that leads to a `stopped` member is no trouble. */
+  troubles(stopped: readonly string[] = []): string[] {
+    const places = new Set(stopped.map(toHostPort))
+    const isStopped = ({ targets, problem }: FailedAddress): boolean =>
+      !problem.isLasting && targets.some((target) => places.has(toHostPort(target)))
+    const reported = [...this.#failed].filter(
+      ([, each]) => each.reported.size > 0 && !isStopped(each),
+    )
     const lines = reported.map(([address, { problem, since }]) => {
       const time = new Date(since).toISOString().replace(/\.\d+/, '')
       return `cannot join ${address}: ${problem.reason}, since ${time}`

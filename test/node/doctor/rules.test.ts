@@ -86,6 +86,25 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
   ['a clock is wrong', { node: { clockAheadMs: -9000 } }, 'clock'],
   ['a key is missing', says("cannot get the cluster's new key from a:1: no"), 'key-missing'],
   ['an address is dead', says('cannot join a:1: no answer, since then'), 'cannot-join'],
+  [
+    'a condition is not among the troubles',
+    { body: { conditions: [{ code: 'conntrack-full', message: 'it is full' }] } },
+    'conntrack-full',
+  ],
+  [
+    'the message of a condition has changed',
+    {
+      body: {
+        troubles: ['a is gone'],
+        conditions: [{ code: 'address-gone', message: 'a is gone' }],
+      },
+      checkup: {
+        troubles: ['b is gone'],
+        conditions: [{ code: 'address-gone', message: 'b is gone' }],
+      },
+    },
+    'address-gone',
+  ],
   ['a trouble is unknown', says('the moon is full'), 'trouble'],
   ['an agent is not root', { checkup: { namesLack: 'no root' } }, 'no-service-addresses'],
   ['DNS is dropped', { checkup: { dns: { ...dns, answers: false } } }, 'dns-blocked'],
