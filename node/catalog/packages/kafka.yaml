@@ -523,7 +523,6 @@ jobs:
               controller.quorum.bootstrap.servers={starling.peers.controller}
               controller.quorum.auto.join.enable=true
               listeners=PLAINTEXT://{starling.host}:{starling.port.broker},CONTROLLER://{starling.host}:{starling.port.controller}
-              advertised.listeners=PLAINTEXT://{starling.host}:{starling.port.broker},CONTROLLER://{starling.host}:{starling.port.controller}
               controller.listener.names=CONTROLLER
               inter.broker.listener.name=PLAINTEXT
               log.dirs={starling.volume.data}/log
@@ -543,15 +542,18 @@ jobs:
               set -eu
               java="lib/jvm/bin/java -Dlog4j2.configurationFile=log4j2.yaml -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
               log=$VOLUME_DATA/log
+              own=$(printenv STARLING_ADVERTISED || echo "$HOST")
+              cat server.properties > run.properties
+              echo "advertised.listeners=PLAINTEXT://$own:$PORT_BROKER,CONTROLLER://$own:$PORT_CONTROLLER" >> run.properties
               if [ ! -d "$log" ]; then
                 mode=--no-initial-controllers
                 if [ "$PEERS_CONTROLLER" = "$HOST:$PORT_CONTROLLER" ]; then mode=--standalone; fi
                 rm -rf "$log.new"
-                sed "s#^log.dirs=.*#log.dirs=$log.new#" server.properties > new.properties
+                sed "s#^log.dirs=.*#log.dirs=$log.new#" run.properties > new.properties
                 $java -cp 'jars/*' kafka.tools.StorageTool format -t {package.cluster} -c new.properties $mode
                 sync && mv "$log.new" "$log"
               fi
-              exec $java -Xmx{package.heap}m -cp 'jars/*' kafka.Kafka server.properties
+              exec $java -Xmx{package.heap}m -cp 'jars/*' kafka.Kafka run.properties
         process: { command: [sh, start.sh] }
         ports: [{ name: broker, stable: true }, { name: controller, stable: true }]
         resources: { cpu: 500, memory: "{package.memory}" }

@@ -1,5 +1,8 @@
 /** Packages become jobs, and no value can change anything but itself. */
-import { readFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { planInstallation } from '../../../node/catalog/installation.ts'
@@ -220,6 +223,38 @@ packages('a database has what its replicas need only if it has some', async () =
   assert.equal(portsWith(0), [1, false, 'postgres'])
   assert.equal(portsWith(1), [3, true, 'postgres', 'raft', 'patroni'])
   assert.equal(portsWith(2), [3, true, 'postgres', 'raft', 'patroni'])
+})
+
+/** Runs a command among the files of a package's first task, on a node behind a NAT. Returns its output. */
+async function behindNat(name: string, given: { [option: string]: number }, command: string) {
+  const [job] = render((await findPackage(name))!, name, given).jobs as unknown as [
+    { tasks: [{ files: { path: string; text: string }[] }] },
+  ]
+  const cwd = mkdtempSync(join(tmpdir(), 'starling-package-'))
+  try {
+    mkdirSync(join(cwd, 'log'))
+    mkdirSync(join(cwd, 'patroni'))
+    for (const { path, text } of job.tasks[0].files)
+      if (!path.includes('/')) writeFileSync(join(cwd, path), text)
+    const env = {
+      ...{ PATH: process.env.PATH, HOST: '10.0.0.1', STARLING_ADVERTISED: '192.0.2.1' },
+      ...{ STARLING_SLOT: '0', VOLUME_DATA: cwd, PASSWORD: 'a', REPLICATION: 'b' },
+      ...{ PORT_BROKER: '1', PORT_CONTROLLER: '2', PORT_RAFT: '3', PORT_PATRONI: '4' },
+      PORT_POSTGRES: '5',
+    }
+    return spawnSync('sh', ['-c', command], { cwd, env, encoding: 'utf8' }).stdout
+  } finally {
+    rmSync(cwd, { recursive: true })
+  }
+}
+
+packages('behind a NAT, Kafka and Patroni announce the advertised address', async () => {
+  const kafka = await behindNat('kafka', {}, 'sh start.sh; cat run.properties')
+  assert.match(kafka, '\nadvertised.listeners=PLAINTEXT://192.0.2.1:1,CONTROLLER://192.0.2.1:2\n')
+  const patroni = await behindNat('postgres', { replicas: 1 }, 'sh patroni.sh env')
+  assert.match(patroni, 'PATRONI_RESTAPI_CONNECT_ADDRESS=192.0.2.1:4')
+  assert.match(patroni, 'PATRONI_POSTGRESQL_CONNECT_ADDRESS=192.0.2.1:5')
+  assert.match(patroni, 'PATRONI_POSTGRESQL_LISTEN=10.0.0.1:5')
 })
 
 packages.run()
