@@ -161,7 +161,7 @@ export class KnownContainers {
   async endsSoon(ref: TaskRef): Promise<boolean> {
     const known = this.get(ref)
     for (let attempt = 0; attempt < 10; attempt++) {
-      if (known === undefined || (await this.settle(known, inspect)) !== undefined) return true
+      if (known === undefined || (await this.settle(known)) !== undefined) return true
       await delay(100)
     }
     return false

@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { createDockerRuntime } from '../../../../node/runtime/docker/docker.ts'
+import { connectDocker, inspect } from '../../../../node/runtime/docker/engine/engine.ts'
+import { KnownContainers } from '../../../../node/runtime/docker/known-containers.ts'
 import { exitOf, main, type Told, taskSpec, until } from '../fixture.ts'
 
 const test = suite('docker order')
@@ -122,6 +124,25 @@ test('the cause of an end may come after the end', async () => {
     assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason })
   } finally {
     await runtime.close()
+    engine.down()
+  }
+})
+
+test('a command that is killed with its container does not hide the cause of the end', async () => {
+  const engine = new ScriptedEngine()
+  await engine.up()
+  const told: Told[] = []
+  const docker = connectDocker({ socketPath: engine.socketPath })
+  const known = new KnownContainers(docker, 'n', (ref, exit) => told.push({ ref, exit }))
+  try {
+    known.addStarted(main('a'), {}, (await inspect(docker, id))!)
+    engine.ending = { ExitCode: 137, OOMKilled: false }
+    engine.onInspect = async () => {
+      engine.ending = { ExitCode: 137, OOMKilled: true }
+    }
+    assert.ok(await known.endsSoon(main('a')))
+    assert.is(told[0]!.exit.reason, 'killed by SIGKILL: out of memory (16 MiB)')
+  } finally {
     engine.down()
   }
 })
