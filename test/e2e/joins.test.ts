@@ -73,7 +73,13 @@ joins('each address that cannot be joined is named, with the reason and what to 
     (await agent.get<{ troubles: string[] }>(path)).troubles.join('\n')
   const isSame = async () => (await troublesAt('/v1/cluster')) === (await troublesAt('/readyz'))
   await until(isSame, '/v1/cluster says the same', patienceMs)
-  const listed = async () => (await said(agent, 'nodes')).includes(shown[0]!)
+  // The reason for an address can change between two attempts.
+  const listed = async () => {
+    const [first] = (await agent.get<{ troubles: string[] }>('/readyz')).troubles.filter((line) =>
+      line.startsWith('cannot join '),
+    )
+    return (await said(agent, 'nodes')).includes(first!)
+  }
   await until(listed, '`nodes` says it', patienceMs)
   const refuses = async () =>
     (await said(other, 'nodes')).includes('an agent from 127.0.0.1 is refused')
@@ -117,12 +123,11 @@ joins('a token gets the key, and then addresses that fail are named quietly', as
   const second = await cluster.add([...withoutKey, '--join', `${first.peer},${wrong}`])
   await cluster.whole()
   assert.equal(await second.get('/readyz'), { status: 'ok' })
-  const isQuiet = (line: string) => JSON.parse(line).level === 'info'
-  await until(
-    () => linesOf(second, `cannot join ${wrong}: connection refused`).some(isQuiet),
-    'it is said quietly',
-    patienceMs,
-  )
+  const lines = () => linesOf(second, `cannot join ${wrong}: connection refused`)
+  await until(() => lines().length > 0, 'it is said', patienceMs)
+  // It is said once. On a busy machine that can be before the first link is open.
+  const [line] = lines() as [string]
+  assert.is(JSON.parse(line).level, line.includes('This agent is alone') ? 'warn' : 'info')
 })
 
 joins('an agent that is told to join itself says so', async () => {
