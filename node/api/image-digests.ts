@@ -7,6 +7,7 @@ import { check, nullable, object, optional, text } from '../../protocol/base/sch
 import { isSameContent, type Value } from '../../protocol/base/value.ts'
 import type { Command, Step } from '../../protocol/contract/request.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
+import { imagesFor } from '../../protocol/placement/job/images.ts'
 import { isSameWork } from '../../protocol/placement/job/spec-hash.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import { type DockerSpec, dockerSchema } from '../../protocol/records/job/docker.ts'
@@ -72,7 +73,7 @@ export async function resolveImages(
     if (!hasTag(docker) || (scope === 'known' && !isSameSource(docker, before))) return
     const { digest, problem } = await askSomeEngine(backend, docker)
     if (digest !== undefined) return void images.push([task, digest])
-    const kept = before?.image === docker.image ? digestOf(held?.images, task) : undefined
+    const kept = digestOf(imagesFor(spec, undefined, held), task)
     const result =
       kept === undefined
         ? 'Each node resolves the tag by itself, so instances may run different images.'

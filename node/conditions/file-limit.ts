@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { fileLimitOf } from '../base/file-limit.ts'
 
-/** A process at its limit closes a few descriptors again and again, so the last twentieth counts as none. */
-const fullShare = 0.95
+/** A table at its limit frees a few entries again and again, so it counts as full from this share on. */
+export const fullShare = 0.95
 
 /** Resolves with the limit if the process has nearly reached it. Rejects if the process cannot be examined. */
 export async function reachedFileLimit(pid: number | 'self'): Promise<number | undefined> {

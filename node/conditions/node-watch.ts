@@ -10,7 +10,7 @@ import { lacksDescriptors } from '../base/errors.ts'
 import type { MachineAddresses } from '../machine/addresses.ts'
 import type { Runtimes } from '../runtime/runtimes.ts'
 import { EngineNetwork } from './engine-network.ts'
-import { reachedFileLimit } from './file-limit.ts'
+import { fullShare, reachedFileLimit } from './file-limit.ts'
 
 export interface NodeWatchInit {
   readonly machine: Pick<MachineAddresses, 'conditions'>
@@ -21,7 +21,6 @@ export interface NodeWatchInit {
 const lookMs = 5000
 /** To read the firewall takes a process or two, so it is done less often while all is well. */
 const engineEveryMs = 30_000
-const fullShare = 0.95
 
 /** Tables of the kernel. Each has files with the entries in use and their limit, under /proc/sys. */
 const kernelTables = [

@@ -4,6 +4,7 @@
  */
 import type { Socket as UdpSocket } from 'node:dgram'
 import { createServer, isIP, type Server, type Socket } from 'node:net'
+import { backlog } from './backlog.ts'
 import type { DatagramProxy } from './datagram-proxy.ts'
 import type { DnsServer } from './dns/server.ts'
 import type { ServiceProxy } from './proxy.ts'
@@ -14,11 +15,6 @@ import type { NamedService, NameTable } from './table.ts'
 const dnsPort = 53
 /** With a connection to each of them, too, they are a tenth of the files that a process may have. */
 const socketsMax = 6000
-/**
- * Clients wait in this queue while the proxy lacks CPU. If it is full, the kernel drops their packets, and they come
- * back after ever longer pauses or are reset. The kernel lowers the number to its `somaxconn`.
- */
-const backlog = 16_384
 
 export interface Servers {
   readonly connections: ServiceProxy

@@ -7,6 +7,7 @@ import type { SendHandle } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { backlog } from './backlog.ts'
 
 /** `udp` needs an address, since Node.js does not tell to which one a packet was sent. */
 export interface WantedSocket {
@@ -24,7 +25,6 @@ export interface MadeSocket {
 }
 
 const lookMs = 500
-const backlogMax = 16_384
 
 function answer(made: MadeSocket, socket?: SendHandle): void {
   process.send!(made, socket)
@@ -43,7 +43,7 @@ function make({ type, port, address }: WantedSocket, index: number): void {
 
 try {
   // The setting belongs to this network namespace alone.
-  writeFileSync('/proc/sys/net/core/somaxconn', String(backlogMax))
+  writeFileSync('/proc/sys/net/core/somaxconn', String(backlog))
 } catch {
   // In a container /proc/sys may be read-only.
 }

@@ -47,24 +47,19 @@ export function Versions({ facts, refresh }: VersionsProps) {
   const isUnderWay = ['running', 'paused', 'awaiting-promotion'].includes(
     job.deployment?.state ?? '',
   )
+  const wordOf = ({ version, at, outcome }: Change): string => {
+    if (version === job.version && job.quarantine !== undefined) return 'is quarantined'
+    if (version === runs && !isUnderWay) return wordOfPresent(job)
+    const went = outcomes.get(version)
+    if (went) return words[went]
+    return at < lastStop ? 'before the last stop' : outcome
+  }
   return (
     <Section title="Versions" note={counted(specs.length, 'version')}>
       <ul class="versions">
         {specs.map((item, i) => {
-          const { version, at, node, outcome } = item
+          const { version, at, node } = item
           const isOpen = version === shown
-          const went = outcomes.get(version)
-          const isPresent = version === runs && !isUnderWay
-          const isQuarantined = version === job.version && job.quarantine !== undefined
-          const word = isQuarantined
-            ? 'is quarantined'
-            : isPresent
-              ? wordOfPresent(job)
-              : went
-                ? words[went]
-                : at < lastStop
-                  ? 'before the last stop'
-                  : outcome
           return (
             <li key={version}>
               <button
@@ -75,7 +70,7 @@ export function Versions({ facts, refresh }: VersionsProps) {
               >
                 <b>{versionNumber(version)}</b>
                 <span class="quiet small">
-                  {word}, {clockTime(at)} at {node}
+                  {wordOf(item)}, {clockTime(at)} at {node}
                 </span>
               </button>
               {isOpen && <Changes from={specs[i + 1]} to={item} />}
