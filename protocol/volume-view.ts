@@ -50,7 +50,7 @@ export function viewVolumes(
 
 function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {
   const { id, member, body } = placed
-  if (volumes.isDeleted(member, id)) return 'deleted'
+  if (volumes.isDeleted(member, id)) return volumes.isKept(member, id) ? 'left-behind' : 'deleted'
   // What had used it has surely ended, also if nobody could write that down.
   if (volumes.isOutdated(body)) return 'left-behind'
   if (body.allocation !== null) return 'in-use'

@@ -21,6 +21,7 @@ const eventTypes: { readonly [type in Notification['type']]: true } = {
   'allocation-changed': true,
   'slot-waiting': true,
   'volume-replaced': true,
+  'volume-left-behind': true,
   'rebalance-changed': true,
   'secret-changed': true,
   'address-changed': true,

@@ -45,8 +45,8 @@ const volumeShape: Shape = {
     nodeId: memberId,
     /**
      * `in-use`; `free`, and the slot gets it when it runs again; `moving`, while it is copied to another node;
-     * `left-behind`, since the slot has another one now; or `deleted`, while its node still has it: that node is
-     * gone, or the volume was recovered and no instance has been healthy with its copy yet.
+     * `left-behind`, since the slot has another one now or is being recovered from a copy; or `deleted`, while its
+     * node still has it.
      */
     state: literal('in-use', 'free', 'moving', 'left-behind', 'deleted'),
     /** When the newest copy on other nodes was begun, in milliseconds of Unix time. */

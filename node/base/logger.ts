@@ -122,6 +122,9 @@ export function logNotification(
     case 'volume-replaced':
       if (notification.member === self) logger.warn(notification, 'a slot has lost its volume')
       return
+    case 'volume-left-behind':
+      if (notification.member === self) logger.warn(notification, 'a recovered volume is kept')
+      return
     case 'address-changed': {
       const { job, address, previous, reason } = notification
       return logger.warn({ job, address, previous }, reason)

@@ -140,6 +140,11 @@ function sentence({ id: _, at: __, nodeId: ___, type, ...fields }: PublicEvent):
       const where = `goes on at ${said('node')} with ${began}`
       return `${said('job')} slot ${said('slot')} has lost ${said('previous')}, and ${where}`
     }
+    case 'volume-left-behind': {
+      const kept = `has left ${said('volume')} behind on ${said('node')}`
+      const why = 'it may have writes that its copy lacks, and stays until you delete it'
+      return `${said('job')} slot ${said('slot')} ${kept}: ${why}`
+    }
     case 'rebalance-changed':
       return `${fields.isAutomatic ? 'the automatic' : 'the'} rebalance ${eventWords(fields)}`
     case 'address-changed':

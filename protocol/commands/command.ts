@@ -25,7 +25,7 @@ export interface Facts {
   runsUnderWay(job: JobId): readonly Job[]
   isQuarantined(job: JobId): boolean
   allocation(id: AllocationId): Placed | undefined
-  readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf'>
+  readonly volumes: Pick<Volumes, 'lastOf' | 'recoveredOf' | 'isKept'>
   isMember(id: MemberId): boolean
   /** Whether the member is here, and not down. */
   isPresent(id: MemberId): boolean

@@ -40,13 +40,16 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const asked = kinds.volumeDeletion.read(facts.record(deletion)?.body ?? null)
   const wasRecovered = asked?.goesOn === true
-  if (asked !== undefined && wasRecovered === goesOn) return { accepted, confirm: [deletion] }
+  const isAsked = goesOn ? wasRecovered : asked !== undefined && !wasRecovered && !asked.isKept
+  if (isAsked) return { accepted, confirm: [deletion] }
   if (goesOn) {
-    const why = asked === undefined ? whyNotRecovered(held, command, facts) : 'is deleted already'
+    const why = asked === undefined ? whyNotRecovered(held, command, facts) : whyGivenUp(asked)
     if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
-    return { writes: [{ key: deletion, body: { goesOn } }], accepted: () => accepted }
+    const body = { goesOn, isKept: !command.isMissing }
+    return { writes: [{ key: deletion, body }], accepted: () => accepted }
   }
-  if (wasRecovered) return { writes: [{ key: deletion, body: atOnce }], accepted: () => accepted }
+  if (asked !== undefined)
+    return { writes: [{ key: deletion, body: atOnce }], accepted: () => accepted }
   const { allocation, job } = held
   if (isOnItsWay(held) && !isForced)
     return {
@@ -73,13 +76,23 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   return { writes: [own, ...endOfRecoveries(held, facts)], accepted: () => accepted }
 }
 
-/** Whoever deletes the volume that a recovery has made wants an empty one, and not the old copy again. */
+function whyGivenUp({ isKept }: { readonly isKept?: boolean | undefined }): string {
+  return isKept ? 'was given up by a recovery' : 'is deleted already'
+}
+
+/**
+ * Whoever deletes the volume that a recovery has made wants an empty one, and not the old copy again. The recovered
+ * volume stays on its node.
+ */
 function endOfRecoveries(held: VolumeBody, { volumes }: Facts): Write[] {
   if (!held.isUsed || held.isOfNode || isHandedOver(held)) return []
   return volumes
     .recoveredOf(held.job, held.slot, held.name)
     .filter(({ body }) => generationOf(body) < generationOf(held))
-    .map(({ member, id }) => ({ key: kinds.volumeDeletion.key(member, id), body: atOnce }))
+    .map(({ member, id }) => ({
+      key: kinds.volumeDeletion.key(member, id),
+      body: { ...atOnce, isKept: volumes.isKept(member, id) },
+    }))
 }
 
 function whyNotRecovered(
@@ -100,8 +113,9 @@ function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): 
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const wrongId = idProblem(job)
   if (wrongId !== undefined) return { problem: refusal('invalid', wrongId) }
-  const isDeleted = (facts.record(kinds.volumeDeletion.key(member, volume))?.body ?? null) !== null
-  const why = isDeleted ? 'is deleted' : whyNotGiven(held, facts.isPresent(member))
+  const deletion = facts.record(kinds.volumeDeletion.key(member, volume))
+  const asked = kinds.volumeDeletion.read(deletion?.body ?? null)
+  const why = asked === undefined ? whyNotGiven(held, facts.isPresent(member)) : whyGivenUp(asked)
   if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
   const accepted = { created: false, id: volume, version: null }
   const gift = kinds.volumeGift.key(member, volume)

@@ -280,6 +280,14 @@ export type Notification =
       readonly copyAgeMs: Millis | null
     }
   | {
+      /** The node of a recovered volume is back. It keeps the volume, which may have writes that the copy lacks. */
+      readonly type: 'volume-left-behind'
+      readonly job: JobId
+      readonly slot: number
+      readonly member: MemberId
+      readonly volume: string
+    }
+  | {
       /** Something of this job has lost its address to something older. */
       readonly type: 'address-changed'
       readonly job: JobId

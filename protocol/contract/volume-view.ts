@@ -18,8 +18,8 @@ export interface VolumeView {
   member: MemberId
   isNodeHere: boolean
   /**
-   * `moving`: it is being copied to the node of `movesTo`. `left-behind`: the slot has another one now. `deleted`: its
-   * node is gone and still has it.
+   * `moving`: it is being copied to the node of `movesTo`. `left-behind`: the slot has another one now, or is being
+   * recovered from a copy. `deleted`: its node is gone and still has it.
    */
   state: 'in-use' | 'free' | 'moving' | 'left-behind' | 'deleted'
   movesTo: MemberId | null

@@ -153,8 +153,16 @@ export const kinds = {
     /**
      * With `goesOn` the slot continues from the newest copy, and not with an empty volume. With that or with
      * `stopsInstance`, an instance that still uses the volume stops. Otherwise it keeps the volume until it ends.
+     * With `isKept` its member does not remove the volume, but marks it as left behind.
      */
-    body: object({ goesOn: optional(boolean()), stopsInstance: optional(boolean()) }, open),
+    body: object(
+      {
+        goesOn: optional(boolean()),
+        stopsInstance: optional(boolean()),
+        isKept: optional(boolean()),
+      },
+      open,
+    ),
   }),
   /** Somebody wants the volume, and the others of its slot, on another node. Its member removes this at the end. */
   volumeMove: recordKind('volume-move/<member>/<volume>', {

@@ -92,6 +92,8 @@ export const volumeSchema = object(
     /** The archives with which it begins here, since its slot comes from a node that is lost. */
     beginsWith: optional(list(digestSchema, archivesMax)),
     follows: optional(followedSchema),
+    /** When its member set it aside after a recovery. It may have writes that no copy has. Its slot never uses it again. */
+    leftBehindAt: optional(natural),
     /** The id that it had before its first move. Older agents do not write this. */
     origin: optional(text({ min: 1, max: volumeIdLength })),
     /** It goes to another node, or has gone there. */
@@ -116,10 +118,11 @@ export function mayHaveData({ isUsed, isPrepared }: VolumeBody): boolean {
 }
 
 export function moveVolumeTimes(body: VolumeBody, moved: Moved): VolumeBody {
-  const { copy, follows } = body
-  if (copy === undefined && follows === undefined) return body
+  const { copy, follows, leftBehindAt } = body
+  if (copy === undefined && follows === undefined && leftBehindAt === undefined) return body
   return {
     ...body,
+    ...(leftBehindAt !== undefined && { leftBehindAt: movedTime(leftBehindAt, moved)! }),
     ...(copy && { copy: { ...copy, at: movedTime(copy.at, moved)! } }),
     ...(follows && { follows: moveFollowedTimes(follows, moved) }),
   }

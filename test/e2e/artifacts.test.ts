@@ -193,6 +193,10 @@ artifacts('a copy of a volume is kept, verified, and used although its node retu
   assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is the last resort')
   writeFileSync(gate, '')
   await recovered
+  await says(other, 'events --type volume-left-behind', new RegExp(`left ${id} behind on ${node}`))
+  assert.match(await said(other, 'volumes slow'), `the rest is in ${id} on ${node}`)
+  assert.ok(existsSync(join(host.data, 'volumes', id)), 'the old volume is kept')
+  await said(other, `volume delete ${id} --yes`)
   await until(async () => (await volumesAt(other)).length === 1, 'the old volume is removed')
   const { id: next, node: nextNode } = (await volumesAt(other))[0]!
   const { data } = others.find(({ name }) => name === nextNode)!

@@ -197,6 +197,8 @@ async function recover(
   print(`the slot of ${id} goes on elsewhere with its newest copy\n`)
   if (copiedAt !== null)
     print(`the copy is intact and ${duration(Date.now() - copiedAt)} old: later writes are lost\n`)
+  if (!lost.isNodeHere)
+    print(`if ${lost.node} comes back, it keeps ${id} with those writes until you delete it\n`)
   const all = await client.list<Volume>('/v1/volumes', { job })
   const isAwaited = (each: Volume) =>
     each.id !== id && each.slot === slot && !each.isNodeHere && isCurrent(each) && !each.isOfNode

@@ -51,6 +51,10 @@ export function sentenceOf(event: PublicEvent): Sentence | undefined {
       const text = `instance ${said('slot')} has lost its volume; the new one began ${began}`
       return { state: 'waiting', ...aboutJob, text }
     }
+    case 'volume-left-behind': {
+      const text = `instance ${said('slot')} has left a volume behind, which may have writes that its copy lacks`
+      return { state: 'waiting', ...aboutJob, text }
+    }
     case 'rebalance-changed':
       return ofRebalance(fields)
     case 'address-changed':

@@ -17,6 +17,7 @@ export const topics = {
     'allocation-changed',
     'slot-waiting',
     'volume-replaced',
+    'volume-left-behind',
     'address-changed',
     'task-condition',
   ],

@@ -57,6 +57,7 @@ const identities: { readonly [T in Type]: (of: Of<T>, view: Sources) => Identity
   'variable-changed': ({ variable, member }, view) =>
     ofWrite(kinds.variable.key(variable), member, view),
   'volume-replaced': ({ volume, member }) => ({ key: [volume], origin: member, keepers }),
+  'volume-left-behind': ({ volume, member }) => ({ key: [volume], origin: member, keepers }),
   'rebalance-changed': ({ rebalance, state }) => ({ key: [rebalance, state], keepers }),
   'address-changed': ({ job, address, previous }) => ({ key: [job, address, previous], keepers }),
   'job-conflict': ({ job, winner, loser }) => ({ key: [job, winner, loser], keepers: 0 }),

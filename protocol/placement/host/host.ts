@@ -150,7 +150,7 @@ export class Host {
     for (const id of change.jobs) {
       this.#jobs.onJobChanged(id)
       this.allocations.touchJob(id)
-      this.allocations.volumes.review(id, out)
+      this.allocations.volumes.review(id, now, out)
     }
     for (const id of change.allocations) this.#onAllocationChanged(id, now, out)
     if (change.members.includes(this.#context.self)) this.#touchAll()

@@ -97,6 +97,7 @@ export class Volumes {
   /** Whether another volume has taken its place, or somebody has recovered the slot from a copy that is no older. */
   isOutdated(body: VolumeBody): boolean {
     if (body.isOfNode) return false
+    if (body.leftBehindAt !== undefined) return true
     // A recovered volume may have taken a later generation before its node heard of the recovery.
     const isNoOlder = (other: PlacedVolume) =>
       generationOf(other.body) >= generationOf(body) && body.follows?.volume !== other.id
@@ -121,7 +122,7 @@ export class Volumes {
   recoveredOf(job: JobId, slot: number, name: string): PlacedVolume[] {
     if (this.#deleted.size === 0) return []
     const isOne = ({ id, member, body }: PlacedVolume) =>
-      isOfSlot(body, slot, name) && this.isRecovered(member, id)
+      isOfSlot(body, slot, name) && body.leftBehindAt === undefined && this.isRecovered(member, id)
     const byGeneration = (a: PlacedVolume, b: PlacedVolume) =>
       generationOf(b.body) - generationOf(a.body) || compare(a, b)
     return [...this.ofJob(job)].filter(isOne).sort(byGeneration)
@@ -161,7 +162,8 @@ export class Volumes {
 
   *#wantedOf(job: JobId): Iterable<PlacedVolume> {
     for (const placed of this.ofJob(job))
-      if (!this.isDeleted(placed.member, placed.id)) yield placed
+      if (placed.body.leftBehindAt === undefined && !this.isDeleted(placed.member, placed.id))
+        yield placed
   }
 
   /** Whether an instance of the job was healthy with one of its volumes. */
@@ -218,6 +220,11 @@ export class Volumes {
   /** Whether somebody has said that its slot is to go on elsewhere with a copy of it. */
   isRecovered(member: MemberId, id: string): boolean {
     return this.#deletionOf(member, id)?.goesOn === true
+  }
+
+  /** Whether it was given up by a recovery, and is to stay on its node. */
+  isKept(member: MemberId, id: string): boolean {
+    return this.#deletionOf(member, id)?.isKept === true
   }
 
   #deletionOf(member: MemberId, id: string): ReturnType<typeof kinds.volumeDeletion.read> {

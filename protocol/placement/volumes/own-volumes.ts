@@ -302,17 +302,37 @@ export class OwnVolumes {
   }
 
   /** Removes the volumes of the job that nobody wants, and passes on those that are given away, unless they are in use. */
-  review(job: JobId, out: EffectSink): void {
+  review(job: JobId, now: Millis, out: EffectSink): void {
     // Others have told of records that this member had lost with its last writes.
     for (const { id, member, body } of this.#known.ofJob(job))
       if (member === this.#context.self && !this.#volumes.has(id))
         this.write(id, { ...body, allocation: null })
+    for (const [id, body] of this.#volumes) if (body.job === job) this.#leaveBehind(id, body, now)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#removeUnwanted(id, out)
     for (const [id, body] of this.#volumes) if (body.job === job) this.#giveAway(id, body)
   }
 
+  /** Ends a recovery. The volume may have writes that its copy lacks, so it stays until somebody deletes it. */
+  #leaveBehind(id: string, body: VolumeBody, now: Millis): void {
+    const { self } = this.#context
+    if (!this.#known.isKept(self, id) || !this.#canLetGo(id, body)) return
+    const { copy: _, copyFailure: __, ...rest } = body
+    this.write(id, { leftBehindAt: millisOf(this.#context.stamp(now)), ...rest })
+    const key = kinds.volumeDeletion.key(self, id)
+    this.#context.expire([key], this.#context.read(key)!.stamp)
+  }
+
+  /** Whether no instance, move or recovery needs the volume any more. */
+  #canLetGo(id: string, body: VolumeBody): boolean {
+    if (body.allocation !== null || (body.move !== undefined && !isOver(body))) return false
+    // Its record tells from which copy the slot continues.
+    const isRecovering =
+      body.leftBehindAt === undefined && this.#known.isRecovered(this.#context.self, id)
+    return !isRecovering || this.#known.isSuperseded(body)
+  }
+
   /** The gift is dropped in any case, so that it cannot take effect much later, when nobody expects it. */
-  #giveAway(id: string, { ports: _, ...body }: VolumeBody): void {
+  #giveAway(id: string, { ports: _, leftBehindAt: __, ...body }: VolumeBody): void {
     const key = kinds.volumeGift.key(this.#context.self, id)
     const asked = this.#context.read(key)
     const job = kinds.volumeGift.read(asked?.body ?? null)?.job
@@ -327,9 +347,7 @@ export class OwnVolumes {
     const deletion = kinds.volumeDeletion.key(self, id)
     const asked = this.#context.read(deletion)
     const isDeleted = asked !== undefined && asked.body !== null
-    if (body?.allocation !== null || (body.move !== undefined && !isOver(body))) return
-    // Its record tells from which copy the slot continues, and its contents are the last resort if that fails.
-    if (this.#known.isRecovered(self, id) && !this.#known.isSuperseded(body)) return
+    if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
     if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)
     this.#context.write(kinds.volume.key(self, id), null)
@@ -342,8 +360,8 @@ export class OwnVolumes {
    * on it, or it was to take the place of a lost one and no instance was healthy with it.
    */
   #isSuperfluous(body: VolumeBody): boolean {
-    const { job, slot, name, isUsed, isOfNode, follows } = body
-    if (isUsed || isOfNode) return false
+    const { job, slot, name, isUsed, isOfNode, follows, leftBehindAt } = body
+    if (isUsed || isOfNode || leftBehindAt !== undefined) return false
     const isElsewhere = (member: MemberId | undefined) =>
       member !== undefined && member !== this.#context.self
     if (!isElsewhere(this.#known.holderOf(job, slot))) return false

@@ -26,6 +26,10 @@ function inUse(agents: Agents): VolumeView {
   return found[0]!
 }
 
+function stateOf(agents: Agents, { id }: VolumeView): VolumeView['state'] | undefined {
+  return volumesOf(agents).find((each) => each.id === id)?.state
+}
+
 /** Runs the job, and copies its volume. */
 function begin(spec: { [field: string]: unknown } = job): [Agents, VolumeView] {
   const agents = start()
@@ -77,7 +81,7 @@ for (const how of [{ goesOn: true } as const, {}])
       [`${next.allocation}@${old.member}`],
     )
     assert.equal(agents.starts.at(-1)!.archives, 'goesOn' in how ? archives : [])
-    assert.is(volumesOf(agents).length, 1)
+    assert.is(stateOf(agents, old), 'goesOn' in how ? 'left-behind' : undefined)
   })
 
 volumes('an instance keeps a volume whose deletion is deferred', () => {
@@ -90,7 +94,7 @@ volumes('an instance keeps a volume whose deletion is deferred', () => {
   )
 })
 
-volumes('a recovered volume stays until an instance is healthy with its copy', () => {
+volumes('a slot that starts after the old node is back continues from the copy', () => {
   const [agents, old] = begin()
   stopJob(agents)
   agents.powerOff(old.member)
@@ -100,12 +104,80 @@ volumes('a recovered volume stays until an instance is healthy with its copy', (
   agents.advance(60 * second)
   assert.equal(
     volumesOf(agents).map(({ id, state }) => [id, state]),
-    [[old.id, 'deleted']],
+    [[old.id, 'left-behind']],
   )
   agents.submit('a', job)
   agents.advance(20 * second)
   assert.equal(agents.starts.at(-1)!.archives, archives)
-  assert.equal(volumesOf(agents), [inUse(agents)])
+  assert.is.not(inUse(agents).id, old.id)
+})
+
+/** Recovers the volume while its instance runs on behind a network partition. */
+function recoverDuringPartition(): [Agents, VolumeView] {
+  const [agents, old] = begin()
+  const others = agents.members().filter((each) => each !== old.member)
+  agents.network.partition([old.member], others)
+  agents.advance(20 * second)
+  const about = { volume: old.id, member: old.member, copies: null }
+  agents.ask(others[0]!, { type: 'delete-volume', ...about, isForced: true, goesOn: true })
+  agents.advance(20 * second)
+  assert.is(places(agents).length, 2)
+  return [agents, old]
+}
+
+function heal(agents: Agents): void {
+  agents.network.healAll()
+  agents.advance(60 * second)
+}
+
+volumes('a recovered volume stays with its late writes until somebody deletes it', () => {
+  const [agents, old] = recoverDuringPartition()
+  heal(agents)
+  assert.is(places(agents).length, 1)
+  assert.is(stateOf(agents, old), 'left-behind')
+  assert.equal(agents.volumes.of(old.member, old.id), [old.allocation])
+  assert.ok(giveUp(agents, old, {}).ok)
+  assert.is(stateOf(agents, old), undefined)
+})
+
+volumes('a recovered volume can be deleted before its node is back', () => {
+  const [agents, old] = begin()
+  agents.powerOff(old.member)
+  agents.advance(20 * second)
+  assert.ok(giveUp(agents, old, { goesOn: true }).ok)
+  assert.ok(giveUp(agents, old, {}).ok)
+  assert.is(stateOf(agents, old), 'deleted')
+  agents.start(old.member)
+  agents.advance(30 * second)
+  assert.is(stateOf(agents, old), undefined)
+})
+
+for (const isBack of [true, false])
+  volumes(`a recovered volume outlasts its successor, node ${isBack ? 'up' : 'down'}`, () => {
+    const [agents, old] = recoverDuringPartition()
+    if (!isBack) agents.powerOff(old.member)
+    heal(agents)
+    const next = inUse(agents)
+    stopJob(agents)
+    assert.ok(giveUp(agents, next, {}).ok)
+    if (!isBack) agents.start(old.member)
+    agents.advance(30 * second)
+    agents.submit('a', job)
+    agents.advance(30 * second)
+    assert.is(stateOf(agents, old), 'left-behind')
+    assert.is.not(inUse(agents).id, old.id)
+    assert.equal(agents.starts.at(-1)!.archives, [])
+  })
+
+volumes('a recovered volume can be given to another job', () => {
+  const [agents, old] = recoverDuringPartition()
+  heal(agents)
+  const about = { volume: old.id, member: old.member, copies: null }
+  agents.ask('a', { type: 'give-volume', ...about, job: 'rescue' })
+  agents.advance(5 * second)
+  agents.submit('a', { ...job, id: 'rescue' })
+  agents.advance(20 * second)
+  assert.is(stateOf(agents, old), 'in-use')
 })
 
 volumes('a recovery continues from the copy, and not from a volume that was left behind', () => {
@@ -152,6 +224,7 @@ volumes('a volume whose directory is gone is recovered while its node is there',
   agents.advance(20 * second)
   assert.is.not(inUse(agents).id, old.id)
   assert.equal(agents.starts.at(-1)!.archives, archives)
+  assert.is(stateOf(agents, old), undefined)
 })
 
 volumes('a slot waits for a volume on which a task has run, although it was never healthy', () => {
