@@ -14,21 +14,30 @@ interface Place {
 export interface Knowledge {
   /** It knew that there is data in the volume, or that there was. */
   readonly hasData: boolean
+  /** It knew that an instance was healthy with the volume, and that nobody has given it up or moved it. */
+  readonly isProven: boolean
+  /** It knew that the slot is to continue from a copy of the volume. */
+  readonly isRecovered: boolean
   /** It took the node of the volume for gone. */
   readonly isAway: boolean
   /** The last archive of the newest copy. */
   readonly copy: string | undefined
 }
 
-export type Deletion = NonNullable<ReturnType<typeof kinds.volumeDeletion.read>>
+type Deletion = NonNullable<ReturnType<typeof kinds.volumeDeletion.read>>
 
 export function volumeAt(machine: Machine, { member, id }: Place): VolumeBody | undefined {
   return kinds.volume.read(machine.core.view().record(kinds.volume.key(member, id))?.body ?? null)
 }
 
-export function deletionAt(machine: Machine, { member, id }: Place): Deletion | undefined {
+function deletionAt(machine: Machine, { member, id }: Place): Deletion | undefined {
   const record = machine.core.view().record(kinds.volumeDeletion.key(member, id))
   return kinds.volumeDeletion.read(record?.body ?? null)
+}
+
+export function isGivenUpAt(machine: Machine, place: Place): boolean {
+  const deletion = deletionAt(machine, place)
+  return deletion?.goesOn === true || deletion?.stopsInstance === true
 }
 
 export function knowledgeAt(machine: Machine, place: Place, job: string): Knowledge {
@@ -37,8 +46,12 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
   const isRemoved = view.record(kinds.volume.key(place.member, place.id))?.body === null
   const hasData = body?.job === job && (body.isUsed || (body.isPrepared === true && !isTrial(body)))
   const holder = body?.move && body.move.stage !== 'copying' ? body.move.to : place.member
+  const deletion = deletionAt(machine, place)
+  const isOfSlot = body?.job === job && body.leftBehindAt === undefined
   return {
     hasData: hasData || isRemoved,
+    isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
+    isRecovered: isOfSlot && deletion?.goesOn === true,
     isAway: !isPresent(view.memberState(holder)),
     copy: body?.copy?.archives.at(-1),
   }

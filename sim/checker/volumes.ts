@@ -5,21 +5,22 @@
  * - An instance starts with the data that its slot had last. Otherwise somebody has deleted that, or the instance
  *   begins with its newest copy after a recovery, or `onLost` allows it, or its host could not know of that data.
  * - In the last case the slot has two sets of data. Once all agents agree, it keeps one for good, and says so.
- * - No directory with data is removed unless somebody has deleted it. A recovered one stays until its copy is in use.
- * - No instance goes on with a volume once its agent knows that this was given up.
+ * - Until then no host prefers a volume to a recovery, or one that was never healthy to one that was.
+ * - No directory with data is removed unless somebody has deleted it. A recovery is no deletion.
+ * - Once its agent knows that a volume was given up, no instance goes on with it, and no other node gets it.
  */
-import type { AllocationId, MemberId } from '../../protocol/base/id.ts'
+import type { AllocationId, MemberId, Stamp } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kindOf, kinds } from '../../protocol/records/kinds.ts'
-import { generationOf, type VolumeBody } from '../../protocol/records/volume.ts'
+import { isHandedOver, type VolumeBody } from '../../protocol/records/volume.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import {
   canAct,
-  deletionAt,
   goesOn,
+  isGivenUpAt,
   isTrial,
   type Knowledge,
   knowledgeAt,
@@ -45,9 +46,12 @@ interface Tracked {
   slot?: Slot
   /** As its own member wrote it last. */
   body?: VolumeBody
+  stamp?: Stamp
   directory?: Directory
   isDeleted?: boolean
   isRecovered?: boolean
+  /** Somebody has put data into it. */
+  isRestored?: boolean
   /** What its host knew when it admitted the last instance. */
   knew?: ReadonlyMap<Tracked, Knowledge>
   /** What the job said then. */
@@ -82,7 +86,13 @@ export class VolumeChecker implements VolumeWatcher {
       if (kind !== kinds.volume) continue
       const [owner, id] = kinds.volume.idsOf(record.key)
       const body = kinds.volume.read(record.body)
-      if (owner === member && body !== undefined) this.#onRecord(this.#track(owner, id), body)
+      if (body === undefined) continue
+      const volume = this.#track(owner, id)
+      // What a member writes while its disk is full is only on the disks of others.
+      const isNews = this.#machineOf(volume).disk.isFull && record.stamp > (volume.stamp ?? 0)
+      if (owner !== member && !isNews) continue
+      volume.stamp = record.stamp
+      this.#onRecord(volume, body)
     }
   }
 
@@ -93,6 +103,7 @@ export class VolumeChecker implements VolumeWatcher {
   onRestored(directory: Directory): void {
     const volume = this.#track(directory.member, directory.id)
     volume.directory = directory
+    volume.isRestored = true
     volume.slot?.current.add(directory.dataset)
   }
 
@@ -115,18 +126,17 @@ export class VolumeChecker implements VolumeWatcher {
       const names = last.map((each) => this.#nameOf(each)).join(', ')
       this.#complain(`${slot.name} starts ${how} in ${this.#nameOf(volume)}, and had ${names}`)
     }
+    if (body.follows === undefined) this.#checkChoice(volume, slot)
     if (!isTrial(body)) this.#makeCurrent(dataset, slot)
   }
 
   onRemoved(directory: Directory): void {
     const volume = this.#track(directory.member, directory.id)
-    const { slot, body, isDeleted, isRecovered } = volume
-    if (slot === undefined || body === undefined || isDeleted || isTrial(body)) return
-    const isSuccessor = (other: Tracked) =>
-      other.body?.isUsed === true && generationOf(other.body) > generationOf(body)
-    if (isRecovered && [...slot.volumes].some(isSuccessor)) return
-    const why = isRecovered ? 'before its copy was in use' : 'although nobody has deleted it'
-    this.#complain(`${this.#nameOf(volume)} of ${slot.name} was removed ${why}`)
+    const { slot, body, isDeleted, isRestored } = volume
+    if (slot === undefined || body === undefined || isDeleted) return
+    if (isTrial(body) && !isRestored) return
+    const name = `${this.#nameOf(volume)} of ${slot.name}`
+    this.#complain(`${name} was removed although nobody has deleted it`)
   }
 
   /** To be called at least at each whole second. */
@@ -142,7 +152,7 @@ export class VolumeChecker implements VolumeWatcher {
     const deletion = kinds.volumeDeletion.read(body)
     if (deletion === undefined) return
     const volume = this.#track(...kinds.volumeDeletion.idsOf(key))
-    if (deletion.goesOn) volume.isRecovered = true
+    if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
     else volume.isDeleted = true
   }
 
@@ -152,6 +162,8 @@ export class VolumeChecker implements VolumeWatcher {
     const before = volume.body
     volume.body = body
     if (body.isOfNode) return
+    if (before !== undefined && !isHandedOver(before) && isHandedOver(body))
+      this.#checkHandover(volume)
     const slot = this.#slotOf(body, job?.spec.type === 'system' ? volume.member : undefined)
     const dataset = volume.directory?.dataset
     const isGift = before !== undefined && before.job !== body.job
@@ -169,6 +181,15 @@ export class VolumeChecker implements VolumeWatcher {
     volume.onLost = slot.onLost
     const others = [...slot.volumes].filter((each) => each !== volume)
     volume.knew = new Map(others.map((each) => [each, knowledgeAt(machine, each, body.job)]))
+  }
+
+  /** Also a slot with two sets of data must not go back to one that its host knows to be the worse. */
+  #checkChoice(volume: Tracked, slot: Slot): void {
+    for (const [other, { isProven, isRecovered }] of volume.knew ?? []) {
+      if (!isRecovered && (!isProven || volume.body!.isUsed)) continue
+      const better = `${isRecovered ? 'the copy of ' : ''}${this.#nameOf(other)}`
+      this.#complain(`${slot.name} starts with ${this.#nameOf(volume)}, and not with ${better}`)
+    }
   }
 
   /** Whether the volume may be used although it does not have the data that its slot had last. */
@@ -211,10 +232,12 @@ export class VolumeChecker implements VolumeWatcher {
     // The record of the new volume is what tells people of the loss.
     if (body?.follows === undefined) return undefined
     const { source } = directory!.dataset
-    // Somebody has recovered a volume on trial, and was told which copy that has.
+    // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted on the other
+    // side of a network partition.
     const followed = this.#track(body.follows.member, body.follows.volume)
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
-    if (followed.isRecovered && isItsCopy && isTrial(followed.body!)) return 'recovered'
+    if (followed.isRecovered && isItsCopy && (isTrial(followed.body!) || followed.isDeleted))
+      return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     if (isNewestCopy && copies.some(({ isRecovered }) => isRecovered)) return 'recovered'
     const isAllowed =
@@ -241,11 +264,15 @@ export class VolumeChecker implements VolumeWatcher {
     if (!body?.allocation || (!volume.isDeleted && !volume.isRecovered)) return
     const machine = this.#machineOf(volume)
     if (!canAct(machine) || !goesOn(machine, body.allocation)) return
-    const deletion = deletionAt(machine, volume)
-    if (!deletion?.goesOn && !deletion?.stopsInstance) return
+    if (!isGivenUpAt(machine, volume)) return
     volume.ignoredIn = machine.life
     if (ignoredIn === machine.life)
       this.#complain(`${body.allocation} goes on with ${this.#nameOf(volume)}, which was given up`)
+  }
+
+  #checkHandover(volume: Tracked): void {
+    if (isGivenUpAt(this.#machineOf(volume), volume))
+      this.#complain(`${this.#nameOf(volume)} was given up, and goes on under another id`)
   }
 
   #doAllAgree(): boolean {
@@ -271,7 +298,10 @@ export class VolumeChecker implements VolumeWatcher {
     const { dataset } = survivor.directory!
     const others = [...slot.current].filter((each) => each !== dataset)
     const isMissed = (each: Tracked) =>
-      !each.isDeleted && this.#recordOf(each)?.isUsed && !this.#recordOf(each)?.move
+      !each.isDeleted &&
+      !each.isRecovered &&
+      this.#recordOf(each)?.isUsed &&
+      !this.#recordOf(each)?.move
     const missed = others.flatMap((each) => this.#holdersOf(each, slot)).find(isMissed)
     if (missed !== undefined && survivor.body?.follows === undefined)
       this.#complain(`${slot.name} has left ${this.#nameOf(missed)} behind, and nobody is told`)

@@ -15,6 +15,8 @@ export interface Dice {
 export interface Part {
   readonly workload: readonly object[]
   readonly acts?: readonly OperatorAct[]
+  /** Faults that the feature needs, besides those that are drawn for every run. */
+  readonly faults?: readonly object[]
   /** More fields of the scenario. */
   readonly rules?: object
 }
@@ -64,6 +66,29 @@ function update(dice: Dice, more: object = {}): object {
     ...oneOf<object>(dice, {}, {}, { minHealthy: '50%' }),
     ...more,
   }
+}
+
+/**
+ * A slot gets a second volume in two ways. Both sides of a network partition start it, or its node is away for longer
+ * than a lease and `onLost` lets it go on. The common faults rarely do either.
+ */
+function volumeFault(dice: Dice, onLost: string): object {
+  if (onLost === 'wait' && dice.random.chance(3, 4))
+    return { fault: 'cut', at: '15s', target: { count: '1..2' }, for: '20s..40s' }
+  const fault = oneOf(dice, 'cut', 'power-off', 'kill-agent')
+  return { fault, at: seconds(dice, 18, 35), target: { count: 1 }, for: '50s..75s' }
+}
+
+/** A volume can be recovered only while its node is away. */
+function shortOutages(dice: Dice): object {
+  const fault = oneOf(dice, 'cut', 'power-off', 'kill-agent')
+  return { fault, at: '45s', mean: '40s', target: { count: 1 }, for: '5s..25s' }
+}
+
+/** Each run leaves some commands out. An operator who recovers or deletes at once would never let `onLost` act. */
+function volumeActs({ random }: Dice): object {
+  const weights = { recover: 4, move: 4, restore: 2, delete: 1, give: 1, pause: 1, grow: 3 }
+  return Object.fromEntries(Object.entries(weights).filter(() => random.chance(2, 3)))
 }
 
 export const features = {
@@ -141,14 +166,20 @@ export const features = {
   }),
   volumes: (dice) => {
     const [onLost, later] = dice.random.pick(onLostEdits)!
-    const healthyAfter = oneOf(dice, '0s..3s', '0s..30s')
-    const [jobs, arrivals] = changing(dice, 'volumes', { count: '1..2', onLost, healthyAfter })
+    const healthyAfter = oneOf(dice, '0s..3s', '0s..30s', '10s..40s')
+    const job = { count: '2..3', cpu: '50..200', onLost, healthyAfter }
+    const [jobs, arrivals] = changing(dice, 'volumes', job)
+    const changesAt = seconds(dice, 25, 65)
+    const slowEdits = { mean: '10s', acts: edits, healthyAfter: '10s..60s' }
+    const operator = { mean: seconds(dice, 2, 6), pauses: '3s..30s', acts: volumeActs(dice) }
     return {
       workload: [
         jobs!,
-        { ...arrivals, onLost: later },
-        { load: 'volume-commands', at: '20s', mean: seconds(dice, 3, 12) },
+        { ...arrivals, until: changesAt },
+        { ...arrivals, at: changesAt, onLost: later, ...(later !== onLost && slowEdits) },
+        { load: 'volume-commands', at: '20s', ...operator },
       ],
+      faults: [volumeFault(dice, onLost), shortOutages(dice)],
     }
   },
   quotas: (dice) => ({

@@ -80,7 +80,11 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...parts.flatMap(({ workload }) => workload),
       { load: 'commands', at: '10s', mean: '12s', acts },
     ],
-    faults: [...drawFaults(random, isLong), ...drawEpisode(random, members, isLong)],
+    faults: [
+      ...drawFaults(random, isLong),
+      ...drawEpisode(random, members, isLong),
+      ...parts.flatMap((part) => part.faults ?? []),
+    ],
     start: 'warm',
     durations: { safety: isLong ? '260s' : '110s', liveness: '400s' },
     idleKnobs: 'tell',

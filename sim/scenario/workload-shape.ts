@@ -171,7 +171,11 @@ const volumeCommandsSchema = object({
   until: optional(duration),
   /** The mean interval between two commands. One for which no volume is suitable is left out. */
   mean: duration,
-  /** The weights of the commands. `pause` scales a job to 0 and back, so that its volumes are free for a while. */
+  /**
+   * The weights of the commands. `pause` scales a job to 0 and back, so that its volumes are free for a while. A
+   * `restore` of a volume in use does that, too. `grow` asks every agent for one more slot, so that both sides of a
+   * network partition start it.
+   */
   acts: withDefault(
     object({
       recover: withDefault(integer(0, 100), 0),
@@ -180,8 +184,9 @@ const volumeCommandsSchema = object({
       delete: withDefault(integer(0, 100), 0),
       give: withDefault(integer(0, 100), 0),
       pause: withDefault(integer(0, 100), 0),
+      grow: withDefault(integer(0, 100), 0),
     }),
-    { recover: 6, move: 2, restore: 2, delete: 1, give: 1, pause: 1 },
+    { recover: 6, move: 2, restore: 2, delete: 1, give: 1, pause: 1, grow: 0 },
   ),
   pauses: withDefault(durationRange, '5s..60s'),
 })

@@ -70,7 +70,9 @@ export class Workload {
     this.#simulator = simulator
     this.#random = random
     simulator.onCommand = (command) => this.ledger.noteGiven(command, simulator.nowUs)
-    this.volumeOperator = new VolumeOperator(simulator, random)
+    this.volumeOperator = new VolumeOperator(simulator, random, (delayUs, run) =>
+      this.#after(delayUs, run),
+    )
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
   }
@@ -211,11 +213,7 @@ export class Workload {
 
   #playVolumeCommands(entry: VolumeCommandsShape, endUs: number): void {
     for (const atUs of arrivalTimes({ ...entry, low: '100%' }, endUs, this.#random))
-      this.#after(atUs, () => {
-        const machine = this.#anyone()
-        if (machine === undefined || machine.isFrozen) return
-        this.volumeOperator.play(entry, machine, (delayUs, run) => this.#after(delayUs, run))
-      })
+      this.#after(atUs, () => this.volumeOperator.play(entry))
   }
 
   #playCommands(entry: CommandsShape, endUs: number): void {

@@ -200,6 +200,35 @@ moves('a slot whose volume cannot be copied goes on where it was, and is not tri
   assert.not(cluster.plan({ moveVolumes: true }).moves.some(({ slot }) => slot === move!.slot))
 })
 
+moves('a slot is moved although another node has a volume that it has left behind', () => {
+  const cluster = new Cluster('abc')
+  const { agents } = cluster
+  agents.network.partition(['a'], ['b', 'c'])
+  agents.advance(20 * second)
+  const task = { name: 'main', process: { command: ['sleep', '1000'] } }
+  const neverHealthy = {
+    ...task,
+    checks: [{ type: 'command', command: ['true'], for: 'readiness' }],
+  }
+  agents.submit('b', { id: 'web', count: 1, volumes, constraints: on('b'), tasks: [neverHealthy] })
+  agents.advance(10 * second)
+  agents.submit('a', { id: 'web', count: 1, volumes, tasks: [task] })
+  agents.advance(20 * second)
+  agents.network.healAll()
+  agents.advance(60 * second)
+  const volumeStates = () =>
+    cluster.view
+      .volumes()
+      .map(({ member, state }) => `${member} ${state}`)
+      .sort()
+  assert.equal(volumeStates(), ['a in-use', 'b left-behind'])
+  const { allocation } = cluster.view.volumes().find(({ member }) => member === 'a')!
+  const wished = [{ job: 'web', slot: 0, allocation, from: 'a', to: 'c', aim: 'load' }]
+  cluster.ask({ type: 'begin-rebalance', moves: wished, options: optionsOf({ moveVolumes: true }) })
+  assert.is(cluster.finish(), 'complete')
+  assert.equal(volumeStates(), ['a left-behind', 'b left-behind', 'c in-use'])
+})
+
 moves('moves that a client has made up are judged when their turn comes', () => {
   const cluster = crowded(1, { volumes })
   cluster.submit('work', 1, { type: 'batch' })

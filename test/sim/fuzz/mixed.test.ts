@@ -1,4 +1,5 @@
 /** A slice of the fuzzer's mixed scenarios keeps all promises, and leaves out no command, feature or fault. */
+import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { commandTypes } from '../../../protocol/commands/rules.ts'
@@ -11,11 +12,8 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/**
- * In 211 and 287 two losses in a row are noticed together. In 477 a node knows of only one loss of an instance. In 5438
- * a rebalance wants to move a slot that has got another volume.
- */
-const seeds = [...seedsOf(1, 40), 211, 287, 477, 5438]
+/** In 43 a destroyed machine is forgotten. In 287 two losses in a row are noticed together. */
+const seeds = [...seedsOf(1, 40), 43, 287]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
@@ -27,6 +25,12 @@ for (const seed of seeds)
     checked.S9 += run.minHealthy.checked
     checked.quotas += run.quotas.checked
   })
+
+mixed('a node that knows of only one loss of an instance is not blamed', () => {
+  const text = readFileSync(new URL('one-known-loss.yaml', import.meta.url), 'utf8')
+  const run = new Run({ ...parseScenario(text, 'one-known-loss.yaml'), seed: 477 })
+  assert.is(judge(run).finding?.text, undefined)
+})
 
 mixed('each command of the core was accepted, or is listed with a reason', () => {
   const isCovered = (type) => accepted.has(type) !== Object.hasOwn(undrawnCommands, type)
