@@ -305,6 +305,8 @@ export class OwnAllocations {
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
     this.volumes.noteUse(runner.body)
+    if (runner.spec && !runner.isStopping)
+      this.volumes.supersedeRivals(runner.body, runner.spec, now)
     if (needsConfirming(runner, this.records.isOld(id), this.#init))
       this.records.writeAgain(runner.body)
     if (isWaiting && !runner.isStopping && !isIsolated) this.#askWitness(runner, now, out)
@@ -364,7 +366,6 @@ export class OwnAllocations {
     const { body } = runner
     const job = this.#init.inventory.job(body.job)
     if (job !== undefined) runner.useSpec(job.spec, isCurrent(job, body))
-    if (job !== undefined) this.volumes.supersedeRivals(body, job.spec, now)
     const ours = [...this.roster.ofSlot(body.job, body.slot)].map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)

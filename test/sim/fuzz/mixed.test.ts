@@ -12,8 +12,11 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/** In 43 a destroyed machine is forgotten. In 287 two losses in a row are noticed together. */
-const seeds = [...seedsOf(1, 40), 43, 287]
+/**
+ * In 43 a destroyed machine is forgotten. In 287 two losses in a row are noticed together. In 2295 a slot with two used
+ * volumes becomes healthy.
+ */
+const seeds = [...seedsOf(1, 40), 43, 287, 2295]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
