@@ -12,7 +12,7 @@
 import type { AllocationId, MemberId, Stamp } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { kindOf, kinds } from '../../protocol/records/kinds.ts'
-import { isHandedOver, type VolumeBody } from '../../protocol/records/volume.ts'
+import { isHandedOver, type VolumeBody, type VolumeMove } from '../../protocol/records/volume.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
@@ -127,7 +127,7 @@ export class VolumeChecker implements VolumeWatcher {
       this.#complain(`${slot.name} starts ${how} in ${this.#nameOf(volume)}, and had ${names}`)
     }
     if (body.follows === undefined) this.#checkChoice(volume, slot)
-    if (!isTrial(body)) this.#makeCurrent(dataset, slot)
+    if (!isTrial(body) || slot.current.size === 0) this.#makeCurrent(dataset, slot)
   }
 
   onRemoved(directory: Directory): void {
@@ -163,7 +163,7 @@ export class VolumeChecker implements VolumeWatcher {
     volume.body = body
     if (body.isOfNode) return
     if (before !== undefined && !isHandedOver(before) && isHandedOver(body))
-      this.#checkHandover(volume)
+      this.#onHandover(volume, body.move!)
     const slot = this.#slotOf(body, job?.spec.type === 'system' ? volume.member : undefined)
     const dataset = volume.directory?.dataset
     const isGift = before !== undefined && before.job !== body.job
@@ -270,7 +270,10 @@ export class VolumeChecker implements VolumeWatcher {
       this.#complain(`${body.allocation} goes on with ${this.#nameOf(volume)}, which was given up`)
   }
 
-  #checkHandover(volume: Tracked): void {
+  #onHandover(volume: Tracked, { to, as }: VolumeMove): void {
+    // The copy with which it begins was chosen before the move.
+    if (volume.directory === undefined && volume.knew !== undefined)
+      Object.assign(this.#track(to, as), { knew: volume.knew, onLost: volume.onLost })
     if (isGivenUpAt(this.#machineOf(volume), volume))
       this.#complain(`${this.#nameOf(volume)} was given up, and goes on under another id`)
   }
