@@ -46,6 +46,7 @@ export class MemberCore implements Core {
   /** Public for protocol/quiet/, which makes the simplest steps of simulated members itself. */
   readonly parts: Parts
   readonly #self: MemberId
+  readonly #awayMs: Millis
   readonly #node: OwnNode
   readonly #time: OwnTime
   readonly #settlement: Settlement
@@ -61,6 +62,7 @@ export class MemberCore implements Core {
 
   constructor(init: CoreInit, shared: SharedMemory = {}) {
     this.#self = init.self
+    this.#awayMs = init.config.awayMs
     const hooks = {
       now: () => this.#now,
       nextEffectId: () => this.#nextEffectId(),
@@ -163,7 +165,7 @@ export class MemberCore implements Core {
   }
 
   #dispatch(event: Event, now: Millis, out: Effect[]): void {
-    const { membership, placement, replica, timekeeper, leaving } = this.parts
+    const { membership, placement, replica, timekeeper } = this.parts
     switch (event.type) {
       case 'tick':
         return
@@ -219,7 +221,7 @@ export class MemberCore implements Core {
       case 'request-received':
         return this.#onRequest(event, now, out)
       case 'leave-requested':
-        return leaving.request(event.keepTasks, now, out)
+        return this.#leave(event.keepTasks, now, out)
       default:
         unreachable(event)
     }
@@ -293,6 +295,12 @@ export class MemberCore implements Core {
     if (!leaving.isLeaving) return requests.onRequest(event.request, event.command, now, out)
     const problem = { code: 'leaving', detail: 'this node is leaving the cluster' } as const
     out.push({ type: 'reply', request: event.request, reply: { ok: false, problem } })
+  }
+
+  #leave(keepTasks: boolean, now: Millis, out: Effect[]): void {
+    const { leaving } = this.parts
+    if (!leaving.isLeaving) this.#node.leave(keepTasks ? now + this.#awayMs : undefined, now)
+    leaving.request(keepTasks, now, out)
   }
 
   /** What this member says with each of its probes and acks. */

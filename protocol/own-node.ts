@@ -7,9 +7,13 @@ import type { Placement } from './placement/placement.ts'
 import { kinds } from './records/kinds.ts'
 import { type NodeBody, troublesMax, withLabels } from './records/node.ts'
 import type { Replica } from './replication/replica.ts'
+import type { ReplicaRecord } from './replication/store/record.ts'
 
 const behindTrouble =
   'it hears other nodes but does not get their records: compare the MTUs, and see whether it is overloaded'
+
+/** One correction outdates all records of earlier lives. Two agents with the same id would go on without end. */
+const correctionsMax = 8
 
 export interface OwnNodeParts {
   readonly replica: Replica
@@ -18,6 +22,7 @@ export interface OwnNodeParts {
 
 export class OwnNode {
   readonly #parts: OwnNodeParts
+  readonly #key: string
   readonly #labelsKey: string
   readonly #forgottenKey: string
   /** What the agent says. */
@@ -29,11 +34,16 @@ export class OwnNode {
   #isBehind = false
   /** When an operator has last said that this node is gone for good. */
   #forgottenAt: Stamp = 0
+  #departure: Partial<Pick<NodeBody, 'isLeaving' | 'awayUntil'>> | undefined
+  /** The record that was last compared with what the agent says. */
+  #compared: ReplicaRecord | undefined
+  #corrections = 0
 
   constructor(parts: OwnNodeParts, body: NodeBody) {
     this.#parts = parts
     this.#own = body
     this.#body = body
+    this.#key = kinds.node.key(parts.replica.self)
     this.#labelsKey = kinds.labels.key(parts.replica.self)
     this.#forgottenKey = kinds.forgotten.key(parts.replica.self)
   }
@@ -41,6 +51,14 @@ export class OwnNode {
   change(body: NodeBody, now: Millis, out: EffectSink): void {
     this.#own = body
     this.#refresh(now, out)
+  }
+
+  /** The agent is about to end. With `awayUntil` it keeps its tasks, and the next agent is expected by then. */
+  leave(awayUntil: Millis | undefined, now: Millis): void {
+    if (awayUntil !== undefined) this.#departure = { awayUntil }
+    else if (this.#parts.placement.host.allocations.roster.size > 0)
+      this.#departure = { isLeaving: true }
+    this.write(now)
   }
 
   /** Takes over what people have changed. Others read the labels from this node's own record. */
@@ -51,11 +69,24 @@ export class OwnNode {
       this.#forgottenAt = forgottenAt
       this.write(now)
     }
+    this.#correct(now)
     const labels = replica.value(this.#labelsKey)
     if (labels === this.#labels && replica.antiEntropy.failures.isBehind === this.#isBehind) return
     this.#labels = labels
     this.#isBehind = replica.antiEntropy.failures.isBehind
     this.#refresh(now, out)
+  }
+
+  /**
+   * Others can have a newer record of an earlier life than the journal had: it was sent before it was on the disk, or
+   * the disk was restored from a backup.
+   */
+  #correct(now: Millis): void {
+    const held = this.#parts.replica.get(this.#key)
+    const isNews = this.#compared !== undefined && held !== this.#compared
+    if (!isNews || this.#corrections >= correctionsMax) return
+    this.write(now)
+    if (this.#compared !== held) this.#corrections += 1
   }
 
   #refresh(now: Millis, out: EffectSink): void {
@@ -67,8 +98,7 @@ export class OwnNode {
 
   /** What an earlier life has found out about the machine's clock holds until it is compared again. */
   recallClock(): Millis {
-    const { replica } = this.#parts
-    const held = replica.value(kinds.node.key(replica.self)) as NodeBody | undefined
+    const held = this.#parts.replica.value(this.#key) as NodeBody | undefined
     this.#clockAheadMs = held?.clockAheadMs ?? 0
     return this.#clockAheadMs
   }
@@ -81,15 +111,16 @@ export class OwnNode {
 
   write(now: Millis): void {
     const { replica } = this.#parts
-    const key = kinds.node.key(replica.self)
+    const key = this.#key
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
     const troubles = [behindTrouble, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
-    const body = { ...this.#body, ...clock, ...behind } as unknown as Value
+    const body = { ...this.#body, ...clock, ...behind, ...this.#departure } as unknown as Value
     const held = replica.value(key)
     // A newer record tells the others that a forgotten node is back, and counts again.
     const isForgotten = this.#forgottenAt > (replica.get(key)?.stamp ?? 0)
     if (held === undefined || isForgotten || !isSameContent(held, body))
       replica.writeOwn(key, body, now)
+    this.#compared = replica.get(key)
   }
 }

@@ -44,6 +44,28 @@ leaving(
   },
 )
 
+leaving('a departure that was heard and missed the disk ends with a restart', () => {
+  const agents = cluster()
+  const seesItLeave = (at: string) => agents.core(at).view().node('d')!.body!.isLeaving
+  agents.fillDisk('d', true)
+  agents.tell('d', { type: 'leave-requested', keepTasks: false })
+  while (!seesItLeave('a') && agents.network.isRunning('d')) agents.advance(10)
+  assert.ok(seesItLeave('a'))
+  agents.kill('d')
+  agents.start('d')
+  agents.advance(10 * second)
+  assert.equal(agents.members().filter(seesItLeave), [])
+})
+
+leaving('a node that leaves still says so after another change of its record', () => {
+  const agents = cluster()
+  const record = () => agents.core('d').view().node('d')!.body!
+  const node = { ...record(), labels: { rack: 'new' } }
+  agents.tell('d', { type: 'leave-requested', keepTasks: false })
+  agents.tell('d', { type: 'node-changed', node })
+  assert.equal([record().labels, record().isLeaving], [node.labels, true])
+})
+
 /** Lets some of four agents leave together. Returns the fewest healthy instances meanwhile, and how long it took. */
 function leave(members: readonly string[], constraints: readonly object[] = []) {
   const agents = new Agents()
