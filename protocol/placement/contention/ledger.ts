@@ -105,9 +105,11 @@ export class Ledger {
   heldBy(id: JobId, slot: number): Use {
     const job = this.#inventory.job(id)
     const all = ofSlot(this.#inventory.allocationsOf(id), slot)
-    const counted = all.filter(
-      (placed) => this.#takesRoom(placed) || (placed === all.at(-1) && keepsPlace(job, placed)),
-    )
+    const counted = all.filter((placed) => this.#takesRoom(placed))
+    const newest = all.at(-1)
+    // An instance that has ended keeps nothing while an older one runs in its slot.
+    const mayKeep = newest !== undefined && (counted.length === 0 || !isEnded(newest.body.state))
+    if (mayKeep && keepsPlace(job, newest)) counted.push(newest)
     return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
   }
 

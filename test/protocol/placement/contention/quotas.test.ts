@@ -153,6 +153,19 @@ quotas('an instance is not stopped for a version that the limit has no room for'
   assert.match(agents.core('a').view().why('shop/web')!.note!, /^quota: shop/)
 })
 
+quotas('a larger instance that has ended does not count for a slot that runs a smaller one', () => {
+  const agents = start('a')
+  setQuota(agents, 'shop', { limit: { cpu: 2000 } })
+  submit(agents, job('shop/web', 1, {}, 500), 15 * second)
+  const [small] = running(agents, 'shop/web')
+  submit(agents, job('shop/web', 1, {}, 1500))
+  assert.equal(counts(agents, 'shop/web'), [2])
+  submit(agents, job('shop/web', 1, {}, 500), 2 * stopMs)
+  assert.equal(running(agents, 'shop/web'), [small])
+  submit(agents, job('shop/other', 1, {}, 1500))
+  assert.equal(counts(agents, 'shop/other'), [1])
+})
+
 quotas('quota that comes free goes by priority', () => {
   const agents = start('abcd')
   setQuota(agents, 'shop', { limit: { instances: 1 } })
