@@ -17,7 +17,8 @@ import {
 import type { Seal } from '../base/seal.ts'
 import type { StoreWrite } from '../contract/effect.ts'
 import type { Rejection } from '../contract/message.ts'
-import { ownerOf } from '../records/kinds.ts'
+import { kinds, ownerOf } from '../records/kinds.ts'
+import type { GossipQueue } from './gossip-queue.ts'
 import { journaledRecords } from './journaled-records.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
@@ -37,6 +38,7 @@ export interface RecordApplierInit {
   readonly map: RecordMap
   readonly writer: RecordWriter
   readonly log: DeltaLog
+  readonly gossip: GossipQueue
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
   /** Returns the record as it is to be held: see set-aside.ts. */
@@ -122,7 +124,7 @@ export class RecordApplier {
       const isTaken =
         !this.#isStale(from, record, staleUpTo) && this.#isBelieved(from, record, voucher, now)
       isComplete &&= isTaken
-      if (!isTaken) continue
+      if (!isTaken || this.#overruleOwn(record, now)) continue
       this.apply(record, now)
       storage.put(record)
       this.travelTimes.note(millisOf(record.stamp), this.#init.time.at(now))
@@ -179,6 +181,25 @@ export class RecordApplier {
       .get(record.key)
       ?.versions.find((held) => isExpired(held, expiredUpTo) && compareRecords(held, record) > 0)
     return deletion === undefined ? [] : [deletion]
+  }
+
+  /**
+   * If the time has gone back, an older record of this member has a greater stamp than a newer one, and others may
+   * still hold it. The counter tells the true order, so the newer one is written again. Returns true if it was.
+   */
+  #overruleOwn(record: ReplicaRecord, now: Millis): boolean {
+    const { self, map, writer, storage, gossip } = this.#init
+    const { author, key, counter } = record
+    // With a later stamp, a list of kept records would end those that were written since.
+    if (author !== self || ownerOf(key) !== self || kinds.kept.isKindOf(key)) return false
+    const held = map.get(key)?.versions[0]
+    if (held === undefined || held.counter < counter) return false
+    writer.observe(record)
+    const again = writer.write(key, held.body, null, now)
+    this.apply(again, now)
+    storage.put(again)
+    gossip.add(again, now)
+    return true
   }
 
   #isStale(from: MemberId, record: ReplicaRecord, staleUpTo: Millis | undefined): boolean {

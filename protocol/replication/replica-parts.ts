@@ -70,8 +70,9 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   const outages = new OutageLog({ self, tombstoneTtlMs, time, journal: init.journal })
   const tombstones = new Tombstones({ ttlMs: tombstoneTtlMs, deletedTtlMs, map, time, outages })
   const common = { self, config, time, map, writer, storage, tombstones }
+  const gossip = new GossipQueue(config.gossipIntervalMs, () => hooks.presentCount())
   const applier = new RecordApplier({
-    ...{ ...common, seal, log },
+    ...{ ...common, seal, log, gossip },
     asHeld: settingAside(init.journal),
     staleUpTo: (sender, now) => antiEntropy.staleUpTo(sender, now),
   })
@@ -82,7 +83,6 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     presentCount: () => hooks.presentCount(),
     isPresent: (member) => hooks.isPresent(member),
   })
-  const gossip = new GossipQueue(config.gossipIntervalMs, () => hooks.presentCount())
   const clientWrites = new ClientWrites({ ...common, applier, gossip, peers })
   const state = { map, writer, log, storage, tombstones, outages }
   return { ...state, applier, futureRecords, antiEntropy, gossip, clientWrites }

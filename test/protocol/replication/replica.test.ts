@@ -126,9 +126,9 @@ test('a dot is never used twice, though the journal and unflushed writes were lo
   const lost = first.takeBatch(now)
   const second = makeReplica({ epoch: 2 })
   second.writeOwn('node/m1', 'b', now - 5000)
-  // Others still hold what we do not remember to have written; it is newer, so it is ours.
+  // Others still hold what we do not remember to have written; its stamp is greater, but it was written earlier.
   second.joinRecords('m2', lost, now)
-  assert.is(second.value('node/m1'), 'a')
+  assert.is(second.value('node/m1'), 'b')
   second.writeOwn('node/m1', 'c', now)
   const { counter } = second.get('node/m1')!
   assert.ok(counter > lost[0]!.counter)
@@ -285,6 +285,23 @@ test('too many pending writes are refused', () => {
   assert.is(request, 4097)
   persistAll(replica)
   assert.ok('versions' in replica.propose(++request, [{ key: 'job/a/spec', body: 1 }], null, now))
+})
+
+test('an own record from before the time went back does not win against a newer one', () => {
+  const key = 'node/m1'
+  const newer = { name: 'new', awayUntil: null }
+  const later = now + 600_000
+  const replica = makeReplica()
+  const peer = makeReplica({ self: 'm2' })
+  replica.writeOwn(key, { name: 'old', awayUntil: null }, later)
+  const early = replica.takeBatch(later)
+  peer.joinRecords('m1', early, later)
+  replica.rewriteFutureRecords(now)
+  replica.writeOwn(key, newer, now)
+  replica.joinRecords('m2', early, later)
+  assert.equal(replica.value(key), newer)
+  peer.joinRecords('m1', replica.takeBatch(later + 1000), later + 1000)
+  assert.equal(peer.value(key), newer)
 })
 
 test('the same inputs give the same effects, byte for byte', () => {
