@@ -1,6 +1,9 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { stampAt } from '../../protocol/base/id.ts'
+import type { Value } from '../../protocol/base/value.ts'
 import { Agents } from './worlds/agents.ts'
+import { makeRecord } from './worlds/replicas.ts'
 
 const leaving = suite('protocol leaving')
 const second = 1000
@@ -55,6 +58,21 @@ leaving('a departure that was heard and missed the disk ends with a restart', ()
   agents.start('d')
   agents.advance(10 * second)
   assert.equal(agents.members().filter(seesItLeave), [])
+})
+
+leaving('an agent does not correct the record of another one with the same id for ever', () => {
+  const agents = cluster()
+  const record = () => agents.core('d').view().node('d')!.body!
+  const body = { ...record(), host: 'twin' } as unknown as Value
+  const hosts = Array.from({ length: 20 }, (_, round) => {
+    agents.advance(100)
+    const [counter, stamp] = [2 ** 40 + 1000 * round, stampAt(agents.now + 1)]
+    const records = [makeRecord({ author: 'd', key: 'node/d', counter, stamp, body })]
+    const message = { type: 'introduce', isNew: false, records } as const
+    agents.tell('d', { type: 'message-received', from: 'a', message })
+    return record().host
+  })
+  assert.equal([hosts[0], hosts.at(-1)], ['d', 'twin'])
 })
 
 leaving('a node that leaves still says so after another change of its record', () => {
