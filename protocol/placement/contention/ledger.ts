@@ -10,17 +10,18 @@ import { lowerBound } from '../../base/list.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
-import { hasOnlyRuns } from '../../records/job/job.ts'
+import { hasOnlyRuns, slotResources } from '../../records/job/job.ts'
 import { folderOf, foldersOf } from '../../records/job/job-id.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
-import { wasScaledAway } from '../job/stop-reasons.ts'
+import { fallbackOf } from '../job/proven-version.ts'
+import { madeWayForUpdate, wasScaledAway } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import { firmSlotsOf } from './promise.ts'
-import { most, noUse, plus, type Use, useOf } from './use.ts'
+import { growthOf, isNone, most, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface FolderUse {
   /** What counts against a limit: see `heldBy`. */
@@ -36,6 +37,8 @@ interface Entry {
   readonly uses: readonly (FolderUse & { readonly job: JobId })[]
   /** Set if the job has slots without an instance. */
   readonly group: string | undefined
+  /** The sum of `#outgrownBy` over its slots. */
+  readonly outgrown: Use
 }
 
 const unused: FolderUse = { held: noUse, live: noUse, firm: noUse }
@@ -113,6 +116,27 @@ export class Ledger {
     return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
   }
 
+  /** The places that the other slots of the job keep and cannot use. */
+  outgrownBeside(id: JobId, slot: number): Use {
+    this.#refresh()
+    return plus(this.#entries.get(id)?.outgrown ?? noUse, this.#outgrownBy(id, slot), -1)
+  }
+
+  /**
+   * The place of an empty slot, if its next instance needs more. A slot that has made way for an update was within the
+   * limit, and is about to start.
+   */
+  #outgrownBy(id: JobId, slot: number): Use {
+    const job = this.#inventory.job(id)
+    const all = ofSlot(this.#inventory.allocationsOf(id), slot)
+    const newest = all.at(-1)?.body
+    if (job === undefined || newest === undefined || !isEnded(newest.state)) return noUse
+    if (madeWayForUpdate(newest) || all.some((placed) => this.#takesRoom(placed))) return noUse
+    const held = this.heldBy(id, slot)
+    const need = useOf(slotResources((fallbackOf(job) ?? job).spec))
+    return isNone(growthOf(need, held)) ? noUse : held
+  }
+
   /** What the job alone takes. */
   ofJob(id: JobId): FolderUse {
     this.#refresh()
@@ -150,7 +174,13 @@ export class Ledger {
     if (before?.group !== undefined) this.#list(before.group, id, undefined)
     if (group !== undefined) this.#list(group, id, job)
     if (uses.length === 0 && group === undefined) this.#entries.delete(id)
-    else this.#entries.set(id, { uses, group })
+    else this.#entries.set(id, { uses, group, outgrown: this.#outgrownOf(id) })
+  }
+
+  #outgrownOf(id: JobId): Use {
+    if (!id.includes('/') || this.#inventory.job(id)?.spec.type !== 'service') return noUse
+    const slots = new Set(this.#inventory.allocationsOf(id).map(({ body }) => body.slot))
+    return [...slots].reduce((sum, slot) => plus(sum, this.#outgrownBy(id, slot)), noUse)
   }
 
   /** Puts the job into the group, or takes it out. */

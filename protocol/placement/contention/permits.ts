@@ -12,7 +12,7 @@ import { SparseMap } from '../../base/sparse.ts'
 import { isWithin } from '../../records/job/job-id.ts'
 import type { PermitRequest } from '../state/message.ts'
 import type { Sources } from './standing.ts'
-import { excessOf, growthOf, noUse, plus, type Use } from './use.ts'
+import { excessOf, growthOf, isNone, noUse, plus, type Use } from './use.ts'
 
 export interface SlotUse {
   readonly job: JobId
@@ -41,9 +41,14 @@ export function beyondLimit(
   coming: (folder: string) => Use,
   sources: Sources,
 ): string | undefined {
-  for (const { folder, quota } of sources.rules.limitsOf(wanted.job)) {
-    const held = plus(sources.ledger.of(folder).held, coming(folder))
-    const excess = excessOf(growthBy(wanted, sources), quota.limit!, held)
+  const { rules, ledger } = sources
+  for (const { folder, quota } of rules.limitsOf(wanted.job)) {
+    const [growth, asked] = [growthBy(wanted, sources), coming(folder)]
+    const held = plus(ledger.of(folder).held, asked)
+    if (excessOf(growth, quota.limit!, held) === undefined) continue
+    // A slot may use the places that others of its job have outgrown, unless one of those may just be starting.
+    const outgrown = isNone(asked) ? ledger.outgrownBeside(wanted.job, wanted.slot) : noUse
+    const excess = excessOf(growth, quota.limit!, plus(held, outgrown, -1))
     if (excess !== undefined)
       return `quota: ${folder} would be over its limit of ${excess} ${quota.limit![excess]}`
   }

@@ -43,6 +43,10 @@ export function growthOf(need: Use, held: Use): Use {
   return combined(need, held, (x, y) => Math.max(0, x - y))
 }
 
+export function isNone(use: Use): boolean {
+  return measures.every((each) => use[each] === 0)
+}
+
 /** In the units in which people write a quota. */
 export function shownUse(use: Use): Use {
   return { ...use, gpu: use.gpu / wholeGpu }

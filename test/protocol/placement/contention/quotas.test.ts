@@ -166,6 +166,20 @@ quotas('a larger instance that has ended does not count for a slot that runs a s
   assert.equal(counts(agents, 'shop/other'), [1])
 })
 
+quotas('empty slots that have outgrown their places do not keep each other waiting', () => {
+  const agents = start('abc')
+  setQuota(agents, 'shop', { limit: { cpu: 3000 } })
+  submit(agents, job('shop/web', 3))
+  submit(agents, job('shop/web', 3, {}, 1400))
+  submit(agents, job('shop/other', 1))
+  for (const member of 'abc') agents.tell(member, { type: 'leave-requested', keepTasks: false })
+  agents.advance(3 * stopMs)
+  assert.equal(counts(agents, 'shop/'), [0])
+  for (const member of 'abc') agents.start(member)
+  watch(agents, 3 * stopMs, () => assert.ok(counts(agents, 'shop/')[0]! <= 2))
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [2, 0])
+})
+
 quotas('quota that comes free goes by priority', () => {
   const agents = start('abcd')
   setQuota(agents, 'shop', { limit: { instances: 1 } })
