@@ -35,6 +35,11 @@ export function madeWayForUpdate({ reason }: Pick<AllocationBody, 'reason'>): bo
   return reason === madeWay
 }
 
+/** True if a change has stopped it: a roll-out, a drain, a move or new constraints. A node that leaves is no change. */
+export function madeWayForChange({ reason }: Pick<AllocationBody, 'reason'>): boolean {
+  return reason !== reasons.leave && Object.values(reasons).some((each) => each === reason)
+}
+
 export function wasScaledAway({ reason }: Pick<AllocationBody, 'reason'>): boolean {
   return reason?.startsWith(scaled) === true
 }

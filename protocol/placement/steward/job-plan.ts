@@ -55,8 +55,8 @@ export interface SlotToPlace {
   readonly tries?: number
   /** True if the old allocation has already stopped to make way for this one. */
   readonly isChanging?: boolean
-  /** True if its last allocation was stopped for another job. */
-  readonly wasPreempted?: boolean
+  /** True if its last allocation was stopped by a change, or for another job. */
+  readonly wasStopped?: boolean
   /** True if the slot gets the last version that has proved itself, instead of the current one. */
   readonly isFallback?: boolean
   /** The nodes to ask first. A quarantined version is tried where it has already done harm. */

@@ -161,12 +161,13 @@ function choose(
 
 /**
  * A slot that fits on no node does not count, because the new version may be what makes it fit. Neither does a slot of
- * a batch whose turn has not come. One that was preempted does: it has used up what the job could spare.
+ * a batch whose turn has not come. One that a change or a preemption has stopped does: it has used up what the job
+ * could spare.
  */
 function isUnserved({ isHealthy, verdict }: SlotView, isWaiting: boolean): boolean {
   if (verdict.type === 'complete' || verdict.type === 'failed') return false
   if (verdict.type === 'wait' && verdict.wait.reason === 'queued') return false
-  return !isHealthy && !(isWaiting && verdict.type === 'place' && !verdict.wasPreempted)
+  return !isHealthy && !(isWaiting && verdict.type === 'place' && !verdict.wasStopped)
 }
 
 function isOutdated(view: SlotView): view is Outdated {

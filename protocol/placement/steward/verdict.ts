@@ -13,7 +13,7 @@ import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { backoffMs, failuresAfter } from '../job/reschedule.ts'
 import { isHashOf } from '../job/spec-hash.ts'
-import { madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
+import { madeWayForChange, madeWayForUpdate, reasonOf, wasRetired } from '../job/stop-reasons.ts'
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
@@ -271,6 +271,7 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
   const carried = latest === undefined || isEnded(latest.body.state) ? 0 : latest.body.failures
   const isFallback = wanted !== job && { isFallback: true }
   const isChanging = latest !== undefined && madeWayForUpdate(latest.body) && { isChanging: true }
+  const wasStopped = latest && (latest.body.preemptedFor || madeWayForChange(latest.body))
   const tries = triesBefore(job, placed)
   return {
     type: 'place',
@@ -279,7 +280,7 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
     ...tries,
     ...isFallback,
     ...isChanging,
-    ...(latest?.body.preemptedFor && { wasPreempted: true }),
+    ...(wasStopped && { wasStopped: true }),
   }
 }
 

@@ -85,6 +85,20 @@ rules('a roll-out', () => {
       { isWaiting: true },
     ],
     [
+      'one that a drain has stopped counts, also if it fits nowhere',
+      stopFirst,
+      ['0@drained complete why=drain', '1@drained running+', '2@c running+'],
+      'place 0, keep 2 on c',
+      { isWaiting: true },
+    ],
+    [
+      'and so does one that the roll-out has stopped',
+      { count: 3, update: { parallel: 2, order: 'stop-first', minHealthy: 2 } },
+      ['0@a complete old why=update', second, third],
+      'place 0',
+      { isWaiting: true },
+    ],
+    [
       'one that is down counts for stop-first',
       stopFirst,
       ['0@shaky running+ old', second, third],

@@ -70,7 +70,7 @@ export function placed(written: string, order: number): Placed {
     tasks: [],
     createdStamp: createdMs * stampsPerMs,
     runningSince: option('ran') ? now - Number(option('ran')) : null,
-    reason: option('why') === 'update' ? reasonOf('update') : null,
+    reason: option('why') ? reasonOf(option('why') as 'update' | 'drain') : null,
     failures: Number(option('failures') ?? 0),
     ...(rest.includes('unproven') && { proven: false }),
   }
