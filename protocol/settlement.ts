@@ -18,6 +18,8 @@ export class Settlement {
   readonly #time: OwnTime
   readonly #rejections: Rejections
   readonly #provided = new ProvidedServices()
+  /** By how much `now` has leapt so far. */
+  #leapMs: Millis = 0
 
   constructor(parts: Parts, time: OwnTime, rejections: Rejections) {
     this.#parts = parts
@@ -53,10 +55,19 @@ export class Settlement {
   /** Answers whether there is anything to settle. `hasNews`: the event itself has brought something. */
   performDue(hasNews: boolean, now: Millis, out: Effect[]): boolean {
     const { membership, timekeeper } = this.#parts
+    this.#passOnLeap(now)
     if (isDue(membership.deadline(), now)) membership.onDeadlines(now, out)
     if (!hasNews && !isDue(this.deadline(), now)) return membership.hasNews || timekeeper.hasMoved
     this.#performOthers(now, out)
     return true
+  }
+
+  #passOnLeap(now: Millis): void {
+    const { membership, timekeeper } = this.#parts
+    const leapMs = now - timekeeper.steadyTime(now)
+    if (leapMs <= this.#leapMs) return
+    membership.parts.deadMembers.onLeap(now)
+    this.#leapMs = leapMs
   }
 
   #performOthers(now: Millis, out: Effect[]): void {

@@ -50,6 +50,11 @@ export class DeadMembers {
     this.#seekAt = this.#nextSeekAt(now)
   }
 
+  /** Our `now` has gone forward by a leap. No time has passed by that, so the retention begins again. */
+  onLeap(now: Millis): void {
+    for (const member of this.#init.census.dead()) this.add(member, now)
+  }
+
   #nextSeekAt(now: Millis): Millis | undefined {
     const { census, config } = this.#init
     const present = census.presentCount

@@ -44,7 +44,7 @@ export class VoterKeeper {
   readonly #init: VoterKeeperInit
   /** Since when members are here that do not vote yet. */
   readonly #newcomers = new SparseMap<MemberId, Millis>()
-  /** Members that this one does not know, and when another has last said that they are down. */
+  /** Members that this one does not know, and when another has last said that they are down, in steady time. */
   readonly #toldAbsent = new SparseMap<MemberId, Millis>()
   #proposal: Proposal | undefined
   #attempts = 0
@@ -186,7 +186,7 @@ export class VoterKeeper {
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
     const { config, context, founders } = this.#init
     for (const [member, at] of this.#toldAbsent)
-      if (now >= at + config.memberRetentionMs) this.#toldAbsent.delete(member)
+      if (context.steadyTime(now) >= at + config.memberRetentionMs) this.#toldAbsent.delete(member)
     const told = [...this.#toldAbsent.keys()].filter((member) => !isGoneForGood(context, member))
     const electorate = [...new Set([...founders.candidates(), ...told])]
       .sort(compareText)
@@ -208,7 +208,7 @@ export class VoterKeeper {
     const { context } = this.#init
     const unknown = absent.filter((member) => context.stateOf(member) === undefined)
     const isNews = unknown.some((member) => !this.#toldAbsent.has(member))
-    for (const member of unknown) this.#toldAbsent.set(member, now)
+    for (const member of unknown) this.#toldAbsent.set(member, context.steadyTime(now))
     return isNews
   }
 

@@ -10,7 +10,7 @@ const { leaseMs } = defaultConfig
 const singleton = { id: 'one', singleton: true }
 
 function start(members, job = undefined) {
-  const agents = new Agents({})
+  const agents = new Agents({ startMs: Date.UTC(2026, 0) })
   for (const member of members) agents.start(member)
   agents.advance(20 * second)
   if (job !== undefined) agents.submit(members[0], job)
@@ -257,6 +257,17 @@ voters('it waits again for a forgotten node that has come back', () => {
   agents.submit('a', { ...singleton, count: 3 })
   agents.advance(8 * leaseMs)
   assert.match(reasonAt(agents, 'a'), /^c may still run/)
+})
+
+voters('a node whose clock leaps forward does not forget the members that it misses', () => {
+  const agents = start([...'abc'])
+  agents.kill('a')
+  for (const other of 'bc') agents.network.cut('a', other)
+  agents.start('a', {}, -2 * defaultConfig.memberRetentionMs)
+  agents.advance(30 * second)
+  for (const member of 'ab') agents.submit(member, singleton)
+  watch(agents, 6 * leaseMs)
+  assert.ok('bc'.includes(hostOf(agents)))
 })
 
 voters.run()
