@@ -52,8 +52,8 @@ export class Promises {
   }
 
   /**
-   * Whether a promise to the allocation's host would hold. It would not if the record cannot be stored, or if this
-   * member believes that the host has left and so runs nothing.
+   * Whether this member may give a promise to the allocation's host. It may not if the record cannot be stored, or if
+   * it believes that the host is gone.
    */
   canKeep({ member, body }: Placed): boolean {
     const { context, acceptor } = this.#init
@@ -68,12 +68,11 @@ export class Promises {
 
   /**
    * The host stops its tasks two leases after it last heard of a quorum. The third lease is for
-   * clocks that run slowly. A member that has left has stopped its tasks before. If somebody has said that a member is
-   * gone for good, the wait for it does not begin anew with each start of this one.
+   * clocks that run slowly. The news that a member has left ends no promise, since it may be about an earlier life. If
+   * somebody has said that a member is gone for good, the wait for it does not begin anew with each start of this one.
    */
   #mayRunUntil({ member, stamp }: Placed, now: Millis): Millis {
     const { config, context } = this.#init
-    if (context.stateOf(member) === 'left') return 0
     const heardAt = member === context.self ? now : this.#heardAt.get(member)
     const forgottenAt = context.read(kinds.forgotten.key(member))?.stamp ?? 0
     if (heardAt === undefined && forgottenAt > stamp) return 0

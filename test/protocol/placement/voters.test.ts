@@ -259,6 +259,20 @@ voters('it waits again for a forgotten node that has come back', () => {
   assert.match(reasonAt(agents, 'a'), /^c may still run/)
 })
 
+voters('a false report that the host has left ends no promise', () => {
+  const agents = start([...'abc'], singleton)
+  const host = hostOf(agents)
+  const others = without('abc', host)
+  agents.network.partition([host], others)
+  const updates = [{ member: host, incarnation: 1, state: 'left' }]
+  for (const member of others) {
+    const [from] = without(others, member)
+    agents.tell(member, { type: 'message-received', from, message: { type: 'claim', updates } })
+  }
+  watch(agents, 4 * leaseMs)
+  assert.ok(others.includes(hostOf(agents)))
+})
+
 voters('a node whose clock leaps forward does not forget the members that it misses', () => {
   const agents = start([...'abc'])
   agents.kill('a')
