@@ -158,7 +158,7 @@ export const beginResponseSchema = object({
   type: literal('begin-response'),
   allocation: allocationId,
   mayBegin: boolean(),
-  /** Why it never may, for a person. null if it may, and if it may later. */
+  /** For a person: why a run never may, or why a lease has to wait. A run that may begin later gets null. */
   refusal: nullable(text({ max: 512 })),
   /** The record of the allocation that has begun instead. */
   records: list(anything(), 1),

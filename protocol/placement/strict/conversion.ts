@@ -1,7 +1,8 @@
 /**
  * A job that becomes strict. Instances of its earlier versions have no lease, and a node that has not heard of the
  * change may run one or start one. A quorum cannot rule that out. So the first strict instance of each slot needs the
- * promise of every member that may know an earlier version.
+ * promise of every member that may know an earlier version. A newcomer is never told of members that are absent, so a
+ * member that misses one gives no promise itself.
  */
 import type { MemberId } from '../../base/id.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
@@ -16,7 +17,7 @@ import { ofSlot } from '../state/placed-list.ts'
 
 export interface ConversionFacts {
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'stateOf' | 'known'>
-  readonly inventory: Pick<Inventory, 'job' | 'allocationsOf'>
+  readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
 }
 
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
@@ -52,6 +53,19 @@ export function membersToAsk(
     (member) => member !== context.self && !cannotStart(member) && !isGoneForGood(context, member),
   )
 }
+
+/** Returns one of those members that is absent. While there is one, this member promises the slot to nobody. */
+export function absentMember(slot: Slot, facts: ConversionFacts): MemberId | undefined {
+  return membersToAsk(slot, [], facts).find((member) => facts.context.stateOf(member) !== 'alive')
+}
+
+/** For a person: why the slot waits for that member. */
+export function waitsForMember(member: MemberId, { context, inventory }: ConversionFacts): string {
+  const reason = `${inventory.node(member)?.name ?? member} may still run a version that is no singleton`
+  return context.stateOf(member) === 'alive' ? reason : `${reason}; ${forgetHint}`
+}
+
+export const forgetHint = 'if a node is gone for good, run `starling nodes forget NODE`'
 
 /** Whether the job has had a version without leases, and no strict instance has run in the slot since. */
 function isUnconverted({ job, slot }: Slot, { context, inventory }: ConversionFacts): boolean {

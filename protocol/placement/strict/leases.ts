@@ -17,7 +17,7 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
-import { isOvertaken, membersToAsk } from './conversion.ts'
+import { forgetHint, isOvertaken, membersToAsk, waitsForMember } from './conversion.ts'
 import type { Promises } from './promises.ts'
 import { majorityOf, type VoterList, type Voters } from './voters.ts'
 
@@ -51,6 +51,8 @@ interface Asked {
   grantedAt: Millis
   /** The members besides the voters whose promise is missing (conversion.ts). Undefined once that is over. */
   others: readonly MemberId[] | undefined
+  /** The last reason that a member has given for refusing its promise. It holds until that member answers again. */
+  refusal?: { readonly by: MemberId; readonly reason: string } | undefined
 }
 
 /** Whoever answers at all has answered by then. */
@@ -77,10 +79,13 @@ export class Leases {
     this.#asked.delete(id)
   }
 
-  onResponse(from: MemberId, { allocation, mayBegin }: BeginResponse, now: Millis): void {
+  onResponse(from: MemberId, { allocation, mayBegin, refusal }: BeginResponse, now: Millis): void {
     const asked = this.#asked.get(allocation)
     const askedAt = asked?.askedAt.get(from)
-    if (asked === undefined || askedAt === undefined || !mayBegin) return
+    if (asked === undefined || askedAt === undefined) return
+    if (refusal !== null) asked.refusal = { by: from, reason: refusal }
+    else if (asked.refusal?.by === from) asked.refusal = undefined
+    if (!mayBegin) return
     this.#init.answers.note(from, askedAt, now)
     asked.promisedAt.set(from, askedAt)
   }
@@ -126,9 +131,9 @@ export class Leases {
       asked.grantedAt = Math.max(asked.grantedAt, agreed)
       return { type: 'held', guardedUntil: agreed + 2 * leaseMs }
     }
-    const because = hasQuorum
-      ? this.#missingOthers(asked.others!)
-      : this.#missing(body, asked, voters, now)
+    const because =
+      this.#refusalOf(asked) ??
+      (hasQuorum ? this.#missingOthers(asked.others!) : this.#missing(body, asked, voters, now))
     // The tasks of an earlier agent have a guard, so there is time to ask for their lease again.
     const isOver =
       cannotWait && now >= Math.max(agreed ?? 0, asked.grantedAt, asked.since) + leaseMs
@@ -212,6 +217,11 @@ export class Leases {
     return at !== undefined && this.#init.answers.holds(member, at)
   }
 
+  #refusalOf({ refusal }: Asked): string | undefined {
+    const isHere = refusal !== undefined && this.#init.context.stateOf(refusal.by) === 'alive'
+    return isHere ? refusal.reason : undefined
+  }
+
   #missing(body: AllocationBody, asked: Asked, voters: readonly MemberId[], now: Millis): string {
     const { config, context, inventory, answers, promises } = this.#init
     const rival = promises.rivalOf(body, now)?.member
@@ -225,12 +235,8 @@ export class Leases {
   }
 
   #missingOthers(others: readonly MemberId[]): string {
-    const { context, inventory } = this.#init
-    const absent = others.find((member) => context.stateOf(member) !== 'alive')
-    const member = absent ?? others[0]!
-    const name = inventory.node(member)?.name ?? member
-    const reason = `${name} may still run a version that is no singleton`
-    return absent === undefined ? reason : `${reason}; ${forgetHint}`
+    const absent = others.find((member) => this.#init.context.stateOf(member) !== 'alive')
+    return waitsForMember(absent ?? others[0]!, this.#init)
   }
 
   #askedFor({ id, state }: AllocationBody, now: Millis): Asked {
@@ -249,8 +255,6 @@ export class Leases {
     return asked
   }
 }
-
-const forgetHint = 'if a node is gone for good, run `starling nodes forget NODE`'
 
 export function needsMajority(voters: number, answering: number): string {
   const verb = answering === 1 ? 'answers' : 'answer'

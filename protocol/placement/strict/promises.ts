@@ -10,15 +10,15 @@ import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
-import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { Acceptor } from './acceptor.ts'
+import { absentMember, type ConversionFacts, waitsForMember } from './conversion.ts'
 
 export interface PromisesInit {
   readonly config: Pick<Config, 'leaseMs'>
-  readonly context: Pick<PlacementContext, 'self' | 'stateOf' | 'read' | 'canPersist'>
-  readonly inventory: Pick<Inventory, 'allocationsOf'>
+  readonly context: ConversionFacts['context'] & Pick<PlacementContext, 'canPersist'>
+  readonly inventory: ConversionFacts['inventory']
   readonly acceptor: Pick<Acceptor, 'supports'>
 }
 
@@ -59,6 +59,12 @@ export class Promises {
     const { context, acceptor } = this.#init
     if (!context.canPersist() || !isPresent(context.stateOf(member))) return false
     return body.voters === undefined || acceptor.supports(body.voters.generation)
+  }
+
+  /** Returns the reason if this member misses another whose promise the slot needs too (conversion.ts). */
+  whyNotYet(slot: Pick<AllocationBody, 'job' | 'slot'>): string | undefined {
+    const absent = absentMember(slot, this.#init)
+    return absent === undefined ? undefined : waitsForMember(absent, this.#init)
   }
 
   /** Whether this member still stands by the allocation, if that has not ended. */

@@ -25,14 +25,14 @@ type BeginQuestion = Pick<BeginRequest, 'job' | 'slot' | 'allocation' | 'tries'>
 export interface WitnessInit {
   readonly context: Pick<PlacementContext, 'medianTime' | 'scheduleLag' | 'steadyTime'>
   readonly inventory: Pick<Inventory, 'job' | 'runsOf' | 'allocationsOf' | 'allocation'>
-  readonly promises: Pick<Promises, 'rivalOf' | 'canKeep'>
+  readonly promises: Pick<Promises, 'rivalOf' | 'canKeep' | 'whyNotYet'>
   /** Returns the replica's record of an allocation, to attach to an answer. */
   readonly recordOf: (placed: Placed) => unknown
 }
 
 export interface Verdict {
   readonly mayBegin: boolean
-  /** Why it never may, for a person. */
+  /** For a person: why a run never may, or why a lease has to wait. */
   readonly refusal?: string | undefined
   /** The allocation that has begun the work instead. */
   readonly rival?: Placed | undefined
@@ -75,7 +75,9 @@ export class Witness {
     const placed = inventory.allocation(asked.id)
     const isNoted =
       placed !== undefined && (placed.body.isStrict ?? hasStrictVersion(inventory.job(asked.job)))
-    return { mayBegin: isNoted && rival === undefined && promises.canKeep(placed), rival }
+    const refusal = promises.whyNotYet(asked)
+    const isFree = rival === undefined && refusal === undefined
+    return { mayBegin: isNoted && isFree && promises.canKeep(placed), refusal, rival }
   }
 }
 

@@ -259,6 +259,27 @@ voters('it waits again for a forgotten node that has come back', () => {
   assert.match(reasonAt(agents, 'a'), /^c may still run/)
 })
 
+voters('it waits for a node that was shut down before the host of the slot has joined', () => {
+  const agents = start([...'abc'], { id: 'one', count: 0 })
+  shutDown(agents, 'c')
+  agents.advance(5 * second)
+  startApart(agents, ['c'])
+  agents.ask('c', { type: 'scale-job', job: 'one', count: 1, ifMatch: null, copies: null })
+  agents.advance(defaultConfig.isolatedWaitMs + 5 * second)
+  for (const member of 'ab')
+    agents.ask('a', { type: 'drain-node', member, draining: true, copies: null })
+  agents.submit('a', { ...singleton, count: 1 })
+  agents.advance(5 * second)
+  startApart(agents, ['d'], [...'ab'])
+  watch(agents, 6 * leaseMs)
+  assert.equal(agents.tasks(), ['one.0@c'])
+  assert.match(reasonAt(agents, 'a'), /^c may still run .*forget/)
+  agents.ask('a', { type: 'drain-node', member: 'c', draining: true, copies: null })
+  agents.network.healAll()
+  watch(agents, 6 * leaseMs)
+  assert.equal(agents.tasks(), ['one.0@d'])
+})
+
 voters('a false report that the host has left ends no promise', () => {
   const agents = start([...'abc'], singleton)
   const host = hostOf(agents)
