@@ -94,6 +94,8 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasQuotas: true,
     canRebalance: true,
     hasFrameworks: true,
+    // The first machine of a cluster has `lan` too, so that it answers.
+    ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,
     ...(bind !== host && { bindHost: bind }),
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),

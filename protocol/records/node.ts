@@ -51,6 +51,8 @@ export interface NodeBody {
   readonly canRebalance?: boolean | undefined
   /** Its agent reports on the tasks of Mesos frameworks, so its room is offered to them. Older agents do not. */
   readonly hasFrameworks?: boolean | undefined
+  /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
+  readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
   readonly host: string
   /** The address at which its tasks listen, if that is not `host`, as behind a NAT. Only the node itself connects to it. */
@@ -94,6 +96,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasQuotas: optional(boolean()),
     canRebalance: optional(boolean()),
     hasFrameworks: optional(boolean()),
+    joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),
     apiPort: optional(integer(1, 65_535)),

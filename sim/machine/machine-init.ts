@@ -47,3 +47,11 @@ export function simulatedNode({
   const offered = { capacity: withDevices(capacity, undefined), ...(devices && { devices }) }
   return { ...said, name, labels, ...offered, runtimes: ['process'] }
 }
+
+/** Returns the same machine with an agent that was started with `--join`. */
+export function joining(init: MachineInit): MachineInit {
+  const { index, labels, capacity, identity } = init
+  const node = identity?.node ?? simulatedNode({ name: `n${index}`, labels, capacity })
+  const starts = identity?.starts ?? 0
+  return { ...init, identity: { id: idOf(init), node: { ...node, joins: true }, starts } }
+}

@@ -297,7 +297,7 @@ function endDrain(simulator: Simulator, machine: Machine, tries: number): void {
 function addMembers({ simulator, tally, random }: Scene, count: number, skewUs: number): Undo {
   const known = simulator.up()
   for (let i = 0; i < count; i++) {
-    const machine = simulator.addMachine()
+    const machine = simulator.addMachine(undefined, { joins: true })
     if (skewUs > 0) machine.clock.jump(random.below(2 * skewUs + 1) - skewUs)
     // A new agent is told of several members to join, since one may die before it answers.
     machine.start(random.sample([...known], 3))

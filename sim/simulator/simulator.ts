@@ -19,7 +19,7 @@ import { markOf, TraceHash } from '../base/trace-hash.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import type { HarmListener } from '../machine/harm.ts'
 import { Machine } from '../machine/machine.ts'
-import type { MachineIdentity } from '../machine/machine-init.ts'
+import { joining, type MachineIdentity, type MachineInit } from '../machine/machine-init.ts'
 import { MachineStates } from '../machine/machine-states.ts'
 import type { TaskWatcher } from '../machine/task-watcher.ts'
 import { SharedVolumes, type VolumeDisk } from '../machine/volume-disk.ts'
@@ -151,11 +151,12 @@ export class Simulator {
     for (let i = 0; i < options.members; i++) this.addMachine()
   }
 
-  addMachine(identity?: MachineIdentity): Machine {
+  /** With `joins`, its agent is one that was started with `--join`. */
+  addMachine(identity?: MachineIdentity, { joins = false } = {}): Machine {
     const { clockSkewMs: skew = 0, clockDriftPpm: drift = 0 } = this.options
     const { geography, labels = usualLabels } = this.options
     geography?.topology.grow(this.machines.length + 1)
-    const machine = new Machine(this, {
+    const init: MachineInit = {
       index: this.machines.length,
       labels: identity?.node.labels ?? labels(this.machines.length),
       random: new Random(this.random.uint32()),
@@ -166,7 +167,8 @@ export class Simulator {
         this.options.capacity?.(this.machines.length) ??
         usualCapacity,
       identity,
-    })
+    }
+    const machine = new Machine(this, joins ? joining(init) : init)
     this.machines.push(machine)
     this.traffic.addMachine(machine)
     this.byId.set(machine.id, machine)

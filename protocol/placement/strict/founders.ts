@@ -5,6 +5,8 @@
  * A member abstains if it has not seen one of them since its own start, and then counts for neither side. It may have
  * joined during a network partition, or have come back after a clean shutdown. In both cases the other side does not
  * count it, and could have a quorum of its own.
+ *
+ * A member that was told to join others and has never met one is no quorum either. Its cluster may have a list already.
  */
 import type { Config } from '../../base/config.ts'
 import { compareText, type MemberId } from '../../base/id.ts'
@@ -13,10 +15,12 @@ import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { isGoneForGood } from '../state/forgotten.ts'
+import type { Inventory } from '../state/inventory.ts'
 
 export interface FoundersInit {
   readonly config: Pick<Config, 'fullMeshMax'>
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'stateOf' | 'known'>
+  readonly inventory: Pick<Inventory, 'node' | 'nodeCount'>
 }
 
 export class Founders {
@@ -41,6 +45,13 @@ export class Founders {
   /** The members of the journal come as changes without a previous state, and a suspicion shows no life either. */
   onStateChanged(member: MemberId, state: MemberState, previous: MemberState | null): void {
     if (state === 'alive' && previous !== null && previous !== 'suspect') this.onHeard(member)
+  }
+
+  /** Whether this member was told to join others, and has never met one. */
+  get awaitsCluster(): boolean {
+    const { context, inventory } = this.#init
+    if (!inventory.node(context.self)?.joins || inventory.nodeCount > 1) return false
+    return [...context.known()].every((member) => member === context.self)
   }
 
   /** Sorted. The first `limits.voters` that do not abstain vote, so there are some to spare. */

@@ -18,6 +18,7 @@ import type { Inventory } from '../state/inventory.ts'
 import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
 import { forgetHint, isOvertaken, membersToAsk, waitsForMember } from './conversion.ts'
+import type { Founders } from './founders.ts'
 import type { Promises } from './promises.ts'
 import { majorityOf, type VoterList, type Voters } from './voters.ts'
 
@@ -26,6 +27,7 @@ export interface LeasesInit {
   readonly context: PlacementContext
   readonly inventory: Pick<Inventory, 'node' | 'job' | 'allocationsOf'>
   readonly voters: Voters
+  readonly founders: Pick<Founders, 'awaitsCluster'>
   readonly answers: Answers
   readonly promises: Promises
   /** Returns the replica's record of a key, to send to another member. */
@@ -223,9 +225,11 @@ export class Leases {
   }
 
   #missing(body: AllocationBody, asked: Asked, voters: readonly MemberId[], now: Millis): string {
-    const { config, context, inventory, answers, promises } = this.#init
+    const { config, context, inventory, founders, answers, promises } = this.#init
     const rival = promises.rivalOf(body, now)?.member
     if (rival !== undefined) return `${inventory.node(rival)?.name ?? rival} may still run it`
+    if (voters.length === 0 && founders.awaitsCluster)
+      return 'waits until its node has reached another one; if it is to run alone, start its agent without --join'
     if (voters.length === 0) return `waits for the first election of voters; ${forgetHint}`
     const own = voters.includes(context.self) ? 1 : 0
     const others = answers.count(voters, now - config.leaseMs)

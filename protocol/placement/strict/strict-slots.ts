@@ -50,7 +50,13 @@ export class StrictSlots {
     this.acceptor = acceptor
     this.#answers = new Answers(init.config)
     this.promises = new Promises({ ...init, acceptor })
-    this.leases = new Leases({ ...init, voters, answers: this.#answers, promises: this.promises })
+    this.leases = new Leases({
+      ...init,
+      voters,
+      founders,
+      answers: this.#answers,
+      promises: this.promises,
+    })
     this.keeper = new VoterKeeper({ ...init, voters, founders, acceptor })
   }
 

@@ -185,6 +185,7 @@ export class VoterKeeper {
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
     const { config, context, founders } = this.#init
+    if (founders.awaitsCluster) return undefined
     for (const [member, at] of this.#toldAbsent)
       if (context.steadyTime(now) >= at + config.memberRetentionMs) this.#toldAbsent.delete(member)
     const told = [...this.#toldAbsent.keys()].filter((member) => !isGoneForGood(context, member))

@@ -305,4 +305,28 @@ voters('a node whose clock leaps forward does not forget the members that it mis
   assert.ok('bc'.includes(hostOf(agents)))
 })
 
+voters('a new node that has not reached its cluster chooses no list of its own', () => {
+  const agents = start([...'abc'], singleton)
+  agents.joining.add('d')
+  startApart(agents, ['d'])
+  agents.submit('d', singleton)
+  watch(agents, 4 * leaseMs)
+  assert.match(reasonAt(agents, 'd'), /^waits until its node has reached .*--join/)
+  agents.network.healAll()
+  watch(agents, 4 * leaseMs)
+  assert.equal(votersAt(agents, 'd'), [...'abcd'])
+  assert.is(agents.tasks().length, 1)
+})
+
+voters('nodes that were all told to join each other choose a list when they meet', () => {
+  const agents = new Agents({})
+  for (const member of 'ab') agents.joining.add(member)
+  agents.start('a')
+  agents.submit('a', singleton)
+  agents.advance(20 * second)
+  agents.start('b')
+  agents.advance(5 * second)
+  assert.is(agents.tasks().length, 1)
+})
+
 voters.run()

@@ -65,6 +65,8 @@ export class Agents {
   readonly starts: Start[] = []
   readonly volumes = new VolumeContents()
   readonly network: Network
+  /** These members start as with `--join`. */
+  readonly joining = new Set<MemberId>()
   stopTaskMs = 5
   /** While it is set, every start fails with it. */
   startRefusal: { readonly code: string; readonly detail: string } | undefined
@@ -263,6 +265,7 @@ export class Agents {
         host: this.#isOneMachine ? '10.0.0.1' : member,
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
         hasFrameworks: true,
+        ...(this.joining.has(member) && { joins: true }),
       },
     })
   }
