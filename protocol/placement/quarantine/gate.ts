@@ -30,17 +30,22 @@ export function limitPlan(plan: JobPlan, { job, standing, hasTrial, now }: PlanF
   const limitsPlacing = quarantine !== undefined || fallbackOf(job) !== undefined
   const isChanging = plan.wait.some(({ reason }) => reason === 'asked' || reason === 'stopping')
   const held: Wait[] = []
+  const isLimited = (slot: SlotToPlace | SlotToReplace): boolean =>
+    !slot.isFallback && (limitsPlacing || ('cause' in slot && slot.cause === 'update'))
+  const preferred = quarantine && { preferred: quarantine.members }
   let isTaken: boolean | undefined
   const admit = <Slot extends SlotToPlace | SlotToReplace>(slot: Slot): Slot[] => {
-    const isLimited = limitsPlacing || ('cause' in slot && slot.cause === 'update')
-    if (slot.isFallback || !isLimited) return [slot]
+    if (!isLimited(slot)) return [slot]
     isTaken ??= isChanging || hasTrial()
     if (isTaken) {
       held.push({ slot: slot.slot, reason: waitsForTrial, until: undefined })
       return []
     }
     isTaken = true
-    return [quarantine === undefined ? slot : { ...slot, preferred: quarantine.members }]
+    const others = [...plan.place, ...plan.replace].filter((each) => each !== slot)
+    let next: SlotToPlace | undefined
+    for (const other of others.filter(isLimited).reverse()) next = { ...other, ...preferred, next }
+    return [{ ...slot, ...preferred, next }]
   }
   const place = plan.place.flatMap(admit)
   const replace = plan.replace.flatMap(admit)

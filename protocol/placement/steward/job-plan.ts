@@ -61,6 +61,8 @@ export interface SlotToPlace {
   readonly isFallback?: boolean
   /** The nodes to ask first. A quarantined version is tried where it has already done harm. */
   readonly preferred?: readonly MemberId[]
+  /** Where only one slot may be tried: the one that gets the turn if this one fits nowhere. */
+  readonly next?: SlotToPlace | undefined
 }
 
 export interface SlotToReplace extends SlotToPlace {

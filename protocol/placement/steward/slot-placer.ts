@@ -216,7 +216,8 @@ export class SlotPlacer {
     const stop: AllocationToStop[] = []
     let isUnfinished = false
     let seen = 0
-    for (const wanted of all) {
+    const queue = [...all]
+    for (const wanted of queue) {
       isUnfinished = this.#pending.isFull || seen >= evaluation.budget
       if (isUnfinished) break
       const barred = this.#requests.barOf(wanted.slot, placing)
@@ -237,6 +238,8 @@ export class SlotPlacer {
       seen += more
       if (unplaced !== undefined) first ??= { slot: wanted.slot, ...unplaced }
       if (unplaced?.isYielding) break
+      const next = unplaced && wanted.next
+      if (next && !this.#pending.slotsOf(evaluation.job.id).has(next.slot)) queue.push(next)
     }
     const { isRefused = false, retryAt } = first ?? {}
     const { job } = evaluation

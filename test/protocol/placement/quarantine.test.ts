@@ -197,6 +197,25 @@ quarantine('an innocent job whose nodes are all gone for good runs again after t
   assert.is(cluster.job.quarantine, undefined)
 })
 
+for (const lost of [0, 1])
+  quarantine(
+    `slot ${lost} waits for its volume, and does not keep the retry from the other`,
+    () => {
+      const cluster = new Cluster(5)
+      cluster.submit({ count: 2, tasks: good, volumes: [{ name: 'data', size: 0 }] })
+      cluster.advance(2 * second)
+      const hosts = cluster.agents.tasks().map((task) => task.split('@')[1]!)
+      assert.is(new Set(hosts).size, 2)
+      for (const member of hosts) cluster.agents.powerOff(member)
+      cluster.advance(20 * second)
+      assert.ok(cluster.job.quarantine)
+      const back = 1 - lost
+      cluster.agents.start(hosts[back]!)
+      cluster.advance(3 * minute)
+      assert.equal(cluster.agents.tasks(), [`app.${back}@${hosts[back]}`])
+    },
+  )
+
 quarantine('a rack outage that also takes a node without the job holds nothing up', () => {
   const cluster = new Cluster(7)
   cluster.submit({ count: 2, tasks: good })
