@@ -26,6 +26,8 @@ leaving(
     const agents = cluster()
     const [before, starts] = [agents.tasks(), agents.starts.length]
     agents.tell('d', { type: 'leave-requested', keepTasks: true })
+    const { awayUntil } = agents.core('d').view().node('d')!.body!
+    assert.is(awayUntil, agents.now + agents.config.awayMs)
     agents.advance(30 * second)
     assert.not(agents.network.isRunning('d'))
     agents.start('d')

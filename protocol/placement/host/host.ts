@@ -11,7 +11,6 @@ import { type AllocationId, type MemberId, type Millis, millisOf } from '../../b
 import { limits } from '../../base/limits.ts'
 import { isPresent } from '../../base/member-state.ts'
 import type { Random } from '../../base/random.ts'
-import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event, TasksObserved } from '../../contract/event.ts'
 import { isEnded } from '../../records/allocation.ts'
@@ -196,16 +195,10 @@ export class Host {
     this.#leavesAt = now + this.#config.handoverMs
     if (keepTasks) {
       this.#phase = 'kept'
-      return this.#tell({ awayUntil: now + this.#config.awayMs })
+      return
     }
-    if (this.allocations.roster.size > 0) this.#tell({ isLeaving: true })
     this.allocations.touchAll()
     this.#settle(now, out)
-  }
-
-  #tell(change: Partial<NodeBody>): void {
-    const node = { ...this.#node, ...change } as unknown as Value
-    this.#context.write(kinds.node.key(this.#context.self), node)
   }
 
   /** True when the agent may end: nothing of this member runs, or its tasks are left to the next agent. */

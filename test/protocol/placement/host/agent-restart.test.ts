@@ -279,7 +279,7 @@ restart('what no record explains is also stopped when it is found late', () => {
   assert.equal(machine.observe([found(), orphan]), ['stop-task old.0.12345678 server'])
 })
 
-restart('kept tasks are left alone, and the node says until when', () => {
+restart('kept tasks are left alone', () => {
   const machine = new Machine()
   machine.putJob(spec())
   machine.start()
@@ -289,8 +289,6 @@ restart('kept tasks are left alone, and the node says until when', () => {
     [],
   )
   assert.ok(machine.host.isQuiet())
-  const node = machine.records.get('node/m1')!.body as { awayUntil?: number }
-  assert.is(node.awayUntil, machine.now + 60_000)
   machine.deleteJob('web')
   assert.is(machine.body(id).state, 'running')
 })
