@@ -85,7 +85,7 @@ export function firstIncarnation(
     const body = check(bodySchema, value)
     if (body.ok) last = body.value.incarnation
   }
-  return last > epoch ? last + 1 : epoch
+  return last >= epoch ? last + 1 : epoch
 }
 
 export function journaledMembers(journal: Iterable<StoreWrite>, self: MemberId): MemberUpdate[] {

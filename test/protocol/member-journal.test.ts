@@ -35,6 +35,7 @@ journal(
     ]
     assert.is(firstIncarnation([], { self: 'a', epoch: 4 }), 4)
     assert.is(firstIncarnation(claimed(3), { self: 'a', epoch: 4 }), 4)
+    assert.is(firstIncarnation(claimed(4), { self: 'a', epoch: 4 }), 5)
     assert.is(firstIncarnation(claimed(5_000_000), { self: 'a', epoch: 4 }), 5_000_001)
   },
 )
