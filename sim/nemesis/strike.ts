@@ -142,6 +142,14 @@ export function restart(simulator: Simulator, machine: Machine, random: Random):
   machine.start(random.sample([...simulator.machines], 3))
 }
 
+/** A real agent tries its join addresses until one answers. A simulated one dials them only at its start. */
+export function retryJoin(simulator: Simulator, machine: Machine): void {
+  if (!machine.isUp || machine.isLazy || !machine.node.joins) return
+  if (machine.core.view().nodes().length > 1) return
+  const seeds = simulator.up().filter((other) => other !== machine)
+  for (const seed of seeds.slice(0, 3)) simulator.links.dial(machine, seed)
+}
+
 function mark({ simulator }: Scene, machines: readonly Machine[], condition: Condition): void {
   for (const machine of machines)
     if (machine.isUp) simulator.metrics.mark(machine.index, condition, simulator.nowUs)
