@@ -3,14 +3,14 @@
  * record while the node is down. The node confirms it after its reboot (`nodeLosses` in the record). If the node
  * returns and the instance still runs, there was no loss.
  */
-import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import { type MemberId, type Millis, millisOf, type Stamp, stampAt } from '../../base/id.ts'
 import type { ObservedTask } from '../../contract/event.ts'
 import { type AllocationBody, isLive, isProven, nodeLossesMax } from '../../records/allocation.ts'
 
 export interface Loss {
   readonly member: MemberId
   readonly slot: string
-  /** When the instance was admitted, or started again after a reboot. */
+  /** When the instance was started, or started again after a reboot. */
   readonly began: Stamp
   /** When the loss was noticed, in this member's time. */
   readonly noticedAt: Millis
@@ -28,6 +28,13 @@ const codesOfPowerLoss: readonly (number | null)[] = [null, 137, 255]
 
 export function beganAt({ createdStamp, nodeLosses }: AllocationBody): Stamp {
   return nodeLosses?.at(-1) ?? createdStamp
+}
+
+/** An instance may wait long after its admission, as for a lease. The record has only the time of its last start. */
+export function firstStartOf({ createdStamp, runningSince, nodeLosses }: AllocationBody): Stamp {
+  const started = runningSince === null ? createdStamp : stampAt(runningSince)
+  const isFirst = started < (nodeLosses?.[0] ?? Number.POSITIVE_INFINITY)
+  return isFirst && started > createdStamp + stampAt(sameWaveMs) ? started : createdStamp
 }
 
 /** Whether the failure of the allocation's node would count against its version. */

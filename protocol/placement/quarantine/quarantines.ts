@@ -25,11 +25,12 @@ import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
 import { Bystanders } from './bystanders.ts'
-import { beganAt, isOnTrial, type Loss, mayHaveBegun } from './losses.ts'
+import { beganAt, firstStartOf, isOnTrial, type Loss, mayHaveBegun } from './losses.ts'
 import {
   blockingOf,
   clear,
   hasPassed,
+  isGivenUp,
   isOfVersion,
   isTrial,
   isTrusted,
@@ -132,7 +133,7 @@ export class Quarantines {
     const suspects = this.#suspects.size === 0 ? undefined : this.#suspects.get(jobOfRun(id))
     const job = suspects && inventory.job(jobOfRun(id))
     if (suspects === undefined || job === undefined) return clear
-    if (isTrusted(job) || job.deployment?.failure !== undefined) return clear
+    if (isTrusted(job) || isGivenUp(job)) return clear
     const losses = [...suspects].flatMap(([allocation, missingSince]) => {
       const placed = inventory.allocation(allocation)
       return placed && isOfVersion(job, placed) ? this.#lossesOf(placed, missingSince, now) : []
@@ -169,10 +170,11 @@ export class Quarantines {
   refusalOfHost(job: Job, now: Millis): QuarantineReason | undefined {
     const quarantine = this.of(job.id, now)
     if (quarantine === undefined) return undefined
-    const { retryAt, members } = quarantine
-    if (retryAt === undefined || now < retryAt) return reasonOf(quarantine)
-    if (job.spec.type !== 'system') return undefined
     const { context, inventory, isMeantFor } = this.#init
+    const { retryAt, retryAnywhereAt, members } = quarantine
+    if (retryAt === undefined || now < retryAt) return reasonOf(quarantine)
+    if (now < retryAnywhereAt && !members.includes(context.self)) return reasonOf(quarantine)
+    if (job.spec.type !== 'system') return undefined
     const order = [...new Set([...members, ...context.present()])].filter((member) => {
       const node = inventory.node(member)
       if (node === undefined || !this.#isAlive(member) || inventory.isDraining(member)) return false
@@ -245,17 +247,18 @@ export class Quarantines {
     // A system job has the same slot on each node.
     const isSystem = this.#init.inventory.job(body.job)?.spec.type === 'system'
     const slot = isSystem ? `${slotOf(placed)} ${member}` : slotOf(placed)
-    const { nodeLosses = [], createdStamp } = body
+    const { nodeLosses = [] } = body
     const lossOf = (began: Stamp, noticedAt: Millis, evidence: Loss['evidence']): Loss => {
       const lostBy = isSystem ? noticedAt : Math.min(noticedAt, this.#replacedAt(placed, began))
       return { member, slot, began, noticedAt, lostBy, evidence }
     }
     const losses = nodeLosses.map((stamp, i) => {
       const rebootedAt = this.#init.context.toNow(millisOf(stamp))
-      return lossOf(nodeLosses[i - 1] ?? createdStamp, rebootedAt, 'confirmed')
+      return lossOf(nodeLosses[i - 1] ?? firstStartOf(body), rebootedAt, 'confirmed')
     })
     const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
-    return evidence ? [...losses, lossOf(beganAt(body), missingSince, evidence)] : losses
+    if (!evidence) return losses
+    return [...losses, lossOf(nodeLosses.at(-1) ?? firstStartOf(body), missingSince, evidence)]
   }
 
   /** When the slot first got an instance on another node after that stamp. Infinite if it has got none. */

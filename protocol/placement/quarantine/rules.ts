@@ -24,6 +24,8 @@ export interface Quarantine {
   readonly isCertain: boolean
   /** From then on one instance is tried. Undefined if the version is to be reverted instead. */
   readonly retryAt: Millis | undefined
+  /** Before this time only the nodes that were lost may try it. */
+  readonly retryAnywhereAt: Millis
   /** When the steward gives the version up. Undefined if there is nothing to go back to, or too little evidence. */
   readonly revertAt: Millis | undefined
 }
@@ -70,6 +72,12 @@ export function isTrusted(job: Job): boolean {
   return isHashOf(job, proven.specHash)
 }
 
+/** Whether the version has failed, and its slots get an earlier one. Without one, its losses still count. */
+export function isGivenUp(job: Job): boolean {
+  const { failure, reverted } = job.deployment ?? {}
+  return failure !== undefined && (reverted !== undefined || fallbackOf(job) !== undefined)
+}
+
 /** Whether the allocation runs the version that is judged. */
 export function isOfVersion(job: Job, { body }: Placed): boolean {
   return body.job === job.id ? isCurrent(job, body) : body.createdStamp > job.stamp
@@ -91,24 +99,25 @@ export function judge(evidence: Evidence): Standing {
   const members = [...new Set(losses.map(({ member }) => member))]
   const noticedAt = Math.max(...losses.map((loss) => loss.noticedAt))
   const isCertain = losses.filter((loss) => loss.evidence !== 'suspected').length >= lossesMax
+  const delayMs = Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
   return {
     type: 'quarantined',
     job,
     members,
     cause: describe(members.map(evidence.nameOf), losses.length),
     isCertain,
-    retryAt: canRevert ? undefined : noticedAt + retryDelayMs(waves),
+    retryAt: canRevert ? undefined : noticedAt + (mayRetryAtOnce(waves) ? 0 : delayMs),
+    retryAnywhereAt: noticedAt + delayMs,
     revertAt: canRevert && isCertain ? revertTime(waves, noticedAt, evidence) : undefined,
   }
 }
 
 /** After a single wave, a node that is back may try one instance at once. That harms no further machine. */
-function retryDelayMs(waves: readonly Loss[][]): Millis {
+function mayRetryAtOnce(waves: readonly Loss[][]): boolean {
   const [first = []] = waves
   const beganTogether = millisOf(first.at(-1)!.began) - millisOf(first[0]!.began) < sameWaveMs
   const isBack = first.some(({ evidence }) => evidence === 'confirmed')
-  if (waves.length === 1 && beganTogether && isBack) return 0
-  return Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
+  return waves.length === 1 && beganTogether && isBack
 }
 
 /** Returns the quarantine unless its delay is over. */
