@@ -76,13 +76,9 @@ export class Tombstones {
     this.#arrivals.delete(key)
   }
 
-  /** The time has become known, or has changed: what had expired may not have expired after all. */
+  /** The time has become known, or has changed. A tombstone may have expired by that, or may not have after all. */
   lookAgain(now: Millis): void {
-    for (const key of this.#arrivals.keys()) {
-      const entry = this.#map.get(key)
-      if (entry !== undefined && entry.unexpired < entry.versions.length)
-        this.#deadlines.set(key, now)
-    }
+    for (const key of this.#arrivals.keys()) this.#deadlines.set(key, now)
   }
 
   deadline(): Millis | undefined {

@@ -59,6 +59,13 @@ export interface TimekeeperInit {
   readonly expected: () => readonly MemberId[]
 }
 
+interface MachinesAhead {
+  readonly aheadMs: Millis
+  readonly followedAt: Millis
+  /** How many members were expected then. Those that come later may make it a minority. */
+  readonly among: number
+}
+
 export class Timekeeper {
   readonly time = new ClusterTime()
   readonly #lag = new ScheduleLag()
@@ -78,7 +85,7 @@ export class Timekeeper {
   /** The time of the start is in doubt until then at the latest. Undefined once it is not. */
   #doubtedUntil: Millis | undefined
   /** Most machines were found to be ahead, and are followed then unless ours is set back before. */
-  #machines: { readonly aheadMs: Millis; readonly followedAt: Millis } | undefined
+  #machines: MachinesAhead | undefined
   #togetherUntil: Millis = Number.NEGATIVE_INFINITY
   #hasMoved = false
   #hasStarted = false
@@ -273,8 +280,11 @@ export class Timekeeper {
       this.#machines = undefined
       return
     }
-    const aheadMs = this.#machines === undefined ? this.#machinesAheadMs() : 0
-    if (aheadMs > 0) this.#machines = { aheadMs, followedAt: now + steadyMs }
+    const { expected } = this.#init
+    if (this.#machines !== undefined && expected().length <= this.#machines.among) return
+    const aheadMs = this.#machinesAheadMs()
+    this.#machines =
+      aheadMs > 0 ? { aheadMs, followedAt: now + steadyMs, among: expected().length } : undefined
   }
 
   /** The same for schedules, which also follow machines that are behind. Returns whether their time has moved. */
