@@ -148,6 +148,9 @@ export class TaskRuntime {
     const waitMs = delayMs + (held?.isSlowToStop ? graceMs : 0)
     const stopsInUs = Math.max(beginsInUs, waitMs * 1000) + delay.drawUs(this.#random)
     this.#later(stopsInUs, () => {
+      const running = this.#running.get(key)
+      // A later agent has adopted the task, and sees it exit.
+      if (running && this.#machine.life !== life) return this.#exit(key, running, terminated)
       this.#end(key)
       const stopped = { type: 'task-stopped', id, allocation, task, exitCode: terminated } as const
       this.#machine.tell(life, stopped)
