@@ -228,7 +228,9 @@ export class VolumeChecker implements VolumeWatcher {
     if (holders.some(({ isDeleted }) => isDeleted)) return 'deleted'
     const copies = [...slot.volumes].filter((each) => each.directory?.dataset === last)
     const known = copies.flatMap((each) => knew?.get(each) ?? [])
-    if (!known.some(({ hasData }) => hasData)) return 'partitioned'
+    // One side of a network partition may delete a volume that the other side has moved meanwhile.
+    const isKnown = (each: Tracked) => !each.isDeleted && knew?.get(each)?.hasData === true
+    if (!copies.some(isKnown)) return 'partitioned'
     // The record of the new volume is what tells people of the loss.
     if (body?.follows === undefined) return undefined
     const { source } = directory!.dataset
