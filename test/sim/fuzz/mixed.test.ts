@@ -12,16 +12,31 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/**
- * In 43 a destroyed machine is forgotten. In 287 two losses in a row are noticed together. In 2295 a slot with two used
- * volumes becomes healthy.
- */
-const seeds = [...seedsOf(1, 40), 43, 287, 2295]
+/** Seeds that once broke a guarantee, or that reach a rare case. */
+const special = {
+  43: 'a destroyed machine is forgotten',
+  287: 'a version has failed, and there is none to go back to',
+  441: 'a node is alone with a clock that is far ahead',
+  808: 'two nodes restart in a network partition, one with a wrong clock',
+  1116: 'a node is lost again before it has told of a restarted instance',
+  1959: 'a Mesos task waits while its agent starts with a wrong clock',
+  2198: 'a new node reaches none of its seeds',
+  2295: 'a slot with two used volumes becomes healthy',
+  2776: 'a framework subscribes at an agent that starts with its clock behind',
+  3305: 'an instance gets its lease after its version was quarantined',
+  5011: 'a task exits after the agent that stopped it has ended',
+  5296: 'nodes that were long down return together with a lost one',
+  5311: 'one side of a network partition deletes a volume that the other has moved',
+  7846: 'others return while a node is about to follow its wrong clock',
+  7969: 'a quarantined version is retried at once',
+  8163: 'a lost instance had waited long before it started',
+}
+const seeds = [...seedsOf(1, 40), ...Object.keys(special).map(Number)]
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
 for (const seed of seeds)
-  mixed(`seed ${seed}`, () => {
+  mixed(`seed ${seed}: ${special[seed] ?? 'drawn'}`, () => {
     const run = new Run(drawMixedScenario(seed))
     assert.is(judge(run).finding?.text, undefined)
     for (const type of run.simulator.acceptedCommands) accepted.add(type)
