@@ -9,7 +9,7 @@ import type { Value } from '../../protocol/base/value.ts'
 import type { Persist, StoreWrite } from '../../protocol/contract/effect.ts'
 import type { Message } from '../../protocol/contract/message.ts'
 import type { MemberCore } from '../../protocol/core.ts'
-import { memberWrite } from '../../protocol/member-journal.ts'
+import { memberForgetting, memberWrite } from '../../protocol/member-journal.ts'
 import type { Availability } from '../../protocol/placement/state/availability.ts'
 import { createFullCore, type SimulatedInit } from '../../protocol/quiet/quiet-core.ts'
 import { noResources, withDevices } from '../../protocol/records/job/resources.ts'
@@ -92,7 +92,10 @@ export function createTemplate(
   now: Millis,
   report: AvailabilityReport,
 ): MemberCore {
-  const core = createFullCore(init)
+  // A core would take its own entry for an earlier life, and begin with a higher incarnation than the others know.
+  const ownKey = memberForgetting(init.self).key
+  const journal = [...init.journal].filter(({ key }) => key !== ownKey)
+  const core = createFullCore({ ...init, journal })
   const [persist] = core.step({ type: 'tick' }, now) as [Persist]
   core.step({ type: 'persisted', id: persist.id }, now)
   const { from, incarnation, availability: all } = report
