@@ -71,25 +71,7 @@ export function createParts(
   const random = new Random(init.seed)
   const { self, seal } = init
   const epoch = new Epoch(journal)
-  const machineAheadOf = (member: MemberId): Millis =>
-    placement.inventory.node(member)?.clockAheadMs ?? 0
-  const timekeeper: Timekeeper = new Timekeeper({
-    self,
-    maxClockDriftMs: init.config.maxClockDriftMs,
-    isPresent: (member) => isPresent(membership.stateOf(member)),
-    isLone: () => membership.census.known().length <= 1,
-    machinesAhead: () => {
-      const present = membership.census.present()
-      if (2 * placement.steward.stewardship.workerOnlyCount <= present.length) return []
-      return present.map(machineAheadOf)
-    },
-    machineAheadOf,
-    expected: () =>
-      expectedMembers(
-        { self, read: (key) => replica.get(key), stateOf: (member) => membership.stateOf(member) },
-        placement.inventory.nodeIds(),
-      ),
-  })
+  const timekeeper: Timekeeper = createTimekeeper(init, () => ({ membership, replica, placement }))
   const made = { epoch, random, hooks, journal, timekeeper, maps }
   const onAck: MembershipHooks['onAck'] = (from, ack, askedAt, now, out) => {
     timekeeper.onAck(from, ack, askedAt, now, out)
@@ -145,6 +127,34 @@ interface Made {
   readonly maps: BigMaps | undefined
   readonly membership: Membership
   readonly replica: Replica
+}
+
+/** The timekeeper is made before the parts that it reads. */
+function createTimekeeper(
+  { config, self }: CoreInit,
+  parts: () => Pick<Parts, 'membership' | 'replica' | 'placement'>,
+): Timekeeper {
+  const stateOf: Membership['stateOf'] = (member) => parts().membership.stateOf(member)
+  const machineAheadOf = (member: MemberId): Millis =>
+    parts().placement.inventory.node(member)?.clockAheadMs ?? 0
+  return new Timekeeper({
+    self,
+    maxClockDriftMs: config.maxClockDriftMs,
+    isPresent: (member) => isPresent(stateOf(member)),
+    isLone: () => parts().membership.census.known().length <= 1,
+    machinesAhead: () => {
+      const { membership, placement } = parts()
+      const present = membership.census.present()
+      if (2 * placement.steward.stewardship.workerOnlyCount <= present.length) return []
+      return present.map(machineAheadOf)
+    },
+    machineAheadOf,
+    expected: () => {
+      const { replica, placement } = parts()
+      const read: Replica['get'] = (key) => replica.get(key)
+      return expectedMembers({ self, read, stateOf }, placement.inventory.nodeIds())
+    },
+  })
 }
 
 function createMembership(

@@ -8,9 +8,9 @@
  * the two losses from one outage. They count as one then (protocol/placement/quarantine/README.md, "Innocent jobs").
  */
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
+import { type Condition, conditions } from '../base/condition.ts'
 import type { HarmfulStart, HarmListener } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
-import { type Condition, conditions } from '../metrics/metrics.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
 /** This is a little less than the first delay of a quarantine. */

@@ -5,27 +5,10 @@
  */
 import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
 import { gpuMilliOf, type Resources } from '../../protocol/records/job/resources.ts'
+import { type Condition, conditions } from '../base/condition.ts'
 import { metricLimits } from '../base/limits.ts'
 import { Deaths } from './deaths.ts'
 import { Histogram } from './histogram.ts'
-
-/** What is wrong with a machine at a moment, the worst last. The report's map has a colour for each. */
-export const conditions = [
-  'up',
-  'drained',
-  'slow',
-  'clock off',
-  'disk full',
-  'flooded',
-  'lossy',
-  'deaf',
-  'frozen',
-  'cut off',
-  'agent down',
-  'off',
-  'not there',
-] as const
-export type Condition = (typeof conditions)[number]
 
 /** A change of a machine's condition: [time in µs, machine, index in `conditions`]. */
 export type Mark = readonly [number, number, number]

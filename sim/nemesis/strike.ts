@@ -4,10 +4,10 @@
  */
 import { unreachable } from '../../protocol/base/invariant.ts'
 import type { Random } from '../../protocol/base/random.ts'
+import type { Condition } from '../base/condition.ts'
 import { even } from '../base/distribution.ts'
 import { countRange, durationRangeUs, durationUs, type Range, sharePpm } from '../base/quantity.ts'
 import type { Machine } from '../machine/machine.ts'
-import type { Condition } from '../metrics/metrics.ts'
 import { Barrier } from '../network/network.ts'
 import type { FaultShape } from '../scenario/fault-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'

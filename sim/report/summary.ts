@@ -1,7 +1,7 @@
 /** Makes the report of a run. It also works for a run that was interrupted. */
 import { measureAutoscaling } from '../autoscale/measures.ts'
+import { conditions } from '../base/condition.ts'
 import { promiseOf } from '../fuzz/finding.ts'
-import { conditions } from '../metrics/metrics.ts'
 import { type Expectation, judge, parseExpectation } from '../scenario/expectation.ts'
 import { type Measured, measureNames } from '../scenario/measure.ts'
 import type { Run } from '../scenario/run.ts'
