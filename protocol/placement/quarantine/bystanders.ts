@@ -34,6 +34,11 @@ export class Bystanders {
     if (state === 'alive' && incarnation > 1 && wasHere) remember(this.#restarts, member, now)
   }
 
+  /** When the member was last seen to go down. */
+  deathOf(member: MemberId): Millis | undefined {
+    return this.#deaths.get(member)
+  }
+
   /** Whether others failed together with these. After a power cut of all, only their restarts were seen. */
   existFor(wave: readonly Loss[]): boolean {
     const victims = new Set(wave.map(({ member }) => member))

@@ -14,7 +14,7 @@ export interface Loss {
   readonly began: Stamp
   /** When the loss was noticed, in this member's time. */
   readonly noticedAt: Millis
-  /** The same, or when its slot was replaced if that was earlier. A reboot or a return can come long after a loss. */
+  /** The earliest sign of it: the node's death, or the replacement of the slot. A reboot can come long after a loss. */
   readonly lostBy: Millis
   /** `suspected`: the node may be fine. `down`: it does not answer. `confirmed`: it has lost its tasks. */
   readonly evidence: 'suspected' | 'down' | 'confirmed'
@@ -94,6 +94,7 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
       endsAt = Number.POSITIVE_INFINITY
     }
     endsAt = Math.min(endsAt, Math.max(loss.lostBy - marginMs, began + sameWaveMs))
+    if (loss.evidence === 'confirmed') endsAt = Math.min(endsAt, loss.noticedAt)
     slots.add(loss.slot)
     waves.at(-1)!.push(loss)
   }

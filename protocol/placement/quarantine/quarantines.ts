@@ -249,7 +249,8 @@ export class Quarantines {
     const slot = isSystem ? `${slotOf(placed)} ${member}` : slotOf(placed)
     const { nodeLosses = [] } = body
     const lossOf = (began: Stamp, noticedAt: Millis, evidence: Loss['evidence']): Loss => {
-      const lostBy = isSystem ? noticedAt : Math.min(noticedAt, this.#replacedAt(placed, began))
+      const replacedAt = isSystem ? noticedAt : this.#replacedAt(placed, began)
+      const lostBy = Math.min(noticedAt, replacedAt, this.#diedAt(member, began))
       return { member, slot, began, noticedAt, lostBy, evidence }
     }
     const losses = nodeLosses.map((stamp, i) => {
@@ -259,6 +260,13 @@ export class Quarantines {
     const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
     if (!evidence) return losses
     return [...losses, lossOf(nodeLosses.at(-1) ?? firstStartOf(body), missingSince, evidence)]
+  }
+
+  /** When the member was seen to go down after that stamp. Infinite if it was not. */
+  #diedAt(member: MemberId, after: Stamp): Millis {
+    const at = this.bystanders.deathOf(member)
+    const isAfter = at !== undefined && at > this.#init.context.toNow(millisOf(after))
+    return isAfter ? at : Number.POSITIVE_INFINITY
   }
 
   /** When the slot first got an instance on another node after that stamp. Infinite if it has got none. */

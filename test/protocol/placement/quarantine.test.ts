@@ -216,6 +216,25 @@ for (const lost of [0, 1])
     },
   )
 
+quarantine('the late reboot of the first lost node does not end a quarantine', () => {
+  const cluster = new Cluster(5)
+  const { agents } = cluster
+  const large = { cpu: 100_000 }
+  const tasks = [{ ...poison[0], resources: { cpu: 60_000 } }]
+  cluster.rebootMs = 10 * minute
+  agents.start('x', large)
+  cluster.submit({ count: 2, lostAfter: '5m', tasks })
+  cluster.advance(10 * second)
+  agents.powerOff('e')
+  agents.start('y', large)
+  cluster.advance(15 * second)
+  assert.equal(cluster.outages, ['x', 'y'])
+  cluster.isHarmful = false
+  agents.start('x', large)
+  cluster.advance(5 * second)
+  assert.ok(cluster.job.quarantine)
+})
+
 quarantine('a rack outage that also takes a node without the job holds nothing up', () => {
   const cluster = new Cluster(7)
   cluster.submit({ count: 2, tasks: good })
