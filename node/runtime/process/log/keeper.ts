@@ -6,8 +6,9 @@
  * It keeps as much of each file as the agent keeps of both together, so the next agent finds all that it wants to keep.
  */
 import type { ChildProcess } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
+import { join } from 'node:path'
 import { spawn } from '../../../base/spawn.ts'
 import { withoutOurFiles } from '../../clean-start.ts'
 import { defaultPath } from '../../command.ts'
@@ -19,7 +20,6 @@ if [ -e /sys/fs/cgroup/cgroup.procs ]; then groups=/sys/fs/cgroup/cgroup.procs
 else groups='/sys/fs/cgroup/*/cgroup.procs'; fi
 for group in $groups; do (echo $$ >"$group"); done
 trap : HUP INT
-echo $$ >log-keeper.pid
 
 # Sets tasks to PID:DIRECTORY of all tasks whose wrappers have not written an exit code.
 find_tasks() {
@@ -108,6 +108,7 @@ export class LogKeeper {
     })
     shell.once('error', () => undefined)
     if (shell.pid === undefined) return undefined
+    notePid(dataDir, shell.pid)
     const input = shell.stdin as Socket
     input.on('error', () => undefined).unref()
     shell.unref()
@@ -115,5 +116,14 @@ export class LogKeeper {
       if (this.#shell === shell) this.#shell = undefined
     })
     return shell
+  }
+}
+
+/** The agent writes this, because a keeper may start only after the agent has closed and its directory is removed. */
+function notePid(dataDir: string, pid: number): void {
+  try {
+    writeFileSync(join(dataDir, 'log-keeper.pid'), `${pid}\n`)
+  } catch {
+    // The disk is full. An earlier keeper then goes on beside this one, which does no harm.
   }
 }
