@@ -7,6 +7,7 @@ import {
   agree,
   type ClusterShape,
   isProcess,
+  isRolledOut,
   isRunning,
   type JobShape,
   nodes,
@@ -195,6 +196,7 @@ e2e('a hundred jobs at once on different agents overcommit nobody', async () => 
 })
 
 e2e('all killed and restarted: every job and count is back', async () => {
+  await until(() => isRolledOut(agent(0), 'ten'), 'the version has proved itself', 30_000)
   await agent(0).request('POST', '/v1/jobs/ten/scale', { count: 7 })
   await until(() => isRunning(agent(3), 'ten', 7), 'seven run', 15_000)
   await Promise.all(cluster.running.map((each) => each.killMachine()))

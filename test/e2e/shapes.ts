@@ -71,6 +71,12 @@ export async function isRunning(agent: LocalAgent, job: string, count: number): 
   return running.length === count && new Set(running.map(({ slot }) => slot)).size === count
 }
 
+/** Until then, the loss of two nodes would quarantine the job's version. */
+export async function isRolledOut(agent: LocalAgent, job: string): Promise<boolean> {
+  const { deployment } = await agent.get<{ deployment?: { state: string } }>(`/v1/jobs/${job}`)
+  return deployment?.state === 'successful'
+}
+
 export async function nodes(agent: LocalAgent): Promise<NodeShape[]> {
   return (await agent.get<{ items: NodeShape[] }>('/v1/nodes?limit=1000')).items
 }

@@ -11,7 +11,7 @@ import { encodeFrame, type Frame, readFrames } from '../../../protocol/contract/
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import type { Forecast } from '../../../sim/what-if/forecast.ts'
 import { said, simulated } from '../command-line.ts'
-import { type AllocationShape, agree, isRunning, nodes, sleeper } from '../shapes.ts'
+import { type AllocationShape, agree, isRolledOut, isRunning, nodes, sleeper } from '../shapes.ts'
 
 const whatIf = suite('e2e/what-if/forecast')
 let cluster: LocalCluster
@@ -36,6 +36,9 @@ whatIf.before(async () => {
   await cluster.whole()
   for (const job of jobs) assert.ok((await agent(1).request('POST', '/v1/jobs', job)).ok)
   await until(() => isPlaced(5), 'all jobs run everywhere', patienceMs)
+  for (const id of ['web', 'api', 'small'])
+    await until(() => isRolledOut(agent(1), id), `${id} has proved itself`, patienceMs)
+  await until(() => agree(cluster.running), 'all know that', patienceMs)
 })
 
 whatIf.after(() => cluster.stop())
@@ -98,6 +101,11 @@ for (const victim of [3, 1])
     const told = moves.flatMap(({ job, slot, to }) => (to === null ? [] : [`${job} ${slot} ${to}`]))
     assert.equal(moved, told.sort())
     assert.ok(moved.length >= 3)
+
+    // A batch is unproven for ten minutes, so a second death would quarantine it. Submitting it again clears the first.
+    const batch = jobs.find(({ id }) => id === 'crunch')
+    assert.ok((await witness!.request('PUT', '/v1/jobs/crunch', batch)).ok)
+    await until(() => agree(cluster.running), 'all know that', patienceMs)
   })
 
 whatIf('the nodes of a snapshot are the same in the simulator, the dead one too', async () => {
