@@ -12,6 +12,9 @@ interface Place {
 
 /** What an agent knew of a volume when it admitted an instance. */
 export interface Knowledge {
+  readonly hasRecord: boolean
+  /** It knew that an instance was healthy with the volume. */
+  readonly wasHealthy: boolean
   /** It knew that there is data in the volume, or that there was. */
   readonly hasData: boolean
   /** It knew that an instance was healthy with the volume, and that nobody has given it up or moved it. */
@@ -49,6 +52,8 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
   const deletion = deletionAt(machine, place)
   const isOfSlot = body?.job === job && body.leftBehindAt === undefined
   return {
+    hasRecord: body !== undefined,
+    wasHealthy: body?.isUsed === true,
     hasData: hasData || isRemoved,
     isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
     isRecovered: isOfSlot && deletion?.goesOn === true,

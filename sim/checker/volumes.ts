@@ -70,6 +70,8 @@ export class VolumeChecker implements VolumeWatcher {
   readonly #slots = new Map<string, Slot>()
   /** The data whose place each one was allowed to take. */
   readonly #replaced = new Map<Dataset, Set<Dataset>>()
+  /** The data on trial of which the host did not know when it began each one. */
+  readonly #unseen = new Map<Dataset, ReadonlySet<Dataset>>()
 
   constructor(simulator: Simulator, violations: string[]) {
     this.#simulator = simulator
@@ -114,6 +116,7 @@ export class VolumeChecker implements VolumeWatcher {
     const { slot, body } = volume
     if (slot === undefined || body === undefined) return
     const { dataset } = directory
+    if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenTrialsOf(volume, slot))
     if (isMadeAgain)
       this.#complain(
         `${slot.name} starts empty, since the directory of ${this.#nameOf(volume)} is gone`,
@@ -167,7 +170,7 @@ export class VolumeChecker implements VolumeWatcher {
     const slot = this.#slotOf(body, job?.spec.type === 'system' ? volume.member : undefined)
     const dataset = volume.directory?.dataset
     const isGift = before !== undefined && before.job !== body.job
-    if (isGift) volume.slot?.current.clear()
+    if (isGift && dataset !== undefined) volume.slot?.current.delete(dataset)
     if (volume.slot !== slot) volume.slot?.volumes.delete(volume)
     volume.slot = slot
     slot.volumes.add(volume)
@@ -233,6 +236,9 @@ export class VolumeChecker implements VolumeWatcher {
     if (!copies.some(isKnown)) return 'partitioned'
     // The record of the new volume is what tells people of the loss.
     if (body?.follows === undefined) return undefined
+    // The other side of a network partition began while this one was on trial, and is not known to have been healthy.
+    const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
+    if (isRival && !known.some(({ wasHealthy }) => wasHealthy)) return 'partitioned'
     const { source } = directory!.dataset
     // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted on the other
     // side of a network partition.
@@ -241,11 +247,16 @@ export class VolumeChecker implements VolumeWatcher {
     if (followed.isRecovered && isItsCopy && (isTrial(followed.body!) || followed.isDeleted))
       return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
-    if (isNewestCopy && copies.some(({ isRecovered }) => isRecovered)) return 'recovered'
+    const isRecovered = copies.some((each) => each.isRecovered)
+    if (isNewestCopy && isRecovered) return 'recovered'
     const isAllowed =
       (onLost === 'new' && source === undefined) ||
       (onLost !== undefined && onLost !== 'wait' && isNewestCopy)
-    return isAllowed && known.some(({ isAway }) => isAway) ? 'lost' : undefined
+    // After a recovery the slot's node is that of the successor, also while that is on trial.
+    const next = followed.directory?.dataset
+    const isSuccessor = isRecovered && next !== undefined && next.source?.dataset === last
+    const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
+    return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
   }
 
   #makeCurrent(dataset: Dataset, { current }: Slot): void {
@@ -352,4 +363,11 @@ export class VolumeChecker implements VolumeWatcher {
     this.#told.add(text)
     this.#violations.push(`S11: ${text} (at ${this.#simulator.nowUs} µs)`)
   }
+}
+
+/** The data of the slot's other volumes on trial, of which the host of this one had no record. */
+function unseenTrialsOf(volume: Tracked, { volumes }: Slot): Set<Dataset> {
+  const isUnseen = (each: Tracked): boolean =>
+    each !== volume && isTrial(each.body!) && volume.knew?.get(each)?.hasRecord !== true
+  return new Set([...volumes].filter(isUnseen).flatMap(({ directory }) => directory?.dataset ?? []))
 }
