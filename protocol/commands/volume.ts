@@ -45,7 +45,7 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   if (goesOn) {
     const why = asked === undefined ? whyNotRecovered(held, command, facts) : whyGivenUp(asked)
     if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
-    const body = { goesOn, isKept: !command.isMissing }
+    const body = { goesOn, isKept: !command.isMissing, copy: held.copy! }
     return { writes: [{ key: deletion, body }], accepted: () => accepted }
   }
   if (asked !== undefined)

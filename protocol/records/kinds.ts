@@ -52,7 +52,7 @@ import { secretSchema } from './secret.ts'
 import { certificateSchema, lockSchema, rotationSchema } from './trust.ts'
 import { upgradeSchema } from './upgrade.ts'
 import { variableSchema } from './variable.ts'
-import { moveVolumeTimes, volumeSchema } from './volume.ts'
+import { moveCopyTimes, moveVolumeTimes, volumeCopySchema, volumeSchema } from './volume.ts'
 import { votersSchema } from './voters.ts'
 
 const open = { keepUnknown: true }
@@ -160,9 +160,12 @@ export const kinds = {
         goesOn: optional(boolean()),
         stopsInstance: optional(boolean()),
         isKept: optional(boolean()),
+        /** The copy that was recovered. A host may have an older record of the volume. Older agents do not write this. */
+        copy: optional(volumeCopySchema),
       },
       open,
     ),
+    moveTimes: moveCopyTimes,
   }),
   /** Somebody wants the volume, and the others of its slot, on another node. Its member removes this at the end. */
   volumeMove: recordKind('volume-move/<member>/<volume>', {

@@ -128,6 +128,14 @@ export function moveVolumeTimes(body: VolumeBody, moved: Moved): VolumeBody {
   }
 }
 
+export function moveCopyTimes<Body extends Pick<VolumeBody, 'copy'>>(
+  body: Body,
+  moved: Moved,
+): Body {
+  const { copy } = body
+  return copy === undefined ? body : { ...body, copy: { ...copy, at: movedTime(copy.at, moved)! } }
+}
+
 function moveFollowedTimes(follows: Followed, moved: Moved): Followed {
   const { at, copiedAt } = follows
   return { ...follows, at: movedTime(at, moved)!, copiedAt: movedTime(copiedAt, moved) }

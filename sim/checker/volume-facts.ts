@@ -50,6 +50,7 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
   const hasData = body?.job === job && (body.isUsed || (body.isPrepared === true && !isTrial(body)))
   const holder = body?.move && body.move.stage !== 'copying' ? body.move.to : place.member
   const deletion = deletionAt(machine, place)
+  const copies = [body?.copy, deletion?.copy].filter((each) => each !== undefined)
   const isOfSlot = body?.job === job && body.leftBehindAt === undefined
   return {
     hasRecord: body !== undefined,
@@ -58,7 +59,7 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
     isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
     isRecovered: isOfSlot && deletion?.goesOn === true,
     isAway: !isPresent(view.memberState(holder)),
-    copy: body?.copy?.archives.at(-1),
+    copy: copies.sort((a, b) => b.at - a.at)[0]?.archives.at(-1),
   }
 }
 

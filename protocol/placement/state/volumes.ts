@@ -16,6 +16,7 @@ import {
   isHandedOver,
   mayHaveData,
   type VolumeBody,
+  type VolumeCopy,
 } from '../../records/volume.ts'
 import { leavesVolumes } from '../job/strict.ts'
 import type { PlacementContext } from './context.ts'
@@ -220,6 +221,12 @@ export class Volumes {
   /** Whether somebody has said that its slot is to go on elsewhere with a copy of it. */
   isRecovered(member: MemberId, id: string): boolean {
     return this.#deletionOf(member, id)?.goesOn === true
+  }
+
+  /** The newest copy of the volume. The record of a recovery may arrive before the one that names its copy. */
+  copyOf({ member, id, body: { copy } }: PlacedVolume): VolumeCopy | undefined {
+    const recovered = this.#deletionOf(member, id)?.copy
+    return recovered !== undefined && recovered.at > (copy?.at ?? -1) ? recovered : copy
   }
 
   /** Whether it was given up by a recovery, and is to stay on its node. */

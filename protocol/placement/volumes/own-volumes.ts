@@ -214,7 +214,7 @@ export class OwnVolumes {
     const { member, id: volume, body } = last
     const isCopied =
       this.#known.onLostOf(job, spec) !== 'new' || this.#known.isDeleted(member, volume)
-    const copy = isCopied ? body.copy : undefined
+    const copy = isCopied ? this.#known.copyOf(last) : undefined
     const at = millisOf(this.#context.stamp(now))
     const generation = generationOf(body) + 1
     const follows = { member, volume, at, copiedAt: copy?.at ?? null, generation }

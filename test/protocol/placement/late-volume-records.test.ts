@@ -1,0 +1,97 @@
+/** Records spread one by one. A host that has only some records of a recovery must not start the slot with less data. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import type { Written } from '../../../protocol/placement/state/context.ts'
+import { RebalanceRecords } from '../../../protocol/placement/state/rebalance.ts'
+import { Volumes } from '../../../protocol/placement/state/volumes.ts'
+import { OwnVolumes } from '../../../protocol/placement/volumes/own-volumes.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import type { Agents } from '../worlds/agents.ts'
+import { contextOf } from '../worlds/placement-context.ts'
+import { database, second, someone, start } from './volume-cluster.ts'
+
+const late = suite('protocol/placement/late-volume-records')
+const slot = { job: 'db', slot: 0 }
+
+type Entry = readonly [string, Written]
+
+function inUse(agents: Agents): VolumeView {
+  const all = agents.core(someone(agents)).view().volumes()
+  return all.find(({ state }) => state === 'in-use')!
+}
+
+function specOf(agents: Agents): JobSpec {
+  return agents.core(someone(agents)).view().job('db')!.activeSpec
+}
+
+function entryOf(agents: Agents, key: string): Entry {
+  return [key, agents.core(someone(agents)).view().record(key)!]
+}
+
+function recordOf(agents: Agents, { member, id }: VolumeView): Entry {
+  return entryOf(agents, kinds.volume.key(member, id))
+}
+
+function begin(): [Agents, VolumeView] {
+  const agents = start()
+  agents.submit('a', { ...database(1, 1), volumes: [{ name: 'data', size: 100, copies: 1 }] })
+  agents.advance(20 * second)
+  return [agents, inUse(agents)]
+}
+
+/** Returns the archives of the copy. */
+function copy(agents: Agents, { member, id }: VolumeView, digit: string): string[] {
+  const outcome = { at: agents.now, archives: [digit.repeat(64)] }
+  agents.tell(member, { type: 'volume-copied', volume: id, outcome })
+  agents.advance(second)
+  return outcome.archives
+}
+
+/** Returns the record of the recovery. */
+function recover(agents: Agents, { member, id: volume }: VolumeView): Entry {
+  agents.powerOff(member)
+  agents.advance(20 * second)
+  const about = { member, volume, copies: null }
+  agents.ask(someone(agents), { type: 'delete-volume', ...about, isForced: true, goesOn: true })
+  agents.advance(20 * second)
+  return entryOf(agents, kinds.volumeDeletion.key(member, volume))
+}
+
+/** The volumes of another host, which has only these records. */
+function hostWith(...entries: Entry[]): OwnVolumes {
+  const states = new Map([['host', 'alive' as const]])
+  const context = contextOf({ self: 'host', records: new Map(entries), states, write: () => {} })
+  const known = new Volumes(context, new RebalanceRecords(context))
+  for (const [key] of entries) known.refresh(key)
+  return new OwnVolumes(context, known, { committed: { cpu: 0, memory: 0, disk: 0, gpu: 0 } })
+}
+
+function archivesAt(host: OwnVolumes, agents: Agents): readonly string[] | undefined {
+  host.take('db.0.0123abcd', specOf(agents), slot, agents.now)
+  return host.all()[0]!.body.beginsWith
+}
+
+late('a host that has missed copies continues from the one that was recovered', () => {
+  const [agents, old] = begin()
+  const withoutCopy = recordOf(agents, old)
+  copy(agents, old, 'a')
+  const withOlderCopy = recordOf(agents, old)
+  const archives = copy(agents, old, 'b')
+  const recovery = recover(agents, old)
+  assert.equal(archivesAt(hostWith(withoutCopy, recovery), agents), archives)
+  assert.equal(archivesAt(hostWith(withOlderCopy, recovery), agents), archives)
+})
+
+late('a host that knows a newer copy than the recovered one continues from that', () => {
+  const [agents, old] = begin()
+  copy(agents, old, 'a')
+  const recovery = recover(agents, old)
+  const [key, written] = recordOf(agents, old)
+  const newer = { at: agents.now, archives: ['b'.repeat(64)] }
+  const body = { ...(written.body as object), copy: newer }
+  assert.equal(archivesAt(hostWith([key, { ...written, body }], recovery), agents), newer.archives)
+})
+
+late.run()
