@@ -94,6 +94,13 @@ export const volumeSchema = object(
     follows: optional(followedSchema),
     /** When its member set it aside after a recovery. It may have writes that no copy has. Its slot never uses it again. */
     leftBehindAt: optional(natural),
+    /** The volume that had taken its place by then. Older agents do not write this. */
+    successor: optional(
+      object({
+        member: text({ min: 1, max: limits.memberIdLength }),
+        volume: text({ min: 1, max: volumeIdLength }),
+      }),
+    ),
     /** The id that it had before its first move. Older agents do not write this. */
     origin: optional(text({ min: 1, max: volumeIdLength })),
     /** It goes to another node, or has gone there. */

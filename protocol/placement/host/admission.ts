@@ -128,7 +128,7 @@ export function refusalToBegin(
   return (
     own.missingDocument(version) ??
     own.quarantineOf(slot.job, version, now) ??
-    volumes.refusal(spec, slot) ??
+    volumes.refusal(spec, slot, now) ??
     own.reservations.refusal(spec) ??
     refusalOfSpec(spec, withVolumes, now) ??
     refusalOfPorts(Object.values(stable), ports)

@@ -109,14 +109,19 @@ export class Volumes {
 
   /** Whether the slot has lost the volume, and an instance was healthy with the one that has taken its place. */
   isSuperseded(body: VolumeBody): boolean {
+    return this.successorOf(body) !== undefined
+  }
+
+  /** A volume that supersedes this one. */
+  successorOf(body: VolumeBody): PlacedVolume | undefined {
     const { job, slot, name } = body
     for (const placed of this.#wantedOf(job)) {
       const other = placed.body
       const isLater = isOfSlot(other, slot, name) && generationOf(other) > generationOf(body)
       // The old copy of a volume that was moved and then deleted would outdate each new one.
-      if (isLater && other.isUsed && this.#counts(placed)) return true
+      if (isLater && other.isUsed && this.#counts(placed)) return placed
     }
-    return false
+    return undefined
   }
 
   /** The volumes that somebody has given up so that their slot continues from a copy. The newest comes first. */

@@ -39,6 +39,9 @@ import { volumeIsElsewhere } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 
+/** A missing record may also be one whose tombstone has expired. This wait is much shorter than a tombstone's life. */
+const successorWaitMs = 3_600_000
+
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
 
 export interface OwnVolume {
@@ -104,7 +107,7 @@ export class OwnVolumes {
   }
 
   /** Returns why an allocation of the slot cannot use its volumes here now, or undefined if it can. */
-  refusal(spec: JobSpec, slot: Slot): string | undefined {
+  refusal(spec: JobSpec, slot: Slot, now: Millis): string | undefined {
     if (!hasKeptVolumes(spec)) return undefined
     for (const [, body] of this.#heldFor(spec, slot)) {
       const { allocation, name, move } = body
@@ -117,6 +120,8 @@ export class OwnVolumes {
     // The steward may not know yet that the data is on its way to this node.
     if (hasVolumesOf('slot', spec) && this.#known.areMoving(slot.job, slot.slot))
       return 'volume: that of the slot is being copied from one node to another'
+    const awaited = this.#awaitedSuccessor(spec, slot, now)
+    if (awaited !== undefined) return `volume: the record of ${awaited} has not arrived yet`
     // A system job has the same slot on each node.
     const isAnywhere = spec.type === 'system' || !hasVolumesOf('slot', spec)
     const holder = isAnywhere ? undefined : this.#known.holderOf(slot.job, slot.slot, spec)
@@ -125,6 +130,19 @@ export class OwnVolumes {
     // For how long it has to be gone is up to the steward.
     const isLost = !isPresent(this.#context.stateOf(holder))
     return isLost && this.#known.canLeave(spec, slot.slot) ? undefined : volumeIsElsewhere
+  }
+
+  /** The id of a volume that has the data of the slot, if only the record of one that was left behind tells of it. */
+  #awaitedSuccessor(spec: JobSpec, { job, slot }: Slot, now: Millis): string | undefined {
+    if (spec.type === 'system' || !hasVolumesOf('slot', spec)) return undefined
+    for (const { id, member, body } of this.#known.ofJob(job)) {
+      const { successor, leftBehindAt = 0 } = body
+      if (successor === undefined || body.slot !== slot || body.isOfNode) continue
+      if (this.#context.read(kinds.volume.key(successor.member, successor.volume))) continue
+      if (this.#known.isDeleted(member, id) || this.#known.isSuperseded(body)) continue
+      if (now < this.#context.toNow(leftBehindAt) + successorWaitMs) return successor.volume
+    }
+    return undefined
   }
 
   /** Some volumes of the slot are here. Another one must not begin anew while another node has its data. */
@@ -317,7 +335,9 @@ export class OwnVolumes {
     const { self } = this.#context
     if (!this.#known.isKept(self, id) || !this.#canLetGo(id, body)) return
     const { copy: _, copyFailure: __, ...rest } = body
-    this.write(id, { leftBehindAt: millisOf(this.#context.stamp(now)), ...rest })
+    const next = this.#known.successorOf(body)
+    const successor = next && { successor: { member: next.member, volume: next.id } }
+    this.write(id, { leftBehindAt: millisOf(this.#context.stamp(now)), ...successor, ...rest })
     const key = kinds.volumeDeletion.key(self, id)
     this.#context.expire([key], this.#context.read(key)!.stamp)
   }
@@ -332,7 +352,7 @@ export class OwnVolumes {
   }
 
   /** The gift is dropped in any case, so that it cannot take effect much later, when nobody expects it. */
-  #giveAway(id: string, { ports: _, leftBehindAt: __, ...body }: VolumeBody): void {
+  #giveAway(id: string, { ports: _, leftBehindAt: __, successor: ___, ...body }: VolumeBody): void {
     const key = kinds.volumeGift.key(this.#context.self, id)
     const asked = this.#context.read(key)
     const job = kinds.volumeGift.read(asked?.body ?? null)?.job

@@ -1,7 +1,9 @@
-/** Records spread one by one. A host that has only some records of a recovery must not start the slot with less data. */
+/** Records spread one by one. A host with only some records of a recovery must not start with less data. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { volumeIsElsewhere } from '../../../protocol/placement/fit/feasibility.ts'
 import type { Written } from '../../../protocol/placement/state/context.ts'
 import { RebalanceRecords } from '../../../protocol/placement/state/rebalance.ts'
 import { Volumes } from '../../../protocol/placement/state/volumes.ts'
@@ -93,5 +95,24 @@ late('a host that knows a newer copy than the recovered one continues from that'
   const body = { ...(written.body as object), copy: newer }
   assert.equal(archivesAt(hostWith([key, { ...written, body }], recovery), agents), newer.archives)
 })
+
+late(
+  'a host that knows that a volume was left behind waits for the record of its successor',
+  () => {
+    const [agents, old] = begin()
+    copy(agents, old, 'a')
+    recover(agents, old)
+    agents.start(old.member)
+    agents.advance(30 * second)
+    const leftBehind = recordOf(agents, old)
+    const [key, successor] = recordOf(agents, inUse(agents))
+    const refusal = (afterMs: number, ...others: Entry[]): string | undefined =>
+      hostWith(leftBehind, ...others).refusal(specOf(agents), slot, agents.now + afterMs)
+    assert.ok(refusal(0)?.includes(inUse(agents).id), 'it has no record of the successor')
+    assert.is(refusal(0, [key, successor]), volumeIsElsewhere)
+    assert.is(refusal(0, [key, { ...successor, body: null }]), undefined, 'that was deleted')
+    assert.is(refusal(defaultConfig.tombstoneTtlMs), undefined, 'its tombstone may have expired')
+  },
+)
 
 late.run()
