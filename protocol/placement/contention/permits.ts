@@ -9,10 +9,12 @@
 import type { AllocationId, JobId, Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
+import { slotResources } from '../../records/job/job.ts'
 import { isWithin } from '../../records/job/job-id.ts'
+import type { Job } from '../job/job.ts'
 import type { PermitRequest } from '../state/message.ts'
 import type { Sources } from './standing.ts'
-import { excessOf, growthOf, isNone, noUse, plus, type Use } from './use.ts'
+import { excessOf, growthOf, isNone, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface SlotUse {
   readonly job: JobId
@@ -53,6 +55,12 @@ export function beyondLimit(
       return `quota: ${folder} would be over its limit of ${excess} ${quota.limit![excess]}`
   }
   return undefined
+}
+
+/** Whether the records alone show that the slot would break a limit with this version. */
+export function isBeyondLimit({ id: job, spec }: Job, slot: number, sources: Sources): boolean {
+  const wanted = { job, slot, use: useOf(slotResources(spec)) }
+  return beyondLimit(wanted, () => noUse, sources) !== undefined
 }
 
 export class Permits {

@@ -14,7 +14,7 @@ import { foldersOf, isWithin } from '../../records/job/job-id.ts'
 import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
 import type { InventoryChange } from '../state/inventory.ts'
-import { beyondLimit } from './permits.ts'
+import { beyondLimit, isBeyondLimit } from './permits.ts'
 import type { Sources, Standing } from './standing.ts'
 import { noUse, useOf } from './use.ts'
 
@@ -65,7 +65,7 @@ export class Precedence {
       if (room === undefined || now >= until) continue
       if (evaluated++ >= jobsEvaluatedMax) return undefined
       const slot = rivalry.wantedSlot(job)
-      if (slot === undefined || this.#isBeyondLimit(job, slot)) continue
+      if (slot === undefined || isBeyondLimit(job, slot, this.#sources)) continue
       this.#leftUntil.set(room, until)
       return { to: job.id, until }
     }
@@ -109,10 +109,5 @@ export class Precedence {
     const wanted = { job: job.id, slot: -1, use: useOf(slotResources(job.spec)) }
     const coming = (folder: string) => (isWithin(folder, id) ? own : noUse)
     return beyondLimit(wanted, coming, this.#sources) && `${shared.folder}/`
-  }
-
-  #isBeyondLimit({ id: job, spec }: Job, slot: number): boolean {
-    const wanted = { job, slot, use: useOf(slotResources(spec)) }
-    return beyondLimit(wanted, () => noUse, this.#sources) !== undefined
   }
 }

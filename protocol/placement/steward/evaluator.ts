@@ -358,6 +358,7 @@ export class Evaluator {
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
       isWaiting: this.#init.blocked.has(job.id),
       isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job),
+      isFallbackBeyondLimit: (slot) => this.#init.slotPlacer.isFallbackBeyondLimit(job, slot),
       isDoubted: (placed) => reconnected?.doubtedUntil(placed, now) !== undefined,
       now,
     })

@@ -8,6 +8,7 @@ import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
 import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
+import { isBeyondLimit } from '../contention/permits.ts'
 import type { Scarcity } from '../contention/scarcity.ts'
 import { refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
@@ -117,6 +118,13 @@ export class SlotPlacer {
 
   mayStopOthers({ spec }: Job): boolean {
     return this.#scarcity.rules.mayStopOthers(spec)
+  }
+
+  /** True if a quota keeps the job's last proven version out of the slot, and lets the current one in. */
+  isFallbackBeyondLimit(job: Job, slot: number): boolean {
+    const fallback = fallbackOf(job)
+    const isBeyond = (version: Job): boolean => isBeyondLimit(version, slot, this.#scarcity)
+    return fallback !== undefined && isBeyond(fallback) && !isBeyond(job)
   }
 
   contestFor(slotSearch: SlotSearch, of: Pick<Evaluation, 'job' | 'ring' | 'now'>): Contest {

@@ -306,7 +306,8 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   if (latest === undefined || wasRetired(latest.body))
     return trialSlot === slot && mayTry(job, slot) && !isAlone ? job : fallback
   const hasFailedToo = latest.body.state === 'failed' && isCurrent(fallback, latest.body)
-  return trialSlot === slot && (hasFailedToo || isFallbackHopeless) ? job : fallback
+  if (trialSlot !== slot) return fallback
+  return hasFailedToo || isFallbackHopeless || input.isFallbackBeyondLimit?.(slot) ? job : fallback
 }
 
 /**

@@ -180,6 +180,24 @@ quotas('empty slots that have outgrown their places do not keep each other waiti
   assert.equal(counts(agents, 'shop/web', 'shop/other'), [2, 0])
 })
 
+quotas('a lost slot gets the new version if the proven one no longer fits the limit', () => {
+  const agents = start('abc')
+  setQuota(agents, 'shop', { limit: { cpu: 1500 } })
+  submit(agents, job('shop/web', 1))
+  agents.advance(15_000)
+  submit(agents, job('shop/web', 1, { update: { minHealthyTime: '5m', order: 'stop-first' } }, 400))
+  agents.advance(2 * stopMs)
+  submit(agents, job('shop/other', 1))
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [1, 1])
+  const host = agents
+    .tasks()
+    .find((task) => task.includes('web'))!
+    .split('@')[1]!
+  agents.tell(host, { type: 'leave-requested', keepTasks: false })
+  agents.advance(4 * stopMs)
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [1, 1])
+})
+
 quotas('quota that comes free goes by priority', () => {
   const agents = start('abcd')
   setQuota(agents, 'shop', { limit: { instances: 1 } })
