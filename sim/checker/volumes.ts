@@ -137,9 +137,15 @@ export class VolumeChecker implements VolumeWatcher {
     const volume = this.#track(directory.member, directory.id)
     const { slot, body, isDeleted, isRestored } = volume
     if (slot === undefined || body === undefined || isDeleted) return
-    if (isTrial(body) && !isRestored) return
+    if (isTrial(body) && !isRestored) return this.#onTrialDropped(volume, slot, directory)
     const name = `${this.#nameOf(volume)} of ${slot.name}`
     this.#complain(`${name} was removed although nobody has deleted it`)
+  }
+
+  /** No instance was healthy with its data, so the next one need not have that. */
+  #onTrialDropped(volume: Tracked, slot: Slot, { dataset }: Directory): void {
+    const hasMoved = this.#holdersOf(dataset, slot).some((each) => each !== volume)
+    if (!hasMoved) slot.current.delete(dataset)
   }
 
   /** To be called at least at each whole second. */
