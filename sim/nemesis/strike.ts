@@ -144,10 +144,13 @@ export function restart(simulator: Simulator, machine: Machine, random: Random):
 
 /** A real agent tries its join addresses until one answers. A simulated one dials them only at its start. */
 export function retryJoin(simulator: Simulator, machine: Machine): void {
-  if (!machine.isUp || machine.isLazy || !machine.node.joins) return
-  if (machine.core.view().nodes().length > 1) return
+  if (!machine.isUp || hasJoined(machine)) return
   const seeds = simulator.up().filter((other) => other !== machine)
   for (const seed of seeds.slice(0, 3)) simulator.links.dial(machine, seed)
+}
+
+function hasJoined(machine: Machine): boolean {
+  return machine.isLazy || !machine.node.joins || machine.core.view().nodes().length > 1
 }
 
 function mark({ simulator }: Scene, machines: readonly Machine[], condition: Condition): void {
@@ -303,7 +306,8 @@ function endDrain(simulator: Simulator, machine: Machine, tries: number): void {
 }
 
 function addMembers({ simulator, tally, random }: Scene, count: number, skewUs: number): Undo {
-  const known = simulator.up()
+  // New nodes that reach only each other would be a cluster of their own.
+  const known = simulator.up().filter(hasJoined)
   for (let i = 0; i < count; i++) {
     const machine = simulator.addMachine(undefined, { joins: true })
     if (skewUs > 0) machine.clock.jump(random.below(2 * skewUs + 1) - skewUs)
