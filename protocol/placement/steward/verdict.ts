@@ -266,12 +266,12 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
   const failure = failureOf(wanted, placed)
   if (failure !== undefined && now < failure.retryAt)
     return waiting(slot, 'backing-off', failure.retryAt)
-  const latest = placed.at(-1)
+  const latest = lastHolder(placed)
   // A lost allocation has not failed, but the failures before it still count.
   const carried = latest === undefined || isEnded(latest.body.state) ? 0 : latest.body.failures
   const isFallback = wanted !== job && { isFallback: true }
   const isChanging = latest !== undefined && madeWayForUpdate(latest.body) && { isChanging: true }
-  const wasStopped = latest && (latest.body.preemptedFor || madeWayForChange(latest.body))
+  const wasStopped = latest !== undefined && hasMadeWay(latest)
   const tries = triesBefore(job, placed)
   return {
     type: 'place',
@@ -282,6 +282,22 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
     ...isChanging,
     ...(wasStopped && { wasStopped: true }),
   }
+}
+
+/**
+ * Returns the allocation whose end has left the slot empty. Usually that is the youngest. But a duplicate or a failed
+ * trial can come and go while an older one runs, until a change or a preemption stops that one.
+ */
+function lastHolder(placed: readonly Placed[]): Placed | undefined {
+  const youngest = placed.at(-1)
+  if (youngest === undefined || !isEnded(youngest.body.state)) return youngest
+  return placed
+    .filter((each) => isEnded(each.body.state) && hasMadeWay(each))
+    .reduce((last, each) => (each.stamp > last.stamp ? each : last), youngest)
+}
+
+function hasMadeWay({ body }: Placed): boolean {
+  return Boolean(body.preemptedFor) || madeWayForChange(body)
 }
 
 function triesBefore(job: Job, placed: readonly Placed[]): Pick<SlotToPlace, 'tries'> {
@@ -300,7 +316,8 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   const fallback = fallbackOf(job)
   if (fallback === undefined) return job
   if (input.missing !== undefined || job.deployment?.failure !== undefined) return fallback
-  const latest = placed.at(-1)
+  // If the current version has failed here, it does not matter why an older allocation has ended since.
+  const latest = failureOf(job, placed) === undefined ? lastHolder(placed) : placed.at(-1)
   // Canaries are never all that runs, as they would be when a job wakes up.
   const isAlone = hasCanaries(job) && job.count <= canariesOf(job.spec, job.count)
   if (latest === undefined || wasRetired(latest.body))

@@ -99,6 +99,31 @@ rules('a roll-out', () => {
       { isWaiting: true },
     ],
     [
+      'also if a younger duplicate of its instance had ended before',
+      { count: 3, update: { parallel: 2, order: 'stop-first', minHealthy: 2 } },
+      ['0@a complete old why=update', '0@d complete old ended=5000', second, third],
+      'place 0',
+      { isWaiting: true },
+    ],
+    [
+      'the same holds for a drain',
+      stopFirst,
+      [
+        '0@drained complete why=drain',
+        '0@d failed ended=9000',
+        '1@drained running+',
+        '2@c running+',
+      ],
+      'place 0 after 1, keep 2 on c',
+      { isWaiting: true },
+    ],
+    [
+      'a slot that has made way gets the new version, whatever has ended there before',
+      { ...stopFirst, wasProven: true },
+      ['0@a complete old why=update', '0@d complete old ended=5000', second, third],
+      'place 0',
+    ],
+    [
       'one that is down counts for stop-first',
       stopFirst,
       ['0@shaky running+ old', second, third],
