@@ -88,7 +88,8 @@ export class Placement {
     this.#recordOf = recordOf
     this.#news = news
     this.inventory = new Inventory(context, maps)
-    this.availability = new AvailabilityTable({ config, self: context.self, maps })
+    const { self, toNow } = context
+    this.availability = new AvailabilityTable({ config, self, maps, toNow })
     this.#reconnected = new ReconnectedMembers(context)
     this.quarantines = new Quarantines({
       isMeantFor,

@@ -345,4 +345,22 @@ clocks('a member that starts alone with a clock far ahead deletes no ended batch
   for (const each of ['a', 'b', 'c']) assert.equal(jobsAt(agents, each), ['once'])
 })
 
+for (const [name, aheadMs] of wrong)
+  clocks(`room that gets free on a member that has started ${name} is used`, () => {
+    const agents = cluster('a', 'b', 'c')
+    const tasks = [{ name: 'main', process: { command: ['sleep'] }, resources: { cpu: 3000 } }]
+    agents.submit('a', { id: 'old', count: 3, tasks })
+    agents.advance(20 * second)
+    agents.kill('c')
+    agents.start('c', {}, aheadMs)
+    agents.advance(20 * second)
+    agents.ask('a', { type: 'delete-job', job: 'old', ifMatch: null, copies: null })
+    agents.advance(5 * second)
+    const steward = (id: string) => agents.core('a').view().stewardOf(id)
+    const id = ['new0', 'new1', 'new2', 'new3'].find((each) => steward(each) !== 'c')!
+    agents.submit('a', { id, count: 3, tasks })
+    agents.advance(10 * second)
+    assert.is(agents.running(id).length, 3)
+  })
+
 clocks.run()

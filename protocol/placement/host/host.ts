@@ -208,7 +208,8 @@ export class Host {
 
   availability(now: Millis): Availability {
     if (!this.#context.canPersist()) this.#deadlines.setEarliest('storage', now + storageRetryMs)
-    return this.#availability.entry(this.#node.capacity, this.allocations.volumes.committed, now)
+    const time = now - this.#context.toNow(0)
+    return this.#availability.entry(this.#node.capacity, this.allocations.volumes.committed, time)
   }
 
   deadline(): Millis | undefined {

@@ -2,6 +2,7 @@
  * What this member tells others about its resources: what it has, what its allocations take, and how much is in use.
  * The entry stays the same object until something changes, so it costs nothing to ask for it in every step.
  */
+import type { Config } from '../../base/config.ts'
 import { type MemberId, type Millis, stampsPerMs } from '../../base/id.ts'
 import {
   add,
@@ -10,7 +11,7 @@ import {
   type Resources,
   withDevices,
 } from '../../records/job/resources.ts'
-import type { Availability } from '../state/availability.ts'
+import { type Availability, counterMaxAt } from '../state/availability.ts'
 
 export interface Claimed {
   /** The free room that is kept for slots whose victims are stopping (contention/claims.ts). */
@@ -20,10 +21,12 @@ export interface Claimed {
 export class OwnAvailability {
   readonly #claimed: Claimed['claimed']
   readonly #member: MemberId
+  readonly #config: Config
   #used: Resources = noResources
   #last: Availability | undefined
 
-  constructor(member: MemberId, { claimed }: Claimed) {
+  constructor(member: MemberId, { claimed, config }: Claimed & { readonly config: Config }) {
+    this.#config = config
     this.#member = member
     this.#claimed = claimed
   }
@@ -37,9 +40,11 @@ export class OwnAvailability {
     this.#used = withDevices(used, undefined)
   }
 
-  entry(capacity: Resources, admitted: Resources, now: Millis): Availability {
+  /** `time` is the cluster's. If it was corrected by much, the counter goes back with it. */
+  entry(capacity: Resources, admitted: Resources, time: Millis): Availability {
     const committed = this.withClaims(admitted)
-    const last = this.#last
+    const counterMax = counterMaxAt(time, this.#config.maxClockDriftMs)
+    const last = (this.#last?.counter ?? 0) > counterMax ? undefined : this.#last
     const used = this.#used
     if (
       last !== undefined &&
@@ -48,7 +53,7 @@ export class OwnAvailability {
       isSame(last.used, used)
     )
       return last
-    const counter = Math.max(now * stampsPerMs, (last?.counter ?? -1) + 1)
+    const counter = Math.max(time * stampsPerMs, (last?.counter ?? -1) + 1)
     // Older agents would drop a message with devices in it. Stewards learn of those from the allocations' records.
     const told = withDevices(committed, undefined)
     this.#last = { member: this.#member, counter, capacity, committed: told, used }

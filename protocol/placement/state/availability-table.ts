@@ -23,13 +23,13 @@
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
 import type { Config } from '../../base/config.ts'
 import { hashText } from '../../base/hash.ts'
-import { type MemberId, type Millis, stampsPerMs } from '../../base/id.ts'
+import type { MemberId, Millis } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
 import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import { lowerBound } from '../../base/list.ts'
 import { SparseMap } from '../../base/sparse.ts'
-import { type Availability, isMaterial, isPlausible } from './availability.ts'
+import { type Availability, counterMaxAt, isMaterial, isPlausible } from './availability.ts'
 
 /** What a peer was told: the changes up to `low`, and those after `gap` up to `high`. low ≤ gap ≤ high. */
 interface Told {
@@ -51,6 +51,8 @@ export interface AvailabilityTableInit {
   readonly config: Config
   readonly self: MemberId
   readonly maps?: BigMaps | undefined
+  /** Converts a time of the cluster to this member's `now`. Left out if they are the same. */
+  readonly toNow?: (time: Millis) => Millis
 }
 
 /**
@@ -73,6 +75,7 @@ export class AvailabilityTable {
   readonly #config: Config
   readonly #self: MemberId
   readonly #maps: BigMaps
+  readonly #toNow: AvailabilityTableInit['toNow']
   #entries: BigMap<Availability>
   readonly #told = new Map<MemberId, Told>()
   /** In the order of the numbers. A change does not count if its member has a newer one. */
@@ -94,10 +97,11 @@ export class AvailabilityTable {
    */
   #ownFloor = 0
 
-  constructor({ config, self, maps = plainMaps }: AvailabilityTableInit) {
+  constructor({ config, self, maps = plainMaps, toNow }: AvailabilityTableInit) {
     this.#config = config
     this.#self = self
     this.#maps = maps
+    this.#toNow = toNow
     this.#entries = maps.create<Availability>('members')
   }
 
@@ -109,7 +113,10 @@ export class AvailabilityTable {
 
   /** Returns true if the entry is sent, because it says something new or enough time has passed. */
   setOwn(entry: Availability, now: Millis): boolean {
-    const held = this.#own
+    // If this member's time was corrected, others refuse its earlier counters, and all that would follow them.
+    const counterMax = this.#counterMax(now)
+    if (this.#ownFloor > counterMax) this.#ownFloor = 0
+    const held = (this.#own?.counter ?? 0) > counterMax ? undefined : this.#own
     if (held !== undefined && this.#ownDueAt() <= now) this.#tellOwn(held, now)
     // The entry came from another table, so it was sent at some time within the last interval.
     this.#ownSetAt ??= now - (hashText(this.#self) % this.#intervalMs())
@@ -182,7 +189,7 @@ export class AvailabilityTable {
     for (const entry of entries.slice(0, limits.availabilityPerExchange)) {
       if (!isPlausible(entry, counterMax)) continue
       if (entry.member === this.#self) this.#ownFloor = Math.max(this.#ownFloor, entry.counter)
-      else if (this.#isNewer(entry)) {
+      else if (this.#isNewer(entry, counterMax)) {
         this.#put(entry, from, now)
         changed.push(entry.member)
       }
@@ -193,7 +200,8 @@ export class AvailabilityTable {
   /** Takes in an entry that came with its member's broadcast. Returns true if it is newer. */
   hear(entry: Availability, now: Millis): boolean {
     const isOwn = entry.member === this.#self
-    if (isOwn || !isPlausible(entry, this.#counterMax(now)) || !this.#isNewer(entry)) return false
+    const counterMax = this.#counterMax(now)
+    if (isOwn || !isPlausible(entry, counterMax) || !this.#isNewer(entry, counterMax)) return false
     this.#entries.set(entry.member, entry)
     this.#append(entry.member, entry.member, now, now)
     return true
@@ -215,7 +223,7 @@ export class AvailabilityTable {
   }
 
   #counterMax(now: Millis): number {
-    return (now + this.#config.maxClockDriftMs) * stampsPerMs
+    return counterMaxAt(now - (this.#toNow?.(0) ?? 0), this.#config.maxClockDriftMs)
   }
 
   #ownDueAt(): Millis {
@@ -227,9 +235,10 @@ export class AvailabilityTable {
     this.#put(own, this.#self, now)
   }
 
-  #isNewer({ member, counter }: Availability): boolean {
+  /** An entry beyond `counterMax` was accepted while this member's time was wrong. Any other replaces it. */
+  #isNewer({ member, counter }: Availability, counterMax: number): boolean {
     const held = this.#entries.get(member)
-    if (held !== undefined) return counter > held.counter
+    if (held !== undefined) return counter > held.counter || held.counter > counterMax
     return this.#entries.size < limits.members
   }
 

@@ -2,12 +2,12 @@
  * What a member has free, as others are told. It helps to choose candidates for a slot, but it permits nothing. Only
  * the member itself admits a slot, and that keeps its node within its capacity.
  */
-import type { MemberId } from '../../base/id.ts'
+import { type MemberId, type Millis, stampsPerMs } from '../../base/id.ts'
 import { dimensions, type Resources } from '../../records/job/resources.ts'
 
 export interface Availability {
   readonly member: MemberId
-  /** The time of the member's clock in ms × 4096, plus a count. The greater one is newer, even after a restart. */
+  /** The cluster's time in ms × 4096, plus a count. The greater one is newer, even after a restart. */
   readonly counter: number
   readonly capacity: Resources
   /** What the allocations take that the member has admitted and that have not ended. */
@@ -33,6 +33,11 @@ export function isMaterial(held: Availability, entry: Availability): boolean {
       Math.abs(held.used[name] - entry.used[name]) >= step
     )
   })
+}
+
+/** The greatest counter that a member accepts at that time of the cluster. */
+export function counterMaxAt(time: Millis, maxClockDriftMs: Millis): number {
+  return (time + maxClockDriftMs) * stampsPerMs
 }
 
 /** False if the counter is ahead of all clocks, or a number makes no sense. */

@@ -64,6 +64,19 @@ availability('each change has a greater counter, whatever the clock says', () =>
   assert.is(own.get('m0')!.counter, 901)
 })
 
+availability('counters from a time that was corrected since do not hide newer entries', () => {
+  let aheadMs = 0
+  const toNow = (time: number) => time + aheadMs
+  const own = new AvailabilityTable({ config: defaultConfig, self: 'm0', toNow })
+  own.setOwn(entry('m0', now * stampsPerMs), now)
+  own.learn('m1', [entry('m0', now * stampsPerMs + 5), entry('m1', now * stampsPerMs)], now)
+  aheadMs = 3_600_000
+  const counter = (now - aheadMs) * stampsPerMs
+  assert.ok(own.setOwn(entry('m0', counter), now), 'others have refused the last one')
+  assert.is(own.get('m0')!.counter, counter)
+  assert.equal(own.learn('m1', [entry('m1', counter), entry('m2', now * stampsPerMs)], now), ['m1'])
+})
+
 availability('only what is newer is learned, and what makes sense', () => {
   const own = table()
   assert.equal(own.learn('m1', [entry('m1', 5), entry('m2', 7)], now), ['m1', 'm2'])
