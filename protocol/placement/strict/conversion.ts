@@ -7,7 +7,7 @@
 import type { MemberId } from '../../base/id.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
-import { isCurrent } from '../job/job.ts'
+import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { isGoneForGood } from '../state/forgotten.ts'
@@ -23,7 +23,8 @@ export interface ConversionFacts {
 type Slot = Pick<AllocationBody, 'job' | 'slot'>
 
 /** Whether an instance needs a lease although its own version is not strict, because a later version is. */
-export function isOvertaken({ job: id, slot }: Slot, { inventory }: ConversionFacts): boolean {
+export function isOvertaken({ job: id, slot }: Slot, facts: ConversionFacts): boolean {
+  const { inventory } = facts
   const job = inventory.job(id)
   if (job === undefined) return false
   if (isStrict(job.spec)) return true
@@ -33,7 +34,19 @@ export function isOvertaken({ job: id, slot }: Slot, { inventory }: ConversionFa
       body.isStrict &&
       !isEnded(body.state) &&
       body.createdStamp > job.stamp &&
-      !isCurrent(job, body),
+      !isCurrent(job, body) &&
+      !isKnownVersion(body.version, job, facts),
+  )
+}
+
+/** A known version can have instances that are younger than the job's spec: it was reverted, or a slot got it back. */
+function isKnownVersion(version: string, job: Job, { context }: ConversionFacts): boolean {
+  if (version === job.proven?.version) return true
+  return [...(context.versions?.(kinds.spec.key(job.id)) ?? [])].some(
+    ({ author, counter, body }) => {
+      const generation = kinds.spec.read(body)?.generation
+      return generation !== undefined && jobVersion(generation, author, counter) === version
+    },
   )
 }
 

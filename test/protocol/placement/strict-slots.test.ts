@@ -5,6 +5,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
+import { isEnded } from '../../../protocol/records/allocation.ts'
 import { Agents } from '../worlds/agents.ts'
 import { task } from '../worlds/machine.ts'
 
@@ -180,6 +181,43 @@ strictSlots('a strict version keeps its lease while the newest version is not st
   const { length } = agents.starts
   agents.advance(4 * leaseMs)
   assert.equal([agents.running('one'), agents.starts.length], [['sleep 1000'], length])
+})
+
+/** One instance in each slot, all of this version. */
+function assertRuns(agents: Agents, command: string, count: number): void {
+  assert.equal(agents.running('one'), Array(count).fill(command))
+  const allocations = agents.core('a').view().allocations({ job: 'one' })
+  assert.is(allocations.filter(({ body }) => !isEnded(body.state)).length, count)
+}
+
+strictSlots('a strict version that has failed is replaced by one that is not strict', () => {
+  const agents = start({})
+  agents.ask('a', { type: 'scale-job', job: 'one', count: 3, ifMatch: null, copies: null })
+  agents.advance(20 * second)
+  // Slot 0 gets the new version. It fails in slot 1, which follows 10 s later.
+  const tasks = [{ ...main, process: { command: ['spoil', '65000', '7'] } }]
+  agents.submit('a', { id: 'one', count: 3, singleton: true, tasks })
+  agents.advance(90 * second)
+  assert.is(agents.core('a').view().job('one')!.deployment?.state, 'reverted')
+  assertRuns(agents, 'sleep 1000', 3)
+})
+
+strictSlots('a version that is not strict replaces a strict one that a slot got back', () => {
+  const agents = start({ singleton: true })
+  const guarded = { job: 'one', ifMatch: null, copies: null }
+  agents.ask('a', { type: 'scale-job', ...guarded, count: 2 })
+  agents.advance(20 * second)
+  const tasks = [{ ...main, process: { command: ['sleep', '2000'] } }]
+  agents.submit('a', { id: 'one', count: 2, tasks })
+  agents.advance(second)
+  agents.ask('a', { type: 'pause-job', ...guarded, paused: true })
+  const { allocation } = agents.starts[1]!
+  agents.ask('a', { type: 'stop-allocation', allocation, isKill: true })
+  agents.advance(20 * second)
+  assert.equal(agents.running('one'), ['sleep 1000', 'sleep 2000'])
+  agents.ask('a', { type: 'pause-job', ...guarded, paused: false })
+  agents.advance(30 * second)
+  assertRuns(agents, 'sleep 2000', 2)
 })
 
 const unlock = { name: 'unlock', role: 'last', process: { command: ['unlock'] } }
