@@ -4,7 +4,7 @@
  * arrived. The first difference decides:
  *
  * 1. One whose volumes were given up loses.
- * 2. In a strict slot, one that has begun wins.
+ * 2. One that waits for its first lease loses. In a strict slot, that is each one that has not begun.
  * 3. An allocation of the job's current version wins, and then one of the last version that was good.
  * 4. For a batch, one that has begun its work wins.
  * 5. One whose volumes have been used wins.
@@ -75,6 +75,8 @@ export function givesWay(
   mustBeProven: boolean,
 ): boolean {
   if (beginsOnce(job) && !hasBegun(body)) return true
+  // It gets no lease next to the winner, and would keep the winner from getting one.
+  if (awaitsLease(job, body) || (body.isStrict && winner.isStrict && !hasBegun(body))) return true
   if (hasCanaries(job) && isCurrent(job, winner) && !isCurrent(job, body)) return false
   if (winner.state !== 'running') return false
   if (!body.healthy)
@@ -98,6 +100,12 @@ function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): bo
 /** One that has not begun gives way to the other: two of a batch's slot would do its work twice. */
 function beginsOnce({ spec }: Pick<Job, 'spec'>): boolean {
   return spec.type === 'batch' || isStrict(spec)
+}
+
+/** An allocation that was admitted while its job was strict still needs a lease after a revert. */
+function awaitsLease(job: Ranked, body: AllocationBody): boolean {
+  if (hasBegun(body)) return false
+  return isStrict(job.spec) || (body.isStrict === true && isCurrent(job, body))
 }
 
 function hasBegun({ state }: AllocationBody): boolean {
@@ -130,7 +138,7 @@ function rankOf(
   const volumeRank = records.volumes.rankOf(placed)
   return [
     volumeRank === givenUpRank ? 1 : 0,
-    isStrict(job.spec) && !hasBegun(body) ? 1 : 0,
+    awaitsLease(job, body) ? 1 : 0,
     rankOfVersion(job, body),
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,

@@ -2,7 +2,12 @@ import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { stampsPerMs } from '../../../../protocol/base/id.ts'
-import { type MemberRecords, winnerOf } from '../../../../protocol/placement/state/duplicate.ts'
+import type { Job } from '../../../../protocol/placement/job/job.ts'
+import {
+  givesWay,
+  type MemberRecords,
+  winnerOf,
+} from '../../../../protocol/placement/state/duplicate.ts'
 import type { Placed } from '../../../../protocol/placement/state/placed.ts'
 import type { AllocationBody } from '../../../../protocol/records/allocation.ts'
 import { node, spec } from '../../worlds/machine.ts'
@@ -125,6 +130,17 @@ duplicates('everyone finds the same winner, in whatever order it learned of them
       )
     }),
   )
+})
+
+duplicates('one that waits for a lease gives way, also if its job is no longer strict', () => {
+  const plain = job('keep-original') as Job
+  const waiting = { state: 'pending', healthy: false, isStrict: true, ...late } as const
+  const begun = placed('a', { ...early, specHash: 'was', healthy: false, isStrict: true })
+  for (const specHash of ['e', 'older']) {
+    const pending = placed('b', { ...waiting, specHash })
+    assert.ok(givesWay(plain, pending, begun, false), specHash)
+  }
+  assert.is(winnerOf(plain, [placed('b', waiting), begun], records), begun)
 })
 
 duplicates.run()
