@@ -107,6 +107,9 @@ export class VolumeChecker implements VolumeWatcher {
     volume.directory = directory
     volume.isRestored = true
     volume.slot?.current.add(directory.dataset)
+    // It replaces the recovered volumes that it follows, also if no instance has opened it yet.
+    for (let each = this.#followedBy(volume); each?.isRecovered; each = this.#followedBy(each))
+      if (each.directory !== undefined) volume.slot?.current.delete(each.directory.dataset)
   }
 
   onOpened(directory: Directory, allocation: AllocationId): void {
@@ -188,7 +191,9 @@ export class VolumeChecker implements VolumeWatcher {
     const named = job?.activeSpec.volumes?.find(({ name }) => name === body.name)
     if (named !== undefined) slot.onLost = named.onLost
     volume.onLost = slot.onLost
-    const others = [...slot.volumes].filter((each) => each !== volume)
+    // Its host may not know yet that the volume that it follows was given to another job.
+    const all = [...slot.volumes, this.#followedBy(volume) ?? volume]
+    const others = all.filter((each) => each !== volume)
     volume.knew = new Map(others.map((each) => [each, knowledgeAt(machine, each, body.job)]))
   }
 
@@ -207,8 +212,7 @@ export class VolumeChecker implements VolumeWatcher {
     const inherited = dataset.source && this.#replaced.get(dataset.source.dataset)
     const replaced = this.#replaced.get(dataset) ?? new Set(inherited)
     this.#replaced.set(dataset, replaced)
-    const { follows } = volume.body!
-    const followed = follows && this.#track(follows.member, follows.volume)
+    const followed = this.#followedBy(volume)
     // A recovery may follow another one before an instance was healthy.
     if (followed?.isRecovered && followed.directory && dataset.source && isTrial(followed.body!))
       replaced.add(followed.directory.dataset)
@@ -246,11 +250,12 @@ export class VolumeChecker implements VolumeWatcher {
     const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
     if (isRival && !known.some(({ wasHealthy }) => wasHealthy)) return 'partitioned'
     const { source } = directory!.dataset
-    // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted on the other
-    // side of a network partition.
+    // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted or given away
+    // on the other side of a network partition.
     const followed = this.#track(body.follows.member, body.follows.volume)
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
-    if (followed.isRecovered && isItsCopy && (isTrial(followed.body!) || followed.isDeleted))
+    const hasLeft = followed.isDeleted || followed.slot !== slot
+    if (followed.isRecovered && isItsCopy && (isTrial(followed.body!) || hasLeft))
       return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
@@ -258,9 +263,11 @@ export class VolumeChecker implements VolumeWatcher {
     const isAllowed =
       (onLost === 'new' && source === undefined) ||
       (onLost !== undefined && onLost !== 'wait' && isNewestCopy)
-    // After a recovery the slot's node is that of the successor, also while that is on trial.
+    // After a loss or a recovery the slot's node is that of the successor, also while that is on trial.
     const next = followed.directory?.dataset
-    const isSuccessor = isRecovered && next !== undefined && next.source?.dataset === last
+    const isSuccessor =
+      next !== undefined &&
+      (this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last))
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
   }
@@ -335,6 +342,10 @@ export class VolumeChecker implements VolumeWatcher {
   #recordOf(volume: Tracked): VolumeBody | undefined {
     const witness = this.#simulator.machines.find(({ isUp }) => isUp)
     return witness && volumeAt(witness, volume)
+  }
+
+  #followedBy({ body }: Tracked): Tracked | undefined {
+    return body?.follows && this.#track(body.follows.member, body.follows.volume)
   }
 
   #track(member: MemberId, id: string): Tracked {

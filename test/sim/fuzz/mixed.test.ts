@@ -24,12 +24,22 @@ const special = {
   2295: 'a slot with two used volumes becomes healthy',
   2776: 'a framework subscribes at an agent that starts with its clock behind',
   3305: 'an instance gets its lease after its version was quarantined',
+  3822: 'the record of a recovery arrives before that of its copy',
+  4205: 'a slot is empty during a rolling update',
   5011: 'a task exits after the agent that stopped it has ended',
   5296: 'nodes that were long down return together with a lost one',
   5311: 'one side of a network partition deletes a volume that the other has moved',
+  6007: 'a volume on trial is lost too',
+  6220: 'the proven version is beyond a quota',
+  6244: 'a singleton that waits for its lease is reverted',
+  6543: 'the record of a successor arrives late',
   7846: 'others return while a node is about to follow its wrong clock',
   7969: 'a quarantined version is retried at once',
   8163: 'a lost instance had waited long before it started',
+  8355: 'one side of a network partition recovers a volume that the other has given away',
+  8548: 'a node with a wrong clock counts available instances',
+  8863: 'an archive is restored into the successor of a recovered volume',
+  9316: 'the loss of a node is confirmed late',
 }
 const seeds = [...seedsOf(1, 40), ...Object.keys(special).map(Number)]
 const accepted = new Set()
