@@ -142,11 +142,16 @@ export function restart(simulator: Simulator, machine: Machine, random: Random):
   machine.start(random.sample([...simulator.machines], 3))
 }
 
-/** A real agent tries its join addresses until one answers. A simulated one dials them only at its start. */
+/**
+ * A real agent tries each join address until it has answered, also while it is linked to others
+ * (node/network/join/join.ts). A simulated one dials them only at its start.
+ */
 export function retryJoin(simulator: Simulator, machine: Machine): void {
-  if (!machine.isUp || hasJoined(machine)) return
+  if (!machine.isUp || machine.isLazy || !machine.node.joins) return
+  const view = machine.core.view()
   const seeds = simulator.up().filter((other) => other !== machine)
-  for (const seed of seeds.slice(0, 3)) simulator.links.dial(machine, seed)
+  for (const seed of seeds.slice(0, 3))
+    if (view.node(seed.id)?.body === undefined) simulator.links.dialler.join(machine, seed)
 }
 
 function hasJoined(machine: Machine): boolean {

@@ -24,6 +24,8 @@ interface Target {
   failures: number
   notBeforeUs: number
   state: 'idle' | 'scheduled' | 'dialling'
+  /** True for a join address. It is dialled until it answers, whichever links the member wants to keep. */
+  isJoinAddress?: boolean
   /** Messages that wait for the link. */
   readonly waiting: { payload: Payload; bytes: number }[]
 }
@@ -58,6 +60,12 @@ export class Dialler {
   /** Dials at once, because somebody asked for this link. */
   dial(from: Machine, to: Machine): void {
     this.#schedule(from, to, 0)
+  }
+
+  /** Dials until the other end answers, as an agent does with an address of `--join`. */
+  join(from: Machine, to: Machine): void {
+    this.#target(from, to).isJoinAddress = true
+    this.dial(from, to)
   }
 
   /** Dials because the member wants to keep this link. The other end may dial as well, so one of them waits. */
@@ -98,7 +106,8 @@ export class Dialler {
     this.#after(inUs, from, to, target, () => {
       if (target.state !== 'scheduled') return
       target.state = 'idle'
-      if (this.#simulator.links.isOpen(from, to) || !from.network.wants(to)) this.#forget(from, to)
+      if (this.#simulator.links.isOpen(from, to) || !isWanted(from, to, target))
+        this.#forget(from, to)
       else this.#attempt(from, to, target)
     })
   }
@@ -157,7 +166,7 @@ export class Dialler {
     target.state = 'idle'
     this.#fail(from, target)
     if (this.#simulator.links.isOpen(from, to)) return this.#forget(from, to)
-    if (from.network.wants(to)) this.#schedule(from, to, 0)
+    if (isWanted(from, to, target)) this.#schedule(from, to, 0)
   }
 
   /** Counts a failure and sets the earliest time of the next attempt. */
@@ -201,6 +210,10 @@ export class Dialler {
       if (isKnown && from.isUp && from.life === life) run()
     })
   }
+}
+
+function isWanted(from: Machine, to: Machine, target: Target): boolean {
+  return from.network.wants(to) || target.isJoinAddress === true
 }
 
 /**

@@ -78,6 +78,28 @@ nemesis('a drain ends even if nobody is up to be asked for it, seed 9080 of the 
   )
 })
 
+nemesis('new nodes that have met only each other go on trying the cluster', () => {
+  const text = scenarioWith('power-off', 'target: { share: 100% }').replace(
+    'durations:',
+    '  - { fault: add-members, at: 3s, count: 2 }\ndurations:',
+  )
+  const run = new Run({ ...parseScenario(text, 'x.yaml'), seed: 7 })
+  const { simulator } = run
+  const newOnes = () => simulator.machines.slice(12)
+  let haveMet = false
+  simulator.schedule(5_000_000, 'fault', 0, () =>
+    simulator.links.dial(newOnes()[0]!, newOnes()[1]!),
+  )
+  simulator.schedule(9_000_000, 'fault', 0, () => {
+    haveMet = newOnes().every(({ core }) => core.view().nodes().length === 2)
+    const founders = simulator.machines.slice(0, 12)
+    for (const machine of founders) machine.start(founders.slice(0, 2))
+  })
+  for (const _ of run.steps());
+  assert.ok(haveMet)
+  assert.equal(run.outcome().violations, [])
+})
+
 nemesis('a fault recurs as it is told to, and stops when it is told to', () => {
   const knobs = 'target: { count: 1 }, for: 100ms, every: 500ms, times: 4'
   const run = new Run({
