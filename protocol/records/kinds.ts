@@ -22,6 +22,7 @@ import {
 } from '../base/schema.ts'
 import { accessTokenSchema } from './access-token.ts'
 import { allocationSchema, moveAllocationTimes } from './allocation.ts'
+import { deathsSchema, moveDeathTimes } from './deaths.ts'
 import {
   endSchema,
   outcomesSchema,
@@ -130,6 +131,12 @@ export const kinds = {
   end: recordKind('job/<job>/end', { writer: 'stewards', body: endSchema }),
   /** Which of the last versions have failed or were promoted by themselves. */
   outcomes: recordKind('job/<job>/outcomes', { writer: 'stewards', body: outcomesSchema }),
+  /** When the nodes went down that were lost with unproven instances of the job. */
+  deaths: recordKind('job/<job>/deaths', {
+    writer: 'stewards',
+    body: deathsSchema,
+    moveTimes: moveDeathTimes,
+  }),
   /** The runs of a scheduled job. */
   runs: recordKind('job/<job>/runs', {
     writer: 'stewards',

@@ -11,7 +11,7 @@ import type { Loss } from './losses.ts'
 
 const rememberedMax = 64
 /** The deaths of one outage are noticed within this time of each other. */
-const sameOutageMs = 10_000
+export const sameOutageMs = 10_000
 
 export class Bystanders {
   readonly #context: PlacementContext

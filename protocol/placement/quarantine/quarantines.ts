@@ -25,6 +25,7 @@ import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
 import { Bystanders } from './bystanders.ts'
+import { DeathTimes } from './death-times.ts'
 import { beganAt, firstStartOf, isOnTrial, type Loss, mayHaveBegun } from './losses.ts'
 import {
   blockingOf,
@@ -54,6 +55,7 @@ export interface QuarantinesInit {
 export class Quarantines {
   readonly bystanders: Bystanders
   readonly #init: QuarantinesInit
+  readonly #deathTimes: DeathTimes
   /** By submitted job: its allocations that may be evidence, and when their members went missing. */
   readonly #suspects = new SparseMap<JobId, Map<AllocationId, Millis>>()
   /** The jobs whose evidence has changed since the last `tell`. */
@@ -66,6 +68,7 @@ export class Quarantines {
   constructor(init: QuarantinesInit) {
     this.#init = init
     this.bystanders = new Bystanders(init.context)
+    this.#deathTimes = new DeathTimes(init.context, this.bystanders)
   }
 
   adopt(other: Quarantines): void {
@@ -101,7 +104,7 @@ export class Quarantines {
     }
   }
 
-  /** Reports new quarantines of the jobs that `isMine` selects. */
+  /** Reports new quarantines of the jobs that `isMine` selects, and records when their nodes went down. */
   tell(isMine: (job: JobId) => boolean, now: Millis, out: EffectSink): void {
     if (this.#changed.size === 0) return
     for (const id of this.#changed) {
@@ -109,7 +112,8 @@ export class Quarantines {
       if (quarantine === undefined) this.#told.delete(id)
       if (!quarantine?.isCertain || (quarantine.revertAt ?? Number.POSITIVE_INFINITY) <= now)
         continue
-      const { job, cause: reason } = quarantine
+      const { job, members, cause: reason } = quarantine
+      this.#deathTimes.record(id, members)
       const { version } = job
       if (this.#told.get(id) === `${version} ${reason}`) continue
       this.#told.set(id, `${version} ${reason}`)
@@ -250,7 +254,9 @@ export class Quarantines {
     const { nodeLosses = [] } = body
     const lossOf = (began: Stamp, noticedAt: Millis, evidence: Loss['evidence']): Loss => {
       const replacedAt = isSystem ? noticedAt : this.#replacedAt(placed, began)
-      const lostBy = Math.min(noticedAt, replacedAt, this.#diedAt(member, began))
+      const from = this.#init.context.toNow(millisOf(began))
+      const diedAt = this.#deathTimes.between(jobOfRun(body.job), member, from, noticedAt)
+      const lostBy = Math.min(noticedAt, replacedAt, diedAt)
       return { member, slot, began, noticedAt, lostBy, evidence }
     }
     const losses = nodeLosses.map((stamp, i) => {
@@ -260,13 +266,6 @@ export class Quarantines {
     const evidence = this.#wasOnTrial(placed, missingSince) && this.#absenceOf(placed, now)
     if (!evidence) return losses
     return [...losses, lossOf(nodeLosses.at(-1) ?? firstStartOf(body), missingSince, evidence)]
-  }
-
-  /** When the member was seen to go down after that stamp. Infinite if it was not. */
-  #diedAt(member: MemberId, after: Stamp): Millis {
-    const at = this.bystanders.deathOf(member)
-    const isAfter = at !== undefined && at > this.#init.context.toNow(millisOf(after))
-    return isAfter ? at : Number.POSITIVE_INFINITY
   }
 
   /** When the slot first got an instance on another node after that stamp. Infinite if it has got none. */

@@ -147,7 +147,10 @@ quarantine('a system job stays in its old version on the other nodes', () => {
   assert.is(cluster.outages.length, 2)
   assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
   cluster.isHarmful = false
-  cluster.advance(3 * minute)
+  // The second node began after the first was lost. Two rounds of losses delay the retry by 10 minutes.
+  cluster.advance(7 * minute)
+  assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
+  cluster.advance(4 * minute)
   assert.equal(cluster.agents.running('app'), Array(5).fill('poison'))
 })
 
@@ -234,6 +237,39 @@ quarantine('the late reboot of the first lost node does not end a quarantine', (
   cluster.advance(5 * second)
   assert.ok(cluster.job.quarantine)
 })
+
+quarantine(
+  'nodes that did not see the losses count the same rounds, also after a restart of all',
+  () => {
+    const cluster = new Cluster(5)
+    const { agents } = cluster
+    const large = { cpu: 100_000 }
+    const tasks = [{ ...poison[0], resources: { cpu: 60_000 } }]
+    const assertTwoRounds = (): void => {
+      for (const member of agents.members()) {
+        const view = agents.core(member).view()
+        assert.ok(view.job('app')!.quarantine!.retryAt! > view.time() + 9 * minute, member)
+      }
+    }
+    cluster.rebootMs = 10 * minute
+    agents.start('x', large)
+    cluster.submit({ count: 2, lostAfter: '5m', tasks })
+    cluster.advance(10 * second)
+    agents.start('y', large)
+    cluster.advance(15 * second)
+    assert.equal(cluster.outages, ['x', 'y'])
+    for (const member of 'xy') agents.start(member, large)
+    cluster.advance(5 * second)
+    assertTwoRounds()
+    for (const member of agents.members()) agents.powerOff(member)
+    for (const member of 'abcde') agents.start(member)
+    for (const member of 'xy') agents.start(member, large)
+    cluster.advance(15 * second)
+    assertTwoRounds()
+    cluster.advance(3 * minute)
+    assert.equal(cluster.outages, ['x', 'y'])
+  },
+)
 
 quarantine('a rack outage that also takes a node without the job holds nothing up', () => {
   const cluster = new Cluster(7)
