@@ -239,6 +239,9 @@ export class Evaluator {
       if (!result.isUnfinished) this.#unblock(job.id)
       return result.seen
     }
+    // A roll-out does not wait for a slot that fits nowhere, so it may be complete now.
+    if (!this.#init.blocked.has(job.id) && fallbackOf(job) !== undefined)
+      this.#init.queue.add(job.id)
     this.#init.blocked.block(
       result.job,
       result.requirements,

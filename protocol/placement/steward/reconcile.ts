@@ -12,7 +12,7 @@
 import { earliest } from '../../base/deadline.ts'
 import { isEnded, isProven } from '../../records/allocation.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
-import { isCurrent, type Job } from '../job/job.ts'
+import { isCurrent } from '../job/job.ts'
 import { isNotedAsProven } from '../job/proven-version.ts'
 import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
@@ -46,7 +46,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
     complete: verdicts.flatMap((each) => (each.type === 'complete' ? [each.slot] : [])),
     failed: verdicts.flatMap((each) => (each.type === 'failed' ? [each.placed] : [])),
     isOver: isOver(slots, input),
-    proof: findProof(job, slots),
+    proof: findProof(input, slots),
     outcome: findOutcome(input, slots, { isTried, progressBy }),
     explain: input.end?.reason ?? rollout.explain,
     wakeAt: earliest(rollout.wakeAt, progressBy, ...wait.map((each) => each.until)),
@@ -93,9 +93,13 @@ function isOver(
 /**
  * Whether the current version has proved itself, and no record says so yet. Of a job's first version one good instance
  * is noted at once, since there is nothing better to fall back to. A later version has to complete its roll-out,
- * because it may fail in its second slot.
+ * because it may fail in its second slot. Only a slot that fits nowhere is left out, unless the roll-out has
+ * emptied it.
  */
-function findProof(job: Job, slots: readonly SlotView[]): JobPlan['proof'] {
+function findProof(
+  { job, isWaiting }: ReconcileInput,
+  slots: readonly SlotView[],
+): JobPlan['proof'] {
   const { spec, proven } = job
   if (spec.type !== 'service' || hasCanaries(job)) return undefined
   const isNoted = isNotedAsProven(job)
@@ -106,8 +110,10 @@ function findProof(job: Job, slots: readonly SlotView[]): JobPlan['proof'] {
     if (good === slots.length && good > 0) return 'full'
     return good > 0 && !isNoted ? 'partial' : undefined
   }
+  const isLeftOut = ({ verdict }: SlotView): boolean =>
+    verdict.type === 'place' && isWaiting === true && !verdict.isChanging
   const isThrough = slots.every(
-    ({ verdict, isFailing }) => !isFailing && (verdict.type === 'keep' || verdict.type === 'place'),
+    (each) => !each.isFailing && (each.verdict.type === 'keep' || isLeftOut(each)),
   )
   return isThrough && good > 0 && good === kept.length ? 'full' : undefined
 }

@@ -252,6 +252,23 @@ rules('a slot that is lost while a new version has not proved itself', () => {
   ])
 })
 
+rules('a version is not successful before each slot of its roll-out has run it', () => {
+  const of = job({ wasProven: true, count: 2, update: { order: 'stop-first' } })
+  const emptied = '1@b complete old why=update'
+  const lost = '1@dead running+ old'
+  const table: [rule: string, second: string[], isWaiting: boolean, proof?: 'full'][] = [
+    ['the roll-out has emptied the slot', [emptied], false],
+    ['and then it fits nowhere', [emptied], true],
+    ['its trial was lost', [emptied, '1@dead running unproven'], false],
+    ['its old instance was lost', [lost], false],
+    ['a lost slot that fits nowhere holds nothing up', [lost], true, 'full'],
+    ['nor does one that has never had room', [], true, 'full'],
+    ['it has proved itself there', [emptied, '1@b running+ id=x'], false, 'full'],
+  ]
+  for (const [rule, second, isWaiting, proof] of table)
+    assert.is(plan(of, ['0@a running+', ...second], { isWaiting }).proof, proof, rule)
+})
+
 rules('a drain while the new version fails moves what is there', () => {
   const written = ['0@a running+ old', '0@b failed', '1@drained1 running+ old', '2@c running+ old']
   assert.is(
