@@ -42,7 +42,7 @@ import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
 import { WaitingNotifications } from './unplaced.ts'
-import { explainJob, explainSystemJob, type WhyFacts } from './why.ts'
+import { explainJob, explainSystemJob, type FallbackFacts, type WhyFacts } from './why.ts'
 
 /**
  * A job of 10,000 slots takes 2 ms to reconcile. With this pace that happens every 156 ms at most, however fast answers
@@ -281,7 +281,23 @@ export class Evaluator {
     const job = this.#init.steward.inventory.job(id)
     if (job === undefined) return undefined
     const facts = this.factsOf(job, now)
-    return job.spec.type === 'system' ? explainSystemJob(facts) : explainJob(facts, only)
+    if (job.spec.type === 'system') return explainSystemJob(facts)
+    return explainJob({ ...facts, fallback: this.#fallbackFacts(facts, now) }, only)
+  }
+
+  #fallbackFacts({ job: current, plan, ring }: WhyFacts, now: Millis): FallbackFacts | undefined {
+    const job = fallbackOf(current)
+    const wanted = [...plan.place, ...plan.replace].filter(({ isFallback }) => isFallback)
+    if (job === undefined || wanted.length === 0) return undefined
+    const { slotPlacer } = this.#init
+    const slotSearch = slotPlacer.searchFor({
+      job,
+      ring,
+      statusOf: this.statuses(current, now),
+      now,
+    })
+    const contest = slotPlacer.contestFor(slotSearch, { job, ring, now })
+    return { slotSearch, contest, slots: new Set(wanted.map(({ slot }) => slot)) }
   }
 
   /** The job need not be as it is in the inventory. With `isDryRun` all its secrets count as set. */

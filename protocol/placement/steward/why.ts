@@ -43,6 +43,8 @@ export interface WhyFacts {
   readonly ring: PlacementRing
   readonly slotSearch: SlotSearch
   readonly contest: Contest
+  /** The same for the last proven version, and the slots that are to get it. Undefined if there are none. */
+  readonly fallback?: FallbackFacts | undefined
   /** Returns why the slot may not take the room that there is, if that is kept for a slot of another job. */
   readonly keptFrom?: (slot: number) => string | undefined
   readonly config: Config
@@ -52,6 +54,15 @@ export interface WhyFacts {
   readonly asked: (slot: number) => MemberId | undefined
   /** Why the member has declined the slot a moment ago. */
   readonly declined: (slot: number, member: MemberId) => string | undefined
+}
+
+export interface FallbackFacts extends Pick<WhyFacts, 'slotSearch' | 'contest'> {
+  readonly slots: ReadonlySet<number>
+}
+
+/** Returns the search and the contest of the version that the slot is to get. */
+function versionFor(slot: number, facts: WhyFacts): Omit<FallbackFacts, 'slots'> {
+  return facts.fallback?.slots.has(slot) ? facts.fallback : facts
 }
 
 type SlotStatus = Pick<WhySlot, 'member' | 'state' | 'reason' | 'until'>
@@ -73,6 +84,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     budget -= candidates.length
     return { slot, ...status, candidates }
   })
+  const [first] = facts.plan.place
   const note =
     facts.quarantine ??
     facts.isolated?.reason ??
@@ -81,10 +93,10 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     facts.plan.missing ??
     facts.plan.explain ??
     contested ??
-    (facts.plan.place[0] && facts.keptFrom?.(facts.plan.place[0].slot)) ??
+    (first && facts.keptFrom?.(first.slot)) ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
-    (facts.plan.place[0] && facts.contest.hindrance(facts.plan.place[0].slot)) ??
+    (first && versionFor(first.slot, facts).contest.hindrance(first.slot)) ??
     moveNote(facts) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
@@ -95,10 +107,10 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
 }
 
 /** Tells of the first slot that waits for a quota, or for others to stop. */
-function contestNote({ plan, contest }: WhyFacts, statuses: readonly SlotStatus[]) {
+function contestNote(facts: WhyFacts, statuses: readonly SlotStatus[]) {
   const open = statuses.flatMap((status, slot) => (isPlaced(status) || !status.reason ? [] : slot))
-  for (const slot of [...open, ...plan.replace.map((each) => each.slot)]) {
-    const note = contest.explain(slot)
+  for (const slot of [...open, ...facts.plan.replace.map((each) => each.slot)]) {
+    const note = versionFor(slot, facts).contest.explain(slot)
     if (note !== undefined) return note
   }
   return undefined
@@ -269,7 +281,11 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
     if (statuses[slot]?.state === 'waiting')
       set(slot, { member: holder.member, state: 'placed', ...whyPending(holder) })
   for (const { slot } of plan.place) {
-    const reason = contest.explain(slot) ?? slotSearch.volumeProblem(slot) ?? facts.isolated?.reason
+    const version = versionFor(slot, facts)
+    const reason =
+      version.contest.explain(slot) ??
+      version.slotSearch.volumeProblem(slot) ??
+      facts.isolated?.reason
     set(slot, { member: undefined, state: 'waiting', reason })
   }
   return statuses
@@ -314,7 +330,8 @@ function explainSlot(
   breadth: number,
   facts: WhyFacts,
 ): WhyCandidate[] {
-  const { ring, slotSearch, job, config } = facts
+  const { ring, job, config } = facts
+  const { slotSearch } = versionFor(slot, facts)
   const own = status.member
   const held = facts.allocations.findLast(
     (placed) => placed.member === own && placed.body.slot === slot && isLiveOne(placed),
@@ -347,8 +364,9 @@ function explainSlot(
 function explainCandidate(
   member: MemberId,
   { slot, held }: { slot: number; held?: Placed | undefined },
-  { slotSearch }: WhyFacts,
+  facts: WhyFacts,
 ): WhyCandidate {
+  const { slotSearch } = versionFor(slot, facts)
   const seen = slotSearch.candidate(member)
   const isOwn = held?.member === member
   const candidate = isOwn ? { ...seen, free: add(seen.free, held.body.resources) } : seen

@@ -198,6 +198,24 @@ quotas('a lost slot gets the new version if the proven one no longer fits the li
   assert.equal(counts(agents, 'shop/web', 'shop/other'), [1, 1])
 })
 
+quotas('why names the limit that keeps the proven version out of a lost slot', () => {
+  const agents = start('ab')
+  setQuota(agents, 'shop', { limit: { cpu: 2000 } })
+  submit(agents, job('shop/web', 1, {}, 1000), 15 * second)
+  const update = { minHealthyTime: '5m', order: 'stop-first', autoRevert: false }
+  submit(agents, job('shop/web', 1, { update }, 400), 2 * stopMs)
+  submit(agents, job('shop/other', 1, {}, 1500))
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [1, 1])
+  for (let crashes = 0; crashes < 10; crashes++) {
+    for (const { id, member } of running(agents, 'shop/web')) agents.exit(member, id, 1)
+    agents.advance(5 * second)
+  }
+  assert.is(agents.core('a').view().job('shop/web')!.deployment!.state, 'failed')
+  assert.equal(counts(agents, 'shop/web'), [0])
+  const [slot] = agents.core('a').view().why('shop/web')!.slots
+  assert.is(slot!.reason, 'quota: shop would be over its limit of cpu 2000')
+})
+
 quotas('quota that comes free goes by priority', () => {
   const agents = start('abcd')
   setQuota(agents, 'shop', { limit: { instances: 1 } })
