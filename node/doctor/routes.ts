@@ -72,6 +72,8 @@ async function examine(
     isLocked: roster.isLocked,
     jobs: view.jobs(),
     volumes: view.volumes(),
+    pending: view.allocations().filter(({ state }) => state === 'pending'),
+    now: view.time(),
     certificates: new Overview(backend, settings.ingress).certificateProblems(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length

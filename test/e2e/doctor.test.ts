@@ -52,4 +52,20 @@ doctor('a singleton and a volume that wait for a down node are named', async () 
   }
 })
 
+doctor('a job that becomes a singleton and waits for a stopped node is named', async () => {
+  cluster = await LocalCluster.start({ agents: 3 })
+  const [first, , third] = cluster.agents as [LocalAgent, LocalAgent, LocalAgent]
+  const job = { id: 'only', tasks: [{ name: 'main', process: { command: ['sleep', '3600'] } }] }
+  assert.is((await first.request('POST', '/v1/jobs', job)).status, 201)
+  await third.terminate()
+  const answer = await first.request('PUT', '/v1/jobs/only', { ...job, singleton: true })
+  assert.is(answer.status, 200, await answer.text())
+  const namesNode = async () =>
+    (await findings(first, 'singleton-waits')).some(({ say }) => /job only .*n3 may/.test(say))
+  await until(namesNode, 'the doctor names the stopped node', patienceMs)
+  third.start()
+  const isQuiet = async () => (await findings(first, 'singleton-waits')).length === 0
+  await until(isQuiet, 'the finding ends', patienceMs)
+})
+
 doctor.run()

@@ -13,7 +13,7 @@ import {
   optional,
   text,
 } from '../../../protocol/base/schema.ts'
-import type { JobView, NodeView } from '../../../protocol/contract/view.ts'
+import type { AllocationView, JobView, NodeView } from '../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { conditionsSchema } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
@@ -105,6 +105,10 @@ export interface Facts {
   /** A snapshot has none, because their state depends on who is alive. */
   readonly jobs?: readonly JobView[]
   readonly volumes?: readonly VolumeView[]
+  /** The instances that are placed and have not started. */
+  readonly pending?: readonly AllocationView[]
+  /** The time of the cluster. */
+  readonly now?: number
   /** The newest rotation. `ageMs` counts from its start, and `hasGrace` says that the earlier key still counts. */
   readonly rotation?: { key: string; ageMs: number; hasGrace: boolean } | undefined
 }

@@ -1,12 +1,37 @@
 /** These rules name the jobs that wait for absent nodes. Nodes that were stopped cleanly count, too. */
+import { millisOf } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../protocol/placement/job/strict.ts'
 import { majorityOf } from '../../../protocol/placement/strict/voters.ts'
 import { named } from '../../base/named.ts'
 import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
-import { problem, type Rule } from './rule.ts'
+import { problem, type Rule, warning } from './rule.ts'
 
-export const waitRules: readonly Rule[] = [lostQuorum, absentVolumes]
+/** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
+const leaseWaitMs = 60_000
+
+export const waitRules: readonly Rule[] = [singletonWaits, absentVolumes]
+
+/** A lost quorum explains the wait of every singleton. */
+function singletonWaits(facts: Facts): Finding[] {
+  const withoutQuorum = lostQuorum(facts)
+  return withoutQuorum.length > 0 ? withoutQuorum : heldInstances(facts)
+}
+
+/** The node of an instance knows what it waits for, such as the first election or a node with an older version. */
+function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
+  const names = new Map(nodes.map((node) => [node.id, nameOf(node)]))
+  return pending
+    .filter(({ body }) => body.isStrict && body.runningSince === null && body.reason !== null)
+    .slice(0, findingsMax)
+    .map(({ member, body: { job, slot, reason, createdStamp } }) => {
+      const node = names.get(member) ?? member
+      const finding = now - millisOf(createdStamp) > leaseWaitMs ? problem : warning
+      const say = `Slot ${slot} of the job ${job} must never run twice, and has not started on ${node}: ${reason}.`
+      const todo = `Start the nodes that it waits for. \`starling why ${job}\` says more.`
+      return { ...finding('singleton-waits', say, todo), node }
+    })
+}
 
 function lostQuorum({ nodes, jobs = [] }: Facts): Finding[] {
   const voters = nodes.filter(({ votes }) => votes)
