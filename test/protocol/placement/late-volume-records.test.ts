@@ -6,7 +6,7 @@ import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { volumeIsElsewhere } from '../../../protocol/placement/fit/feasibility.ts'
 import type { Written } from '../../../protocol/placement/state/context.ts'
 import { RebalanceRecords } from '../../../protocol/placement/state/rebalance.ts'
-import { Volumes } from '../../../protocol/placement/state/volumes.ts'
+import { givenUpRank, Volumes } from '../../../protocol/placement/state/volumes.ts'
 import { OwnVolumes } from '../../../protocol/placement/volumes/own-volumes.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
@@ -61,12 +61,17 @@ function recover(agents: Agents, { member, id: volume }: VolumeView): Entry {
   return entryOf(agents, kinds.volumeDeletion.key(member, volume))
 }
 
-/** The volumes of another host, which has only these records. */
-function hostWith(...entries: Entry[]): OwnVolumes {
+/** What another host knows, which has only these records. */
+function knownFrom(...entries: Entry[]) {
   const states = new Map([['host', 'alive' as const]])
   const context = contextOf({ self: 'host', records: new Map(entries), states, write: () => {} })
   const known = new Volumes(context, new RebalanceRecords(context))
   for (const [key] of entries) known.refresh(key)
+  return { context, known }
+}
+
+function hostWith(...entries: Entry[]): OwnVolumes {
+  const { context, known } = knownFrom(...entries)
   return new OwnVolumes(context, known, { committed: { cpu: 0, memory: 0, disk: 0, gpu: 0 } })
 }
 
@@ -114,5 +119,29 @@ late(
     assert.is(refusal(defaultConfig.tombstoneTtlMs), undefined, 'its tombstone may have expired')
   },
 )
+
+late('a recovered volume that took a later generation does not outdate its successor', () => {
+  const [agents, old] = begin()
+  copy(agents, old, 'a')
+  const recovery = recover(agents, old)
+  const next = inUse(agents)
+  const [key, written] = recordOf(agents, old)
+  // Its node has superseded a rival before it heard of the recovery.
+  const follows = { member: 'x', volume: 'rival', at: agents.now, copiedAt: null, generation: 1 }
+  const later = { ...written, body: { ...(written.body as object), follows } }
+  const { known } = knownFrom([key, later], recovery, recordOf(agents, next))
+  assert.is(known.isGivenUp(next.member, next.id), false)
+  assert.is(known.isGivenUp(old.member, old.id), true)
+})
+
+late('an instance on a recovered volume ranks last, also before its node knows that', () => {
+  const [agents, old] = begin()
+  copy(agents, old, 'a')
+  const instance = agents.core(someone(agents)).view().allocation(old.allocation!)!
+  const inUseThere = recordOf(agents, old)
+  const recovery = recover(agents, old)
+  assert.is(knownFrom(inUseThere).known.rankOf(instance), 0)
+  assert.is(knownFrom(inUseThere, recovery).known.rankOf(instance), givenUpRank)
+})
 
 late.run()
