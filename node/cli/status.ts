@@ -131,7 +131,7 @@ function head({ job, runs, why, allocations, download }: Status): string {
   const notes = [
     why.note,
     download,
-    outOfReach(allocations),
+    outOfReach(job, allocations),
     job.mixedImages,
     ...pinnedImages(job),
   ].filter((each) => each !== undefined)
@@ -146,12 +146,15 @@ function pinnedImages({ spec, images }: Job): string[] {
 }
 
 /** A version counts as successful without the nodes that are gone, on which an earlier one may still run. */
-function outOfReach(allocations: readonly Allocation[]): string | undefined {
+function outOfReach(job: Job, allocations: readonly Allocation[]): string | undefined {
   const old = allocations.filter(({ state, current }) => state === 'lost' && !current)
   if (old.length === 0) return undefined
   const nodes = [...new Set(old.map(({ node }) => node))]
   const [verb, back] = nodes.length === 1 ? ['does', 'it is'] : ['do', 'they are']
-  return `${named(nodes)} ${verb} not answer, and may still run an earlier version until ${back} back`
+  // After a revert, the newest version is the one that should no longer run.
+  const isNewest = old.some(({ version }) => version === job.version)
+  const what = isNewest ? `version ${job.version}` : 'an earlier version'
+  return `${named(nodes)} ${verb} not answer, and may still run ${what} until ${back} back`
 }
 
 function scheduleHead(
@@ -244,10 +247,13 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
   if (newest?.state === 'paused') return [`\`starling resume ${id}\` lets the roll-out go on`]
   if (newest?.state === 'reverted' && newest.runs === undefined)
     return [`\`starling rollback ${id}\` says how the earlier value is set again`]
-  if (newest?.state === 'reverted' || newest?.state === 'failed')
-    return [...(output ? [output] : []), `fix the job and run it again: \`starling run FILE\``]
-  if (why.slots.some(({ state }) => state === 'waiting'))
-    return [`\`starling why ${id}\` shows what each node lacks`]
+  const waits = why.slots.some(({ state }) => state === 'waiting')
+    ? [`\`starling why ${id}\` shows what each node lacks`]
+    : []
+  const fix = [...(output ? [output] : []), 'fix the job and run it again: `starling run FILE`']
+  if (newest?.state === 'reverted') return [...waits, ...fix]
+  if (newest?.state === 'failed') return fix
+  if (waits.length > 0) return waits
   const isBroken = job.state !== 'running' && job.state !== 'complete'
   return isBroken && output ? [output] : []
 }

@@ -64,6 +64,24 @@ test('status says where an earlier version may still run', () => {
   assert.match(shown, 'n3 does not answer, and may still run an earlier version until it is back')
 })
 
+function revertedStatus(allocations: Allocation[], slots: object[]): string {
+  const job = { ...web, state: 'pending', version: '2', spec: { tasks: [] } }
+  const deployments = [{ job: 'web', version: '2', state: 'reverted', runs: '1' }]
+  const why = { job: 'web', steward: null, slots }
+  return showStatus({ job, allocations, deployments, why, runs: [], outputs: [] }, 1000)
+}
+
+test('status says where a reverted version may still run', () => {
+  const bad = allocation('bad', 1, { state: 'lost', current: false, node: 'n3', version: '2' })
+  assert.match(revertedStatus([bad], []), 'n3 does not answer, and may still run version 2 until')
+})
+
+test('status points to `why` if a slot waits after a revert', () => {
+  const waiting = { slot: 0, state: 'waiting', reason: 'quota: shop would be over its limit' }
+  assert.match(revertedStatus([], [waiting]), '`starling why web`')
+  assert.not.match(revertedStatus([], []), '`starling why web`')
+})
+
 test('status names the recovery of a volume whose node is gone, if it has a copy', () => {
   const job = { ...web, state: 'pending', version: '1', spec: { tasks: [] } }
   const why = { job: 'web', steward: null, slots: [] }
