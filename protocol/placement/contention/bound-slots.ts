@@ -1,6 +1,7 @@
 /**
  * The slots without an instance that can run on one node only: their volume is there, or no other node meets their
  * constraints, has their devices, or has their port free. It follows from the records, so all stewards see the same.
+ * A slot of such a job that has shrunk in a roll-out is listed too, with the room that a revert would need back.
  *
  * Like the ledger it is made at the first question, and later only the jobs that have changed are looked at again.
  */
@@ -16,15 +17,19 @@ import {
   slotResources,
   stablePortNames,
 } from '../../records/job/job.ts'
+import { greatest, isNothing, type Resources, subtract } from '../../records/job/resources.ts'
 import { hasKeptVolumes, hasVolumesOf } from '../../records/job/volume.ts'
 import { refusalOf, requirementsOf } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
+import { fallbackOf } from '../job/proven-version.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { numberedPorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
+import { ofSlot } from '../state/placed-list.ts'
+import { beforeRollout } from './revert-room.ts'
 
 export interface BoundSlot {
   readonly job: Job
@@ -32,6 +37,8 @@ export interface BoundSlot {
   readonly member: MemberId
   /** Its data is there. Another node that fits may come for the others, but never for this one. */
   readonly hasVolume: boolean
+  /** Set if the entry stands only for what a revert would need beyond the current version. */
+  readonly forRevert?: Resources
 }
 
 /** So many slots of one job are looked at. The others follow as these are placed. */
@@ -104,7 +111,7 @@ export class BoundSlots {
     const job = this.#inventory.job(id)
     const before = this.#byJob.get(id) ?? none
     const isKept = job !== undefined && mayBeBound(job.spec)
-    const after = isKept ? this.#slotsOf(job) : none
+    const after = isKept ? [...this.#slotsOf(job), ...this.#shrunkSlotsOf(job)] : none
     if (isKept) this.#byJob.set(id, after)
     else this.#byJob.delete(id)
     for (const member of new Set([...before, ...after].map((each) => each.member))) {
@@ -138,6 +145,25 @@ export class BoundSlots {
     const member = free === undefined ? undefined : this.#onlyNodeFor(job, free, live)
     if (member !== undefined) bound.push({ job, slot: free!, member, hasVolume: false })
     return bound
+  }
+
+  #shrunkSlotsOf(job: Job): readonly BoundSlot[] {
+    const fallback = fallbackOf(job)
+    if (fallback === undefined) return none
+    const need = slotResources(job.spec)
+    const forRevert = subtract(greatest(slotResources(fallback.spec), need), need)
+    if (isNothing(forRevert)) return none
+    const all = this.#inventory.allocationsOf(job.id)
+    const hasVolume = hasVolumesOf('slot', job.spec)
+    const shrunk: BoundSlot[] = []
+    for (let slot = 0; slot < job.count && shrunk.length < slotsMax; slot++) {
+      const own = ofSlot(all, slot)
+      const before = beforeRollout(job, own)
+      if (before === undefined || isLive(before.body.state)) continue
+      const { member } = before
+      if (own.at(-1)!.member === member) shrunk.push({ job, slot, member, hasVolume, forRevert })
+    }
+    return shrunk
   }
 
   /** Returns the node that could take the slot if no other job ran there, unless there are several. */

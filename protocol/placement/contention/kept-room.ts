@@ -55,7 +55,7 @@ export class KeptRoom {
     const all = this.#sources.bound.on(member)
     if (all.length === 0) return false
     const { job, slotSearch, contest } = this.#asking
-    const own = all.filter((each) => each.job.id === job.id)
+    const own = all.filter((each) => each.job.id === job.id && each.forRevert === undefined)
     if (own.some(({ slot, hasVolume }) => hasVolume && slot === this.#slot)) return false
     const candidate = slotSearch.candidate(member)
     if (slotSearch.refusal(candidate, this.#slot) !== undefined) return false
@@ -70,7 +70,9 @@ export class KeptRoom {
     const first = this.#displaced(rivals, candidate)
     if (first === undefined) return false
     const node = candidate.node?.name ?? member
-    this.reason ??= `${first.job.id} comes first on ${node}, since it can run only there`
+    this.reason ??= first.forRevert
+      ? `${first.job.id} keeps its room on ${node} until its new version has proved itself`
+      : `${first.job.id} comes first on ${node}, since it can run only there`
     return true
   }
 
@@ -90,8 +92,8 @@ export class KeptRoom {
     let free = candidate.free
     let soonFree = ending.reduce((sum, { body }) => add(sum, body.resources), free)
     for (const rival of rivals) {
-      const need = slotResources(rival.job.spec)
-      const ports = this.#portsOf(rival.job, rival.slot)
+      const need = rival.forRevert ?? slotResources(rival.job.spec)
+      const ports = rival.forRevert ? [] : this.#portsOf(rival.job, rival.slot)
       const isHopeless =
         (shortage(need, soonFree) ?? deviceShortage(need, soonFree, node?.devices)) !== undefined ||
         ports.some((port) => takenPorts.includes(port))
@@ -110,7 +112,8 @@ export class KeptRoom {
   }
 
   /** A slot that waits for something else, such as another job or its quota, keeps no room. One that backs off does. */
-  #isWanted({ job, slot, member }: BoundSlot): boolean {
+  #isWanted({ job, slot, member, forRevert }: BoundSlot): boolean {
+    if (forRevert !== undefined) return true
     const { inventory } = this.#sources
     if (isMisplaced(job.spec, member, inventory.node(member))) return false
     const use = useOf(slotResources(job.spec))

@@ -21,6 +21,7 @@ import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import { firmSlotsOf } from './promise.ts'
+import { beforeRollout } from './revert-room.ts'
 import { growthOf, isNone, most, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface FolderUse {
@@ -104,6 +105,7 @@ export class Ledger {
   /**
    * A slot counts once, with the most that one of its instances takes, so a folder at its limit can still roll out and
    * be drained. The slot keeps its place while its node is lost, and that of a service also between two instances.
+   * During a roll-out it also keeps what a revert would need.
    */
   heldBy(id: JobId, slot: number): Use {
     const job = this.#inventory.job(id)
@@ -113,6 +115,8 @@ export class Ledger {
     // An instance that has ended keeps nothing while an older one runs in its slot.
     const mayKeep = newest !== undefined && (counted.length === 0 || !isEnded(newest.body.state))
     if (mayKeep && keepsPlace(job, newest)) counted.push(newest)
+    const before = counted.length > 0 ? beforeRollout(job, all) : undefined
+    if (before !== undefined) counted.push(before)
     return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
   }
 

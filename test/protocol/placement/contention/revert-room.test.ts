@@ -1,0 +1,84 @@
+/** A version that asks for less keeps the room and the quota of the old one until it has proved itself. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { Agents } from '../../worlds/agents.ts'
+import { second, setQuota } from './scarce.ts'
+
+const room = suite('protocol/placement/contention/revert-room')
+
+function job(id: string, memory: number, fields = {}) {
+  const main = { name: 'main', process: { command: [id] }, resources: { memory, cpu: 10 } }
+  const update = { minHealthyTime: '20s' }
+  return { id, tasks: [main], update, restart: { attempts: 0 }, ...fields }
+}
+
+function sizes(agents: Agents, id: string): number[] {
+  const all = agents.core('a').view().allocations({ job: id })
+  return all.filter(({ state }) => state === 'running').map(({ body }) => body.resources.memory)
+}
+
+const volumes = [{ name: 'data', size: 100 }]
+const pinned = [{ attribute: 'node.id', operator: '=', value: 'a' }]
+const stopFirst = { minHealthyTime: '20s', order: 'stop-first' }
+const cases = {
+  'a volume on a full node': { memory: 1000, fields: { volumes } },
+  'a constraint on a full node': {
+    memory: 1000,
+    fields: { constraints: pinned, update: stopFirst },
+  },
+  'a volume under a quota': { memory: 8000, limit: 1000, fields: { volumes } },
+  'a singleton under a quota': { memory: 8000, limit: 1000, fields: { singleton: true } },
+  'a plain service under a quota': { memory: 8000, limit: 1000, fields: {} },
+}
+
+/** `shop/db` shrinks from 600 to 200 MiB, while slots of `shop/w` wait. */
+function shrink({ memory, limit, fields }): Agents {
+  const agents = new Agents({ seed: 1 })
+  agents.start('a', { memory, disk: 1000 })
+  agents.advance(20 * second)
+  if (limit !== undefined) setQuota(agents, 'shop', { limit: { memory: limit } })
+  agents.submit('a', job('shop/db', 600, fields))
+  agents.advance(60 * second)
+  agents.submit('a', job('shop/w', 200, { count: 6 }))
+  agents.advance(10 * second)
+  agents.submit('a', job('shop/db', 200, fields))
+  agents.advance(10 * second)
+  assert.ok(sizes(agents, 'shop/db').includes(200))
+  return agents
+}
+
+for (const [name, setting] of Object.entries(cases)) {
+  room(`${name}: a revert finds its room`, () => {
+    const agents = shrink(setting)
+    for (let i = 0; i < 60; i++) {
+      const all = agents.core('a').view().allocations({ job: 'shop/db' })
+      for (const { state, body } of all)
+        if (state === 'running' && body.resources.memory === 200) agents.exit('a', body.id, 3)
+      agents.advance(2 * second)
+    }
+    assert.equal(sizes(agents, 'shop/db'), [600])
+    assert.is(sizes(agents, 'shop/w').length, 2)
+  })
+
+  room(`${name}: others get the room once the version has proved itself`, () => {
+    const agents = shrink(setting)
+    assert.is(sizes(agents, 'shop/w').length, 2)
+    agents.advance(20 * second)
+    assert.equal(sizes(agents, 'shop/db'), [200])
+    assert.is(sizes(agents, 'shop/w').length, 4)
+  })
+}
+
+room('a job that halves its size and doubles its count stays within its quota', () => {
+  const agents = new Agents({ seed: 1 })
+  agents.start('a', { memory: 8000 })
+  agents.advance(20 * second)
+  setQuota(agents, 'shop', { limit: { memory: 800 } })
+  agents.submit('a', job('shop/w', 400, { count: 2 }))
+  agents.advance(60 * second)
+  agents.submit('a', job('shop/w', 200, { count: 4 }))
+  agents.advance(120 * second)
+  assert.equal(sizes(agents, 'shop/w'), [200, 200, 200, 200])
+})
+
+room.run()
