@@ -262,5 +262,5 @@ export class Leases {
 
 export function needsMajority(voters: number, answering: number): string {
   const verb = answering === 1 ? 'answers' : 'answer'
-  return `waits for more than half of the ${voters} members; ${answering} ${verb}`
+  return `waits for a quorum, ${majorityOf(voters)} of ${voters} voters; ${answering} ${verb}`
 }

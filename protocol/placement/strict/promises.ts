@@ -41,13 +41,24 @@ export class Promises {
     this.#heardAt.set(member, now)
   }
 
-  /** Returns an allocation of the slot that may still run, so that this one may not begin. */
+  /**
+   * Returns an allocation of the slot that may still run, so that this one may not begin. One that has begun keeps its
+   * lease beside a later one that needs none: that runs in any case, and may never become healthy.
+   */
   rivalOf(
     { job, slot, id }: Pick<AllocationBody, 'job' | 'slot' | 'id'>,
     now: Millis,
   ): Placed | undefined {
-    return ofSlot(this.#init.inventory.allocationsOf(job), slot).find(
-      (rival) => rival.body.id !== id && !isEnded(rival.body.state) && this.mayRun(rival, now),
+    const all = ofSlot(this.#init.inventory.allocationsOf(job), slot)
+    const own = all.find(({ body }) => body.id === id)?.body
+    const mayShare = ({ isStrict, createdStamp }: AllocationBody): boolean =>
+      own?.state === 'running' && !isStrict && createdStamp > own.createdStamp
+    return all.find(
+      (rival) =>
+        rival.body.id !== id &&
+        !isEnded(rival.body.state) &&
+        !mayShare(rival.body) &&
+        this.mayRun(rival, now),
     )
   }
 

@@ -82,7 +82,7 @@ async function loseRack(site: Site): Promise<void> {
 
 async function loseMajority(site: Site): Promise<void> {
   site.destroy(4, 6)
-  await site.expect('ledger has stopped', 'starling why ledger', /waits for more than half/)
+  await site.expect('ledger has stopped', 'starling why ledger', /waits for a quorum/)
   await site.expect('web is whole on the last node', 'starling ps', runsOn('web', '1', 3))
   site.follow('disasters.md', 'The majority is gone')
   await site.expect('ledger runs again', 'starling ps', runsOn('ledger', '1'))

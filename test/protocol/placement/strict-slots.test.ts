@@ -57,6 +57,32 @@ strictSlots('an agent that is back in time goes on with its task', () => {
   assert.is(agents.starts.length, 1)
 })
 
+strictSlots('an instance keeps its lease beside a newer one that needs none', () => {
+  const agents = new Agents({})
+  for (const member of 'abc') agents.start(member)
+  agents.advance(20 * second)
+  agents.submit('a', { id: 'one', singleton: true })
+  agents.advance(20 * second)
+  const before = host(agents)
+  const [instance] = agents.tasks((id) => id)
+  const other = [...'abc'].find((member) => member !== before)!
+  // This world reports no health checks, so the new version is never healthy.
+  const checks = [{ type: 'command', command: ['true'], for: 'readiness' }]
+  agents.submit('a', {
+    id: 'one',
+    constraints: [{ attribute: 'node.id', operator: '=', value: other }],
+    tasks: [task({ checks })],
+    update: { healthyDeadline: '10s', progressDeadline: '15s' },
+  })
+  agents.advance(2 * second)
+  assert.is(agents.tasks().length, 2)
+  const rest = [...'abc'].filter((member) => member !== other)
+  agents.network.partition([other], rest)
+  agents.advance(8 * leaseMs)
+  assert.is(agents.core(before).view().job('one')!.deployment!.state, 'reverted')
+  assert.ok(agents.tasks((id) => id).includes(instance!))
+})
+
 strictSlots('if its node is lost, others wait until it has surely ended there', () => {
   const agents = start()
   const before = host(agents)
@@ -93,7 +119,7 @@ strictSlots('a minority stops it, the majority starts it, and it stays there aft
   const after = host(agents)
   assert.ok(majority.includes(after), after)
   const [slot] = agents.core(before).view().why('one')!.slots
-  assert.is(slot!.reason, 'waits for more than half of the 5 members; 2 answer')
+  assert.is(slot!.reason, 'waits for a quorum, 3 of 5 voters; 2 answer')
   agents.network.healAll()
   agents.advance(60 * second)
   assert.equal(agents.tasks(), [`one.0@${after}`])
