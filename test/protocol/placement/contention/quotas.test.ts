@@ -180,11 +180,18 @@ quotas('empty slots that have outgrown their places do not keep each other waiti
   assert.equal(counts(agents, 'shop/web', 'shop/other'), [2, 0])
 })
 
+/** Otherwise a slot keeps the size of its proven version during a roll-out. */
+function giveUpPlaces(agents, id: string): void {
+  ask(agents, { type: 'scale-job', job: id, count: 0, ifMatch: null, copies: null })
+  agents.advance(2 * stopMs)
+}
+
 quotas('a lost slot gets the new version if the proven one no longer fits the limit', () => {
   const agents = start('abc')
   setQuota(agents, 'shop', { limit: { cpu: 1500 } })
   submit(agents, job('shop/web', 1))
   agents.advance(15_000)
+  giveUpPlaces(agents, 'shop/web')
   submit(agents, job('shop/web', 1, { update: { minHealthyTime: '5m', order: 'stop-first' } }, 400))
   agents.advance(2 * stopMs)
   submit(agents, job('shop/other', 1))
@@ -202,6 +209,7 @@ quotas('why names the limit that keeps the proven version out of a lost slot', (
   const agents = start('ab')
   setQuota(agents, 'shop', { limit: { cpu: 2000 } })
   submit(agents, job('shop/web', 1, {}, 1000), 15 * second)
+  giveUpPlaces(agents, 'shop/web')
   const update = { minHealthyTime: '5m', order: 'stop-first', autoRevert: false }
   submit(agents, job('shop/web', 1, { update }, 400), 2 * stopMs)
   submit(agents, job('shop/other', 1, {}, 1500))
