@@ -21,6 +21,8 @@ export interface Knowledge {
   readonly isProven: boolean
   /** It knew that the slot is to continue from a copy of the volume. */
   readonly isRecovered: boolean
+  /** It knew that somebody has deleted the volume's successor, and so has ended its recovery. */
+  readonly isRecoveryEnded: boolean
   /** It took the node of the volume for gone. */
   readonly isAway: boolean
   /** The last archive of the newest copy. */
@@ -58,6 +60,7 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
     hasData: hasData || isRemoved,
     isProven: isOfSlot && body.isUsed && body.move === undefined && deletion === undefined,
     isRecovered: isOfSlot && deletion?.goesOn === true,
+    isRecoveryEnded: deletion?.isKept === true && deletion.stopsInstance === true,
     isAway: !isPresent(view.memberState(holder)),
     copy: copies.sort((a, b) => b.at - a.at)[0]?.archives.at(-1),
   }

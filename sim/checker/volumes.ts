@@ -244,8 +244,11 @@ export class VolumeChecker implements VolumeWatcher {
     // One side of a network partition may delete a volume that the other side has moved meanwhile.
     const isKnown = (each: Tracked) => !each.isDeleted && knew?.get(each)?.hasData === true
     if (!copies.some(isKnown)) return 'partitioned'
-    // The record of the new volume is what tells people of the loss.
-    if (body?.follows === undefined) return undefined
+    // The record of the new volume is what tells people of the loss, unless they have deleted the successor.
+    if (body?.follows === undefined) {
+      const wasDeleted = [...slot.volumes].some((each) => each.isDeleted && each.body?.follows)
+      return wasDeleted && known.some((each) => each.isRecoveryEnded) ? 'deleted' : undefined
+    }
     // The other side of a network partition began while this one was on trial, and is not known to have been healthy.
     const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
     if (isRival && !known.some(({ wasHealthy }) => wasHealthy)) return 'partitioned'

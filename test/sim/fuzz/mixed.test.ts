@@ -40,6 +40,7 @@ const special = {
   8548: 'a node with a wrong clock counts available instances',
   8863: 'an archive is restored into the successor of a recovered volume',
   9316: 'the loss of a node is confirmed late',
+  9526: 'the successor is deleted while the recovered volume is in use behind a network partition',
 }
 const seeds = [...seedsOf(1, 40), ...Object.keys(special).map(Number)]
 const accepted = new Set()
