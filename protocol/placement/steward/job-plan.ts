@@ -10,6 +10,7 @@ import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
 import type { OpenMove } from '../state/rebalance.ts'
+import type { replacedTooOften } from './churn.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
@@ -143,6 +144,7 @@ export type WaitReason =
   | typeof waitsForSlot0
   | typeof volumeIsMoving
   | typeof waitsForTrial
+  | typeof replacedTooOften
   | Missing
 
 export interface Wait {

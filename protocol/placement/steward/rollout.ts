@@ -18,6 +18,7 @@ import { hasCanaries, mayTry, nameOfNewest } from '../job/deployment.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { canariesOf, minHealthyOf, stopsFirst } from '../job/update-policy.ts'
+import { replacedTooOften } from './churn.ts'
 import {
   type ReconcileInput,
   type SlotToMove,
@@ -180,7 +181,7 @@ function isOutdated(view: SlotView): view is Outdated {
  */
 function isUnderWay({ verdict, unprovenUntil }: SlotView): boolean {
   if (verdict.type === 'wait')
-    return ['asked', 'stopping', volumeIsMoving].includes(verdict.wait.reason)
+    return ['asked', 'stopping', volumeIsMoving, replacedTooOften].includes(verdict.wait.reason)
   if (verdict.type === 'place' && verdict.isChanging) return true
   return unprovenUntil !== undefined
 }

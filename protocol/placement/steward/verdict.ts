@@ -17,6 +17,7 @@ import { madeWayForChange, madeWayForUpdate, reasonOf, wasRetired } from '../job
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
+import { pacedUntil, replacedTooOften } from './churn.ts'
 import {
   type AllocationToStop,
   type ReconcileInput,
@@ -84,7 +85,7 @@ export function viewSlot(
   const live = remaining.filter((each) => isLive(each.body.state) && !stopping.has(each.body.id))
   const isHealthy = live.some((each) => each.body.healthy && statusOf(each.member).type === 'here')
   const failure = failureOf(job, placed)
-  const verdict = judge({ slot, placed, remaining, live }, input, stop)
+  const verdict = paced(judge({ slot, placed, remaining, live }, input, stop), placed, input.now)
   return {
     slot,
     verdict,
@@ -95,6 +96,12 @@ export function viewSlot(
     failures: failure?.failures ?? 0,
     unprovenUntil: unprovenUntil(verdict, input),
   }
+}
+
+function paced(verdict: Verdict, placed: readonly Placed[], now: Millis): Verdict {
+  if (verdict.type !== 'place' && verdict.type !== 'outdated') return verdict
+  const until = pacedUntil(placed, now)
+  return until === undefined ? verdict : waiting(verdict.slot, replacedTooOften, until)
 }
 
 function isTrial(verdict: Verdict, live: readonly Placed[], job: Job): boolean {
@@ -168,7 +175,9 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   const isUpToDate = isCurrent(job, chosen.body)
   const leftBehind = live.find((each) => isLeftBehind(each, input))
   // This comes first, or a new version on the same draining node would be placed elsewhere and stopped without end.
-  if (isUpToDate && !chosen.body.healthy && leftBehind !== undefined) {
+  // The successor of a healthy canary is left alone, or that would be replaced without end.
+  const servesNew = live.some(({ body }) => body.healthy && isCurrent(job, body))
+  if (isUpToDate && !servesNew && leftBehind !== undefined) {
     stop.push({ placed: chosen, reason: 'its slot has to leave a draining node first' })
     return waiting(slot, 'stopping')
   }

@@ -269,6 +269,26 @@ rules('a version is not successful before each slot of its roll-out has run it',
     assert.is(plan(of, ['0@a running+', ...second], { isWaiting }).proof, proof, rule)
 })
 
+rules('the successor of a healthy canary on a draining node is not stopped', () => {
+  const written = ['0@drained1 running+ old', '0@drained1 running+ id=canary', '0@b starting']
+  const { stop } = plan(job({ wasProven: true, update: { canary: 1 } }), written)
+  assert.equal(
+    stop.map(({ placed }) => placed.body.id),
+    ['web.0.drained1'],
+  )
+})
+
+rules('a slot gets at most four allocations in a second', () => {
+  const ended = (count: number, age: number) =>
+    Array.from({ length: count }, (_, i) => `0@a complete id=${i} age=${age}`)
+  check([
+    ['three', {}, ended(3, 100), 'place 0'],
+    ['four', {}, ended(4, 100), 'wait 0 its last instances ended as soon as they were placed 900'],
+    ['a second later', {}, ended(4, 1000), 'place 0'],
+    ['by a clock that is far ahead', {}, ended(4, -60_000), 'place 0'],
+  ])
+})
+
 rules('a drain while the new version fails moves what is there', () => {
   const written = ['0@a running+ old', '0@b failed', '1@drained1 running+ old', '2@c running+ old']
   assert.is(
