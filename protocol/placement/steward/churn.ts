@@ -1,6 +1,7 @@
 /**
- * Limits how fast a slot gets new allocations. Only a failure has a back-off. But a host that has older records than the
- * steward may end each new allocation at once, as a duplicate. Without a limit the two would repeat that at network speed.
+ * Limits how fast a slot gets new allocations. Only a failure has a back-off. But a host that has older records than
+ * the steward may end each new allocation at once, as a duplicate. Without a limit the two would repeat that at network
+ * speed.
  */
 import { type Millis, millisOf } from '../../base/id.ts'
 import type { Placed } from '../state/placed.ts'
