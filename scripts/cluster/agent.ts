@@ -16,6 +16,8 @@ export interface AgentInit {
   readonly wrap: readonly string[]
   readonly flags: readonly string[]
   readonly env: NodeJS.ProcessEnv
+  /** `scripts/starling` of another checkout. @default that of this one */
+  readonly program?: string | undefined
 }
 
 export class LocalAgent {
@@ -24,11 +26,14 @@ export class LocalAgent {
   readonly api: string
   readonly peer: string
   readonly logFile: string
+  /** What the next start runs. Another one upgrades the agent. */
+  program: string
   child: ChildProcess | undefined
   readonly #init: AgentInit
 
   constructor(init: AgentInit) {
     this.#init = init
+    this.program = init.program ?? program
     this.name = init.name
     this.data = init.data
     this.api = `http://127.0.0.1:${init.apiPort}`
@@ -52,7 +57,7 @@ export class LocalAgent {
     const log = openSync(this.logFile, 'a')
     const [first, ...args] = [
       ...wrap,
-      ...[program, 'agent', '--name', name, '--data', data, '--key', keyFile],
+      ...[this.program, 'agent', '--name', name, '--data', data, '--key', keyFile],
       ...['--api', this.api.slice('http://'.length), '--listen', this.peer],
       ...(seeds.length > 0 ? ['--join', seeds.join(',')] : []),
       ...this.#init.flags,

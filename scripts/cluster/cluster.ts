@@ -19,6 +19,8 @@ export interface ClusterOptions {
   readonly cpu?: number
   readonly memory?: number
   readonly runtime?: 'auto' | 'process' | 'docker'
+  /** `scripts/starling` of another checkout, which makes the key and runs the agents. @default that of this one */
+  readonly program?: string
   /** Further flags of `starling agent`. */
   readonly flags?: readonly string[]
   /** Milliseconds between two starts. @default 150 */
@@ -43,7 +45,7 @@ export class LocalCluster {
     this.#options = options
     this.directory = mkdtempSync(join(tmpdir(), 'starling-cluster-'))
     this.keyFile = join(this.directory, 'cluster.key')
-    const made = spawnSync(program, ['init', this.keyFile], { encoding: 'utf8' })
+    const made = spawnSync(options.program ?? program, ['init', this.keyFile], { encoding: 'utf8' })
     if (made.status !== 0) throw new Error(`starling init failed: ${made.stderr}`)
   }
 
@@ -88,6 +90,7 @@ export class LocalCluster {
         ...flags,
       ],
       env,
+      program: this.#options.program,
     })
     this.agents.push(agent)
     await this.#options.reach?.(index, apiPort!)
