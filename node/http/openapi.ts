@@ -7,6 +7,8 @@ import { jsonLinesType } from './stream.ts'
 
 type Json = { [name: string]: unknown }
 
+const pathParameter = /:(\w+)/g
+
 export function describeApi(routes: readonly Route[], version: string): Json {
   const components = new Map<string, JsonSchema>()
   const refer = (shape: Shape): Json => {
@@ -15,7 +17,7 @@ export function describeApi(routes: readonly Route[], version: string): Json {
   }
   const paths: { [path: string]: Json } = {}
   for (const route of routes) {
-    const path = route.path.replace(/:([a-z]+)/g, '{$1}')
+    const path = route.path.replace(pathParameter, '{$1}')
     paths[path] = { ...paths[path], [route.method.toLowerCase()]: describeRoute(route, refer) }
   }
   refer(problemShape)
@@ -37,7 +39,7 @@ export function describeApi(routes: readonly Route[], version: string): Json {
 }
 
 function describeRoute(route: Route, refer: (shape: Shape) => Json): Json {
-  const inPath = [...route.path.matchAll(/:([a-z]+)/g)].map(([, name]) => ({
+  const inPath = [...route.path.matchAll(pathParameter)].map(([, name]) => ({
     name,
     in: 'path',
     required: true,
