@@ -16,6 +16,7 @@ import type { Logger } from './base/logger.ts'
 import type { TaskWatch } from './conditions/task-watch.ts'
 import type { TaskFiles } from './documents/task-files.ts'
 import type { Driver } from './driver.ts'
+import { Format1Tasks } from './formats/format-1-tasks.ts'
 import { isLoopback } from './http/auth.ts'
 import { AccountTokens } from './identity/account-token.ts'
 import { type DataDirectory, journaledAddresses } from './identity/data-directory.ts'
@@ -69,6 +70,7 @@ export interface Adapters {
   readonly transfers: VolumeTransfers
   readonly trust: Trust
   readonly upgrader: Upgrader
+  readonly format1Tasks: Format1Tasks
   /** What is done about the journal, volumes, images, stopped containers and versions now and then. */
   readonly diskChores: readonly Chore[]
 }
@@ -130,7 +132,7 @@ export function createDiskParts(
   { settings, directory, driver, logger }: AdapterInit,
   around: Pick<Adapters, 'network' | 'runtimes' | 'artifacts'> &
     Pick<UpgraderInit, 'view' | 'isReady' | 'api' | 'onChanged'>,
-): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'diskChores'> {
+): Pick<Adapters, 'volumes' | 'transfers' | 'upgrader' | 'format1Tasks' | 'diskChores'> {
   const { network, artifacts } = around
   const volumes = new VolumeDirectories(settings.data, artifacts)
   const tell = (event: Event) => driver.tell(event)
@@ -141,15 +143,22 @@ export function createDiskParts(
     setAside: directory.setAside,
     fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
   })
+  const format1Tasks = new Format1Tasks({
+    listed: directory.inherited?.tasks ?? [],
+    view: around.view,
+    request: (command) => driver.request(command),
+  })
   const diskChores = [
     upgrader,
+    format1Tasks,
     new DiskWatch({ journal: directory.journal, driver, logger }),
     new VolumeCopies(init),
     new VolumeSizes(init),
     new WorkCare(settings.data, around.view),
     new EngineCare({ ...around, settings, logger }),
   ]
-  return { volumes, transfers: new VolumeTransfers(volumes, network, tell), upgrader, diskChores }
+  const transfers = new VolumeTransfers(volumes, network, tell)
+  return { volumes, transfers, upgrader, format1Tasks, diskChores }
 }
 
 export function createNames(

@@ -72,7 +72,7 @@ import { whatIfRoutes } from './what-if/routes.ts'
 
 export interface BackendParts {
   readonly self: MemberId
-  readonly directory: Pick<DataDirectory, 'keyring' | 'roster' | 'setAside' | 'journal'>
+  readonly directory: Pick<DataDirectory, 'keyring' | 'roster' | 'setAside' | 'journal' | 'formats'>
   readonly trust: Pick<Trust, 'decisions' | 'troubles' | 'soundKeys'>
   readonly taskAccess: Pick<TaskAccess, 'jobOfTask'>
   readonly settings: Settings
@@ -285,6 +285,7 @@ function troublesOf(parts: BackendParts, ingress: IngressMount): string[] {
   const clockAheadMs = view.node(parts.self)?.clockAheadMs ?? 0
   return [
     ...storageTroubles(parts.directory, view),
+    ...parts.directory.formats.troubles(view),
     ...parts.nodeWatch.troubles(),
     ...runtimes.troubles(),
     ...parts.trust.troubles(),

@@ -29,6 +29,7 @@ export function agentVerbs(program: Command): void {
 /** Rejects with an AgentError if a file or a program that the settings name would keep the agent from starting. */
 async function checkNamedThings(settings: Settings): Promise<void> {
   const { outlets, pools, oidc, certificate, ingress } = settings
+  await (await import('./formats/data-format.ts')).readFormat(settings.data)
   if (pools !== undefined) (await import('./autoscale/pools/config.ts')).readPoolsFile(pools)
   if (outlets !== undefined) (await import('./outlets/config.ts')).readOutlets(outlets)
   if (oidc !== undefined) (await import('./access/login/rules.ts')).readLoginSettings(oidc)

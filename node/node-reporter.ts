@@ -29,7 +29,7 @@ export interface NodeReporterInit {
   readonly settings: Settings
   readonly logger: Logger
   readonly driver: Driver
-  readonly directory: Pick<DataDirectory, 'journal' | 'setAside'>
+  readonly directory: Pick<DataDirectory, 'journal' | 'setAside' | 'formats'>
   readonly core: () => Core | undefined
   readonly machine: MachineAddresses
   readonly nodeWatch: Pick<NodeWatch, 'conditions' | 'troubles'>
@@ -88,6 +88,7 @@ export class NodeReporter {
     const { settings, network, runtimes, secrets, trust, names, upgrader, api } = this.#init
     const sources = [
       { troubles: () => storageTroubles(this.#init.directory, this.#init.core()?.view()) },
+      { troubles: () => this.#init.directory.formats.troubles(this.#init.core()?.view()) },
       this.#init.nodeWatch,
       runtimes,
       trust,

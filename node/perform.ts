@@ -33,6 +33,7 @@ import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import { after } from './base/timer.ts'
 import { variablesFrom } from './documents/bundles.ts'
 import { secretsIn, type TaskFiles } from './documents/task-files.ts'
+import type { Format1Tasks } from './formats/format-1-tasks.ts'
 import type { MachineAddresses } from './machine/addresses.ts'
 import type { Network } from './network/network.ts'
 import { formatHostPort } from './network/wire/address.ts'
@@ -78,6 +79,7 @@ export interface World {
   readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
   servicesNear(job: JobId): ServicePlaces
+  readonly format1Tasks: Pick<Format1Tasks, 'has'>
   slotAddress(job: JobId, slot: number): string | undefined
   /** Is called when the delay begins. Resolves when the clients of the allocation have left, or had their time. */
   awaitClients(stop: StopTask): Promise<void>
@@ -341,7 +343,19 @@ export class Performer {
     const services = Object.fromEntries(
       Object.entries(near).map(([name, place]) => [name, formatHostPort(place)]),
     )
-    return { ...effect, node, host, advertised, address, volumePaths, peers, endpoints, services }
+    const isOfFormat1 = this.#world.format1Tasks.has(effect.job, task)
+    return {
+      ...effect,
+      isOfFormat1,
+      node,
+      host,
+      advertised,
+      address,
+      volumePaths,
+      peers,
+      endpoints,
+      services,
+    }
   }
 
   async #stopTask(stop: StopTask): Promise<Event> {

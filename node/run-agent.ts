@@ -6,10 +6,12 @@ import { suspectsOf } from '../protocol/replication/set-aside.ts'
 import { Agent, type AgentInit } from './agent.ts'
 import { AgentError, bugExitCode } from './base/errors.ts'
 import { collectWhenCalm } from './base/garbage.ts'
+import { onUnreadableFile } from './base/json/note-file.ts'
 import { createLogger, type Logger } from './base/logger.ts'
 import { after } from './base/timer.ts'
 import type { InCloud } from './cloud/this-machine.ts'
 import { noteEnd } from './doctor/last-end.ts'
+import { withInheritedPolicy } from './formats/open-format.ts'
 import { type FetchKey, openDataDirectory } from './identity/data-directory.ts'
 import { becomeChildOfInit } from './init-process.ts'
 import type { Seeker } from './join/find.ts'
@@ -19,7 +21,7 @@ import { listenedOn } from './network/wire/address.ts'
 import { seekerOf } from './node-description.ts'
 import { loadRuntimes } from './runtime/factories.ts'
 import { evictSquatters } from './runtime/isolation/squatters.ts'
-import { type Flags, readSettings, type Settings } from './settings.ts'
+import { type Flags, isApiOpen, readSettings, type Settings } from './settings.ts'
 
 /** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
 const leaveMarginMs = 30_000
@@ -29,6 +31,12 @@ export async function runAgent(flags: Flags): Promise<void> {
   becomeChildOfInit()
   const settings = readSettings(flags, process.env)
   const logger = createLogger(settings)
+  onUnreadableFile((file) =>
+    logger.warn(
+      { code: 'unreadable-file', file },
+      'a stored file cannot be read, and counts as absent',
+    ),
+  )
   const onBug = (error: unknown, record?: string) => {
     const keys = suspectsOf(error).map(({ key }) => key)
     logger.fatal(
@@ -77,10 +85,13 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
       { damage, kept: directory.entries.length },
       'the journal was damaged: what is sound was kept, and other nodes bring the rest',
     )
+  directory.formats.unreadable.log(logger)
   const { api, listen, ingress } = settings
   const ports = [api, listen, ingress?.http, ingress?.https].flatMap((each) => each?.port || [])
   for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)
-  const agent = new Agent({ ...init, settings }, directory, await loadRuntimes(settings))
+  const given = { policy: settings.policy, isApiOpen: isApiOpen(settings) }
+  const allowing = { ...settings, policy: withInheritedPolicy(given, directory.inherited, logger) }
+  const agent = new Agent({ ...init, settings: allowing }, directory, await loadRuntimes(settings))
   try {
     await agent.start()
   } catch (error) {

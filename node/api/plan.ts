@@ -34,6 +34,7 @@ import { staleChecksum } from '../job-file/stale-checksum.ts'
 import type { Backend } from './backend.ts'
 import { nodeNames } from './find.ts'
 import { resolveImages } from './image-digests.ts'
+import { jobWarnings } from './job-warnings.ts'
 import { specWithCount } from './jobs.ts'
 import { anyText, memberId, whole } from './shapes.ts'
 import { jobSpecShape, specOf } from './submit.ts'
@@ -126,7 +127,7 @@ export function planRoutes(backend: Backend): Route[] {
     if ('problem' in found) throw fromCore(found.problem)
     const sees = (job: string) => covers(callerOf(request), job)
     const shown = toPlan(found, nodeNames(view), view.volumes(), sees)
-    return { ...shown, notes: [...warnings, ...shown.notes] }
+    return { ...shown, notes: [...warnings, ...jobWarnings(view, spec), ...shown.notes] }
   }
   const common = { method: 'POST', headers: ifMatch, body: jobSpecShape, answers } as const
   return [

@@ -17,6 +17,7 @@ import { type Call, type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { noJob } from './find.ts'
 import { resolveImages } from './image-digests.ts'
+import { jobWarnings } from './job-warnings.ts'
 import { toWritten, type Written, writtenShape } from './shapes.ts'
 
 export const jobSpecShape: Shape = {
@@ -157,8 +158,9 @@ async function submit(
   reply: Call<Record<never, never>>['reply'],
 ): Promise<Written> {
   const scope = reply.request.method === 'PUT' ? 'unless-scaled' : 'all'
-  const { images, warnings } = await resolveImages(backend, command.spec, scope)
-  const resolved = Object.keys(images).length + warnings.length > 0 && { images }
+  const { images, warnings: ofImages } = await resolveImages(backend, command.spec, scope)
+  const resolved = Object.keys(images).length + ofImages.length > 0 && { images }
+  const warnings = [...ofImages, ...jobWarnings(backend.view(), command.spec)]
   const answer = await backend.request(
     { type: 'submit-job', ...command, ...resolved },
     reply.request.headers,

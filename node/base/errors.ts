@@ -20,6 +20,8 @@ const errorCodes = {
   'data-locked': { exitCode: 1 },
   /** The data directory cannot be made, read or written. */
   'data-unusable': { exitCode: 1 },
+  /** A later release has written the data directory, or its format cannot be read. The agent leaves it untouched. */
+  'format-unknown': { exitCode: 2 },
   'disk-full': { exitCode: 1 },
   /** The journal is damaged, and so is the one that was made from what is sound in it. */
   'journal-corrupt': { exitCode: 1 },

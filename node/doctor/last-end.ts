@@ -18,8 +18,8 @@ const fileIn = (data: string) => join(data, 'last-end.json')
 
 /** Without a reason the note is removed. It never throws, because the disk may be the reason. */
 export function noteEnd(data: string, reason: Omit<LastEnd, 'at'> | undefined): void {
-  // The directory belongs to another agent then, which is well.
-  if (reason?.code === 'data-locked') return
+  // The directory belongs to another agent then, or to a later release.
+  if (reason?.code === 'data-locked' || reason?.code === 'format-unknown') return
   try {
     if (reason === undefined) return rmSync(fileIn(data), { force: true })
     const { code, message } = reason

@@ -8,6 +8,9 @@ import { kinds } from '../../protocol/records/kinds.ts'
 import { journaledRecords } from '../../protocol/replication/journaled-records.ts'
 import { makeDirectory } from '../base/directory.ts'
 import { AgentError, type ErrorCode } from '../base/errors.ts'
+import { type Inherited, readFormat } from '../formats/data-format.ts'
+import { openFormat } from '../formats/open-format.ts'
+import { FormatTroubles } from '../formats/troubles.ts'
 import type { Salvage } from '../storage/database.ts'
 import { type Journal, openJournal } from '../storage/journal.ts'
 import { salvaged } from '../storage/salvage.ts'
@@ -40,6 +43,9 @@ export interface DataDirectory {
   readonly keyring: LiveKeyring
   readonly roster: Roster
   readonly setAside: SetAside
+  readonly formats: FormatTroubles
+  /** Undefined unless the directory once had format 1. */
+  readonly inherited: Inherited | undefined
   /** Name for the control groups of its tasks. */
   readonly groups: string
 }
@@ -50,11 +56,12 @@ const codes: { readonly [storeCode: string]: ErrorCode } = {
   corrupt: 'journal-corrupt',
 }
 
-/** Opens the journal first, because that locks the whole directory. */
+/** Checks the format first, and then opens the journal, which locks the whole directory. */
 export async function openDataDirectory(
   settings: DataDirectorySettings,
   fetchKey?: FetchKey,
 ): Promise<DataDirectory> {
+  const stated = await readFormat(settings.data)
   const journal = await openLocked(settings)
   try {
     const entries: StoreWrite[] = []
@@ -70,7 +77,10 @@ export async function openDataDirectory(
     roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
     const setAside = new SetAside(settings.data)
-    return { journal, entries, keyring, roster, identity, groups, setAside }
+    const formats = new FormatTroubles(entries)
+    const own = { data: settings.data, key: settings.key }
+    const inherited = await openFormat(stated, { self: identity.self, entries, own })
+    return { journal, entries, keyring, roster, identity, groups, setAside, inherited, formats }
   } catch (error) {
     await journal.close()
     throw agentError(settings.data, error)

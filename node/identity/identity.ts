@@ -3,17 +3,17 @@
  * libp2p PeerId, and that is the member's id. The private key signs the node's records and broadcasts.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto'
-import { open, readFile, rename } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import type { MemberId } from '../../protocol/base/id.ts'
 import { packed } from '../../protocol/base/memory.ts'
 import type { Seal } from '../../protocol/base/seal.ts'
-import { makeDirectory } from '../base/directory.ts'
 import { AgentError } from '../base/errors.ts'
 import { agentLimits } from '../base/limits.ts'
+import { writeSecret } from '../base/secret-file.ts'
 
 export interface Identity {
   readonly self: MemberId
@@ -40,20 +40,6 @@ async function makeKey(file: string): Promise<Ed25519PrivateKey> {
   const privateKey = await generateKeyPair('Ed25519')
   await writeSecret(file, privateKeyToProtobuf(privateKey))
   return privateKey
-}
-
-/** Writes the file whole or not at all, so that a crash cannot leave half a key. */
-export async function writeSecret(file: string, content: Uint8Array | string): Promise<void> {
-  await makeDirectory(dirname(file))
-  const fresh = `${file}.new`
-  const handle = await open(fresh, 'w', 0o600)
-  try {
-    await handle.writeFile(content)
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-  await rename(fresh, file)
 }
 
 function readKey(file: string, encoded: Uint8Array): Ed25519PrivateKey {

@@ -11,8 +11,8 @@
  */
 import { readFile } from 'node:fs/promises'
 import { AgentError } from '../base/errors.ts'
+import { writeSecret } from '../base/secret-file.ts'
 import { keyName, newClusterKey, parseClusterKey } from './cluster-key.ts'
-import { writeSecret } from './identity.ts'
 
 export interface Keyring {
   /** The name of the cluster. It never changes: the network's protocols and Docker's labels contain it. */

@@ -27,8 +27,8 @@ import {
   rotationSchema,
 } from '../../protocol/records/trust.ts'
 import { AgentError } from '../base/errors.ts'
+import { writeSecret } from '../base/secret-file.ts'
 import { keyName } from './cluster-key.ts'
-import { writeSecret } from './identity.ts'
 import type { Keyring } from './keyring.ts'
 
 /** One link is enough to learn of all other members. So many ids take 2 KiB. */

@@ -4,6 +4,11 @@
  */
 
 import type { GivenValues } from '../../protocol/contract/effect.ts'
+import {
+  fillInVariables,
+  placeholderFor,
+  variablesInArguments,
+} from '../../protocol/placement/job/arguments.ts'
 import { placeholderIssues } from '../../protocol/placement/job/submission.ts'
 import type { Bundle } from '../../protocol/records/bundle.ts'
 import { type FileSpec, isSecret } from '../../protocol/records/job/file.ts'
@@ -18,12 +23,15 @@ import {
 } from '../../protocol/records/job/placeholder.ts'
 import { portInside } from '../../protocol/records/job/service.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { fillInAsFormat1 } from './format-1-arguments.ts'
 import { RuntimeFailure, type TaskRef, type TaskStart, type TextFile } from './runtime.ts'
 
 export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly job: string
   readonly slot: number
   readonly task: TaskSpec
+  /** It was stored in format 1, and keeps the rules of that for `$NAME`. */
+  readonly isOfFormat1?: boolean
   /** In base64. */
   readonly payload?: string
   /** Values that belong to its version of the job. Those that it was given before count more. */
@@ -52,24 +60,26 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly bundles?: { readonly [name: string]: Bundle }
 }
 
-/**
- * Throws if a placeholder is unknown, as in a job from before there were any: the command would fail in an obscure
- * way.
- */
 export function taskStart(placed: PlacedTask): TaskStart {
   const { allocation, job, slot, ports, task, payload } = placed
-  const values = ownValues(placed)
-  const names = Object.keys(values).filter((name) => isFillable(values[name]))
-  const [issue] = placeholderIssues(task, names)
-  if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
-  const spec = fillInTask(
-    task,
-    limited((text) => fillIn(text, values)),
-  )
+  if (!placed.isOfFormat1) requireValues(task, ownValues(placed))
+  const spec = runnableTask(placed, limited)
   const env = taskEnvironment(placed)
   const file = payload !== undefined && { payload: Buffer.from(payload, 'base64') }
   const texts = textsOf(placed).filter((text) => !text.isSecret)
   return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file }
+}
+
+/** Throws if a placeholder or one of Starling's variables has no value: the command would fail in an obscure way. */
+function requireValues(task: TaskSpec, values: OwnValues): void {
+  const names = Object.keys(values).filter((name) => isFillable(values[name]))
+  const [issue] = placeholderIssues(task, names)
+  if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
+  const others = Object.keys(values).filter((name) => !names.includes(name))
+  const use = variablesInArguments(task).find((each) => placeholderFor(each, task, others))
+  if (use === undefined) return
+  const message = `${use.path}: ${use.found} is not filled in, because its value is not one plain word`
+  throw new RuntimeFailure('text-refused', message, true)
 }
 
 /**
@@ -80,9 +90,16 @@ export function hasHostNetwork({ docker }: TaskSpec): boolean {
   return docker === undefined || docker.network === 'host'
 }
 
-export function runnableTask(placed: PlacedTask): TaskSpec {
+type Fill = (text: string) => string
+
+/** Returns the task with all values filled into its commands. */
+export function runnableTask(placed: PlacedTask, limit = (fill: Fill): Fill => fill): TaskSpec {
+  if (placed.isOfFormat1) return fillInAsFormat1(placed.task, taskEnvironment(placed))
   const values = ownValues(placed)
-  return fillInTask(placed.task, (text) => fillIn(text, values))
+  return fillInTask(
+    fillInVariables(placed.task, values),
+    limit((text) => fillIn(text, values)),
+  )
 }
 
 /** The files of the task that come from texts in its job, as they have to be now. */
@@ -97,6 +114,7 @@ export function textsOf(placed: PlacedTask): (TextFile & FileSpec & { isSecret: 
 
 /** Returns a function that fills in the text of a file. */
 export function textFiller(placed: PlacedTask): (text: string) => string {
+  if (placed.isOfFormat1) return (text) => text
   const values = ownValues(placed)
   return limited((text) => fillIn(text, values, placed.documents))
 }

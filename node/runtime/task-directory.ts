@@ -21,6 +21,7 @@ import { join } from 'node:path'
 import { integer, nullable, text } from '../../protocol/base/schema.ts'
 import { agentUser, type Wish } from '../../protocol/placement/fit/policy/rules.ts'
 import { canBeIsolated } from '../../protocol/placement/fit/policy/wishes.ts'
+import { readStoredJson } from '../base/json/note-file.ts'
 import {
   anyNumber,
   having,
@@ -154,7 +155,10 @@ export async function writeRecord(paths: TaskPaths, record: TaskRecord): Promise
 
 /** Resolves with undefined if the task never ran. */
 export async function readRecord(paths: TaskPaths): Promise<TaskRecord | undefined> {
-  const record = parseRecord(await readFile(paths.state, 'utf8').catch(() => ''))
+  const json = await readFile(paths.state, 'utf8').catch(() => '')
+  // The file is empty while it is being written.
+  if (json === '') return undefined
+  const record = readStoredJson(paths.state, json, recordSchema) as TaskRecord | undefined
   return record && withSecrets(record)
 }
 

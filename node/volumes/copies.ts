@@ -28,7 +28,8 @@ import { roleOf } from '../../protocol/records/job/role.ts'
 import { copiedEveryDefault, copiesOf, type VolumeSpec } from '../../protocol/records/job/volume.ts'
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { Chore } from '../base/chore.ts'
-import { anyNumber, having, many, readJson, unlimitedText } from '../base/json/shapes.ts'
+import { readStoredJson } from '../base/json/note-file.ts'
+import { anyNumber, having, many, unlimitedText } from '../base/json/shapes.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import { packInto } from './archive.ts'
 import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
@@ -269,7 +270,7 @@ export const chainSchema = many(having({ sha256: unlimitedText, bytes: anyNumber
 /** A damaged chain counts as none, so the next archive has all files. */
 async function readChain(path: string): Promise<Archive[]> {
   const written = await readFile(path, 'utf8').catch(() => '[]')
-  return readJson(written, chainSchema) ?? []
+  return readStoredJson(path, written, chainSchema) ?? []
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -243,6 +243,24 @@ function unknownField(
   return `is not a known field${advice === undefined ? '' : `: ${advice}`}`
 }
 
+/**
+ * Also reads an object that has the old names of renamed fields, as `{ newName: 'oldName' }` gives them. The schema has
+ * to keep unknown fields, so that the old name stays for the releases that read it.
+ */
+export function renamed<T>(oldNames: { [name: string]: string }, schema: Schema<T>): Schema<T> {
+  const pairs = Object.entries(oldNames)
+  return {
+    json: { ...schema.json, 'x-old-names': oldNames },
+    read(value, path, issues) {
+      let given = value
+      for (const [name, old] of pairs)
+        if (isPlainObject(given) && given[name] === undefined && given[old] !== undefined)
+          given = { ...given, [name]: given[old] }
+      return schema.read(given, path, issues)
+    },
+  }
+}
+
 export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return { ...schema, absent: { value: undefined } }
 }

@@ -22,6 +22,7 @@ import {
   nullable,
   object,
   optional,
+  renamed,
   type Schema,
   text,
 } from '../base/schema.ts'
@@ -265,7 +266,7 @@ const taskStatusSchema = object(
   open,
 )
 
-export const allocationSchema: Schema<AllocationBody> = object(
+const allocationFields: Schema<AllocationBody> = object(
   {
     id: text({ min: 1, max: limits.allocationIdLength }),
     job: text({ min: 1, max: limits.jobIdLength }),
@@ -298,6 +299,9 @@ export const allocationSchema: Schema<AllocationBody> = object(
   },
   open,
 )
+
+/** Format 1 called the hash `essence`. */
+export const allocationSchema = renamed({ specHash: 'essence' }, allocationFields)
 
 export function moveAllocationTimes(body: AllocationBody, moved: Moved): AllocationBody {
   const tasks = body.tasks.map((task) => ({

@@ -17,7 +17,14 @@ export const recordWrite = sharedOfRecord((record: ReplicaRecord): StoreWrite =>
   return { key: journalKeyOf(record), value: record as unknown as Value }
 })
 
-/** The records among the entries of a journal. A broken one is left out: it is as good as lost. */
+/** Returns the key of the record in a journal entry, or undefined if the entry is no record. */
+export function recordKeyIn(journalKey: string): string | undefined {
+  return journalKey.startsWith(prefix)
+    ? journalKey.slice(prefix.length).replace(/#[^#]*$/, '')
+    : undefined
+}
+
+/** The records among the entries of a journal. A broken one is left out, and the agent reports it. */
 export function* journaledRecords(entries: Iterable<StoreWrite>): Iterable<ReplicaRecord> {
   for (const { key, value } of entries) {
     if (!key.startsWith(prefix)) continue

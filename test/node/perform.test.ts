@@ -63,6 +63,7 @@ async function create(): Promise<Subject> {
     onChange: () => undefined,
   })
   const performer = new Performer({
+    format1Tasks: { has: () => false },
     store: {
       async write(writes) {
         await held

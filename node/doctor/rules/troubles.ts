@@ -103,6 +103,18 @@ const table: readonly Row[] = [
     'Bring it to the version of the others with `starling upgrade`.',
   ],
   [
+    /^stored records cannot be read/,
+    problem,
+    'unreadable-records',
+    'If a later release has written them, upgrade this node. Otherwise set or delete what its log names.',
+  ],
+  [
+    /^the cluster mixes formats/,
+    problem,
+    'mixed-formats',
+    'Start this release on each of those nodes, with the same data directory. Their tasks are adopted.',
+  ],
+  [
     /^the machine's clock is/,
     problem,
     'clock',

@@ -20,6 +20,7 @@ import {
   type OwnValues,
 } from '../../records/job/placeholder.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import { fillInVariables, variablesInArguments } from './arguments.ts'
 import { secretsOf, variablesOf } from './documents.ts'
 
 export type Given = Infer<typeof givenSchema>
@@ -97,9 +98,14 @@ function filled(task: TaskSpec, values: OwnValues, variables: TaskSpec['env']): 
     name,
     typeof value === 'string' ? fill(value) : value,
   ])
-  return { ...fillInTask(task, fill), env: { ...variables, ...Object.fromEntries(env) } }
+  const withValues = fillInTask(fillInVariables(task, values), fill)
+  return { ...withValues, env: { ...variables, ...Object.fromEntries(env) } }
 }
 
 function isFilledIn({ tasks }: JobSpec, name: string): boolean {
-  return JSON.stringify(tasks).includes(`{starling.parameter.${name}}`)
+  const variable = parameterVariable(name)
+  const hasVariable = (task: TaskSpec): boolean =>
+    !Object.hasOwn(task.env, variable) &&
+    variablesInArguments(task).some((use) => use.name === variable)
+  return JSON.stringify(tasks).includes(`{starling.parameter.${name}}`) || tasks.some(hasVariable)
 }

@@ -1,7 +1,6 @@
 /**
  * What is checked only when a job is submitted: its id may be used for a new job, its placeholders can be filled in,
- * no argument needs a shell, since there is none, and its runtime can do what it asks for. Records are checked by the
- * schema alone, so a job that already runs goes on.
+ * and its runtime can do what it asks for. Records are checked by the schema alone, so a job that already runs goes on.
  */
 import { limits } from '../../base/limits.ts'
 import { nearest } from '../../base/nearest.ts'
@@ -15,6 +14,15 @@ import { documentsIn, placeholderNames, variableOf } from '../../records/job/pla
 import { isBeside } from '../../records/job/role.ts'
 import { isUdp, listenPortOf } from '../../records/job/service.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import {
+  canBeFilledIn,
+  isProgram,
+  linesOf,
+  placeholderFor,
+  type Text,
+  textsOf,
+  variablesInArguments,
+} from './arguments.ts'
 import { runSuffixLength } from './dispatch.ts'
 
 export const submittedJobSchema = refine(jobSchema, (job, path, complain) => {
@@ -176,18 +184,15 @@ function checkPayload({ parameters, tasks }: JobSpec, path: string, complain: Co
     complain(join(path, 'parameters.payload'), `must be forbidden: ${hindrance} cannot get one`)
 }
 
-interface Text {
-  readonly path: string
-  readonly text: string
-}
-
 /** `names` are the placeholders that have a value. */
 export function placeholderIssues(task: TaskSpec, names: readonly string[]): Issue[] {
   const ofCommands = new Map(
     linesOf(task).flatMap((line) =>
-      line.map(({ path }, i) => [path, argumentProblem(line, i, task, names)]),
+      line.map(({ path }, i) => [path, argumentProblem(line, i, names)]),
     ),
   )
+  for (const { path, message } of variableIssues(task, names))
+    ofCommands.set(path, ofCommands.get(path) ?? message)
   const problemOf = ({ path, text }: Text): string | undefined => {
     if (text.includes('\0')) return 'must not have a null byte in it'
     if (ofCommands.has(path)) return ofCommands.get(path)
@@ -205,7 +210,6 @@ export function placeholderIssues(task: TaskSpec, names: readonly string[]): Iss
 function argumentProblem(
   line: readonly Text[],
   i: number,
-  task: TaskSpec,
   names: readonly string[],
 ): string | undefined {
   const { text } = line[i]!
@@ -215,43 +219,11 @@ function argumentProblem(
     return `${found} is filled in only in env and files, since everybody can read commands`
   }
   if (isProgram(line, i)) return placeholderInProgram(text, names)
-  return wrongName(text, names) ?? shellVariable(text, task, names)
-}
-
-/** The commands of a task. Each has the program first, and then its arguments. */
-function linesOf({ process, docker, checks }: TaskSpec): Text[][] {
-  return [
-    textsOf(process?.command, 'process.command'),
-    [...textsOf(docker?.entrypoint, 'docker.entrypoint'), ...textsOf(docker?.args, 'docker.args')],
-    ...checks.map(({ command }, i) => textsOf(command, `checks[${i}].command`)),
-  ]
-}
-
-function textsOf(value: unknown, path: string): Text[] {
-  if (typeof value === 'string') return [{ path, text: value }]
-  if (Array.isArray(value)) return value.flatMap((each, i) => textsOf(each, `${path}[${i}]`))
-  if (typeof value !== 'object' || value === null) return []
-  return Object.entries(value).flatMap(([name, each]) => textsOf(each, join(path, name)))
+  return wrongName(text, names)
 }
 
 /** Also finds what is nearly a placeholder. Otherwise that would reach the program as it is, or leave a part behind. */
 const placeholder = /(?<!\\)[{$%#]?\{\s*starling[.:_-]([^{}\s]*)\s*\}/gi
-const bracketed = /(?<![{$%#])[{$%#]*\{\s*starling[.:_-][^{}\s]*\s*\}+/gi
-const variable = /\$(?:(\w+)|\{(\w+)\}|\((\w+)\))/g
-/** An argument is usually a word. If it contains blanks, quotes or brackets, it is written in some language. */
-const signsOfProgram = /[\s"'`$;|<>(){}\\]/
-const interpreter = /(^|\/)(\w*sh|su|[gmn]?awk|perl|python|ruby|node|lua)[\d.]*$/
-const optionBeforeProgram = /^-(\w*[ceE]|-eval|-command)$/
-
-/** Whether an argument is the text of a program, such as the script of `sh -c`, `perl -e` or awk. */
-function isProgram(line: readonly Text[], i: number): boolean {
-  const word = line[i]!.text.replace(bracketed, '').replace(variable, '')
-  if (signsOfProgram.test(word)) return true
-  return (
-    optionBeforeProgram.test(line[i - 1]?.text ?? '') &&
-    line.slice(0, i - 1).some(({ text }) => interpreter.test(text))
-  )
-}
 
 function placeholderInProgram(text: string, names: readonly string[]): string | undefined {
   const name = names.find((each) => text.includes(`{starling.${each}}`))
@@ -294,18 +266,12 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
   return undefined
 }
 
-/** A variable that the user has set in `env` is left alone, because the program may read it itself. */
-function shellVariable(
-  text: string,
-  { env, docker, withoutEnv }: TaskSpec,
-  names: readonly string[],
-): string | undefined {
-  if (docker?.expand || withoutEnv?.includes('own')) return undefined
-  for (const [found, ...groups] of text.matchAll(variable)) {
-    const wanted = groups.find((each) => each !== undefined) ?? ''
-    const name = names.find((each) => variableOf(each) === wanted)
-    if (name !== undefined && !Object.hasOwn(env, wanted))
-      return `${found} needs a shell, and there is none here; write {starling.${name}}`
-  }
-  return undefined
+/** Finds Starling's own variables in the forms that are not filled in. */
+function variableIssues(task: TaskSpec, names: readonly string[]): Issue[] {
+  return variablesInArguments(task).flatMap((use) => {
+    const name = placeholderFor(use, task, names)
+    if (name === undefined || canBeFilledIn(use, name)) return []
+    const message = `${use.found} needs a shell, and there is none here; write {starling.${name}}`
+    return [{ path: use.path, message }]
+  })
 }

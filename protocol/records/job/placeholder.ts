@@ -4,9 +4,10 @@
  * character that means anything to a shell. There are no placeholders for what the user has put into `env`. It may be
  * secret, and everybody on a machine can read the commands that run there.
  *
- * Decision: this form and no other. `$NAME`, `${NAME}` and `$(NAME)` belong to shells, make and perl, `%{NAME}` to
+ * Decision: a form of our own. `$NAME`, `${NAME}` and `$(NAME)` belong to shells, make and perl, `%{NAME}` to
  * curl, `{{NAME}}` to Go, Helm and Jinja, `{NAME}` to Python, `#{NAME}` to Ruby, and `@NAME@` to autoconf. No program
- * gives a meaning to braces around `starling.`, so a wrong name can always be refused.
+ * gives a meaning to braces around `starling.`, so a wrong name can always be refused. In a plain argument, the name of
+ * the environment variable works, too (placement/job/arguments.ts).
  *
  * Nothing is filled into the text of a program, such as the script of `sh -c`. A program can read its environment.
  *
