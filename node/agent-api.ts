@@ -26,6 +26,7 @@ import type { TaskArtifacts } from './artifacts/task-artifacts.ts'
 import { AutoscaleMount } from './autoscale/mount.ts'
 import { backupRoutes } from './backup/routes.ts'
 import { clockTrouble } from './base/clock-trouble.ts'
+import { ownCommit } from './base/commit.ts'
 import type { Logger } from './base/logger.ts'
 import { version } from './base/version.ts'
 import { packageRoutes } from './catalog/routes.ts'
@@ -206,6 +207,7 @@ function createBackend(
   const backend: Backend = {
     self: parts.self,
     version,
+    commit: ownCommit(),
     get tokens() {
       if (localToken === undefined) return undefined
       return parts.settings.clusterToken === 'off' ? [] : parts.trust.soundKeys().map(apiToken)

@@ -4,7 +4,9 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { defaultKeyFile } from './access/local-token.ts'
+import { ownCommit } from './base/commit.ts'
 import { AgentError } from './base/errors.ts'
+import { requireLinux } from './base/platform.ts'
 import { version } from './base/version.ts'
 import { newKeyring, writeKeyring } from './identity/keyring.ts'
 import {
@@ -21,9 +23,17 @@ export function agentVerbs(program: Command): void {
   addInit(program)
   program
     .command('version')
-    .description('Print the version of this program')
+    .description('Print the version of this program, and on stderr its commit')
     .option('--json', 'print JSON')
-    .action(({ json }: { json?: boolean }) => print(json ? JSON.stringify({ version }) : version))
+    .action(({ json }: { json?: boolean }) => printVersion(json === true))
+}
+
+/** Before an upgrade, released agents compare all that this prints on stdout with the version that they want. */
+function printVersion(asJson: boolean): void {
+  const commit = ownCommit()
+  if (asJson) return print(JSON.stringify({ version, commit }))
+  print(version)
+  if (commit !== undefined) process.stderr.write(`commit ${commit}\n`)
 }
 
 /** Rejects with an AgentError if a file or a program that the settings name would keep the agent from starting. */
@@ -54,6 +64,7 @@ function addAgent(program: Command): void {
       await checkNamedThings(readSettings(flagsOf(agent.opts()), process.env))
       return print('the settings are valid')
     }
+    requireLinux()
     // The agent takes a while to load, and the other commands do not need it.
     const { runAgent } = await import('./run-agent.ts')
     await runAgent(flagsOf(agent.opts()))

@@ -4,6 +4,7 @@ import { usualRange } from '../protocol/discovery/address-range.ts'
 import type { Condition } from '../protocol/records/condition.ts'
 import type { Resources } from '../protocol/records/job/resources.ts'
 import type { NodeBody } from '../protocol/records/node.ts'
+import { ownCommit } from './base/commit.ts'
 import { version } from './base/version.ts'
 import { isLoopback } from './http/auth.ts'
 import type { Seeker } from './join/find.ts'
@@ -78,6 +79,7 @@ export interface Offer {
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const { advertised: host, bind } = offer.machine
   const [devices, { real }] = [countsOf(settings.offer), cpuOf(settings)]
+  const commit = ownCommit()
   return {
     name: settings.name,
     addresses: reachable(offer.addresses, host),
@@ -101,6 +103,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),
     ...(settings.serviceCidr !== usualRange.cidr && { serviceCidr: settings.serviceCidr }),
     version,
+    ...(commit !== undefined && { commit }),
     ...(offer.installation && { installation: offer.installation }),
     awayUntil: null,
   }

@@ -185,6 +185,8 @@ uninstall() {
 }
 
 [ "${1:-}" != --help ] || { echo "$usage" && exit; }
+[ "$(uname -s)" = Linux ] ||
+  fail 'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which scripts/release.ts builds (see "In a container" in node/install/README.md).'
 [ "$(id -u)" = 0 ] || fail 'run this as root'
 umask 022
 [ "$*" != --uninstall ] || { uninstall; exit; }

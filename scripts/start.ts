@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, openSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { needsLinux } from '../node/base/platform.ts'
 import { program, root } from './cluster/checkout.ts'
 import { isFree } from './cluster/ports.ts'
 
@@ -195,6 +196,7 @@ function stopper(started: readonly Started[]): () => void {
 }
 
 async function run(options: Options): Promise<number> {
+  if (process.platform !== 'linux') end(needsLinux, 1)
   await requireFreePorts(options)
   const key = makeKey(options.data)
   const started = Array.from({ length: options.agents }, (_, i) => startAgent(options, i, key))

@@ -28,6 +28,7 @@ import type { Course, Peak, Sample } from '../usage/history.ts'
 export interface Backend extends TokenSources {
   readonly self: MemberId
   readonly version: string
+  readonly commit?: string | undefined
   readonly config: Config
   /** For files that are there only for a moment. */
   readonly directory: string

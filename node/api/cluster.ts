@@ -35,6 +35,8 @@ const clusterSchema = object({
   /** Where clients reach the API of the agent that answers. */
   api: anyText,
   version: anyText,
+  /** The commit that this agent was built from. Left out if it is not known. */
+  commit: optional(anyText),
   ready: boolean(),
   members: object({ alive: whole, suspect: whole, down: whole, left: whole }),
   digest: anyText,
@@ -133,6 +135,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
           name: nodeName(view, backend.self),
           api: backend.api(),
           version: backend.version,
+          ...(backend.commit !== undefined && { commit: backend.commit }),
           ready: backend.ready(),
           members,
           digest: view.digest(),

@@ -85,6 +85,8 @@ export const nodeShape: Shape = {
     committed: resources,
     used: resources,
     version: anyText,
+    /** The commit that its agent was built from. Left out if it is not known. */
+    commit: optional(anyText),
     awayUntil: optional(whole),
   }),
 }

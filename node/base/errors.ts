@@ -3,6 +3,8 @@
  * Bugs are not among them: they end the process with `bugExitCode` and a flight record.
  */
 const errorCodes = {
+  /** The machine has another operating system. */
+  'needs-linux': { exitCode: 1 },
   /** A flag, variable or settings file is wrong. */
   'setting-invalid': { exitCode: 2 },
   /** The cluster's key is missing. Only a node that joins nobody can make a new one. */

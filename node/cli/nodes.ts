@@ -162,7 +162,9 @@ interface DrainOptions extends CommonOptions, WaitOptions {
 function showNodes(nodes: readonly Node[]): string {
   const hasDevices = nodes.some((node) => showDevices(node) !== '')
   const amounts = ['CPU', 'MEMORY', ...(hasDevices ? ['DEVICES'] : [])]
-  const heads = ['NAME', 'STATE', 'ADDRESS', ...amounts, 'RUNS', 'LABELS', 'VERSION', 'ID']
+  const hasCommits = nodes.some((node) => node.commit !== undefined)
+  const program = ['VERSION', ...(hasCommits ? ['COMMIT'] : [])]
+  const heads = ['NAME', 'STATE', 'ADDRESS', ...amounts, 'RUNS', 'LABELS', ...program, 'ID']
   const rows = nodes.map((node) => [
     node.name,
     showState(node),
@@ -175,6 +177,7 @@ function showNodes(nodes: readonly Node[]): string {
       .map(([key, value]) => `${key}=${value}`)
       .join(',') || '-',
     node.version || '-',
+    ...(hasCommits ? [node.commit ?? '-'] : []),
     node.id.slice(-shortId),
   ])
   return table(heads, rows)

@@ -71,6 +71,7 @@ export function shownNode({
     committed: shownResources(committed),
     used,
     version: body?.version ?? '',
+    ...(body?.commit !== undefined && { commit: body.commit }),
     ...(body && body.awayUntil !== null && { awayUntil: body.awayUntil }),
   }
 }

@@ -62,6 +62,8 @@ export interface NodeBody {
   /** Where it has the addresses of services. Left out if it is the usual range (discovery/address-range.ts). */
   readonly serviceCidr?: string | undefined
   readonly version: string
+  /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
+  readonly commit?: string | undefined
   /** This is left out if the agent cannot replace itself with another version. */
   readonly installation?: Installation | undefined
   /** How far the clock of the machine is ahead of the cluster's time. Left out while it is right. */
@@ -102,6 +104,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     apiPort: optional(integer(1, 65_535)),
     serviceCidr: optional(text({ max: 18 })),
     version: text({ max: 256 }),
+    commit: optional(text({ max: 64 })),
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     isBehind: optional(boolean()),

@@ -1,4 +1,5 @@
 /** The nodes: some regions with zones, racks of twenty machines, and four classes of machines. */
+import { version } from '../../node/base/version.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { DescribedNode } from './hollow-cluster.ts'
@@ -58,7 +59,7 @@ function describe(zone: string, z: number, i: number, size: number, random: Rand
     capacity,
     runtimes: ['process', 'docker'] as const,
     host,
-    version: '0.1.0',
+    version,
     awayUntil: null,
     hasQuotas: true,
   }

@@ -2,6 +2,7 @@
 import type { Node } from '../../api/nodes.ts'
 import { describePolicy } from '../../runtime/policy/settings.ts'
 import { clockInWords } from '../nodes/clock.ts'
+import { versionInWords } from '../nodes/version.ts'
 import { Section } from '../parts/section.tsx'
 import { Labels } from './labels.tsx'
 
@@ -26,7 +27,7 @@ export function Facts({ node }: { node: Node }) {
         <dt>Clock</dt>
         <dd class={clockAheadMs ? 'waiting' : ''}>{clockInWords(node)}</dd>
         <dt>Agent</dt>
-        <dd>{version === '' ? 'not known yet' : `version ${version}`}</dd>
+        <dd>{version === '' ? 'not known yet' : versionInWords(node)}</dd>
         <dt>Id</dt>
         <dd class="mono">{id}</dd>
         {troubles.length > 0 && (

@@ -45,17 +45,17 @@ const comparisons: { readonly [sorting in Sorting]: Comparison } = {
 }
 
 /**
- * Whether a node has all words of the text: in its name, its address, its version or its state, or as a label, such as
- * `zone=a`.
+ * Whether a node has all words of the text: in its name, its address, its version, its commit or its state, or as a
+ * label, such as `zone=a`.
  */
 export function matcherOf(text: string): ((node: Node) => boolean) | undefined {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean)
   if (words.length === 0) return undefined
   return (node) => {
-    const { name, address, version, labels } = node
+    const { name, address, version, commit = '', labels } = node
     const { state, text } = conditionOf(node)
     const pairs = Object.entries(labels).map(([label, value]) => `${label}=${value}`.toLowerCase())
-    const all = [name, address, version, state, text].join(' ').toLowerCase()
+    const all = [name, address, version, commit, state, text].join(' ').toLowerCase()
     return words.every((word) =>
       word.includes('=')
         ? pairs.includes(word)

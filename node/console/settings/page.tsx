@@ -7,6 +7,7 @@ import { ask, forgetToken, token } from '../data/client.ts'
 import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { type Theme, theme, themes } from '../data/theme.ts'
+import { versionInWords } from '../nodes/version.ts'
 import { Opening, Section } from '../parts/section.tsx'
 import { AddMachines } from './join.tsx'
 import { Upgrade } from './upgrade.tsx'
@@ -21,7 +22,7 @@ export function SettingsPage() {
   return (
     <>
       <Opening more="Settings are given when an agent starts: as flags, as variables, or in a file.">
-        {name ?? 'This agent'} runs version {agent?.version ?? '…'}.
+        {name ?? 'This agent'} runs {agent ? versionInWords(agent) : 'version …'}.
       </Opening>
       <div class="stack">
         <Section title="This browser">

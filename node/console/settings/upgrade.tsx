@@ -53,7 +53,7 @@ function UpgradeForm() {
   }
   return (
     <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
-      <TextField label="Version" example="0.2.0" value={version} onChange={setVersion} />
+      <TextField label="Version" example="0.3.0" value={version} onChange={setVersion} />
       <TextField
         label="Release"
         example="its URL, unless the nodes have it"
