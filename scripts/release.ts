@@ -88,7 +88,7 @@ if (existsSync(out) && readdirSync(out).length > 0)
 process.umask(0o022)
 // What is in dist/ may have been built from another commit.
 if (values.snapshot === undefined) rmSync('dist', { recursive: true, force: true })
-run(process.execPath, ['scripts/setup.mjs'])
+run(process.execPath, ['scripts/setup.mjs', '--package'])
 mkdirSync(out, { recursive: true })
 const time = new Date(run('git', ['log', '-1', '--format=%cI']).trim())
 const bundled = bundledPackages()

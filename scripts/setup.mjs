@@ -2,11 +2,17 @@
  * Sets up what is missing, before `npm start` and `npm test`: plain JavaScript, since the Node.js that the
  * machine has may be too old for the rest. The dependencies bring a Node 24 of their own where there is one
  * for the platform, and npm puts it first on the path of the scripts that come after this one.
+ *
+ * `--agent` refuses a machine on which no agent can run, `--test` also gets the tools of tests, and `--package` also
+ * writes the commit into `dist/`.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 
 const least = [22, 18]
+const needsLinux =
+  'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which ' +
+  'scripts/release.ts builds (see "In a container" in node/install/README.md).'
 /** With the Node.js of the dependencies, where there is one. */
 const env = { ...process.env, PATH: `${process.cwd()}/node_modules/.bin:${process.env.PATH}` }
 
@@ -30,9 +36,12 @@ function fail(message) {
 function install() {
   process.stderr.write('setting up: installing the dependencies (once, about a minute)\n')
   // Not `npm ci`: it refuses a lock file that leaves out a platform's optional packages. No install scripts:
-  // every native part comes prebuilt in its package.
+  // every native part comes prebuilt in its package, and `prepare` would run this file again.
   const flags = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
-  const npm = spawnSync('npm', ['install', ...flags], { stdio: ['ignore', 2, 2] })
+  // The npm that runs this file passes its own options on, such as those of `npm install --global --omit=optional`.
+  const here = ['--no-global', '--location=project', '--no-dry-run', '--no-package-lock-only']
+  const all = ['--include=dev', '--include=optional']
+  const npm = spawnSync('npm', ['install', ...flags, ...here, ...all], { stdio: ['ignore', 2, 2] })
   if (npm.status !== 0) fail('npm could not install the dependencies: see above')
 }
 
@@ -46,9 +55,8 @@ function checkNode() {
   )
 }
 
-function build() {
-  if (spawnSync('scripts/is-built').status === 0) return
-  const built = spawnSync('node', ['scripts/build.mjs'], { stdio: ['ignore', 2, 2], env })
+function build(script) {
+  const built = spawnSync('node', [script], { stdio: ['ignore', 2, 2], env })
   if (built.status !== 0) fail('the programs could not be built: see above')
 }
 
@@ -57,7 +65,10 @@ function installTestTools() {
   spawn('scripts/testbed/install.sh', { stdio: ['ignore', 'ignore', 'inherit'] })
 }
 
+if (process.argv.includes('--agent') && process.platform !== 'linux') fail(needsLinux)
+if (process.platform === 'win32') fail('Starling cannot be built on Windows itself: use WSL 2.')
 if (process.argv.includes('--test')) installTestTools()
 if (!isInstalled()) install()
 checkNode()
-build()
+if (spawnSync('scripts/is-built').status !== 0) build('scripts/build.mjs')
+if (process.argv.includes('--package')) build('scripts/stamp-commit.ts')

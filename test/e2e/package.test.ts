@@ -2,11 +2,12 @@
  * The package as `npm pack` makes it, installed where a user would have it. The dependencies are ours, linked beside
  * it, so that no registry is asked; and only those that a user gets too.
  */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import {
-  chmodSync,
+  cpSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -16,28 +17,39 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { commitOf } from '../../node/base/commit.ts'
+import { needsLinux } from '../../node/base/platform.ts'
+import { version } from '../../node/base/version.ts'
 import { root } from '../../scripts/cluster/checkout.ts'
-import { until } from '../../scripts/cluster/cluster.ts'
-import { freePorts } from '../../scripts/cluster/ports.ts'
+import { Installed } from './installed.ts'
 
 const test = suite('package')
 const folder = mkdtempSync(join(tmpdir(), 'starling package '))
 const modules = join(folder, 'node_modules')
 const starling = join(modules, '.bin/starling')
 const oldNode = join(folder, 'old')
+const macTools = join(folder, 'mac')
+const home = join(modules, 'starling')
+const job = join(home, 'scripts/examples/hello.yaml')
 
 /** From another directory, with this Node.js as the user's own. */
-const env = { PATH: `${dirname(process.execPath)}:/usr/bin:/bin`, HOME: folder, LANG: 'C.UTF-8' }
+const path = `${dirname(process.execPath)}:/usr/bin:/bin`
+const installed = new Installed(starling, folder, path)
 
-function run(program: string, words: readonly string[], given: object = {}) {
-  const options = { cwd: folder, env: { ...env, ...given }, encoding: 'utf8' } as const
-  return spawnSync(program, words, options)
+/** Node.js and `uname` say that this is a Mac. */
+const onMac = {
+  PATH: `${macTools}:${path}`,
+  NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'darwin'})`,
 }
+const hidingProc = [
+  ...['unshare', '--map-root-user', '--mount', 'sh', '-c'],
+  ...['mount -t tmpfs none /proc && exec "$@"', 'sh'],
+]
+const canHideProc = installed.run([...hidingProc, 'true']).status === 0
 
-function said(words: readonly string[], given: object = {}): string {
-  const { status, stdout, stderr } = run(starling, words, given)
-  if (status !== 0) throw new Error(`starling ${words.join(' ')} ended with ${status}: ${stderr}`)
-  return stdout
+function writeProgram(file: string, script: string): void {
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 })
 }
 
 /** Packing installs what is missing; nothing is downloaded for it, so what is missing is a reason to skip. */
@@ -45,6 +57,7 @@ const packed = spawnSync('npm', ['pack', '--offline', '--pack-destination', fold
   cwd: root,
   encoding: 'utf8',
 })
+const commit = commitOf(root)
 const isIncomplete = /ENOTCACHED/.test(packed.stderr)
 if (isIncomplete) {
   process.stdout.write('skipped: the package cannot be built before `npm install`\n')
@@ -59,11 +72,13 @@ test.before(() => {
   if (isIncomplete) return
   if (packed.status !== 0) throw new Error(`npm pack failed: ${packed.stderr}`)
   mkdirSync(join(modules, '.bin'), { recursive: true })
-  mkdirSync(oldNode)
-  const { version, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  const unpacked = run('tar', ['xzf', `starling-${version}.tgz`, '-C', modules])
+  writeProgram(join(macTools, 'uname'), 'echo Darwin')
+  // Before 12.3, macOS has no `readlink -f`.
+  writeProgram(join(macTools, 'readlink'), `[ "$1" != -f ] && PATH='${path}' exec readlink "$@"`)
+  const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const unpacked = installed.run(['tar', 'xzf', `starling-${version}.tgz`, '-C', modules])
   assert.is(unpacked.status, 0, unpacked.stderr)
-  spawnSync('mv', [join(modules, 'package'), join(modules, 'starling')])
+  spawnSync('mv', [join(modules, 'package'), home])
   symlinkSync('../starling/scripts/starling', starling)
   for (const name of Object.keys(dependencies)) {
     mkdirSync(dirname(join(modules, name)), { recursive: true })
@@ -74,51 +89,102 @@ test.before(() => {
 test.after(() => rmSync(folder, { recursive: true, force: true }))
 
 testPackage('holds what runs, and no tests', () => {
-  const listed = run('find', [join(modules, 'starling'), '-type', 'f']).stdout
+  const listed = installed.run(['find', home, '-type', 'f']).stdout
   assert.not.match(listed, /\.ts$|\.test\.|\/test\/|\/bench/m)
   assert.match(listed, /dist\/sim\/scenario\/library\/quiet\.yaml/)
-  assert.match(said(['run', '--example', 'service']), /^id: web/m)
+  assert.match(readFileSync(join(home, 'CHANGELOG.md'), 'utf8'), `\n## ${version}\n`)
+  assert.match(installed.said(['run', '--example', 'service']), /^id: web/m)
 })
 
-testPackage('an agent runs a job, and its record is replayed', async () => {
-  const [api, listen] = await freePorts(2)
-  const at = { STARLING_API: `http://127.0.0.1:${api}` }
-  const job = join(modules, 'starling/scripts/examples/hello.yaml')
-  const flags = {
-    ...{ api: `127.0.0.1:${api}`, listen: `127.0.0.1:${listen}`, data: join(folder, 'data') },
-    ...{ runtime: 'process', memory: '1024', record: join(folder, 'life.record') },
-  }
-  const words = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value])
-  const agent = spawn(starling, ['agent', ...words], { cwd: folder, env, stdio: 'ignore' })
-  const ended = new Promise((resolve) => agent.once('exit', resolve))
-  try {
-    await until(() => run(starling, ['nodes'], at).status === 0, 'the agent answers', 60_000)
-    said(['run', job, '--wait'], at)
-    await until(() => /hello from/.test(said(['logs', 'hello'], at)), 'it says hello', 60_000)
+testPackage('an agent runs a job and serves the console, and its record is replayed', async () => {
+  const record = join(folder, 'life.record')
+  await installed.withAgent(['--record', record], async (at) => {
+    await installed.checkVersion({ version, commit }, at)
+    await installed.checkConsole(at.STARLING_API)
+    await installed.checkJob(job, at)
     // An upgrade replaces the programs of an agent that runs.
-    rmSync(join(modules, 'starling/dist/node/files/process.js'))
-    said(['cp', job, 'hello:'], at)
-    assert.is(said(['cp', 'hello:hello.yaml', 'back'], at), '')
+    rmSync(join(home, 'dist/node/files/process.js'))
+    installed.said(['cp', job, 'hello:'], at)
+    assert.is(installed.said(['cp', 'hello:hello.yaml', 'back'], at), '')
     assert.is(readFileSync(join(folder, 'back'), 'utf8'), readFileSync(job, 'utf8'))
-  } finally {
-    agent.kill('SIGTERM')
-    assert.is(await ended, 0)
+    assert.match(installed.said(['ps'], { ...at, ...onMac }), 'hello')
+  })
+  assert.match(installed.said(['replay', record]), /no difference/)
+})
+
+testPackage('the simulator has its scenarios, its workers and its report', () =>
+  installed.checkSimulator(),
+)
+
+testPackage('a package without a commit names none', () => {
+  for (const content of ['', 'not a commit\n']) {
+    writeFileSync(join(home, 'dist/commit'), content)
+    assert.equal(JSON.parse(installed.said(['version', '--json'])), { version })
   }
-  assert.match(said(['replay', flags.record]), /no difference/)
 })
 
-testPackage('the simulator has its scenarios, its workers and its report', () => {
-  const words = '--scenario quiet --members 5 --seconds 2 --seeds 2 --workers 2 --report report'
-  said(['sim', ...words.split(' ')])
-  assert.match(readFileSync(join(folder, 'report/seed-2/report.html'), 'utf8'), /getElementById/)
-})
-
-testPackage('a Node.js that is too old is named in one line', () => {
-  writeFileSync(join(oldNode, 'node'), '#!/bin/sh\necho v20.20.2\n')
-  chmodSync(join(oldNode, 'node'), 0o755)
-  const { status, stderr } = run(starling, ['version'], { PATH: `${oldNode}:/usr/bin:/bin` })
+testPackage('with a Node.js that is too old it takes its own, or says so in one line', () => {
+  writeProgram(join(oldNode, 'node'), 'echo v20.20.2')
+  const withOld = { PATH: `${oldNode}:/usr/bin:/bin` }
+  const { status, stderr } = installed.run([starling, 'version'], withOld)
   assert.is(status, 1)
   assert.is(stderr, 'starling: Node.js 22.18 or newer is needed; here is v20.20.2\n')
+  symlinkSync(process.execPath, join(modules, '.bin/node'))
+  assert.is(installed.said(['--version'], withOld), `${version}\n`)
 })
+
+testPackage('an install without its programs says so in one line', () => {
+  const launcher = join(folder, 'unbuilt/scripts/starling')
+  cpSync(join(home, 'scripts/starling'), launcher)
+  for (const verb of ['--version', 'sim']) {
+    const { status, stderr } = installed.run([launcher, verb])
+    assert.is(status, 1)
+    assert.match(stderr, /^starling: the programs are missing in .*--ignore-scripts\)\n$/)
+  }
+})
+
+testPackage('`npm install` in a checkout neither builds nor installs again', () => {
+  const checkout = join(folder, 'checkout')
+  cpSync(join(root, 'scripts/prepare.mjs'), join(checkout, 'scripts/prepare.mjs'))
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  writeFileSync(join(checkout, 'package.json'), JSON.stringify({ scripts }))
+  // There is no setup.mjs, so this fails if it is run.
+  const npm = spawnSync('npm', ['install', '--offline'], { cwd: checkout, encoding: 'utf8' })
+  assert.is(npm.status, 0, npm.stderr)
+})
+
+testPackage('on a Mac each way to start an agent says one sentence, and writes nothing', () => {
+  const data = join(folder, 'mac-data')
+  const script = (name: string) => join(root, 'scripts', name)
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const [, setup, ...setupFlags] = scripts.prestart.split(' ')
+  const before = readdirSync(folder)
+  for (const [command, prefix] of [
+    [[starling, 'agent', '--data', data], 'error: '],
+    [['node', join(root, setup), ...setupFlags], ''],
+    [['node', script('start.ts'), '--data', data], ''],
+    [['sh', script('install.sh'), '--from', data], 'install.sh: '],
+    [['sh', script('release/single-file.sh'), 'agent'], ''],
+  ] as const) {
+    const { status, stdout, stderr } = installed.run(command, onMac)
+    assert.equal([status, stdout, stderr], [1, '', `${prefix}${needsLinux}\n`])
+  }
+  assert.equal(readdirSync(folder), before)
+})
+
+const withoutProc = 'on a Mac, which has no /proc, the command line and the simulator work'
+if (canHideProc)
+  testPackage(withoutProc, () => {
+    // The help loads every verb.
+    const lines = ['--help', 'agent --check', 'sim --scenario quiet --members 5 --seconds 2']
+    for (const line of lines) {
+      const { status, stderr } = installed.run([...hidingProc, starling, ...line.split(' ')], onMac)
+      assert.is(status, 0, `${line}: ${stderr}`)
+    }
+  })
+else {
+  process.stdout.write('skipped: this user cannot hide /proc with unshare\n')
+  test.skip(withoutProc, () => {})
+}
 
 test.run()
