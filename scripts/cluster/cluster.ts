@@ -69,7 +69,11 @@ export class LocalCluster {
   }
 
   /** Starts one more agent, which joins the others. It may not be ready when this returns. */
-  async add(flags: readonly string[] = [], env: NodeJS.ProcessEnv = {}): Promise<LocalAgent> {
+  async add(
+    flags: readonly string[] = [],
+    env: NodeJS.ProcessEnv = {},
+    ofAgent = this.#options.program,
+  ): Promise<LocalAgent> {
     const index = this.agents.length
     const host = this.#options.hostOf?.(index) ?? '127.0.0.1'
     const [apiPort, peerPort] = await freePorts(2)
@@ -90,7 +94,7 @@ export class LocalCluster {
         ...flags,
       ],
       env,
-      program: this.#options.program,
+      program: ofAgent,
     })
     this.agents.push(agent)
     await this.#options.reach?.(index, apiPort!)
