@@ -1,7 +1,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { spec } from '../../worlds/machine.ts'
-import { healthy, jobOf, Stage } from '../../worlds/stage.ts'
+import { type Asked, jobOf, Stage } from '../../worlds/stage.ts'
 
 const followed = suite('slots of members that are down or unknown')
 
@@ -55,18 +55,21 @@ followed('one that comes back in time keeps its slots', () => {
 })
 
 followed('slots on members of which nothing is known are waited for, then lost', () => {
-  const stage = Stage.of(2)
+  const stage = Stage.of(3)
   const id = jobOf(stage, 'm1')
-  stage.putJob(spec({ id, count: 1 }))
-  const [asked] = stage.takeAsked()
-  stage.accept({ ...asked!, to: asked!.to }, healthy)
+  const constraints = [{ attribute: 'node.name', operator: '!=', value: 'n1' }]
+  stage.putJob(spec({ id, count: 1, constraints }))
+  const [{ to: host }] = stage.acceptAll() as [Asked]
+  assert.is.not(host, 'm1')
   const again = new Stage({ like: stage })
-  again.setState(asked!.to === 'm1' ? 'm2' : asked!.to, undefined)
-  if (asked!.to === 'm1') return
+  again.setState(host, undefined)
   again.pass(stage.config.unknownMemberMs - 1)
   assert.equal(again.takeAsked(), [])
   again.pass(1)
-  assert.is(again.takeAsked().length, 1)
+  assert.equal(
+    again.takeAsked().map(({ to }) => to),
+    [host === 'm2' ? 'm3' : 'm2'],
+  )
 })
 
 followed.run()
