@@ -12,3 +12,13 @@ export function testbed(name: string, args: readonly string[], timeoutMs: number
   if (status !== 0)
     throw new Error(stderr?.trim() || error?.message || `${name} ended with ${status}`)
 }
+
+/** Why this user cannot make a network namespace, or undefined. */
+export function whyNoNamespace(): string | undefined {
+  try {
+    testbed('sealed.sh', ['true'], 10_000)
+    return undefined
+  } catch (error) {
+    return `no network namespace can be made: ${(error as Error).message}`
+  }
+}

@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { whyNoEngine } from '../node/runtime/docker/engine.ts'
+import { skipIf } from '../skip.ts'
 import { hasEnded, insideEngine } from './beds/engine.ts'
 import { said, says } from './command-line.ts'
 import { agree, type ClusterShape, type NodeShape } from './shapes.ts'
@@ -16,8 +18,9 @@ export interface Node extends NodeShape {
   readonly troubles: readonly string[]
 }
 
-export const e2e = suite('e2e/docker')
-const bed = await insideEngine(process.argv[1]!)
+const obstacle = whyNoEngine()
+export const e2e = skipIf(obstacle, suite('e2e/docker'))
+const bed = obstacle === undefined ? await insideEngine(process.argv[1]!) : undefined
 export let cluster: LocalCluster
 /** Of a machine that is busy with other things; nothing here is about how fast it is. */
 export const boundMs = 60_000
@@ -29,7 +32,7 @@ export function job(id: string, script: string, task: object = {}, more: object 
 }
 
 export function engine() {
-  if (!bed || 'skipped' in bed) throw new Error('there is no engine')
+  if (bed === undefined) throw new Error('there is no engine')
   return bed
 }
 
@@ -119,12 +122,3 @@ e2e.before(async () => {
 e2e.after(async () => {
   await cluster?.stop()
 })
-
-export const runnable = bed === undefined ? undefined : 'skipped' in bed ? skip(bed.skipped) : e2e
-
-function skip(reason: string) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  const skipped = suite('e2e/docker')
-  skipped.skip('needs a Docker engine', () => {})
-  return skipped
-}

@@ -18,7 +18,6 @@ import {
   node,
   otherThan,
   remove,
-  runnable,
   selfOf,
   sleep,
 } from './docker-cluster.ts'
@@ -345,4 +344,4 @@ e2e('agents that leave take all of theirs along, and nothing of others', async (
   )
 })
 
-runnable?.run()
+e2e.run()

@@ -7,12 +7,16 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { type Obstacle, skipIf } from '../skip.ts'
 import { NetBed, whyNoNetBed } from './beds/network.ts'
 import { agree, isRunning, nodes, sleeper } from './shapes.ts'
 
 const patienceMs = 180_000
 const whatToDo =
   /another agent at .+ has this identity.+remove .+identity\.key.+journal.+allocations/
+
+/** The hosts of the cluster that runs now, if it has any. */
+let bed: NetBed | undefined
 
 /** `second` is the agent with the identity that is copied. `first` is the only other member that runs. */
 type Test = (first: LocalAgent, second: LocalAgent, cluster: LocalCluster) => Promise<void>
@@ -21,11 +25,13 @@ type Test = (first: LocalAgent, second: LocalAgent, cluster: LocalCluster) => Pr
 function runOnOneCluster(
   name: string,
   tests: { readonly [what: string]: Test },
-  bed?: NetBed,
+  obstacle?: Obstacle,
+  makeBed?: () => NetBed,
 ): void {
-  const duplicates = suite(`e2e/duplicate-agents/${name}`)
+  const duplicates = skipIf(obstacle, suite(`e2e/duplicate-agents/${name}`))
   let cluster: LocalCluster | undefined
   duplicates.before(async () => {
+    bed = makeBed?.()
     cluster = await LocalCluster.start({ agents: 2, cpu: 2000, memory: 2048, ...bed?.options })
   })
   duplicates.after(async () => {
@@ -139,11 +145,11 @@ runOnOneCluster('one machine', {
 })
 
 /** The copy and the original live apart for a while, and each has tasks when they meet. */
-function theyMeet(bed: NetBed, isCopySenior: boolean): Test {
+function theyMeet(isCopySenior: boolean): Test {
   return async (first, second, cluster) => {
     await second.kill()
     copyForNext(cluster, second)
-    bed.part(cluster.agents.length + 1)
+    bed!.part(cluster.agents.length + 1)
     if (!isCopySenior) {
       second.start()
       await seesTwo(second)
@@ -157,7 +163,7 @@ function theyMeet(bed: NetBed, isCopySenior: boolean): Test {
       await each.request('POST', '/v1/jobs', sleeper(`${copy.name}-on-${each.name}`, 2))
       await until(() => each.taskPids().length > 0, `${each.name} runs something`, patienceMs)
     }
-    bed.heal()
+    bed!.heal()
     await endsItself(ends)
     assert.equal(ends.taskPids(), [])
     await seesTwo(first)
@@ -166,50 +172,40 @@ function theyMeet(bed: NetBed, isCopySenior: boolean): Test {
   }
 }
 
-const why = whyNoNetBed()
-if (why !== undefined) process.stdout.write(`without agents on hosts of their own: ${why}\n`)
-else {
-  // Two members and, one after the other, six copies of the second.
-  const bed = new NetBed(8)
-  const tests: { [what: string]: Test } = {
-    'an agent that was killed while its machine was cut off is one agent, though nobody saw its links close':
-      async (first, second) => {
-        bed.part(2)
-        await second.kill()
-        bed.heal()
-        second.start()
-        await seesTwo(second)
-        assert.not.match(first.log() + second.log(), /identity/)
-      },
-
-    'a copy on another machine ends, and the tasks of the original go on': copyEnds,
-
-    'a copy that was alone meets the original: the later one ends, with its tasks': theyMeet(
-      bed,
-      false,
-    ),
-
-    'the original meets a copy that has lived longer: the later one ends, with its tasks': theyMeet(
-      bed,
-      true,
-    ),
-
-    'of copies that start at the same time on their machines exactly one stays': async (
-      first,
-      second,
-      cluster,
-    ) => {
+const onHosts: { [what: string]: Test } = {
+  'an agent that was killed while its machine was cut off is one agent, though nobody saw its links close':
+    async (first, second) => {
+      bed!.part(2)
       await second.kill()
-      for (const ahead of [1, 2, 3]) copyForNext(cluster, second, ahead)
-      const copies: LocalAgent[] = []
-      for (let i = 0; i < 3; i++) copies.push(await cluster.add())
-      const alive = () => copies.filter((each) => each.isRunning)
-      await until(() => alive().length === 1, 'one is left', patienceMs)
-      await seesTwo(alive()[0]!)
-      await seesTwo(first)
-      assert.is(alive().length, 1)
-      for (const each of copies) if (!each.isRunning) await endsItself(each)
+      bed!.heal()
+      second.start()
+      await seesTwo(second)
+      assert.not.match(first.log() + second.log(), /identity/)
     },
-  }
-  runOnOneCluster('hosts of their own', tests, bed)
+
+  'a copy on another machine ends, and the tasks of the original go on': copyEnds,
+
+  'a copy that was alone meets the original: the later one ends, with its tasks': theyMeet(false),
+
+  'the original meets a copy that has lived longer: the later one ends, with its tasks':
+    theyMeet(true),
+
+  'of copies that start at the same time on their machines exactly one stays': async (
+    first,
+    second,
+    cluster,
+  ) => {
+    await second.kill()
+    for (const ahead of [1, 2, 3]) copyForNext(cluster, second, ahead)
+    const copies: LocalAgent[] = []
+    for (let i = 0; i < 3; i++) copies.push(await cluster.add())
+    const alive = () => copies.filter((each) => each.isRunning)
+    await until(() => alive().length === 1, 'one is left', patienceMs)
+    await seesTwo(alive()[0]!)
+    await seesTwo(first)
+    assert.is(alive().length, 1)
+    for (const each of copies) if (!each.isRunning) await endsItself(each)
+  },
 }
+// Two members and, one after the other, six copies of the second.
+runOnOneCluster('hosts of their own', onHosts, whyNoNetBed(), () => new NetBed(8))

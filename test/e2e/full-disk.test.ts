@@ -18,6 +18,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { skipIf } from '../skip.ts'
 import { starling } from './command-line.ts'
 import {
   agree,
@@ -30,7 +31,6 @@ import {
   sleeper,
 } from './shapes.ts'
 
-const disk = suite('e2e/full-disk')
 let cluster: LocalCluster
 let folder: string
 /** What there should be, job by job. */
@@ -55,17 +55,10 @@ function mountSmall(): string | undefined {
 const unmount = () => spawnSync('umount', ['-l', folder])
 
 const reason = mountSmall()
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  disk.skip('needs a small disk', () => {})
-} else process.once('exit', unmount)
-
-function full(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) disk(name, body)
-}
+if (reason === undefined) process.once('exit', unmount)
+const disk = skipIf(reason, suite('e2e/full-disk'))
 
 disk.after(async () => {
-  if (reason !== undefined) return
   for (const agent of cluster.agents) {
     await agent.terminate()
     agent.killTasks()
@@ -105,13 +98,13 @@ function fill(): void {
   closeSync(file)
 }
 
-full('three agents, one of them on a small disk', async () => {
+disk('three agents, one of them on a small disk', async () => {
   for (let i = 0; i < 3; i++) await cluster.add()
   await cluster.whole()
   await until(() => agree(cluster.agents), 'each knows what the others have', 30_000)
 })
 
-full('what cannot be kept is refused, everything else goes on', async () => {
+disk('what cannot be kept is refused, everything else goes on', async () => {
   await submit(other(), 'steady', 6)
   await submit(other(), 'ends', 6)
   await settles(cluster.agents, wanted, 20_000)
@@ -139,7 +132,7 @@ full('what cannot be kept is refused, everything else goes on', async () => {
   assert.ok(pidsOf(mine).every(isProcess))
 })
 
-full('the others take jobs, leave it out, and are obeyed by it', async () => {
+disk('the others take jobs, leave it out, and are obeyed by it', async () => {
   const answer = await submit(other(), 'elsewhere', 4)
   assert.is(answer.status, 201)
   assert.is(((await answer.json()) as { copies: number }).copies, 2)
@@ -155,7 +148,7 @@ full('the others take jobs, leave it out, and are obeyed by it', async () => {
   assert.ok(await storageFailed())
 })
 
-full('it is itself again when there is room, and has lost nothing', async () => {
+disk('it is itself again when there is room, and has lost nothing', async () => {
   rmSync(join(folder, 'ballast'))
   await until(async () => !(await storageFailed()), 'it recovers by itself', 15_000)
   assert.is((await submit(small(), 'after', 3)).status, 201)
@@ -168,7 +161,7 @@ full('it is itself again when there is room, and has lost nothing', async () => 
 
 const detailOf = async (path: string) => await (await small().request('GET', path)).text()
 
-full('an agent starts on a full disk with its reserve, and says so', async () => {
+disk('an agent starts on a full disk with its reserve, and says so', async () => {
   await until(() => existsSync(join(folder, 'reserve')), 'the reserve is there', 30_000)
   await small().kill()
   fill()
@@ -178,7 +171,7 @@ full('an agent starts on a full disk with its reserve, and says so', async () =>
   await settles(cluster.agents, wanted, 30_000)
 })
 
-full(
+disk(
   'without a reserve it adopts its tasks, answers reads, and joins when there is room',
   async () => {
     const pids = small().taskPids()
@@ -199,7 +192,7 @@ full(
   },
 )
 
-full('a log stays within its limit while the agent is dead or frozen', async () => {
+disk('a log stays within its limit while the agent is dead or frozen', async () => {
   const gate = join(cluster.directory, 'flood')
   const script = `while :; do until rm ${gate}; do sleep 0.1; done 2>&-; yes | head -c 80000000; done`
   const constraints = [{ attribute: 'node.name', operator: '=', value: 'n2' }]

@@ -5,24 +5,15 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { skipIf } from '../skip.ts'
 import { NetBed, whyNoNetBed } from './beds/network.ts'
 import { agree, type ClusterShape, isRunning, nodes, settles, sleeper } from './shapes.ts'
 
-const partition = suite('e2e/partition')
+const partition = skipIf(whyNoNetBed(), suite('e2e/partition'))
 let bed: NetBed
 let cluster: LocalCluster
 /** What there should be, job by job. */
 const wanted: { [job: string]: number } = {}
-
-const reason = whyNoNetBed()
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  partition.skip('needs network namespaces', () => {})
-}
-
-function parted(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) partition(name, body)
-}
 
 partition.after(async () => {
   await cluster?.stop()
@@ -75,13 +66,13 @@ interface Change {
 const history = async (of: LocalAgent, id: string) =>
   (await of.get<{ items: Change[] }>(`/v1/jobs/${id}/history`)).items
 
-parted('five agents on hosts of their own make one cluster', async () => {
+partition('five agents on hosts of their own make one cluster', async () => {
   bed = new NetBed(5)
   cluster = await LocalCluster.start({ agents: 5, cpu: 4000, memory: 4096, ...bed.options })
   await until(() => agree(cluster.agents), 'each knows what the others have', 30_000)
 })
 
-parted('halves go on by themselves for 30 s, and are one again within 15 s', async () => {
+partition('halves go on by themselves for 30 s, and are one again within 15 s', async () => {
   const [left, right] = [
     [agent(1), agent(2)],
     [agent(3), agent(4), agent(5)],
@@ -143,7 +134,7 @@ parted('halves go on by themselves for 30 s, and are one again within 15 s', asy
   }
 })
 
-parted(
+partition(
   'one alone still takes jobs, says that it has the only copy, and is merged after',
   async () => {
     const alone = agent(5)
@@ -169,7 +160,7 @@ parted(
   },
 )
 
-parted('one direction of one link lost: nobody is declared dead', async () => {
+partition('one direction of one link lost: nobody is declared dead', async () => {
   const incarnations = async () =>
     (await nodes(agent(3))).map(({ name, incarnation }) => [name, incarnation])
   await seeEachOther(...cluster.agents)

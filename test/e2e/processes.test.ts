@@ -1,8 +1,10 @@
 /** What a user of another orchestrator expects of tasks that are processes, on two whole agents. In order. */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { limitsHere, noLimits } from '../node/runtime/fixture.ts'
+import { skipIf } from '../skip.ts'
 import { type Allocation, allocationsOf, logsOf, submit } from './allocations.ts'
 import { agree, isRunning, type JobShape, runningOf } from './shapes.ts'
 
@@ -87,23 +89,23 @@ e2e('a task is told of itself, runs in a folder of its own, and gets its time to
   assert.ok(performance.now() - deletedAt > 900, 'not before its grace is over')
 })
 
-e2e('how a task ended is seen: its code, its signal, its want of memory', async () => {
-  const restart = { attempts: 0, delay: '60s' }
-  const hasLimits = readFileSync('/proc/self/mounts', 'latin1').includes(' cgroup')
-  const rows: [id: string, script: string, exitCode: number, reason: string][] = [
-    ['code', 'exit 7', 7, 'exited with 7'],
-    ['signal', 'kill -SEGV $$', 139, 'killed by SIGSEGV'],
-    ['memory', 'tail /dev/zero', 137, 'killed by SIGKILL: out of memory (16 MiB)'],
-  ]
-  for (const [id, script, exitCode, reason] of rows) {
-    if (id === 'memory' && !hasLimits) continue
+const hasLimits = (await limitsHere()) !== 'none'
+const endings: [id: string, script: string, exitCode: number, reason: string][] = [
+  ['code', 'exit 7', 7, 'exited with 7'],
+  ['signal', 'kill -SEGV $$', 139, 'killed by SIGSEGV'],
+  ['memory', 'tail /dev/zero', 137, 'killed by SIGKILL: out of memory (16 MiB)'],
+]
+for (const [id, script, exitCode, reason] of endings) {
+  const test = skipIf(id === 'memory' && !hasLimits && noLimits, e2e)
+  test(`how a task ended is seen: ${reason}`, async () => {
+    const restart = { attempts: 0, delay: '60s' }
     await submit(agent(0), { id, restart, tasks: [task(script, { resources: { memory: 16 } })] })
     await until(async () => (await failedOf(id)) !== undefined, `${id} fails`, boundMs)
     const [ended] = (await failedOf(id))!.tasks
     assert.equal([ended!.exitCode, ended!.reason], [exitCode, reason])
     await agent(0).request('DELETE', `/v1/jobs/${id}`)
-  }
-})
+  })
+}
 
 e2e(
   'a batch is done once with 0, tries again as often as it may, and then has failed',

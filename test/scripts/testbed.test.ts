@@ -6,11 +6,10 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { whyNoEngine } from '../node/runtime/docker/engine.ts'
+import { skipIf } from '../skip.ts'
 
 const beds = suite('test beds')
-const missing = whyNoEngine()
-if (missing !== undefined) process.stdout.write(`skipped: ${missing}\n`)
-const test = missing === undefined ? beds : beds.skip
+const test = skipIf(whyNoEngine(), beds)
 
 function onMachine(script, ...args) {
   const machine =

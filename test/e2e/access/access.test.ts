@@ -9,6 +9,8 @@ import { needOf, needs } from '../../../node/access/needs.ts'
 import { httpLimits } from '../../../node/base/limits.ts'
 import { tunnelProtocol } from '../../../node/http/tunnel.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { whyNoIsolation } from '../../node/runtime/fixture.ts'
+import { skipIf } from '../../skip.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
 import { bindingAttacks } from './bindings.ts'
@@ -72,12 +74,11 @@ access('only health, the schema of jobs and the login need no token', () => {
   assert.equal(others.sort(), ['GET /healthz', 'GET /readyz', 'GET /v1/job-schema.json'])
 })
 
-access('agents that ask for tokens isolate processes without being told to', async () => {
+const withIsolation = skipIf(await whyNoIsolation(), access)
+
+withIsolation('agents that ask for tokens isolate processes without being told to', async () => {
   const { items } = (await teams.must('GET /v1/nodes')).json
-  for (const { policy } of items)
-    if (/^this machine cannot/.test(policy.unisolated))
-      console.info(`skipped: ${policy.unisolated}`)
-    else assert.equal(policy, { processes: ['isolated'] })
+  for (const { policy } of items) assert.equal(policy, { processes: ['isolated'] })
 })
 
 access('a team does its own work, through both agents', async () => {
@@ -341,10 +342,8 @@ access('a forwarded connection that is refused frees its place', async () => {
     assert.match((await teams.ask(teams.owner, line, { headers })).text, 'takes no connection')
 })
 
-access('a task that takes the port of its agent gets no token, and is thrown off it', async () => {
-  const { items } = (await teams.must('GET /v1/nodes')).json
-  if (items[0].policy.unisolated !== undefined) return
-  await squat(teams, tokens)
-})
+withIsolation('a task that takes the port of its agent gets no token, and is thrown off it', () =>
+  squat(teams, tokens),
+)
 
 access.run()

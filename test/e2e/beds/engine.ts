@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { dirname } from 'node:path'
 import Docker, { type ContainerInspectInfo } from 'dockerode'
 import { inspect } from '../../../node/runtime/docker/engine/engine.ts'
-import { image, startEngine, whyNoEngine } from '../../node/runtime/docker/engine.ts'
+import { image, startEngine } from '../../node/runtime/docker/engine.ts'
 import { testbed } from '../../testbed.ts'
 
 const variable = 'STARLING_TEST_ENGINE'
@@ -25,21 +25,17 @@ export interface EngineBed {
 
 export const hasEnded = ({ State }: ContainerInspectInfo) => !State.Running
 
-/** The engine, where the file runs inside; undefined outside, where this has run it. */
-export async function insideEngine(
-  file: string,
-): Promise<EngineBed | { skipped: string } | undefined> {
+/** Returns the engine where the file runs inside. Outside it runs the file there, and ends this process with it. */
+export async function insideEngine(file: string): Promise<EngineBed> {
   const socketPath = process.env[variable]
   if (socketPath !== undefined) return bedOf(socketPath)
-  const skipped = whyNoEngine()
-  if (skipped !== undefined) return { skipped }
   const engine = startEngine({ isolated: true })
   try {
     process.exitCode = await runInside(file, engine.socketPath, engine.namespace!)
   } finally {
     engine.down()
   }
-  return undefined
+  process.exit()
 }
 
 async function runInside(file: string, socketPath: string, namespace: string): Promise<number> {

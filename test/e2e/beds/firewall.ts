@@ -2,8 +2,7 @@
 import { spawnSync } from 'node:child_process'
 
 export const hasNft = spawnSync('nft', ['--version']).status === 0
-if (!hasNft)
-  process.stdout.write('skipped: firewalls and rules of the kernel, as there is no nft\n')
+export const needsNft = !hasNft && 'there is no nft'
 
 /** Runs on the machine that gets the firewall. */
 export const strictFirewall = [

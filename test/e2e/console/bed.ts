@@ -5,6 +5,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { suite } from 'uvu'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { skipIf } from '../../skip.ts'
 import { agree } from '../shapes.ts'
 import { complaintsOf, openBrowser, whyNoBrowser } from './browser.ts'
 
@@ -14,20 +15,17 @@ export let complaints: string[]
 let browser: Browser | undefined
 
 const missing = whyNoBrowser()
-if (missing !== undefined) process.stdout.write(`skipped: ${missing}\n`)
 
 type Suite = ReturnType<typeof suite>
 
 /** The `test` of a suite that is skipped where there is no browser. `prepare` submits what it needs. */
 export function consoleSuite(name: string, prepare = async () => {}): Suite {
-  const tests = suite(`e2e/console/${name}`)
+  const tests = skipIf(missing, suite(`e2e/console/${name}`))
   tests.before(async () => {
-    if (missing !== undefined) return
     await start()
     await prepare()
   })
-  const run = () => tests.run()
-  return missing === undefined ? tests : Object.assign(tests.skip, { ...tests, run })
+  return tests
 }
 
 async function start(): Promise<void> {
@@ -39,10 +37,12 @@ async function start(): Promise<void> {
   complaints = complaintsOf(page)
 }
 
-export async function stop(): Promise<void> {
+/** A suite without tests, which ends the browser and the cluster. A test file runs it last. */
+export const end = suite('e2e/console/end')
+end.after(async () => {
   await browser?.close()
   await cluster?.stop()
-}
+})
 
 /** As somebody who types the address, so nothing is left of the page before. */
 export async function open(address: string): Promise<void> {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type Browser, chromium, type Page } from 'playwright-core'
+import { requiredInCi } from '../../skip.ts'
 import { testbed } from '../../testbed.ts'
 
 /** Why there is no browser here, or undefined. */
@@ -10,7 +11,7 @@ export function whyNoBrowser(): string | undefined {
     testbed('install.sh', ['check', 'browser'], 10_000)
     return undefined
   } catch (error) {
-    return (error as Error).message
+    return requiredInCi((error as Error).message)
   }
 }
 

@@ -10,9 +10,10 @@ import { freePorts, isFree } from '../../../scripts/cluster/ports.ts'
 import { holds, patienceMs, web, write } from '../../../scripts/trials/ingress/bed.ts'
 import { ask } from '../../node/ingress/clients.ts'
 import { certificateFor } from '../../node/ingress/instances.ts'
+import { needsLinux, skipIf } from '../../skip.ts'
 import { said, says } from '../command-line.ts'
 
-const ingress = suite('e2e/ingress')
+const ingress = skipIf(needsLinux, suite('e2e/ingress'))
 const [http, https] = (await freePorts(2)) as [number, number]
 let cluster: LocalCluster
 const agent = () => cluster.agents[0]!
@@ -62,20 +63,22 @@ const ingressesOf = (namespace: string) =>
 ingress('the route of a job is served by a process that is not root', async () => {
   await write(agent(), 'POST', '/v1/jobs', web('one', [{ host: 'shop.test' }], { id: 'shop/web' }))
   await serves(http, 'shop.test')
-  if (process.platform !== 'linux') return
   const [pid] = workersOf(agent().data)
   assert.match(readFileSync(`/proc/${pid}/status`, 'utf8'), /^Uid:\s+[1-9]/m)
 })
 
-ingress(
-  'an Ingress is served with the certificate of its Secret, and says while that is missing',
+ingress('an Ingress says while its Secret is missing', async () => {
+  await write(agent(), 'POST', ingressesOf('shop'), ingressFor('safe.test'))
+  const routes = await said(agent(), 'routes')
+  assert.match(routes, /shop.test +\/ +shop\/web +1 +100% +- +job shop\/web/)
+  assert.match(routes, /ingress shop\/web, spec.rules.*: the secret shop\/key.secret is not set/)
+})
+
+const ca = certificateFor('safe.test')
+
+skipIf(ca === '' && 'there is no openssl', ingress)(
+  'an Ingress is served with the certificate of its Secret',
   async () => {
-    await write(agent(), 'POST', ingressesOf('shop'), ingressFor('safe.test'))
-    const routes = await said(agent(), 'routes')
-    assert.match(routes, /shop.test +\/ +shop\/web +1 +100% +- +job shop\/web/)
-    assert.match(routes, /ingress shop\/web, spec.rules.*: the secret shop\/key.secret is not set/)
-    const ca = certificateFor('safe.test')
-    if (ca === '') return void process.stdout.write('skipped: there is no openssl\n')
     const [key, certificate] = ca.split(/(?=-----BEGIN CERT)/)
     const stringData = { 'tls.crt': certificate, 'tls.key': key }
     const secret = {
@@ -148,7 +151,6 @@ ingress('a job that sleeps is woken by a request, which waits for it', async () 
 })
 
 ingress('a process that hangs is replaced', async () => {
-  if (process.platform !== 'linux') return
   const [frozen] = workersOf(agent().data)
   process.kill(frozen!, 'SIGSTOP')
   await until(() => /it hung/.test(agent().log()), 'it is killed', patienceMs)

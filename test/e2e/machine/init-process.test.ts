@@ -6,13 +6,13 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { skipIf } from '../../skip.ts'
 
 const init = suite('init process')
 const wrap = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child']
 const boundMs = 60_000
 const canUnshare = spawnSync(wrap[0]!, [...wrap.slice(1), 'true']).status === 0
-if (!canUnshare) process.stdout.write('skipped: no PID namespace can be made\n')
-const test = canUnshare ? init : init.skip
+const test = skipIf(!canUnshare && 'no PID namespace can be made', init)
 
 function childrenOf(pid: number): number[] {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1')

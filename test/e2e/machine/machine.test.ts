@@ -14,12 +14,12 @@ import type { Report } from '../../../node/doctor/rules/facts.ts'
 import { usualRange } from '../../../protocol/discovery/address-range.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { whyNoEngine } from '../../node/runtime/docker/engine.ts'
+import { skipIf } from '../../skip.ts'
 import { hasNft } from '../beds/firewall.ts'
 import { whyNoNetBed } from '../beds/network.ts'
 import { said, says } from '../command-line.ts'
 import { boundMs, container, MachineBed, service, shell } from './bed.ts'
 
-const machine = suite('e2e/machine')
 let bed: MachineBed
 
 const lacksProgram =
@@ -28,14 +28,7 @@ const reason =
   whyNoNetBed() ??
   whyNoEngine() ??
   (lacksProgram ? 'it needs nft, iptables and busybox' : undefined)
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  machine.skip('needs hosts and an engine', () => {})
-}
-
-function step(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) machine(name, body)
-}
+const machine = skipIf(reason, suite('e2e/machine'))
 
 machine.after(async () => await bed?.down())
 
@@ -46,7 +39,7 @@ const inContainer = 'echo up >/index.html; exec httpd -f -p 80 -h /'
 const restartsOf = async (job: string) => (await bed.instanceOf(job))?.tasks[0]?.restarts
 const nodeOf = (name: string) => bed.agent(1).get<Node>(`/v1/nodes/${name}`)
 
-step('the agents meet', async () => {
+machine('the agents meet', async () => {
   bed = new MachineBed()
   await bed.sh(
     3,
@@ -64,7 +57,7 @@ step('the agents meet', async () => {
   await bed.cluster.whole()
 })
 
-step('behind a NAT a task binds the local address, and is reached from all nodes', async () => {
+machine('behind a NAT a task binds the local address, and is reached from all nodes', async () => {
   const task = { ...httpd('$HOST $STARLING_ADVERTISED', '$HOST:$PORT_HTTP'), checks }
   await bed.submit(service('behind', 'n3', task, { nodePort: 30_003 }))
   const expected = '10.66.0.3 10.66.0.103'
@@ -85,7 +78,7 @@ const end = () => {
 setTimeout(end, 30000)
 for (let i = 0; i < 900; i++) require('node:net').connect(80, host, () => ++connected === 900 && end())`
 
-step('clients of a service address queue up while the proxy gets no CPU', async () => {
+machine('clients of a service address queue up while the proxy gets no CPU', async () => {
   const listed = await bed.sh(3, 'ss -Hltnp sport = :30003')
   const [, pid] = /pid=(\d+)/.exec(listed)!
   const file = join(bed.cluster.directory, 'crowd.cjs')
@@ -93,7 +86,7 @@ step('clients of a service address queue up while the proxy gets no CPU', async 
   assert.is(await bed.sh(3, `${process.execPath} ${file} ${pid} ${usualRange.api}`), '900')
 })
 
-step('the proxy outlives a time without file descriptors', async () => {
+machine('the proxy outlives a time without file descriptors', async () => {
   const pidOf = async () => /pid=(\d+)/.exec(await bed.sh(3, 'ss -Hltnp sport = :30003'))?.[1]
   const pid = await pidOf()
   // It checks its route every 2 s, and nothing tells of a check that has failed.
@@ -116,7 +109,7 @@ server.keepAliveTimeout = 0
 server.listen(process.env.PORT_HTTP)`
 
 for (const way of ['ingress', 'address'])
-  step(`a stop waits for a request through the ${way} on another node`, async () => {
+  machine(`a stop waits for a request through the ${way} on another node`, async () => {
     const file = join(bed.cluster.directory, way)
     const command = [process.execPath, '-e', slowServer(file)]
     const task = {
@@ -173,7 +166,7 @@ async function certifiedAt(address: string): Promise<string | undefined> {
   return certificate?.checkIP(address)
 }
 
-step('tasks follow a new address of their node, at no restart attempt', async () => {
+machine('tasks follow a new address of their node, at no restart attempt', async () => {
   const wildcard = { ...httpd('up', '$PORT_HTTP'), checks }
   const files = [{ path: 'peers', text: '{starling.peers.http}', onChange: 'nothing' }]
   await bed.submit(
@@ -195,7 +188,7 @@ step('tasks follow a new address of their node, at no restart attempt', async ()
   assert.is(await certifiedAt('10.66.0.22'), '10.66.0.22')
 })
 
-step('also if it has changed while the agent was down', async () => {
+machine('also if it has changed while the agent was down', async () => {
   await bed.agent(2).kill()
   await bed.sh(2, 'ip addr add 10.66.0.23/24 dev eth0; ip addr del 10.66.0.22/24 dev eth0')
   bed.agent(2).start()
@@ -210,7 +203,7 @@ async function isDiagnosed(...causes: string[]): Promise<boolean> {
 
 const metrics = async () => await (await bed.agent(2).request('GET', '/metrics')).text()
 
-step('what is done to a running task is reported by codes', async () => {
+machine('what is done to a running task is reported by codes', async () => {
   const hog = 'sh -c "tail /dev/zero"; exec sleep 1000'
   await bed.submit(
     service('hog', 'n2', container(hog)),
@@ -238,7 +231,7 @@ step('what is done to a running task is reported by codes', async () => {
   await until(async () => (await bed.instanceOf('group'))!.healthy, 'it is healthy again', boundMs)
 })
 
-step('so is an engine that has lost its firewall rules', async () => {
+machine('so is an engine that has lost its firewall rules', async () => {
   const readiness = () => bed.agent(2).get<{ conditions?: { code: string }[] }>('/readyz')
   assert.is((await readiness()).conditions, undefined)
   await bed.sh(2, 'iptables -t nat -F; iptables -t nat -X')
@@ -254,7 +247,7 @@ step('so is an engine that has lost its firewall rules', async () => {
     await said(bed.agent(1), `stop ${job} --yes`)
 })
 
-step('machines that have only IPv6 form a cluster, and reach its services', async () => {
+machine('machines that have only IPv6 form a cluster, and reach its services', async () => {
   await Promise.all([1, 2, 3].map((host) => bed.agent(host).kill()))
   bed.engine.kill()
   bed.engine.up()

@@ -11,11 +11,12 @@ import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { skipIf } from '../../skip.ts'
 import { NetBed, whyNoNetBed } from '../beds/network.ts'
 import { type JobShape, runningOf } from '../shapes.ts'
 import { shop } from './shop.ts'
 
-const applications = suite('e2e/names/applications')
+const applications = skipIf(whyNoNetBed(), suite('e2e/names/applications'))
 let bed: NetBed
 let cluster: LocalCluster
 const boundMs = 180_000
@@ -27,16 +28,6 @@ const [postgres] = globSync('/usr/lib/postgresql/*/bin')
 const [program, caller] = ['./shop.ts', '../beds/caller.ts'].map(
   (file) => new URL(file, import.meta.url).pathname,
 )
-
-const reason = whyNoNetBed()
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  applications.skip('needs network namespaces', () => {})
-}
-
-function application(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) applications(name, body)
-}
 
 applications.after(async () => {
   await cluster?.stop()
@@ -97,7 +88,7 @@ async function drain(node: string, draining: boolean): Promise<void> {
 const isOn = async (node: string, name: string) =>
   (await runningOf(agent(1), `shop/${name}`)).some((each) => each.node === node)
 
-application('ten services call each other by names that are compiled in', async () => {
+applications('ten services call each other by names that are compiled in', async () => {
   bed = new NetBed(3)
   const flags = ['--names', 'auto', '--service-cidr', '100.64.0.0/12']
   cluster = await LocalCluster.start({ agents: 3, flags, ...bed.options })
@@ -113,7 +104,7 @@ application('ten services call each other by names that are compiled in', async 
   assert.match(await page(), /^http:\/\/100\.(6[4-9]|7\d)\./)
 })
 
-application('all requests work while instances are killed and a node is drained', async () => {
+applications('all requests work while instances are killed and a node is drained', async () => {
   const answers = await visiting(async () => {
     for (const name of killed) {
       const [instance] = await runningOf(agent(1), `shop/${name}`)
@@ -145,11 +136,9 @@ const client = `while :; do
   sleep 0.2
 done`
 
-application(
+skipIf(postgres === undefined && 'there is no PostgreSQL', applications)(
   'the client of PostgreSQL finds its server by the same name after it has moved',
   async () => {
-    if (postgres === undefined)
-      return void process.stdout.write('skipped: there is no PostgreSQL\n')
     databases = mkdtempSync(join(tmpdir(), 'starling-databases-'))
     chmodSync(databases, 0o777)
     const at = (node: string) => [{ attribute: 'node.name', operator: '=', value: node }]

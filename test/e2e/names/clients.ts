@@ -1,4 +1,6 @@
-/** Programs that look a name up, each in a way of its own. A task runs those that its machine has. */
+/** Programs that look a name up, each in a way of its own. */
+import { spawnSync } from 'node:child_process'
+import type { Obstacle } from '../../skip.ts'
 
 const source = `
 #include <stdio.h>
@@ -25,18 +27,18 @@ const clients = {
   musl: ['musl-gcc', './look-up $name'],
 } as const
 
-export const clientNames = Object.keys(clients)
+type Client = keyof typeof clients
 
-/** A script that prints a line for each program and name: the program, and the address that it finds. */
-export function lookUps(names: readonly string[]): string {
-  const lines = Object.entries(clients).map(
-    ([client, [needed, look]]) => `command -v ${needed} >/dev/null && echo ${client} $(${look})`,
-  )
-  return `command -v musl-gcc >/dev/null && musl-gcc -static -x c -o look-up - <<'END'
-${source}
-END
-for name in ${names.join(' ')}; do
-${lines.join('\n')}
-done
-true`
+export const clientNames = Object.keys(clients) as Client[]
+
+export function whyNoClient(client: Client): Obstacle {
+  const { status } = spawnSync('sh', ['-c', 'command -v "$0"', clients[client][0]])
+  return status !== 0 && `${client} is not on this machine`
+}
+
+/** A script that prints a line for each name: the address that the program finds. */
+export function lookUps(client: Client, names: readonly string[]): string {
+  const build = `musl-gcc -static -x c -o look-up - <<'END'\n${source}\nEND`
+  return `${client === 'musl' ? build : ''}
+for name in ${names.join(' ')}; do echo $(${clients[client][1]}); done`
 }

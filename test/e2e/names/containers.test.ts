@@ -6,14 +6,17 @@ import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { whyNoEngine } from '../../node/runtime/docker/engine.ts'
+import { skipIf } from '../../skip.ts'
 import { logsOf, submit } from '../allocations.ts'
 import { insideEngine } from '../beds/engine.ts'
 import { hasNft, strictFirewall } from '../beds/firewall.ts'
 import * as commands from '../command-line.ts'
 import { type AllocationShape, isRunning } from '../shapes.ts'
 
-const names = suite('e2e/names/containers')
-const bed = await insideEngine(process.argv[1]!)
+const obstacle = whyNoEngine()
+const names = skipIf(obstacle, suite('e2e/names/containers'))
+const bed = obstacle === undefined ? await insideEngine(process.argv[1]!) : undefined
 const boundMs = 60_000
 let cluster: LocalCluster
 
@@ -30,10 +33,7 @@ names.after(async () => {
   await cluster?.stop()
 })
 
-function image(): string {
-  if (!bed || 'skipped' in bed) throw new Error('there is no engine')
-  return bed.image
-}
+const image = (): string => bed!.image
 
 /** Looks the name up and asks that address. The `wget` of the image cannot be used (scripts/testbed/image.sh). */
 const ask = (
@@ -79,13 +79,12 @@ names('a container finds a container by its short name, on each kind of network'
 })
 
 names('so does a container that somebody runs by hand, on a network of its own', async () => {
-  if (!bed || 'skipped' in bed) return
-  await bed.docker.createNetwork({ Name: 'own' })
+  await bed!.docker.createNetwork({ Name: 'own' })
   const script = ask('web.shop.service.starling')
   const output = new PassThrough()
   const settings = { NetworkMode: 'own', Dns: ['10.96.0.10'], AutoRemove: true }
   const options = { Tty: true, HostConfig: settings }
-  const ended = bed.docker.run(image(), ['sh', '-c', script], output, options)
+  const ended = bed!.docker.run(image(), ['sh', '-c', script], output, options)
   const [written] = await Promise.all([text(output), ended])
   assert.is(written.trim(), 'hello from a container')
 })
@@ -125,9 +124,4 @@ names(
   },
 )
 
-if (bed !== undefined && 'skipped' in bed) {
-  process.stdout.write(`skipped: ${bed.skipped}\n`)
-  const skipped = suite('e2e/names/containers')
-  skipped.skip('needs a Docker engine', () => {})
-  skipped.run()
-} else if (bed !== undefined) names.run()
+names.run()

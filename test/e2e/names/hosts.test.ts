@@ -9,26 +9,17 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { pairsOfOneAddress } from '../../protocol/worlds/same-address.ts'
-import { hasNft, strictFirewall } from '../beds/firewall.ts'
+import { skipIf } from '../../skip.ts'
+import { hasNft, needsNft, strictFirewall } from '../beds/firewall.ts'
 import { NetBed, whyNoNetBed } from '../beds/network.ts'
 import { isRunning, nodes, runningOf } from '../shapes.ts'
-import { clientNames, lookUps } from './clients.ts'
+import { clientNames, lookUps, whyNoClient } from './clients.ts'
 import { web } from './web.ts'
 
-const names = suite('e2e/names/hosts')
+const names = skipIf(whyNoNetBed(), suite('e2e/names/hosts'))
 let bed: NetBed
 let cluster: LocalCluster
 const boundMs = 180_000
-
-const reason = whyNoNetBed()
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  names.skip('needs network namespaces', () => {})
-}
-
-function named(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) names(name, body)
-}
 
 names.after(async () => {
   await cluster?.stop()
@@ -77,7 +68,7 @@ async function addressOf(service: string, asked: LocalAgent): Promise<string | u
   return ((await answer.json()) as { address?: string }).address
 }
 
-named('every host reaches the service at the same address', async () => {
+names('every host reaches the service at the same address', async () => {
   bed = new NetBed(3)
   if (hasNft) onHost(1, strictFirewall)
   cluster = new LocalCluster({ agents: 3, flags: ['--names', 'auto'], ...bed.options })
@@ -101,7 +92,7 @@ named('every host reaches the service at the same address', async () => {
   else assert.is(await path(), 'proxy')
 })
 
-named('tasks reach it by its name, and by a short one in its folder', async () => {
+names('tasks reach it by its name, and by a short one in its folder', async () => {
   const urls = ['http://web.service.starling', 'http://web']
   for (const [i, url] of urls.entries()) assert.is(await said(`caller-${i}`, url), 'n2')
   // As root, the name of nobody is that of a user who has to be changed to.
@@ -110,16 +101,15 @@ named('tasks reach it by its name, and by a short one in its folder', async () =
   assert.match(get(1, 'http://web.service.starling'), /^E/, 'the host has the resolver that it had')
 })
 
-named('programs with resolvers of their own find it, too', async () => {
-  const command = ['sh', '-c', lookUps(['web', 'web.service.starling'])]
-  const lines = (await output('clients', { command })).split('\n')
-  const address = await addressOf('web', agent(1))
-  for (const client of clientNames) {
-    const found = lines.filter((line) => line.startsWith(`${client} `))
-    if (found.length === 0) process.stdout.write(`skipped: ${client} is not on this machine\n`)
-    else assert.equal(found, [`${client} ${address}`, `${client} ${address}`])
-  }
-})
+for (const client of clientNames)
+  skipIf(whyNoClient(client), names)(
+    `${client} has a resolver of its own, and finds it, too`,
+    async () => {
+      const command = ['sh', '-c', lookUps(client, ['web', 'web.service.starling'])]
+      const address = await addressOf('web', agent(1))
+      assert.equal((await output(`client-${client}`, { command })).split('\n'), [address, address])
+    },
+  )
 
 /** Prints the status of a read, of one without a token, and of a write. */
 const asking = `const { STARLING_API: api, STARLING_TOKEN: token } = process.env
@@ -128,7 +118,7 @@ const ask = async (options) =>
 const headers = { authorization: 'Bearer ' + token }
 ask({ headers }).then(() => ask({})).then(() => ask({ headers, method: 'POST' }))`
 
-named('a task may read from the API of its node, which listens on the loopback only', async () => {
+names('a task may read from the API of its node, which listens on the loopback only', async () => {
   const command = [process.execPath, '-e', asking]
   assert.is(await output('asking', { command }), '200\n401\n403')
   assert.match(await said('to-api', 'http://api.starling/healthz'), '"status":"ok"')
@@ -149,7 +139,7 @@ function start(...words: string[]): string[] {
 /** What clients say about connections that they hold. */
 let held: string[][]
 
-named('a connection outlives the agent, and the process that serves it an upgrade', async () => {
+names('a connection outlives the agent, and the process that serves it an upgrade', async () => {
   const address = await addressOf('web', agent(1))
   const addresses = await Promise.all(bothWays.map((name) => addressOf(name, agent(1))))
   held = addresses.map((each) => start('hold', `http://${each}/held`))
@@ -164,7 +154,7 @@ named('a connection outlives the agent, and the process that serves it an upgrad
   await cluster.whole()
 })
 
-named('connections go on while the agent beside the instance is replaced', async () => {
+names('connections go on while the agent beside the instance is replaced', async () => {
   const address = await addressOf('web', agent(1))
   const seen = async () => (await nodes(agent(1))).find(({ name }) => name === 'n2')!.state
   await agent(2).terminate()
@@ -177,7 +167,7 @@ named('connections go on while the agent beside the instance is replaced', async
   assert.equal(held, [['open'], ['open']])
 })
 
-named('a slot keeps its address while it moves', async () => {
+names('a slot keeps its address while it moves', async () => {
   const ledger = (node: string) => ({ ...web(1, node, 'ledger'), slotAddresses: true })
   await submit(ledger('n2'))
   await until(() => isRunning(agent(3), 'ledger', 1), 'ledger runs', boundMs)
@@ -188,7 +178,7 @@ named('a slot keeps its address while it moves', async () => {
   await until(() => get(1, `http://${slot!.address}`) === 'n3', 'slot 0 answers on n3', boundMs)
 })
 
-named('a program of the user can still listen on the ports of a service', async () => {
+names('a program of the user can still listen on the ports of a service', async () => {
   for (const name of bothWays)
     assert.is(get(1, `http://${await addressOf(name, agent(1))}:5432`), 'n2')
   for (const i of [1, 2, 3])
@@ -206,7 +196,7 @@ async function next(answers: number): Promise<string[]> {
   return polled.flatMap((each, i) => each.slice(counts[i]))
 }
 
-named('connections to a dead node end, and new ones go to an instance that lives', async () => {
+names('connections to a dead node end, and new ones go to an instance that lives', async () => {
   await submit(web(1, 'n2|n3'))
   const addresses = await Promise.all(bothWays.map((name) => addressOf(name, agent(1))))
   polled = addresses.map((each) => start('poll', `http://${each}`))
@@ -219,7 +209,7 @@ named('connections to a dead node end, and new ones go to an instance that lives
   await until(haveEnded, 'the connections to n2 have ended', boundMs)
 })
 
-named('two services that would have one address each get their own after a partition', async () => {
+names('two services that would have one address each get their own after a partition', async () => {
   const before = await addressOf('web', agent(1))
   const [[older, younger]] = pairsOfOneAddress(1) as [[string, string]]
   await submit(web(0, 'n1', older))
@@ -246,7 +236,7 @@ named('two services that would have one address each get their own after a parti
   }
 })
 
-named('an instance that crashes only ends the connections that it had', async () => {
+names('an instance that crashes only ends the connections that it had', async () => {
   await cluster.whole()
   await submit(web(2, 'n2|n3'))
   const healthy = async () => (await runningOf(agent(1), 'web')).filter((each) => each.healthy)
@@ -267,7 +257,7 @@ named('an instance that crashes only ends the connections that it had', async ()
   await submit(web(1, 'n2|n3'))
 })
 
-named('no connection fails while instances are replaced, and while a node is drained', async () => {
+names('no connection fails while instances are replaced, and while a node is drained', async () => {
   const counts = polled.map((each) => each.length)
   const only = async () => {
     const running = await runningOf(agent(1), 'web')
@@ -293,15 +283,14 @@ async function answersNow(): Promise<string[]> {
   return addresses.flatMap((each) => onHost(1, call('poll', `http://${each}`, '10')).split('\n'))
 }
 
-named('the addresses work when somebody empties the firewall', async () => {
-  if (!hasNft) return
+skipIf(needsNft, names)('the addresses work when somebody empties the firewall', async () => {
   onHost(1, ['nft', 'flush', 'ruleset'])
   for (const answer of await answersNow()) assert.match(answer, /^n[23]$/)
   const tables = () => onHost(1, ['nft', 'list', 'tables'])
   await until(() => tables() === 'table ip starling', 'the rules are back', boundMs)
 })
 
-named('the addresses come back when the network of the machine has restarted', async () => {
+names('the addresses come back when the network of the machine has restarted', async () => {
   const range = '10.96.0.0/12'
   assert.match(onHost(1, ['ip', 'route']), range)
   // One program does both, because the route may be back before the next one has started.
@@ -312,7 +301,7 @@ named('the addresses come back when the network of the machine has restarted', a
   for (const answer of await answersNow()) assert.match(answer, /^n[23]$/)
 })
 
-named('an agent that stops leaves nothing behind', async () => {
+names('an agent that stops leaves nothing behind', async () => {
   assert.match(onHost(1, ['ip', 'route']), /10\.96\.0\.0\/12/)
   await agent(1).terminate()
   const routes = () => onHost(1, ['ip', 'route'])

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { makeDirectory } from '../../../node/base/directory.ts'
+import { needsLinux, skipIf } from '../../skip.ts'
 
 const directories = suite('directory')
 let base = ''
@@ -33,9 +34,11 @@ directories('a file in its place, or above it, is said', async () => {
   assert.match(await complaintOf(join(base, 'file/below')), /file is a file$/)
 })
 
-directories('where there can be none it fails, and does not try for ever', async () => {
-  if (process.platform !== 'linux') return
-  assert.match(await complaintOf('/proc/starling-has-no-directory-here/data'), /^ENOENT/)
-})
+skipIf(needsLinux, directories)(
+  'where there can be none it fails, and does not try for ever',
+  async () => {
+    assert.match(await complaintOf('/proc/starling-has-no-directory-here/data'), /^ENOENT/)
+  },
+)
 
 directories.run()

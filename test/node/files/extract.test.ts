@@ -1,5 +1,5 @@
 /** Archives that a job has named, in all their forms, and what tasks get of them. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   appendFileSync,
   lstatSync,
@@ -20,6 +20,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { extract } from '../../../node/files/extract.ts'
 import { isUnchanged, shareFiles, summarize } from '../../../node/files/share.ts'
+import { skipIf } from '../../skip.ts'
 
 const extracting = suite('extract')
 const directory = mkdtempSync(join(tmpdir(), 'starling-extract-'))
@@ -86,21 +87,19 @@ extracting('a package of conda, in which the files are packed once more', async 
   assert.is(readFileSync(join(target!, 'bin/tool'), 'utf8'), 'a program')
 })
 
+const whyNo = (program: string) =>
+  spawnSync(program, ['--help']).error !== undefined && `there is no ${program}`
 const programs = { z: 'gzip', J: 'xz', j: 'bzip2', '-zstd': 'zstd' }
 for (const [option, program] of Object.entries({ '-plain': 'tar', ...programs }))
-  extracting(`an archive of ${program}`, async () => {
+  skipIf(whyNo(program), extracting)(`an archive of ${program}`, async () => {
     mkdirSync(join(source!, 'bin'))
     writeFileSync(join(source!, 'bin/run'), '#!/bin/sh\n', { mode: 0o755 })
     symlinkSync('../bin/run', join(source!, 'bin/link'))
     const packing = option === '-plain' ? 'c' : `c${option.startsWith('-') ? '' : option}`
     const long = option === '-zstd' ? ['--zstd'] : []
-    try {
-      execFileSync('tar', [`-${packing}f`, archive!, ...long, '-C', source!, '.'], {
-        stdio: 'pipe',
-      })
-    } catch {
-      return console.info(`skipped: tar finds no ${program} here`)
-    }
+    execFileSync('tar', [`-${packing}f`, archive!, ...long, '-C', source!, '.'], {
+      stdio: 'pipe',
+    })
     await extractHere()
     assert.is(statSync(join(target!, 'bin/run')).mode & 0o777, 0o755)
     assert.is(readlinkSync(join(target!, 'bin/link')), '../bin/run')

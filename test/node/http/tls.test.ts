@@ -15,6 +15,7 @@ import { acceptTls } from '../../../node/http/tls.ts'
 import { authorityCertificate, serverCredentials } from '../../../node/identity/authority.ts'
 import { newClusterKey } from '../../../node/identity/cluster-key.ts'
 import type { Keyring } from '../../../node/identity/keyring.ts'
+import { skipIf } from '../../skip.ts'
 
 const tls = suite('TLS of the API')
 
@@ -75,39 +76,45 @@ tls('while keys are replaced, the authority of each accepted key vouches, and no
   }),
 )
 
-/** Most authorities certify RSA keys, and ours are of another type. Returns undefined without openssl. */
-function certifyWithOpenssl({ cert, key }: CertificateFiles, names: string): string | undefined {
+/** Most authorities certify RSA keys, and ours are of another type. */
+function certifyWithOpenssl({ cert, key }: CertificateFiles, names: string): string {
   const made = spawnSync('openssl', [
     ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=given'],
     ...['-addext', `subjectAltName=${names}`, '-out', cert, '-keyout', key],
   ])
-  return made.status === 0 ? readFileSync(cert, 'utf8') : undefined
+  assert.is(made.status, 0, String(made.stderr))
+  return readFileSync(cert, 'utf8')
 }
 
-tls('a given certificate is shown for its names, and is renewed without a restart', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'starling-tls-'))
-  const files = { cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem') }
-  const errors: unknown[] = []
-  const open = () => new GivenCertificate(files, (error) => errors.push(error))
-  const renew = async (port: number, old: string) => {
-    assert.is(await ask(port, old, 'example.com'), 'ok')
-    assert.is(await ask(port, first, 'api.starling'), 'ok')
-    assert.is(await ask(port, first), 'ok')
-    const renewed = certifyWithOpenssl(files, 'DNS:example.com,IP:127.0.0.1')
-    assert.is(await ask(port, renewed), 'ok')
-    assert.is(await ask(port, first, 'api.starling'), 'ok')
-    rmSync(files.key)
-    assert.is(await ask(port, renewed, 'example.com'), 'ok')
-    assert.is(errors.length, 1)
-  }
-  try {
-    assert.throws(open, /must be a certificate and its key/)
-    const old = certifyWithOpenssl(files, 'DNS:example.com')
-    if (old === undefined) process.stdout.write('skipped: there is no openssl\n')
-    else await withServer([first!], (port) => renew(port, old), open())
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
-})
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0
+const withOpenssl = skipIf(!hasOpenssl && 'there is no openssl', tls)
+
+withOpenssl(
+  'a given certificate is shown for its names, and is renewed without a restart',
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'starling-tls-'))
+    const files = { cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem') }
+    const errors: unknown[] = []
+    const open = () => new GivenCertificate(files, (error) => errors.push(error))
+    const renew = async (port: number, old: string) => {
+      assert.is(await ask(port, old, 'example.com'), 'ok')
+      assert.is(await ask(port, first, 'api.starling'), 'ok')
+      assert.is(await ask(port, first), 'ok')
+      const renewed = certifyWithOpenssl(files, 'DNS:example.com,IP:127.0.0.1')
+      assert.is(await ask(port, renewed), 'ok')
+      assert.is(await ask(port, first, 'api.starling'), 'ok')
+      rmSync(files.key)
+      assert.is(await ask(port, renewed, 'example.com'), 'ok')
+      assert.is(errors.length, 1)
+    }
+    try {
+      assert.throws(open, /must be a certificate and its key/)
+      const old = certifyWithOpenssl(files, 'DNS:example.com')
+      await withServer([first!], (port) => renew(port, old), open())
+    } finally {
+      rmSync(directory, { recursive: true })
+    }
+  },
+)
 
 tls.run()

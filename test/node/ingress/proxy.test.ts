@@ -16,6 +16,7 @@ import { Router } from '../../../node/ingress/proxy/router.ts'
 import type { Rule } from '../../../node/ingress/table/table.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../../scripts/cluster/ports.ts'
+import { skipIf } from '../../skip.ts'
 import { ask, askByHttp2, open, seenIn } from './clients.ts'
 import { duties, tableOfDuties } from './duties.ts'
 import { at, certificateFor, listening, mirror, rule } from './instances.ts'
@@ -23,6 +24,7 @@ import { at, certificateFor, listening, mirror, rule } from './instances.ts'
 const proxy = suite('ingress proxy')
 const [http, https] = (await freePorts(2)) as [number, number]
 const ca = certificateFor('*.safe.test')
+const needsOpenssl = ca === '' && 'there is no openssl'
 const table = await tableOfDuties()
 const good = await mirror('good')
 const log: { [field: string]: unknown }[] = []
@@ -61,8 +63,7 @@ function failsWith(promise: Promise<unknown>): Promise<string> {
 }
 
 for (const [name, duty] of Object.entries(duties))
-  if (ca === '' && /TLS|gRPC/.test(name)) process.stdout.write('skipped: there is no openssl\n')
-  else proxy(name, () => duty({ http, https, ca }))
+  skipIf(/TLS|gRPC/.test(name) && needsOpenssl, proxy)(name, () => duty({ http, https, ca }))
 
 proxy(
   'after an instance has hung up, only an idempotent request is sent again, with its body',
@@ -275,7 +276,7 @@ proxy('a body without a length has the limit, too', async () => {
   )
 })
 
-proxy('tricks with paths, headers and upgrades lead nowhere', async () => {
+proxy('tricks with paths lead nowhere', async () => {
   for (const path of [
     '/v1/../admin',
     '/v1/%2E%2e/admin',
@@ -284,6 +285,12 @@ proxy('tricks with paths, headers and upgrades lead nowhere', async () => {
     '/v1/..',
   ])
     assert.is((await ask(http, `api.shop.test${path}`)).status, 400, path)
+})
+
+const isOldNode = /^22\.(1\d|20)\./.test(process.versions.node)
+const withUpgrades = skipIf(isOldNode && 'Node.js before 22.21 cannot ignore an upgrade', proxy)
+
+withUpgrades('tricks with headers and upgrades lead nowhere', async () => {
   const headers = {
     connection: 'upgrade, x-forwarded-for, hop',
     upgrade: 'h2c',
@@ -292,14 +299,13 @@ proxy('tricks with paths, headers and upgrades lead nowhere', async () => {
     proxy: '1',
   }
   const answer = await ask(http, 'shop.test', { headers })
-  // Node.js before 22.21 cannot serve such a request as a usual one.
-  if (answer.status === 400 && process.version.startsWith('v22')) return
   const names = Object.keys(seenIn(answer).headers).sort().join(' ')
   assert.is(names, 'connection host x-forwarded-for x-forwarded-host x-forwarded-proto x-real-ip')
 })
 
-if (ca !== '')
-  proxy('a client that is asked for another key share gets HTTP/2 all the same', async () => {
+skipIf(needsOpenssl, proxy)(
+  'a client that is asked for another key share gets HTTP/2 all the same',
+  async () => {
     const wish = {
       servername: 'new.safe.test',
       ALPNProtocols: ['h2'],
@@ -309,7 +315,8 @@ if (ca !== '')
     await once(socket, 'secureConnect')
     assert.is(socket.alpnProtocol, 'h2')
     socket.destroy()
-  })
+  },
+)
 
 proxy('an instance may refuse a WebSocket', async () => {
   route(rule('*', [await serving((_, response) => response.writeHead(403).end('no'))]))

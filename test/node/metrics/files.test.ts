@@ -5,6 +5,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parse } from 'yaml'
 import { root } from '../../../scripts/cluster/checkout.ts'
+import { skipIf } from '../../skip.ts'
 import { MeasuredAgents } from './agents.ts'
 
 const files = suite('metrics files')
@@ -90,8 +91,7 @@ files('an alert names only labels that its query keeps', () => {
 })
 
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0
-if (!hasPromtool) console.info('skipped: there is no promtool, which tests when alerts come and go')
-const withPromtool = hasPromtool ? files : files.skip
+const withPromtool = skipIf(!hasPromtool && 'there is no promtool', files)
 
 withPromtool('alerts come and go as they should', () => {
   const rulesTest = `${root}/test/node/metrics/alerts.yaml`

@@ -6,7 +6,9 @@ import { commandsFor, type Rules, rulesFor } from '../../../node/names/kernel-ru
 import { footprintOf } from '../../../node/names/ranges/footprint.ts'
 import type { Instance, NameTable } from '../../../node/names/table.ts'
 import { usualRange } from '../../../protocol/discovery/address-range.ts'
-import { hasNft } from '../../e2e/beds/firewall.ts'
+import { needsNft } from '../../e2e/beds/firewall.ts'
+import { skipIf } from '../../skip.ts'
+import { whyNoNamespace } from '../../testbed.ts'
 
 const kernel = suite('rules of the kernel')
 const footprint = footprintOf(usualRange)
@@ -78,16 +80,16 @@ createServer((client) => client.once('data', end)).listen(80, address, () => {
   })
 })`
 
-kernel('what began before there were rules stays where it is', () => {
-  if (!hasNft) return
+const withRules = skipIf(needsNft || whyNoNamespace(), kernel)
+
+withRules('what began before there were rules stays where it is', () => {
   const address = '10.96.1.2'
   const elsewhere = new Map([[`${address} . 80`, `dnat to ${address}:81`]])
   const commands = commandsFor(footprint, undefined, elsewhere)
   const script = 'ip link set lo up && ip addr add "$3" dev lo && exec "$0" -e "$1" "$2" "$3"'
   const command = ['--net', 'sh', '-c', script, process.execPath, client, commands, address]
   const { stdout, stderr } = spawnSync('unshare', command, { encoding: 'utf8' })
-  if (stderr.startsWith('unshare:')) return void process.stdout.write(`skipped: ${stderr}`)
-  assert.is(stdout, 'served')
+  assert.is(stdout, 'served', stderr)
 })
 
 kernel('finds the connections that it passes on in what the kernel remembers', () => {

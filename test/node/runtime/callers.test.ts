@@ -6,6 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { callersIn, untilUncalled } from '../../../node/runtime/callers.ts'
+import { needsLinux, skipIf } from '../../skip.ts'
+import { whyNoNamespace } from '../../testbed.ts'
 
 const calling = suite('callers')
 
@@ -29,8 +31,7 @@ calling('listeners and other ports are not callers', () => {
   )
 })
 
-calling('a task is called as long as new connections come', async () => {
-  if (process.platform !== 'linux') return
+skipIf(needsLinux, calling)('a task is called as long as new connections come', async () => {
   const server = createServer((client) => client.on('error', () => undefined).resume())
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo
@@ -67,20 +68,22 @@ const call = () => {
 }
 createServer(() => undefined).listen(80, call)`
 
-calling('so is a container, at whatever port it listens inside', async () => {
-  const script = 'ip link set lo up && exec "$0" -e "$1"'
-  const command = ['--net', 'sh', '-c', script, process.execPath, container]
-  const task = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'ignore'] })
-  const ended = once(task, 'close')
-  const begins = once(task.stdout, 'data').then(() => true)
-  if (!(await Promise.race([begins, ended.then(() => false)])))
-    return void process.stdout.write('skipped: no network can be made for a container\n')
-  const states: string[] = []
-  task.stdout.on('data', (said) => states.push(String(said)))
-  await untilUncalled({ ports: [1], containers: [task.pid!] }, 500)
-  assert.equal(states, ['1 left'])
-  task.kill()
-  await ended
-})
+skipIf(whyNoNamespace(), calling)(
+  'so is a container, at whatever port it listens inside',
+  async () => {
+    const script = 'ip link set lo up && exec "$0" -e "$1"'
+    const command = ['--net', 'sh', '-c', script, process.execPath, container]
+    const task = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'ignore'] })
+    const ended = once(task, 'close')
+    const begins = once(task.stdout, 'data').then(() => true)
+    assert.ok(await Promise.race([begins, ended.then(() => false)]), 'the container begins')
+    const states: string[] = []
+    task.stdout.on('data', (said) => states.push(String(said)))
+    await untilUncalled({ ports: [1], containers: [task.pid!] }, 500)
+    assert.equal(states, ['1 left'])
+    task.kill()
+    await ended
+  },
+)
 
 calling.run()

@@ -6,9 +6,10 @@ import { ClassicLevel } from 'classic-level'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { withoutOurFiles } from '../../../node/runtime/clean-start.ts'
+import { skipIf } from '../../skip.ts'
 
 const start = suite('a start without the agent’s files')
-const test = existsSync('/bin/bash') ? start : start.skip
+const test = skipIf(!existsSync('/bin/bash') && 'there is no bash', start)
 
 test('a program has none of the files that the database has open', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'starling-start-'))

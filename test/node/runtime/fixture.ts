@@ -144,8 +144,15 @@ export async function limitsHere() {
   const probe = testProcesses()
   const { limits } = probe.runtime.describe()
   await probe.clean()
-  if (limits === 'none') console.info('skipped: no control groups may be written here')
   return limits
+}
+
+export const noLimits = 'no control groups may be written here'
+
+/** Why an agent that asks for tokens cannot isolate processes on this machine, or undefined. */
+export async function whyNoIsolation(): Promise<string | undefined> {
+  const probe = testProcesses()
+  return (await probe.reopenWith({ api: 'closed' }).finally(probe.clean)).told.unisolated?.[0]
 }
 
 /** Runs a body with a bed that is cleaned up whatever happens. */

@@ -6,9 +6,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { VolumeDirectories } from '../../../node/volumes/directories.ts'
 import { sizeOf } from '../../../node/volumes/sizes.ts'
+import { needsRoot, skipIf } from '../../skip.ts'
 
 const directories = suite('node/volumes/directories')
-const isRoot = process.getuid?.() === 0
 const task = { name: 'main', process: { command: ['true'] } } as never
 const volume = { name: 'tmp', id: null, path: '/volumes/tmp', isUsed: false, inMemory: 2 }
 
@@ -23,19 +23,12 @@ async function withDirectories(use: (made: VolumeDirectories) => Promise<void>):
   }
 }
 
-directories(
+skipIf(needsRoot, directories)(
   'a volume in memory has a limit, stays between tasks, and goes with its allocation',
   () =>
     withDirectories(async (made) => {
       const prepare = async () =>
         (await made.prepare({ allocation: 'a.0.1', task, volumes: [volume] }))[0]!
-      if (!isRoot) {
-        await prepare().then(
-          () => assert.unreachable(),
-          (error) => assert.match(error.message, /only an agent of root/),
-        )
-        return
-      }
       const { source } = await prepare()
       await writeFile(join(source, 'file'), Buffer.alloc(2 ** 20))
       const tooMuch = writeFile(join(source, 'more'), Buffer.alloc(2 ** 21))
@@ -47,6 +40,17 @@ directories(
       assert.ok((await readdir(source)).includes('file'))
       await made.removeOf('a.0.1')
       assert.equal(await made.list(), [])
+    }),
+)
+
+skipIf(!needsRoot && 'it needs a user other than root', directories)(
+  'an agent that is not root refuses a volume in memory',
+  () =>
+    withDirectories(async (made) => {
+      const refusal = await made
+        .prepare({ allocation: 'a.0.1', task, volumes: [volume] })
+        .catch(String)
+      assert.match(String(refusal), /only an agent of root/)
     }),
 )
 

@@ -9,11 +9,10 @@ import { VolumeDirectories } from '../../../node/volumes/directories.ts'
 import { VolumeSizes } from '../../../node/volumes/sizes.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { needsRoot, skipIf } from '../../skip.ts'
 
 const sizes = suite('node/volumes/sizes')
-const isRoot = process.platform === 'linux' && process.getuid?.() === 0
-if (!isRoot) process.stdout.write('skipped: a small disk needs root\n')
-const test = isRoot ? sizes : sizes.skip
+const test = skipIf(needsRoot, sizes)
 
 test('all volumes are measured at once when the disk is short, and when it has room again', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'starling-sizes-'))

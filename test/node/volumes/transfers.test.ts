@@ -23,6 +23,7 @@ import * as assert from 'uvu/assert'
 import { packDirectory } from '../../../node/volumes/archive.ts'
 import { contentOf, VolumeDirectories } from '../../../node/volumes/directories.ts'
 import { VolumeTransfers } from '../../../node/volumes/transfers.ts'
+import { needsRoot, skipIf } from '../../skip.ts'
 
 const transfers = suite('node/volumes/transfers')
 const none = new Set<string>()
@@ -69,18 +70,25 @@ transfers(
   },
 )
 
-transfers('a copy has exact times and extended attributes', async () => {
-  const [from, to] = [placeOf('a.data', 'hole'), placeOf('b.data', 'hole')]
-  const python = (code: string, file: string) =>
-    spawnSync('python3', ['-c', `import os, sys; ${code}`, file])
-  const isSet = python('os.setxattr(sys.argv[1], "user.k", b"v")', from).status === 0
-  await utimes(from, 1000.25, 1000.25)
+transfers('a copy has exact times', async () => {
+  await utimes(placeOf('a.data', 'hole'), 1000.25, 1000.25)
   await here.receive('b.data', packed(), none)
-  assert.is((await stat(to)).mtimeMs, 1_000_250)
-  if (!isSet || process.getuid?.() !== 0)
-    return void process.stdout.write(
-      'skipped: extended attributes need root, python3 and a file system that has them\n',
-    )
+  assert.is((await stat(placeOf('b.data', 'hole'))).mtimeMs, 1_000_250)
+})
+
+const python = (code: string, file = '') =>
+  spawnSync('python3', ['-c', `import os, sys, tempfile; ${code}`, file])
+const hasAttributes =
+  python('file = tempfile.TemporaryFile(); os.setxattr(file.fileno(), "user.k", b"v")').status === 0
+const withAttributes = skipIf(
+  needsRoot || (!hasAttributes && 'it needs python3, and a file system with extended attributes'),
+  transfers,
+)
+
+withAttributes('a copy has extended attributes', async () => {
+  const [from, to] = [placeOf('a.data', 'hole'), placeOf('b.data', 'hole')]
+  python('os.setxattr(sys.argv[1], "user.k", b"v")', from)
+  await here.receive('b.data', packed(), none)
   assert.is(String(python('print(os.getxattr(sys.argv[1], "user.k"))', to).stdout), "b'v'\n")
 })
 
@@ -93,11 +101,13 @@ transfers('an archive with gzip is restored, unless it is cut', async () => {
   assert.is(await readFile(placeOf('b.data', 'link'), 'utf8'), 'kept')
 })
 
-transfers('what is mounted into a volume is not deleted with it', async () => {
+const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0
+const withMounts = skipIf(!canMount && 'this user cannot mount a directory', transfers)
+
+withMounts('what is mounted into a volume is not deleted with it', async () => {
   const inside = placeOf('b.data', 'of others')
   await mkdir(inside, all)
-  if (spawnSync('mount', ['--bind', placeOf('a.data'), inside]).status !== 0)
-    return void process.stdout.write('skipped: this user cannot mount a directory\n')
+  execFileSync('mount', ['--bind', placeOf('a.data'), inside])
   const said = await directories.remove('b.data').catch(String)
   execFileSync('umount', [inside])
   assert.is(await readFile(placeOf('a.data', 'link'), 'utf8'), 'kept')

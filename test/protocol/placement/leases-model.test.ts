@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { skipIf } from '../../skip.ts'
 
 const model = suite('protocol/placement/leases-model')
 const file = resolve('protocol/placement/strict/leases.pml')
 const missing = ['spin', 'cc'].find((program) => spawnSync(program, ['-V']).error !== undefined)
-if (missing !== undefined) process.stdout.write(`skipped: ${missing} is not installed\n`)
-const test = missing === undefined ? model : model.skip
+const test = skipIf(missing && `${missing} is not installed`, model)
 
 function verify(...defines) {
   const cwd = mkdtempSync(join(tmpdir(), 'starling-spin-'))

@@ -8,10 +8,9 @@ import { NodePolicy } from '../../../../node/runtime/policy/node-policy.ts'
 import { type Runtime, RuntimeFailure, type TaskStart } from '../../../../node/runtime/runtime.ts'
 import type { Policy } from '../../../../protocol/records/policy.ts'
 import { enterSealedNetwork } from '../../../../scripts/testbed/sealed.ts'
+import { skipIf } from '../../../skip.ts'
 import { type Told, taskSpec } from '../fixture.ts'
 import { image, startEngine, type TestEngine, whyNoEngine } from './engine.ts'
-
-export const test = suite('docker')
 
 interface Wishes {
   allocation: string
@@ -94,17 +93,9 @@ export async function failureOf(asked: Promise<unknown>): Promise<RuntimeFailure
 // The engine has to reach the registries that tests start on the loopback.
 enterSealedNetwork()
 const reason = whyNoEngine()
-if (reason !== undefined) {
-  process.stdout.write(`skipped: ${reason}\n`)
-  test.skip('needs a Docker engine', () => {})
-}
+export const test = suite('docker')
+export const testDocker = skipIf(reason, test)
 export const engine: TestEngine = reason === undefined ? startEngine() : (undefined as never)
 export const docker = (): Docker => new Docker({ socketPath: engine.socketPath })
 
-export function testDocker(name: string, body: () => Promise<void>): void {
-  if (reason === undefined) test(name, body)
-}
-
-test.after(() => {
-  if (reason === undefined) engine.down()
-})
+testDocker.after(() => engine.down())

@@ -2,6 +2,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { requiredInCi } from '../../../skip.ts'
 import { testbed } from '../../../testbed.ts'
 
 export const image = 'local/busybox:1'
@@ -57,6 +58,10 @@ export function startEngine(options: EngineOptions = {}): TestEngine {
 
 /** Why this machine has none, or undefined. */
 export function whyNoEngine(): string | undefined {
+  return requiredInCi(findObstacle())
+}
+
+function findObstacle(): string | undefined {
   if (process.platform !== 'linux') return 'Docker tests need Linux'
   if (process.getuid?.() !== 0) return 'Docker tests need root'
   try {

@@ -7,15 +7,13 @@ import { shareFiles } from '../../../../node/files/share.ts'
 import { handOver } from '../../../../node/runtime/isolation/own-files.ts'
 import { describePolicy } from '../../../../node/runtime/policy/settings.ts'
 import { readSettings } from '../../../../node/settings.ts'
-import { processStart, type TestProcesses, testProcesses, withProcesses } from '../fixture.ts'
+import { skipIf } from '../../../skip.ts'
+import { processStart, type TestProcesses, whyNoIsolation, withProcesses } from '../fixture.ts'
 
 const defaults = suite('isolation by default')
 const closed = { api: 'closed' } as const
 
-const probe = testProcesses()
-const [obstacle] = (await probe.reopenWith(closed).finally(probe.clean)).told.unisolated ?? []
-if (obstacle !== undefined) console.info(`skipped: ${obstacle}`)
-const test = obstacle === undefined ? defaults : defaults.skip
+const test = skipIf(await whyNoIsolation(), defaults)
 
 /** Starts a task with a volume. Resolves with a function that runs a script in it, with the volume in `$0`. */
 async function run(bed: TestProcesses, allocation: string, process: object = {}) {

@@ -10,8 +10,11 @@ import { NodePolicy } from '../../../../node/runtime/policy/node-policy.ts'
 import type { TaskStart } from '../../../../node/runtime/runtime.ts'
 import { Terminal } from '../../../../node/runtime/session.ts'
 import { taskPaths } from '../../../../node/runtime/task-directory.ts'
+import { skipIf } from '../../../skip.ts'
 import {
   exitOf,
+  limitsHere,
+  noLimits,
   processStart,
   readAll,
   runs,
@@ -33,8 +36,7 @@ async function troublesAt(data: string): Promise<string[]> {
 
 const probe = testProcesses()
 const [obstacle] = await troublesAt(probe.dataDir).finally(probe.clean)
-if (obstacle !== undefined) console.info(`skipped: ${obstacle}`)
-const test = obstacle === undefined ? isolation : isolation.skip
+const test = skipIf(obstacle, isolation)
 
 const secretFiles = new SecretFiles(`iso${process.pid}`)
 const mark = `treasure${process.pid}`
@@ -157,11 +159,10 @@ test(
   ),
 )
 
-test(
+skipIf((await limitsHere()) === 'none' && noLimits, test)(
   'a task has its limit of memory',
   withProcesses(
     async (bed) => {
-      if (bed.runtime.describe().limits === 'none') return
       const command = ['sh', '-c', 'a=x; while :; do a=$a$a; done']
       const start = processStart({ allocation: 'a', command, task: { resources: { memory: 16 } } })
       await bed.runtime.start(start)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { RuntimeFailure } from '../../../../node/runtime/runtime.ts'
+import { needsRoot, skipIf } from '../../../skip.ts'
 import {
   exitOf,
   limitsHere,
@@ -219,10 +220,9 @@ for (const [code, text, wishes] of refusals)
     }),
   )
 
-test(
+skipIf(needsRoot, test)(
   'runs as another user, in a folder of that user',
   withProcesses(async ({ runtime, told }) => {
-    if (process.getuid?.() !== 0) return
     const command = ['sh', '-c', 'id -u; id -G; touch mine && exit 5']
     await runtime.start(processStart({ allocation: 'a', command, process: { user: '65534' } }))
     assert.is((await exitOf(told, main('a'))).exitCode, 5)

@@ -1,14 +1,22 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { exitOf, limitsHere, main, processStart, until, withProcesses } from '../fixture.ts'
+import { skipIf } from '../../../skip.ts'
+import {
+  exitOf,
+  limitsHere,
+  main,
+  noLimits,
+  processStart,
+  until,
+  withProcesses,
+} from '../fixture.ts'
 
 const test = suite('what processes use')
 const limits = await limitsHere()
 
-test(
+skipIf(limits === 'none' && noLimits, test)(
   'kills a task that takes more memory than it asked for',
   withProcesses(async ({ runtime, told }) => {
-    if (limits === 'none') return
     const task = { resources: { memory: 16 } }
     await runtime.start(processStart({ allocation: 'a', command: ['tail', '/dev/zero'], task }))
     const reason = 'killed by SIGKILL: out of memory (16 MiB)'

@@ -18,6 +18,7 @@ import {
 } from '../../../../node/runtime/resources/offer.ts'
 import { cpuOf, readResources } from '../../../../node/runtime/resources/settings.ts'
 import { Runtimes } from '../../../../node/runtime/runtimes.ts'
+import { skipIf } from '../../../skip.ts'
 import { limitsHere, main, readAll, taskSpec, until } from '../fixture.ts'
 import { makeDevices, opening } from './device-files.ts'
 
@@ -25,8 +26,7 @@ const test = suite('node/runtime/resources')
 const dataDir = mkdtempSync(join(tmpdir(), 'starling-lending-'))
 const place = { job: 'job', slot: 0, ports: {} }
 const isRoot = canFence('/dev/null') && (await limitsHere()) !== 'none'
-if (!isRoot) console.info('skipped: devices and cores need root')
-const asRoot = isRoot ? test : test.skip
+const asRoot = skipIf(!isRoot && 'devices and cores need root', test)
 
 test.before(() => {
   mkdirSync(join(dataDir, 'dev'))
@@ -161,7 +161,7 @@ for (const processes of ['plain', 'isolated'])
   })
 
 const cores = machineCores()
-const withTwoCores = cores.length > 1 ? asRoot : test.skip
+const withTwoCores = skipIf(cores.length < 2 && 'it needs two cores', asRoot)
 
 withTwoCores('others leave a core to its task, and get it back when that has ended', () =>
   withNode(settingsOf({ cores: String(cores[0]) }).offer, 'plain', async (node) => {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { isRunning, sleeper } from '../shapes.ts'
-import { cluster, complaints, consoleSuite, open, page } from './bed.ts'
+import { cluster, complaints, consoleSuite, end, open, page } from './bed.ts'
 
 const test = consoleSuite('submit', async () => {
   await cluster.agents[0]!.request('POST', '/v1/jobs', sleeper('shop/basket', 1))
@@ -144,3 +144,4 @@ test('a secret that is set in the browser reaches the cluster, and no page shows
 })
 
 test.run()
+end.run()
