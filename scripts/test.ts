@@ -1,14 +1,15 @@
 /**
- * `npm test`: runs the test files but some long ones. With `--all` it runs those, too, and with another argument all
- * whose path contains it. A file with real agents that fails runs once more at the end, alone. Ends with the plain line
- * `N passed, N failed`. As root, everything runs in a network namespace without a default route.
+ * `npm test`: runs the test files but the long ones. With `--long` it runs only those, with `--all` both kinds, and with
+ * another argument all whose path contains it. A file with real agents that fails runs once more at the end, alone. Ends
+ * with the line `N passed, N failed`. As root, everything runs in a network namespace without a default route.
  */
 import { globSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { enterSealedNetwork } from './testbed/sealed.ts'
-import { inOrder, isLong, isReal, isShared, nextFile } from './testing/plan.ts'
+import { inOrder, isReal, isShared, nextFile } from './testing/plan.ts'
 import { endSharedProcesses, runInSharedProcess } from './testing/shared-process.ts'
 import { cpuSecondsOfEnded, type Result, runTestFile } from './testing/test-file.ts'
+import { isLong } from './testing/tiers.ts'
 
 /** Calls `done` with each result as it comes. */
 async function runAll(files: readonly string[], done: (result: Result) => void): Promise<void> {
@@ -49,16 +50,20 @@ function report(result: Result): void {
   const times = `${seconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} s of CPU`
   process.stdout.write(`${verdict} ${file}  ${counts}, ${times}\n`)
   if (failed > 0) process.stdout.write(`${output.trimEnd()}\n\n`)
-  for (const line of output.match(/^skipped: .*$/gm) ?? []) process.stdout.write(`     ${line}\n`)
+  for (const line of new Set(output.match(/^skipped: .*$/gm)))
+    process.stdout.write(`     ${line}\n`)
+}
+
+function isChosen(file: string, filter: string | undefined): boolean {
+  if (filter === undefined) return !isLong(file)
+  if (filter === '--long') return isLong(file)
+  return filter === '--all' || file.includes(filter)
 }
 
 enterSealedNetwork()
 const filter = process.argv[2]
-if (filter === '--all') process.env.EVERY_SEED = '1'
-if (filter === undefined) process.env.PROPERTY_SEED ??= '1'
-const isChosen = (file: string) =>
-  filter === undefined ? !isLong(file) : filter === '--all' || file.includes(filter)
-const files = globSync('test/**/*.test.ts').filter(isChosen)
+if (filter === undefined || filter === '--long') process.env.PROPERTY_SEED ??= '1'
+const files = globSync('test/**/*.test.ts').filter((file) => isChosen(file, filter))
 const results: Result[] = []
 const toRepeat: Result[] = []
 await runAll(files, (result) => {
@@ -70,7 +75,12 @@ await runAll(files, (result) => {
     report(result)
   }
 })
-for (const result of toRepeat) results.push(await runAgain(result))
+let flaky = 0
+for (const first of toRepeat) {
+  const second = await runAgain(first)
+  results.push(second)
+  if (second.failed === 0) flaky += 1
+}
 await endSharedProcesses()
 
 const sum = (of: (result: Result) => number) => results.reduce((total, each) => total + of(each), 0)
@@ -79,9 +89,11 @@ const [passed, failed, skipped] = [
   sum((each) => each.failed),
   sum((each) => each.skipped),
 ]
-if (filter === undefined) process.stdout.write('`npm test -- --all` also runs the long files\n')
+if (filter === undefined)
+  process.stdout.write('`npm test -- --long` runs the long files, and `--all` both\n')
 process.stdout.write(`${cpuSecondsOfEnded().toFixed(0)} s of CPU\n`)
-process.stdout.write(
-  `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}\n`,
-)
+const others = Object.entries({ skipped, flaky })
+  .filter(([, count]) => count > 0)
+  .map(([name, count]) => `, ${count} ${name}`)
+process.stdout.write(`${passed} passed, ${failed} failed${others.join('')}\n`)
 process.exitCode = files.length === 0 || failed > 0 ? 1 : 0

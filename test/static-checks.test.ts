@@ -14,6 +14,7 @@ function passes(program, ...args) {
 
 checks('the linter accepts source and tests', () => passes('biome', 'check', '.'))
 
-checks('the type checker accepts the source', () => passes('tsc', '-p', '.'))
+// Each further checker repeats a part of the work. One alone takes a quarter less CPU than the usual four.
+checks('the type checker accepts the source', () => passes('tsc', '-p', '.', '--checkers', '1'))
 
 checks.run()

@@ -2,10 +2,14 @@
 
 /** Files with real agents, engines or networks. What else the machine does can make them fail. */
 const real =
-  /^test\/(e2e|scripts\/testbed|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
+  /^test\/(e2e|compatibility|scripts\/testbed|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
+/** Files that leave nothing behind in their process that another file could notice. */
+const shared =
+  /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map)|node\/(advice|console|doors|upgrade))\//
 /** The longest first, so that nothing long is left for the end. Whatever else there is follows by name. */
 const longest = [
   'e2e/duplicate-agents',
+  'e2e/upgrade/mixed-cluster',
   'e2e/partition',
   'e2e/jobs/strict-slots',
   'e2e/releases',
@@ -13,35 +17,22 @@ const longest = [
   'e2e/console',
   'e2e/cluster',
   'e2e/joins',
+  'e2e/tour',
   'static-checks',
   'sim/promises',
+  'sim/fuzz/mixed',
   'sim/encoding',
   'sim/fuzz/seeds',
 ]
-/** Only `--all` runs these. They take long, and `npm test` is above its ten minutes on two cores even without them. */
-const long = [
-  'e2e/duplicate-agents',
-  'e2e/exec/cp',
-  'e2e/jobs/schedules',
-  'e2e/names/applications',
-  'e2e/releases',
-  'e2e/what-if/forecast',
-  'scripts/day',
-]
 /** They wait most of the time: for a failure to be noticed, or for a container. More would disturb each other. */
 const realAtOnce = 3
-
-export function isLong(file: string): boolean {
-  return long.some((name) => file === `test/${name}.test.ts`)
-}
 
 export function isReal(file: string): boolean {
   return real.test(file)
 }
 
-/** Whether the file may share a process with others: it leaves nothing behind that they could notice. */
 export function isShared(file: string): boolean {
-  return /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map))\//.test(file)
+  return shared.test(file)
 }
 
 export function inOrder(files: readonly string[]): string[] {

@@ -9,6 +9,8 @@ import { compileCache, countsOf, type Result } from './test-file.ts'
 import { limitTime } from './time-limit.ts'
 
 const program = new URL('./run-files.ts', import.meta.url).pathname
+/** Simulated clusters make much short-lived garbage. With this they take about a tenth less CPU. */
+const youngGeneration = '--min-semi-space-size=64'
 /** Those that have no file at the moment. */
 const idle = new Set<ChildProcess>()
 
@@ -30,7 +32,7 @@ export async function endSharedProcesses(): Promise<void> {
 }
 
 function start(): ChildProcess {
-  const child = spawn(process.execPath, ['--no-warnings', program], {
+  const child = spawn(process.execPath, ['--no-warnings', youngGeneration, program], {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: { NODE_COMPILE_CACHE: compileCache, ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' },
   })

@@ -1,6 +1,6 @@
 /** `npm test` itself, as a process, over test files that are made up: what counts, and which get a second chance. */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -18,27 +18,37 @@ const failsOnce = `test('fails once', () => {
   writeFileSync('been-here', '')
   throw new Error('it fails once')
 })`
-const skips = `process.stdout.write('skipped: there is no network\\n')
-test.skip('is skipped', () => {})`
+const skips = "skipIf('there is no network', test)('is skipped', () => {})"
 
 function fileOf(...tests: string[]): string {
-  const imports = "import { existsSync, writeFileSync } from 'node:fs'\nimport { suite } from 'uvu'"
-  return [imports, "const test = suite('made up')", ...tests, 'test.run()'].join('\n')
+  const imports = [
+    "import { existsSync, writeFileSync } from 'node:fs'",
+    "import { suite } from 'uvu'",
+    `import { requiredInCi, skipIf } from '${root}test/skip.ts'`,
+  ]
+  return [...imports, "const test = suite('made up')", ...tests, 'test.run()'].join('\n')
 }
 
-/** Runs made-up test files in a directory of their own. */
-function run(files: { readonly [path: string]: string }, ...words: string[]) {
+type Files = { readonly [path: string]: string }
+
+const command = [process.execPath, '--no-warnings', join(root, 'scripts/test.ts')]
+const run = (files: Files, ...words: string[]) => runAmong(files, [...command, ...words])
+
+/** Runs a program in a directory of its own, which has made-up test files, `npm test` and `.ci/run`. */
+function runAmong(files: Files, [program, ...words]: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'starling-runner-'))
   try {
     symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-    writeFileSync(join(directory, 'package.json'), '{ "type": "module" }')
+    const scripts = { test: command.map((word) => `'${word}'`).join(' ') }
+    writeFileSync(join(directory, 'package.json'), JSON.stringify({ type: 'module', scripts }))
+    cpSync(join(root, '.ci'), join(directory, '.ci'), { recursive: true })
     for (const [path, source] of Object.entries(files)) {
       const file = join(directory, 'test', path)
       mkdirSync(dirname(file), { recursive: true })
       writeFileSync(file, source)
     }
-    const command = ['--no-warnings', join(root, 'scripts/test.ts'), ...words]
-    const { status, stdout } = spawnSync(process.execPath, command, {
+    const { status, stdout } = spawnSync(program!, words, {
+      env: { ...process.env, STARLING_TEST_CI: undefined },
       cwd: directory,
       encoding: 'utf8',
     })
@@ -56,7 +66,7 @@ runner('all pass', () => {
 
 runner('real agents that fail once are flaky: the run passes, and shows the first failure', () => {
   const { status, out, lastLine } = run({ 'e2e/once.test.ts': fileOf(passes, failsOnce) })
-  assert.equal([status, lastLine], [0, '2 passed, 0 failed'])
+  assert.equal([status, lastLine], [0, '2 passed, 0 failed, 1 flaky'])
   assert.match(out, /^flaky: test\/e2e\/once\.test\.ts\n[\s\S]*it fails once/m)
 })
 
@@ -102,6 +112,40 @@ runner('a file without tests has failed, and so has a run without files', () => 
   const files = { 'e2e/a.test.ts': fileOf(passes), 'protocol/b.test.ts': fileOf(fails) }
   assert.is(run(files, 'e2e').lastLine, '1 passed, 0 failed')
   assert.is(run(files, 'nothing').status, 1)
+})
+
+runner('a suite that is skipped runs no hook, and counts each of its tests', () => {
+  const whole = `const skipped = skipIf('there is no engine', test)
+skipped.before(() => process.exit(3))
+skipped.after(() => process.exit(3))
+for (const name of ['a', 'b']) skipped(name, () => {})`
+  assert.is(run({ 'a.test.ts': fileOf(whole) }).lastLine, '0 passed, 0 failed, 2 skipped')
+})
+
+const tiers = { 'a.test.ts': fileOf(passes, skips), 'e2e/cluster.test.ts': fileOf(passes, passes) }
+
+runner('long files run with --long, with --all, and by their path', () => {
+  assert.is(run(tiers).lastLine, '1 passed, 0 failed, 1 skipped')
+  assert.is(run(tiers, '--long').lastLine, '2 passed, 0 failed')
+  assert.is(run(tiers, '--all').lastLine, '3 passed, 0 failed, 1 skipped')
+  assert.is(run(tiers, 'cluster').lastLine, '2 passed, 0 failed')
+})
+
+runner('CI runs each file once, and ends with the totals of both tiers', () => {
+  const { status, out } = runAmong({ ...tiers, 'e2e/joins.test.ts': fileOf(failsOnce) }, [
+    '.ci/run',
+  ])
+  assert.match(out, /\n1 skipped, 1 flaky\n4 passed, 0 failed\n$/)
+  assert.is(status, 0)
+})
+
+runner('CI fails where it would skip what it must have, and still runs the long files', () => {
+  const needsEngine = "skipIf(requiredInCi('no engine'), test)('needs it', () => {})"
+  const files = { ...tiers, 'a.test.ts': fileOf(needsEngine) }
+  assert.is(run(files).lastLine, '0 passed, 0 failed, 1 skipped')
+  const { status, out, lastLine } = runAmong(files, ['.ci/run'])
+  assert.equal([status, lastLine], [1, '2 passed, 1 failed'])
+  assert.match(out, /CI must not skip these tests: no engine/)
 })
 
 runner.run()

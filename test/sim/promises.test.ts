@@ -1,7 +1,6 @@
 /**
- * The promises under faults, with nine seeds of some 50 members. With `EVERY_SEED=1` there are twenty, and one has more
- * members. Messages are not encoded, because that takes long and changes nothing. One seed runs again with encoded
- * messages to show that, and `encoding.test.ts` has smaller ones.
+ * The promises under faults, with twenty seeds of 50 members or more. Messages are not encoded, because that takes long
+ * and changes nothing. One seed runs again with encoded messages to show that, and `encoding.test.ts` has smaller ones.
  */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -9,13 +8,12 @@ import { drawScenario, type Outcome, runScenario } from '../../sim/scenario/run.
 
 const promises = suite('sim/promises')
 
-const isEvery = process.env.EVERY_SEED !== undefined
-const seeds = Array.from({ length: isEvery ? 20 : 9 }, (_, i) => i + 1)
+const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
 const outcomes: Outcome[] = []
 
 /** Twice the members take four times as long, and rarely find more. So only one seed has more than 64. */
 const drawn = (seed: number) =>
-  drawScenario(seed, { membersMin: 50, membersMax: isEvery && seed === 6 ? 200 : 64 })
+  drawScenario(seed, { membersMin: 50, membersMax: seed === 6 ? 200 : 64 })
 
 const run = (seed: number, encode = false) => runScenario({ ...drawn(seed), encode })
 
@@ -53,7 +51,7 @@ promises('each fault and each knob had effect in some run', () => {
   }
   for (const count of ['sent', 'lost', 'cut'] as const)
     assert.ok(sum((outcome) => outcome.network[count]) > 0, count)
-  assert.ok(sum((outcome) => outcome.acknowledged) > (isEvery ? 20 : 15) * seeds.length)
+  assert.ok(sum((outcome) => outcome.acknowledged) > 20 * seeds.length)
 })
 
 promises('the same seed gives the same trace, also with encoded messages', () => {
