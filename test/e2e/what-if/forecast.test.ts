@@ -102,8 +102,8 @@ for (const victim of [3, 1])
     assert.equal(moved, told.sort())
     assert.ok(moved.length >= 3)
 
-    // A batch is unproven for ten minutes, so a second death would quarantine it. Submitting it again clears the first.
-    const batch = jobs.find(({ id }) => id === 'crunch')
+    // A batch is unproven for ten minutes, so a second death would quarantine it. A change of the job clears the first.
+    const batch = { ...jobs.find(({ id }) => id === 'crunch'), labels: { lost: `n${victim}` } }
     assert.ok((await witness!.request('PUT', '/v1/jobs/crunch', batch)).ok)
     await until(() => agree(cluster.running), 'all know that', patienceMs)
   })
