@@ -1,7 +1,7 @@
 /** Which test files `npm test` runs, and which are long. A file is in one tier as a whole. */
 
 /**
- * Only `--long` and `--all` run these, so that `npm test` stays below 519 s of CPU. Most of them take more than 4 s of
+ * Only `--long` and `--all` run these, so that `npm test` stays below 519 s of CPU. Most of them take more than 3 s of
  * it. Where a path ends with `/`, it is about all files below.
  */
 const long = [
@@ -35,6 +35,7 @@ const long = [
   'e2e/upgrade/mixed-cluster',
   'e2e/what-if/',
   'node/agent',
+  'node/artifacts/artifacts',
   'node/cli/cli',
   'node/cli/folders',
   'node/cli/job-files',
@@ -43,12 +44,17 @@ const long = [
   'node/cli/packages',
   'node/cli/program',
   'node/metrics/tasks',
+  'node/network/dht',
+  'node/network/kill',
   'node/network/network',
   'node/network/wire/stream',
+  'node/runtime/docker/files',
+  'node/runtime/docker/payload',
   'node/runtime/process/adoption',
   'protocol/batches',
   'protocol/canaries',
   'protocol/chains',
+  'protocol/crash-moments',
   'protocol/placement/leases-model',
   'protocol/rebalance/moves',
   'protocol/repeating',
@@ -59,6 +65,7 @@ const long = [
   'protocol/wrong-clocks',
   'scripts/day',
   'scripts/demo',
+  'sim/addresses',
   'sim/batches',
   'sim/calibration',
   'sim/cli/determinism',
@@ -67,12 +74,15 @@ const long = [
   'sim/encoding',
   'sim/fuzz/mixed',
   'sim/fuzz/seeds',
+  'sim/fuzz/shrink',
+  'sim/last-node',
   'sim/loss',
   'sim/nemesis/nemesis',
   'sim/network/gossip',
   'sim/promises',
   'sim/quiet/lazy-start',
   'sim/quiet/postponed-deaths',
+  'sim/rebalance',
   'sim/strict-slots',
   'sim/what-if/forecast',
 ]
