@@ -18,7 +18,9 @@ import type { RuntimeFailure } from '../../../../node/runtime/runtime.ts'
 import { type Flags, readSettings } from '../../../../node/settings.ts'
 import { check } from '../../../../protocol/base/schema.ts'
 import { jobSchema } from '../../../../protocol/records/job/job.ts'
+import { type Obstacle, skipIf } from '../../../skip.ts'
 import { translated } from '../../doors/compose/project.ts'
+import { whyNoIsolation } from '../fixture.ts'
 
 const attacks = suite('attacks on the policy of a node')
 
@@ -170,8 +172,11 @@ async function outcomeOf(conversion: Conversion, flags: Flags): Promise<string> 
   return 'allowed'
 }
 
+/** Only a node that can isolate processes offers `--process-users` as a remedy. */
+const obstacles: { [what: string]: Obstacle } = { 'root where bin may run': await whyNoIsolation() }
+
 for (const [what, job, flags, outcome] of table)
-  attacks(what, async () => {
+  skipIf(obstacles[what], attacks)(what, async () => {
     const found = await outcomeOf(job, flags)
     assert.match(found, outcome, found)
   })
