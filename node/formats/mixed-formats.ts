@@ -23,7 +23,7 @@ export class MixedFormats {
     if (this.#found.names.length === 0) return []
     return [
       `the cluster mixes formats: format 1 still runs on ${named([...this.#found.names])}. Tasks go on, but old and ` +
-        'new nodes cannot place work on each other. Upgrade all nodes now',
+        'new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now',
     ]
   }
 }

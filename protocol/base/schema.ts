@@ -250,7 +250,7 @@ function unknownField(
 export function renamed<T>(oldNames: { [name: string]: string }, schema: Schema<T>): Schema<T> {
   const pairs = Object.entries(oldNames)
   return {
-    json: { ...schema.json, 'x-old-names': oldNames },
+    json: schema.json,
     read(value, path, issues) {
       let given = value
       for (const [name, old] of pairs)

@@ -3,7 +3,7 @@
  * downloads nothing: the commit is built with the dependencies that are installed here.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './checkout.ts'
 
@@ -23,6 +23,8 @@ export function buildCommit(commit: string, directory: string): string {
   run(root, 'git', 'archive', '--output', archive, commit)
   run(directory, 'tar', '-xf', archive)
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-  run(directory, process.execPath, 'scripts/build.mjs')
+  // The first release ran from its sources.
+  if (existsSync(join(directory, 'scripts/build.mjs')))
+    run(directory, process.execPath, 'scripts/build.mjs')
   return join(directory, 'scripts/starling')
 }

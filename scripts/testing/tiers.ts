@@ -32,7 +32,7 @@ const long = [
   'e2e/secrets',
   'e2e/services',
   'e2e/strangers',
-  'e2e/upgrade/mixed-cluster',
+  'e2e/upgrade/',
   'e2e/what-if/',
   'node/agent',
   'node/artifacts/artifacts',

@@ -13,6 +13,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { version } from '../../node/base/version.ts'
 import { root } from '../../scripts/cluster/checkout.ts'
+import { skipIf } from '../skip.ts'
 import { Installed } from './installed.ts'
 import { serveLockedPackages } from './locked-registry.ts'
 
@@ -46,11 +47,6 @@ function makeRepository(): string {
   return git(repository, 'rev-parse', 'HEAD').slice(0, 8)
 }
 
-function skip(name: string, reason: string): void {
-  process.stdout.write(`skipped: ${name}: ${reason}\n`)
-  test.skip(name, () => {})
-}
-
 /** Resolves with the exit code of npm and its complaints. */
 async function install(home: string, flags: readonly string[]): Promise<[number, string]> {
   writeFileSync(join(home, 'package.json'), '{}')
@@ -73,12 +69,11 @@ async function install(home: string, flags: readonly string[]): Promise<[number,
 
 /** `command` is where npm puts `starling`, below a directory of its own. */
 async function testInstall(name: string, flags: readonly string[], command: string): Promise<void> {
-  if (commit === undefined) return skip(name, 'this is no git checkout')
+  if (commit === undefined) return skipIf('this is no git checkout', test)(name, () => {})
   const home = mkdtempSync(join(folder, 'home-'))
   const [code, complaints] = await install(home, flags)
-  if (code !== 0 && /E404[\s\S]*\.tgz/.test(complaints))
-    return skip(name, "npm's cache lacks a dependency")
-  test(name, async () => {
+  const isIncomplete = code !== 0 && /E404[\s\S]*\.tgz/.test(complaints)
+  skipIf(isIncomplete && "npm's cache lacks a dependency", test)(name, async () => {
     assert.is(code, 0, complaints)
     const installed = new Installed(join(home, command), home, path)
     await installed.withAgent([], async (at) => {

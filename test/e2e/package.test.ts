@@ -21,6 +21,7 @@ import { commitOf } from '../../node/base/commit.ts'
 import { needsLinux } from '../../node/base/platform.ts'
 import { version } from '../../node/base/version.ts'
 import { root } from '../../scripts/cluster/checkout.ts'
+import { skipIf } from '../skip.ts'
 import { Installed } from './installed.ts'
 
 const test = suite('package')
@@ -59,14 +60,7 @@ const packed = spawnSync('npm', ['pack', '--offline', '--pack-destination', fold
 })
 const commit = commitOf(root)
 const isIncomplete = /ENOTCACHED/.test(packed.stderr)
-if (isIncomplete) {
-  process.stdout.write('skipped: the package cannot be built before `npm install`\n')
-  test.skip('needs the dependencies', () => {})
-}
-
-function testPackage(name: string, body: () => void | Promise<void>): void {
-  if (!isIncomplete) test(name, body)
-}
+const testPackage = skipIf(isIncomplete && 'the package cannot be built before `npm install`', test)
 
 test.before(() => {
   if (isIncomplete) return
@@ -173,18 +167,13 @@ testPackage('on a Mac each way to start an agent says one sentence, and writes n
 })
 
 const withoutProc = 'on a Mac, which has no /proc, the command line and the simulator work'
-if (canHideProc)
-  testPackage(withoutProc, () => {
-    // The help loads every verb.
-    const lines = ['--help', 'agent --check', 'sim --scenario quiet --members 5 --seconds 2']
-    for (const line of lines) {
-      const { status, stderr } = installed.run([...hidingProc, starling, ...line.split(' ')], onMac)
-      assert.is(status, 0, `${line}: ${stderr}`)
-    }
-  })
-else {
-  process.stdout.write('skipped: this user cannot hide /proc with unshare\n')
-  test.skip(withoutProc, () => {})
-}
+skipIf(!canHideProc && 'this user cannot hide /proc with unshare', testPackage)(withoutProc, () => {
+  // The help loads every verb.
+  const lines = ['--help', 'agent --check', 'sim --scenario quiet --members 5 --seconds 2']
+  for (const line of lines) {
+    const { status, stderr } = installed.run([...hidingProc, starling, ...line.split(' ')], onMac)
+    assert.is(status, 0, `${line}: ${stderr}`)
+  }
+})
 
 test.run()

@@ -5,7 +5,6 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { SnapshotRecord } from '../../../protocol/contract/snapshot.ts'
@@ -13,21 +12,17 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { votersOf } from '../../../protocol/records/voters.ts'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { buildCommit, hasCommit } from '../../../scripts/cluster/earlier-commit.ts'
+import { buildCommit } from '../../../scripts/cluster/earlier-commit.ts'
 import { allocationsOf, logsOf, submit } from '../allocations.ts'
-import { type EngineBed, insideEngine } from '../beds/engine.ts'
 import { said } from '../command-line.ts'
 import { done } from '../kubernetes/client.ts'
 import { agree, isProcess, isRolledOut, isRunning, type JobShape, runningOf } from '../shapes.ts'
+import { upgradeSuite } from './bed.ts'
 import { Load } from './load.ts'
 import { everywhere, secret, shellJob, Workload } from './workload.ts'
 
 const release = '5cfa0ea0'
-const upgrade = suite('e2e/upgrade/mixed-cluster')
-const bed = hasCommit(release)
-  ? await insideEngine(process.argv[1]!)
-  : { skipped: `the history of this checkout lacks the commit ${release}` }
-const engine = () => bed as EngineBed
+const { upgrade, engine } = await upgradeSuite('e2e/upgrade/mixed-cluster', release)
 const boundMs = 60_000
 const services = { web: 3, box: 3, ledger: 3, store: 1, pod: 1 }
 
@@ -224,9 +219,4 @@ upgrade('no agent has logged an error', () => {
   }
 })
 
-if (bed !== undefined && 'skipped' in bed) {
-  process.stdout.write(`skipped: ${bed.skipped}\n`)
-  const skipped = suite('e2e/upgrade/mixed-cluster')
-  skipped.skip('needs a Docker engine and the history', () => {})
-  skipped.run()
-} else if (bed !== undefined) upgrade.run()
+upgrade.run()
