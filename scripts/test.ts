@@ -1,7 +1,7 @@
 /**
- * `npm test`: runs the test files but the long ones. With `--long` it runs only those, with `--all` both kinds, and with
- * another argument all whose path contains it. A file with real agents that fails runs once more at the end, alone. Ends
- * with the line `N passed, N failed`. As root, everything runs in a network namespace without a default route.
+ * `npm test`: runs the test files but the long ones. With `--long` it runs only those, with `--all` both kinds, and
+ * with another argument all whose path contains it. A file with real agents that fails runs once more at the end,
+ * alone. Ends with the line `N passed, N failed`. As root, all runs in a network namespace without a default route.
  */
 import { globSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
