@@ -4,12 +4,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { whyNoEngine } from '../node/runtime/docker/engine.ts'
-import { skipIf } from '../skip.ts'
-import { hasEnded, insideEngine } from './beds/engine.ts'
+import { hasEnded, suiteInsideEngine } from './beds/engine.ts'
 import { said, says } from './command-line.ts'
 import { agree, type ClusterShape, type NodeShape } from './shapes.ts'
 
@@ -18,9 +15,8 @@ export interface Node extends NodeShape {
   readonly troubles: readonly string[]
 }
 
-const obstacle = whyNoEngine()
-export const e2e = skipIf(obstacle, suite('e2e/docker'))
-const bed = obstacle === undefined ? await insideEngine(process.argv[1]!) : undefined
+const [tests, bed] = await suiteInsideEngine('e2e/docker')
+export const e2e = tests
 export let cluster: LocalCluster
 /** Of a machine that is busy with other things; nothing here is about how fast it is. */
 export const boundMs = 60_000

@@ -6,8 +6,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname } from 'node:path'
 import Docker, { type ContainerInspectInfo } from 'dockerode'
+import { suite, type Test } from 'uvu'
 import { inspect } from '../../../node/runtime/docker/engine/engine.ts'
-import { image, startEngine } from '../../node/runtime/docker/engine.ts'
+import { image, startEngine, whyNoEngine } from '../../node/runtime/docker/engine.ts'
+import { skipIf } from '../../skip.ts'
 import { testbed } from '../../testbed.ts'
 
 const variable = 'STARLING_TEST_ENGINE'
@@ -25,17 +27,29 @@ export interface EngineBed {
 
 export const hasEnded = ({ State }: ContainerInspectInfo) => !State.Running
 
-/** Returns the engine where the file runs inside. Outside it runs the file there, and ends this process with it. */
-export async function insideEngine(file: string): Promise<EngineBed> {
+/** The engine, where the file runs inside; undefined outside, where this has run it. */
+export async function insideEngine(
+  file: string,
+): Promise<EngineBed | { skipped: string } | undefined> {
   const socketPath = process.env[variable]
   if (socketPath !== undefined) return bedOf(socketPath)
+  const skipped = whyNoEngine()
+  if (skipped !== undefined) return { skipped }
   const engine = startEngine({ isolated: true })
   try {
     process.exitCode = await runInside(file, engine.socketPath, engine.namespace!)
   } finally {
     engine.down()
   }
-  process.exit()
+  return undefined
+}
+
+/** The suite of a test file that needs the engine. Without an engine it skips its tests, and there is no bed. */
+export async function suiteInsideEngine(name: string): Promise<[Test, EngineBed?]> {
+  const bed = await insideEngine(process.argv[1]!)
+  // The process inside has run the tests.
+  if (bed === undefined) process.exit()
+  return 'skipped' in bed ? [skipIf(bed.skipped, suite(name))] : [suite(name), bed]
 }
 
 async function runInside(file: string, socketPath: string, namespace: string): Promise<number> {

@@ -3,20 +3,15 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { whyNoEngine } from '../../node/runtime/docker/engine.ts'
-import { skipIf } from '../../skip.ts'
 import { logsOf, submit } from '../allocations.ts'
-import { insideEngine } from '../beds/engine.ts'
+import { suiteInsideEngine } from '../beds/engine.ts'
 import { hasNft, strictFirewall } from '../beds/firewall.ts'
 import * as commands from '../command-line.ts'
 import { type AllocationShape, isRunning } from '../shapes.ts'
 
-const obstacle = whyNoEngine()
-const names = skipIf(obstacle, suite('e2e/names/containers'))
-const bed = obstacle === undefined ? await insideEngine(process.argv[1]!) : undefined
+const [names, bed] = await suiteInsideEngine('e2e/names/containers')
 const boundMs = 60_000
 let cluster: LocalCluster
 
