@@ -107,7 +107,7 @@ for (const [option, program] of Object.entries({ '-plain': 'tar', ...programs })
 
 extracting('a zip file keeps programs and links', async () => {
   const entries = [
-    { name: 'a/' },
+    { name: 'a/', mode: 0o40755 },
     { name: 'a/run', content: 'x'.repeat(1000), mode: 0o100755 },
     { name: 'b/link', content: '../a/run', mode: 0o120777 },
   ]
@@ -154,7 +154,7 @@ const hostile: { readonly [what: string]: readonly Packed[] } = {
   ],
   'a link that leads out by a link above it': [
     { name: 'a/b/up', content: '../..', mode: 0o120777 },
-    { name: 'a/b/c/', content: '' },
+    { name: 'a/b/c/', mode: 0o40755 },
     { name: 'link', content: 'a/b/up/a/../../source', mode: 0o120777 },
   ],
   'a link that leads out by what another archive may bring': [
