@@ -18,6 +18,8 @@ export function whyNoBrowser(): string | undefined {
 export function openBrowser(): Promise<Browser> {
   // Root may not use Chromium's sandbox. It sees only pages that these tests serve.
   const args = process.getuid?.() === 0 ? ['--no-sandbox'] : []
+  // Chromium looks up names of its maker by itself, and only root's tests run in a sealed network.
+  args.push('--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost')
   return chromium.launch({ executablePath: '/usr/bin/chromium', args })
 }
 
