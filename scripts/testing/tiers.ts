@@ -91,6 +91,7 @@ const long = [
 export const essential: { readonly [name: string]: string } = {
   'static-checks': 'the linter and the type checker',
   'sim/fuzz/mixed-slice': 'the guarantees under faults',
+  'compatibility/stored': 'upgrades from each release',
   'e2e/commands':
     'run, plan, ps, logs, scale, why, events, doctor, folders, constraints, dispatch, dependencies',
   'e2e/console/submit': 'the console',

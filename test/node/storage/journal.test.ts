@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert'
 import { type Journal, openJournal } from '../../../node/storage/journal.ts'
 import { StoreFailure } from '../../../node/storage/store.ts'
 import type { Value } from '../../../protocol/base/value.ts'
+import { skipIf } from '../../skip.ts'
 
 const journals = suite('journal')
 
@@ -203,7 +204,7 @@ function canMount(): boolean {
   }
 }
 
-const onFullDisk = canMount() ? journals : journals.skip
+const onFullDisk = skipIf(!canMount() && 'this user cannot mount a small file system', journals)
 
 onFullDisk('a full disk refuses writes, loses none, and is used again when there is room', () =>
   onTinyDisk(async (folder, grow) => {
