@@ -39,8 +39,7 @@ export class UnreadableRecords {
   troubles(view: Pick<ClusterView, 'newestDot'> | undefined): string[] {
     const keys = this.found
       .filter(({ key, dot }) => view !== undefined && view.newestDot(key) === dot)
-      // Jobs that only a later release can read have their own trouble.
-      .filter(({ key, dot }) => dot === undefined || !kinds.spec.isKindOf(key))
+      .filter(({ key, dot }) => dot === undefined || !isExpectedOfLaterReleases(key))
       .map(({ key }) => key)
     if (keys.length === 0) return []
     // Everybody can read the troubles of a node, and keys have the names of jobs and secrets in them.
@@ -48,6 +47,11 @@ export class UnreadableRecords {
     const what = `${keys.length} of the kind ${named(ofKinds)}`
     return [`stored records cannot be read and count as absent: ${what}; the log says which`]
   }
+}
+
+/** A record of an unknown kind harms nothing here, and a job with unknown fields has its own trouble. */
+function isExpectedOfLaterReleases(key: string): boolean {
+  return kindOf(key) === undefined || kinds.spec.isKindOf(key)
 }
 
 function unreadableIn({ key: journalKey, value }: StoreWrite): Unreadable | undefined {

@@ -15,6 +15,8 @@ export interface Recorded extends Answers {
   readonly at: number
 }
 
+/** No other test uses these ports, so the tasks get them again when the directory is opened. */
+const flags = ['--on-stop', 'keep', '--ports', '11500-11599']
 const settleMs = 60_000
 /** An agent makes these again, and they are large. */
 const leftOut = ['n1/reserve', 'n1/flight', 'n1/files-process.mjs', 'n1/journal/LOG*']
@@ -22,7 +24,7 @@ const leftOut = ['n1/reserve', 'n1/flight', 'n1/files-process.mjs', 'n1/journal/
 /** Writes `data.tar.gz` and `answers.json` into the directory. Resolves with the entries of the journal. */
 export async function recordDirectory(checkout: string, directory: string): Promise<StoreWrite[]> {
   const program = join(checkout, 'scripts/starling')
-  const cluster = new LocalCluster({ agents: 1, program, flags: ['--on-stop', 'keep'] })
+  const cluster = new LocalCluster({ agents: 1, program, flags })
   try {
     // The directory keeps the environment of its tasks.
     const agent = await cluster.add([], { PATH: '/usr/bin:/bin' })
@@ -84,8 +86,8 @@ async function isAtRest(
 
 function pack(from: string, archive: string): void {
   const names = ['n1', 'cluster.key', 'snapshot.json', 'backup.tar']
-  const flags = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner']
+  const options = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner']
   const excluded = leftOut.map((path) => `--exclude=${path}`)
   const present = names.filter((name) => existsSync(join(from, name)))
-  execFileSync('tar', ['-czf', archive, ...flags, ...excluded, ...present], { cwd: from })
+  execFileSync('tar', ['-czf', archive, ...options, ...excluded, ...present], { cwd: from })
 }

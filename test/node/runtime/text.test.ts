@@ -87,8 +87,8 @@ test('what could mean something to a shell is not filled in, whoever has named i
   assert.is(taskStart(placed(task)).spec.process?.command[1], '--name=n1')
 })
 
-test('a job from before there were placeholders says what to write', () => {
-  const task = taskSpec({ process: { command: ['server', '$PORT_HTTP'] } })
+test('a variable in the form of Kubernetes is refused with what to write', () => {
+  const task = taskSpec({ process: { command: ['server', '$(PORT_HTTP)'] } })
   assert.throws(
     () => taskStart(placed(task)),
     /process.command\[1\]: .*write \{starling.port.http\}/,
