@@ -3,23 +3,29 @@ import { check } from '../../protocol/base/schema.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { unfilledVariables } from '../../protocol/placement/job/arguments.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
+import { placeholderNames } from '../../protocol/records/job/placeholder.ts'
 import { isOfFormat1 } from '../formats/format-1-tasks.ts'
 
 const warningsMax = 8
 
-/** The first release filled the job's own `env` into arguments, so a file of that time may count on it. */
+const reasons = {
+  env: 'env is not filled into arguments. Write the value there, or run the command with sh -c.',
+  place:
+    'only plain arguments are filled in. Make it an argument without blanks and quotes, or use sh -c.',
+}
+
+/** The first release filled more variables into arguments, so a file of that time may count on that. */
 export function jobWarnings(view: ClusterView, submitted: unknown): string[] {
   if (!JSON.stringify(submitted)?.includes('$')) return []
   const checked = check(submittedJobSchema, submitted)
   if (!checked.ok) return []
   const { id, tasks } = checked.value
   const warnings = tasks.flatMap((task, i) => {
-    const uses = unfilledVariables(task)
+    const uses = unfilledVariables(task, placeholderNames(task, checked.value))
     if (uses.length === 0 || isOfFormat1(view, id, task)) return []
     return uses.map(
-      ({ path, found }) =>
-        `tasks[${i}].${path}: the program gets ${found} as it is written, because env is not filled into ` +
-        'arguments. Write the value there, or run the command with sh -c.',
+      ({ path, found, cause }) =>
+        `tasks[${i}].${path}: the program gets ${found} as it is written, because ${reasons[cause]}`,
     )
   })
   return [...new Set(warnings)].slice(0, warningsMax)

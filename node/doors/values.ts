@@ -1,7 +1,7 @@
 /** Values as other formats write them, in the form that a job has them. */
 import { check } from '../../protocol/base/schema.ts'
-import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import type { Field } from './field.ts'
+import { translatedJobSchema } from './translated-job.ts'
 
 const unitMs = new Map(
   Object.entries({ ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }),
@@ -60,7 +60,7 @@ export function pruned<T extends object>(fields: T): Partial<T> {
 
 /** Refuses the field that a job was made from, if an agent would not take that job. */
 export function requireValid(job: object, source: Field): void {
-  const checked = check(submittedJobSchema, job)
+  const checked = check(translatedJobSchema, job)
   for (const { path, message } of checked.ok ? [] : checked.issues)
     source.remark(`This makes no valid job: its ${path} ${message}.`, true)
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { type Infer, integer, optional } from '../../protocol/base/schema.ts'
 import { policySchema } from '../../protocol/records/policy.ts'
 import { AgentError } from '../base/errors.ts'
-import { having, many, readJson, unlimitedText } from '../base/json/shapes.ts'
+import { having, many, maybe, readJson, unlimitedText } from '../base/json/shapes.ts'
 import { writeSecret } from '../base/secret-file.ts'
 import { version } from '../base/version.ts'
 
@@ -18,7 +18,7 @@ export const dataFormat = 2
 const inheritedSchema = having({ policy: policySchema, tasks: many(unlimitedText) })
 
 /** No later format may change these two fields. */
-const headFields = { format: integer(1, 2 ** 31), writtenBy: optional(unlimitedText) }
+const headFields = { format: integer(1, 2 ** 31), writtenBy: maybe(unlimitedText) }
 const noteSchema = having({ ...headFields, fromFormat1: optional(inheritedSchema) })
 
 export type Inherited = Infer<typeof inheritedSchema>
@@ -29,11 +29,12 @@ const fileIn = (directory: string): string => join(directory, 'format.json')
 /** Resolves with undefined if the directory states no format. Rejects if this release must not open it. */
 export async function readFormat(directory: string): Promise<FormatNote | undefined> {
   const file = fileIn(directory)
-  const json = await readFile(file, 'utf8').catch((error) => {
+  const text = await readFile(file, 'utf8').catch((error) => {
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined
     throw new AgentError('data-unusable', `${file} cannot be read: ${error.message}`, error)
   })
-  if (json === undefined) return undefined
+  if (text === undefined) return undefined
+  const json = text.replace(/^\uFEFF/, '')
   const head = readJson(json, having(headFields))
   if (head !== undefined && head.format > dataFormat) {
     const writer = head.writtenBy ? `Starling ${head.writtenBy}` : 'the release that wrote it'
@@ -48,7 +49,8 @@ export async function readFormat(directory: string): Promise<FormatNote | undefi
   throw new AgentError(
     'format-unknown',
     `${file} is damaged, so the format of the data directory is not known. Nothing was changed. ` +
-      `If no release after ${version} has used this directory, remove the file`,
+      `Repair the file. If no release after ${version} has used this directory, you can also remove it; ` +
+      'the node then loses the policy that it has inherited from format 1',
   )
 }
 

@@ -20,7 +20,9 @@ type Documents = Pick<ClusterView, 'newestDot'>
 const retryMs = 1000
 const documentsPerWrite = 16
 
-const documentOf = (fingerprint: string): string => `format-1:${fingerprint}`
+export const format1Prefix = 'format-1:'
+
+const documentOf = (fingerprint: string): string => format1Prefix + fingerprint
 
 function textsThatMatter(task: TaskSpec): unknown[] {
   const env = Object.entries(task.env).sort(([a], [b]) => (a < b ? -1 : 1))

@@ -1,7 +1,7 @@
 /** Brings a locked data directory to the format of this release, and applies what it has inherited. */
 import type { Policy } from '../../protocol/records/policy.ts'
 import type { Logger } from '../base/logger.ts'
-import { describePolicy } from '../runtime/policy/settings.ts'
+import { isOfPolicy, showPolicySetting } from '../runtime/policy/settings.ts'
 import { dataFormat, type FormatNote, type Inherited, writeFormat } from './data-format.ts'
 import { type MigrationInit, migrateFormat1 } from './format-1.ts'
 
@@ -33,12 +33,15 @@ export function withInheritedPolicy(
     // Behind an open API, processes are plain anyway.
     !Object.hasOwn(given.policy, name) && !(name === 'processes' && given.isApiOpen)
   const policy: Policy = Object.fromEntries(Object.entries(inherited?.policy ?? {}).filter(applies))
-  const names = Object.keys(policy)
+  const names = Object.keys(policy).filter(isOfPolicy)
   if (names.length === 0) return given.policy
+  const flags = names.map(
+    (name) => `--${name} ${showPolicySetting(policy, name).replaceAll(', ', ',')}`,
+  )
   logger.warn(
     { code: 'inherited-policy', policy },
-    `this node allows what the jobs needed that it had before its upgrade from format 1: ${describePolicy(policy)}. ` +
-      `Set ${names.map((name) => `--${name}`).join(', ')} to replace that`,
+    `this node allows what its jobs needed before the upgrade from format 1: ${flags.join(' ')}. ` +
+      'Give these settings yourself to replace that',
   )
   return { ...policy, ...given.policy }
 }

@@ -16,6 +16,9 @@ export function fillInAsFormat1(
       return doubled === '' ? env[name]! : found.slice(1)
     })
   const filled = mapArguments(task, ({ text }) => fill(text))
-  if (filled.docker?.directory === undefined) return filled
-  return { ...filled, docker: { ...filled.docker, directory: fill(filled.docker.directory) } }
+  const { docker } = filled
+  if (docker === undefined) return filled
+  const directory = docker.directory !== undefined && { directory: fill(docker.directory) }
+  // The checks of a container got their commands unchanged.
+  return { ...filled, docker: { ...docker, ...directory }, checks: task.checks }
 }

@@ -33,6 +33,12 @@ const later = JSON.stringify({ format: dataFormat + 1, writtenBy: '9.0.0', fromF
 const refused: [what: string, note: string, flag: string, says: RegExp][] = [
   ['a later format', later, '', /has format \d+.*Start Starling 9\.0\.0/],
   ['a later format, by --check', later, ' --check', /has format \d+/],
+  [
+    'a later format, saved by an editor',
+    `\uFEFF{"format":99,"writtenBy":null}`,
+    ' --check',
+    /has format 99/,
+  ],
   ['a format that cannot be read', '{"format":', '', /format\.json is damaged/],
 ]
 

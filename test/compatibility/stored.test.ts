@@ -8,7 +8,7 @@ import { readRecords } from '../../node/runtime/task-directory.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { answersOf } from '../../scripts/compatibility/stored/answers.ts'
 import { configMap } from '../../scripts/compatibility/stored/workload.ts'
-import { said, simulated } from '../e2e/command-line.ts'
+import { said, says, simulated } from '../e2e/command-line.ts'
 import { recordedOf, releases, soonAfter, unpack } from './releases.ts'
 
 const boundMs = 60_000
@@ -106,6 +106,9 @@ for (const release of releases) {
       copyFileSync(existsSync(newest) ? newest : cluster.keyFile, other.keyFile)
       const fresh = await other.add()
       await other.whole()
+      // A job that is restored by its name begins before the rest is there.
+      await said(fresh, `restore ${backup} own-env`)
+      await says(fresh, 'logs own-env', /argument-/)
       await said(fresh, `restore ${backup}`)
       const { items } = await answersOf(fresh)
       for (const path of ['/v1/variables', '/v1/quotas', configMap.path])

@@ -1,4 +1,5 @@
 /** Reads a backup. The cluster gets the files first, so that no task starts without them. */
+
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
@@ -9,6 +10,7 @@ import type { Backup } from '../../backup/routes.ts'
 import { untilDrained } from '../../base/pass-on.ts'
 import { printable } from '../../base/printable.ts'
 import { readEntries } from '../../files/entries.ts'
+import { format1Prefix } from '../../formats/format-1-tasks.ts'
 import { upload } from '../artifacts/push.ts'
 import type { Client } from '../client.ts'
 import { print } from '../command.ts'
@@ -117,7 +119,14 @@ function choose(items: readonly Item[], { names }: Choice): Item[] {
     throw new CommandFailure(
       `the backup has no ${unknown.join(' and no ')}; \`tar -xOf FILE ${listName}\` shows what it has`,
     )
-  return items.filter((item) => names.length === 0 || names.some((given) => covers(given, item)))
+  const chosen = items.filter(
+    (item) => names.length === 0 || names.some((given) => covers(given, item)),
+  )
+  if (!chosen.some(({ kind }) => kind === 'job')) return chosen
+  // Without these documents, a job of format 1 would get other arguments.
+  const isOfFormat1 = ({ kind, name }: Item): boolean =>
+    kind === 'document' && name.startsWith(format1Prefix)
+  return [...new Set([...items.filter(isOfFormat1), ...chosen])]
 }
 
 /** Throws the error again if it is no refusal. */

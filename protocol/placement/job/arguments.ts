@@ -77,13 +77,19 @@ export function isProgram(line: readonly Text[], i: number): boolean {
 
 /** Returns the variables in plain arguments. A task that follows the rules of Kubernetes or Compose has none. */
 export function variablesInArguments(task: TaskSpec): VariableUse[] {
-  if (task.docker?.expand || task.withoutEnv?.includes('own')) return []
+  if (hasOtherRules(task)) return []
   const plain = linesOf(task).flatMap((line) =>
     line.filter(({ text }, i) => text.includes('$') && !isProgram(line, i)),
   )
-  return plain.flatMap(({ path, text }) =>
-    [...text.matchAll(variable)].map(([found]) => ({ path, found, name: nameIn(found) })),
-  )
+  return plain.flatMap(usesIn)
+}
+
+function hasOtherRules({ docker, withoutEnv = [] }: TaskSpec): boolean {
+  return docker?.expand === true || withoutEnv.includes('own')
+}
+
+function usesIn({ path, text }: Text): VariableUse[] {
+  return [...text.matchAll(variable)].map(([found]) => ({ path, found, name: nameIn(found) }))
 }
 
 function nameIn(found: string): string {
@@ -118,9 +124,29 @@ export function fillInVariables(task: TaskSpec, values: OwnValues): TaskSpec {
   )
 }
 
-/** Returns the variables of the job's own `env` that the first release filled into plain arguments. */
-export function unfilledVariables(task: TaskSpec): VariableUse[] {
-  return variablesInArguments(task).filter(
-    ({ found, name }) => !found.startsWith('$(') && Object.hasOwn(task.env, name),
+export interface UnfilledVariable extends VariableUse {
+  /** `env`: the job sets it itself. `place`: it is Starling's own, but does not stand in a plain argument. */
+  readonly cause: 'env' | 'place'
+}
+
+/**
+ * Returns the variables that the first release filled in, and that now reach the program as they are written. Scripts
+ * are left out, because an interpreter reads its environment. `names` are the placeholders that the task may have.
+ */
+export function unfilledVariables(task: TaskSpec, names: readonly string[]): UnfilledVariable[] {
+  if (hasOtherRules(task)) return []
+  const plain = new Set(variablesInArguments(task).map(({ path }) => path))
+  const isInterpreter = (word: string): boolean => interpreter.test(word)
+  const others = linesOf(task).flatMap((line) =>
+    line.some(({ text }) => text.split(' ').some(isInterpreter))
+      ? line.filter(({ path }) => plain.has(path))
+      : line,
   )
+  const texts = [...others, ...textsOf(task.docker?.directory, 'docker.directory')]
+  return texts.flatMap(usesIn).flatMap((use): UnfilledVariable[] => {
+    if (use.found.startsWith('$(')) return []
+    if (Object.hasOwn(task.env, use.name)) return [{ ...use, cause: 'env' }]
+    const isLeft = !plain.has(use.path) && placeholderFor(use, task, names) !== undefined
+    return isLeft ? [{ ...use, cause: 'place' }] : []
+  })
 }

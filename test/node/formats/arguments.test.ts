@@ -1,5 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { translatedJobSchema } from '../../../node/doors/translated-job.ts'
 import { fingerprintOf } from '../../../node/formats/format-1-tasks.ts'
 import { runnableTask, taskStart } from '../../../node/runtime/environment.ts'
 import { fillInAsFormat1 } from '../../../node/runtime/format-1-arguments.ts'
@@ -22,6 +23,11 @@ function placed(task: object, node = 'n1') {
   const place = { allocation: 'web.2.0badcafe', job: 'web', slot: 2, node, host: '10.0.0.1' }
   return { ...place, ports: { http: 20001 }, task: jobOf(task).tasks[0] }
 }
+
+const unfilled = (task: object) =>
+  unfilledVariables(placed(task).task, ['host', 'port.http']).map(
+    ({ path, found, cause }) => `${path} ${found} ${cause}`,
+  )
 
 /** A command, and its last argument as the program gets it. */
 const commands: [command: string[], filled: string][] = [
@@ -54,15 +60,44 @@ test('a variable that the job sets itself is not filled in, and is named for the
     env: { HOST: '0.0.0.0', A: 'b' },
   }
   assert.is(taskStart(placed(task)).spec.process.command[1], '$HOST')
-  assert.equal(unfilledVariables(placed(task).task), [
-    { path: 'process.command[1]', found: '$HOST', name: 'HOST' },
+  assert.equal(unfilled(task), ['process.command[1] $HOST env', 'process.command[3] $A env'])
+})
+
+test('a variable outside of a plain argument is named for the warning, unless a script has it', () => {
+  const docker = { image: 'x', args: ['--listen $PORT_HTTP', '$HOST', 'a $B'], directory: '/$HOST' }
+  assert.equal(unfilled({ docker }), [
+    'docker.args[0] $PORT_HTTP place',
+    'docker.directory $HOST place',
   ])
+  for (const command of [
+    ['sh', '-c', 'echo $A $HOST'],
+    ['awk', '{ print $HOST }'],
+    ['env', '-S', 'sh -c "x $A"'],
+  ])
+    assert.equal(unfilled({ process: { command } }), [])
+})
+
+test('a door refuses a variable that its user has meant as text', () => {
+  const issuesOf = (argument: string) => {
+    const tasks = [{ name: 'main', process: { command: ['echo', argument] } }]
+    return check(translatedJobSchema, { id: 'web', tasks }).issues?.map(({ path }) => path)
+  }
+  assert.equal(issuesOf('$HOST'), ['tasks[0].process.command[1]'])
+  assert.is(issuesOf('$OTHER'), undefined)
+})
+
+test('format 1 fills the check of a process, and not that of a container', () => {
+  const checks = [{ type: 'command', command: ['sh', '-c', 'test "$A" = b'] }]
+  const scriptOf = (task: object) =>
+    fillInAsFormat1(placed({ ...task, checks }).task, { A: 'b' }).checks[0].command[2]
+  assert.is(scriptOf({ process: { command: ['x'] } }), 'test "b" = b')
+  assert.is(scriptOf({ docker: { image: 'x' } }), 'test "$A" = b')
 })
 
 test('a task of Kubernetes or Compose keeps its arguments', () => {
   const task = { docker: { image: 'x', args: ['$HOST', '$A'] }, withoutEnv: ['own'] }
   assert.equal(taskStart(placed(task)).spec.docker.args, ['$HOST', '$A'])
-  assert.equal(unfilledVariables(placed(task).task), [])
+  assert.equal(unfilled(task), [])
 })
 
 test('a value that is not one plain word fails the start', () => {

@@ -1,13 +1,13 @@
 /** Turns what a client asks for into the writes of a job and of its document. Nothing is written here. */
 import { check, type Issue } from '../../../../protocol/base/schema.ts'
 import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
-import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { takenRoutes } from '../../../../protocol/routing/job-claims.ts'
 import { isWish } from '../../../../protocol/routing/wish.ts'
 import { askedBy } from '../../../../protocol/routing/wishes.ts'
 import type { Note } from '../../conversion.ts'
 import { isEqual } from '../../kubernetes/schema/json.ts'
+import { translatedJobSchema } from '../../translated-job.ts'
 import { invalid, Refusal, within } from '../http/refusal.ts'
 import { changedJob, digestIn } from '../translate/change.ts'
 import { asJson, type Dialect, type Kind, type Surroundings } from '../translate/dialect.ts'
@@ -69,7 +69,7 @@ export function planWrite<T extends object>(batch: Batch, wish: Wish<T>): Change
   notes.push(...notesOnVolumes(site, id, held?.spec, draft))
   const refusals = notes.filter(({ isRefusal }) => isRefusal)
   if (refusals.length > 0) throw invalid(within(place, refusals))
-  const checked = check(submittedJobSchema, draft)
+  const checked = check(translatedJobSchema, draft)
   if (!checked.ok) throw invalid(within(place, checked.issues.map(noteOfIssue)))
   const job = checked.value
   if (job.labels.MARATHON_SINGLE_INSTANCE_APP === 'true' && job.count > 1)

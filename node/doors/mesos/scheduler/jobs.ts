@@ -6,11 +6,11 @@ import type { Share } from '../../../../protocol/frameworks/ledger.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { fieldsOf } from '../../../../protocol/frameworks/reservation-jobs.ts'
 import { volumeNameOf } from '../../../../protocol/frameworks/reservations.ts'
-import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import { callerOf } from '../../../access/caller.ts'
 import { requireJobAllowed } from '../../../access/job-reach.ts'
 import { warn } from '../../dcos/http/call.ts'
 import { asJson, Notes } from '../../dcos/translate/dialect.ts'
+import { translatedJobSchema } from '../../translated-job.ts'
 import { type Around, type Persistent, programOf, type Runnable } from '../translate/program.ts'
 import { Invalid, roomOf } from '../translate/resources.ts'
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from '../wire/messages.ts'
@@ -111,7 +111,7 @@ function jobOf(
     ...{ ...pinnedJob(call.holder.framework, placing, tasks), ...fields },
     ...(volumes.length > 0 && { volumes }),
   })
-  const checked = check(submittedJobSchema, spec)
+  const checked = check(translatedJobSchema, spec)
   if (!checked.ok) throw new Invalid(issuesText(checked.issues))
   requireJobAllowed({ ...callerOf(call.request), ...rights }, checked.value)
   return spec
