@@ -94,7 +94,9 @@ deployments('a version that goes bad half-way is reverted, though its steward di
   isOver = true
   await sampling
   assert.ok(fewest >= count - lost, `${fewest} of ${count} were healthy, with ${lost} lost`)
-  await says(watcher!, 'status web', /reverted .*has failed .*exited with 3/)
+  // If both lost nodes had an unproven instance, their loss can revert the version before its crashes do.
+  await says(watcher!, 'status web', /has failed.*(exited with 3|went down soon after it started)/)
+  await says(watcher!, 'deployments', /^web .*reverted/m)
 })
 
 deployments.run()
