@@ -33,11 +33,17 @@ exec >/dev/null 2>&1
 # A later guard of the same task has taken over.
 is_relieved() { read -r other <"$place" && [ "$other" != $$ ]; }
 
+ended=none
 while read -r until <"$lease"; do
   is_relieved && exit
   read -r now rest </proc/uptime
   left=$((until - \${now%.*}))
-  [ $left -gt 0 ] || break
+  if [ $left -le 0 ]; then
+    # A shell reads one byte at a time, so it can get a mix of two leases. An end counts when it was read twice.
+    [ "$until" != "$ended" ] || break
+    ended=$until
+    continue
+  fi
   [ $left -lt 2 ] || left=2
   sleep $left
 done

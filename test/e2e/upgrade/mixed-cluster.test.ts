@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { SnapshotRecord } from '../../../protocol/contract/snapshot.ts'
@@ -113,10 +114,20 @@ async function worksTogether(phase: string): Promise<void> {
   }
 }
 
+/** What the agents have logged of the allocations that are not as before, and when they stopped and started. */
+function logsOfChanged(tasks: object): string {
+  const ids = Object.keys(tasks).filter((id) => !isDeepStrictEqual(tasks[id], before.tasks[id]))
+  if (ids.length === 0) return ''
+  const words = [...ids, 'agent is up', 'the agent leaves', 'agent has stopped']
+  const lines = three().flatMap((each) => each.log().split('\n'))
+  return lines.filter((line) => words.some((word) => line.includes(word))).join('\n')
+}
+
 async function isUndisturbed(): Promise<void> {
   await soon('the replicas are equal', () => agree(cluster.running))
   for (const at of three()) {
-    assert.equal(await tasksAt(at), before.tasks, `the tasks, as ${at.name} sees them`)
+    const tasks = await tasksAt(at)
+    assert.equal(tasks, before.tasks, `the tasks, as ${at.name} sees them\n${logsOfChanged(tasks)}`)
     assert.equal(await objectsAt(at), before.objects, `the objects, as ${at.name} sees them`)
     assert.is((await at.get<JobShape>('/v1/jobs/report')).state, 'complete')
   }
