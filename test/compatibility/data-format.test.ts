@@ -8,17 +8,19 @@ import { openJournal } from '../../node/storage/journal.ts'
 import { readable } from '../../node/storage/leveldb/inspect.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { run, said, starling } from '../e2e/command-line.ts'
-import { soonAfter, unpack } from './releases.ts'
 
 const formats = suite('compatibility/data-format')
-const release = '5cfa0ea0'
 let cluster: LocalCluster
 let agent: LocalAgent
 const data = () => join(cluster.directory, 'n1')
 
-formats.before(() => {
-  cluster = new LocalCluster({ agents: 1, flags: ['--log', 'json'] })
-  unpack(release, cluster.directory)
+// A recorded directory would give this agent the identity of one in stored.test.ts, which may run at the same time.
+formats.before(async () => {
+  cluster = await LocalCluster.start({ agents: 1, flags: ['--log', 'json'] })
+  agent = cluster.agents[0]!
+  await said(agent, 'quotas set shop --limit cpu=500')
+  await said(agent, 'vars set shop/limit=100')
+  await agent.terminate()
 })
 formats.after(() => cluster.stop())
 
@@ -62,7 +64,7 @@ formats(
       'record/quota/shop#': (record) => ({ ...record, body: { limit: 'much' } }),
       'record/variable/shop%2Flimit#': ({ stamp, ...record }) => ({ ...record, time: stamp }),
     })
-    agent = await cluster.add([], soonAfter(release, cluster))
+    agent.start()
     await cluster.whole()
     const logged = (code: string) =>
       agent
