@@ -35,25 +35,35 @@ export async function migrateFormat1({
   entries,
   own,
 }: MigrationInit): Promise<Inherited | undefined> {
-  const isOld = (member: MemberId): boolean => {
-    const [record] = recordsOf(entries, kinds.node.key(member)).sort(compareRecords).reverse()
-    const node = record && kinds.node.read(record.body)
-    return node !== undefined && hasFormat1(node)
-  }
-  if (!isOld(self)) return undefined
+  const ownNode = newestNodes(entries, kinds.node.key(self)).get(self)
+  if (ownNode === undefined || !hasFormat1(ownNode)) return undefined
   const stored = storedJobs(entries)
-  const authors = [...new Set(stored.map(({ author }) => author))]
+  const nodes = newestNodes(entries, kinds.node.prefix)
   // In a mixed cluster, an upgraded node has written jobs by the later rules. It has migrated its earlier ones itself.
-  const upgraded = authors.filter(
-    (author) => recordsOf(entries, kinds.node.key(author)).length > 0 && !isOld(author),
-  )
+  const isUpgraded = (member: MemberId): boolean => {
+    const node = nodes.get(member)
+    return nodes.has(member) && (node === undefined || !hasFormat1(node))
+  }
   const tasks = stored
-    .filter(({ author }) => !upgraded.includes(author))
+    .filter(({ author }) => !isUpgraded(author))
     .flatMap(({ spec }) =>
       spec.tasks.filter(dependsOnFormat).map((task) => fingerprintOf(spec.id, task)),
     )
   const wishes = stored.flatMap(({ spec }) => wishesOfJob(spec))
   return { policy: await policyFor(wishes, own), tasks: [...new Set(tasks)].sort() }
+}
+
+/** A node whose newest record is deleted or unreadable is there as undefined. */
+function newestNodes(
+  entries: readonly StoreWrite[],
+  prefix: string,
+): Map<MemberId, NodeBody | undefined> {
+  const records = recordsOf(entries, prefix).filter(({ key }) => kinds.node.isKindOf(key))
+  return new Map(
+    records
+      .sort(compareRecords)
+      .map(({ key, body }) => [kinds.node.idsOf(key)[0], kinds.node.read(body)]),
+  )
 }
 
 function recordsOf(entries: readonly StoreWrite[], prefix: string): ReplicaRecord[] {

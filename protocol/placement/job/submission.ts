@@ -266,11 +266,15 @@ function wrongName(text: string, names: readonly string[]): string | undefined {
   return undefined
 }
 
-/** Finds Starling's own variables in the forms that are not filled in. */
-function variableIssues(task: TaskSpec, names: readonly string[]): Issue[] {
+/** Finds Starling's own variables in plain arguments, except those that `isAllowed` accepts. */
+export function variableIssues(
+  task: TaskSpec,
+  names: readonly string[],
+  isAllowed: typeof canBeFilledIn = canBeFilledIn,
+): Issue[] {
   return variablesInArguments(task).flatMap((use) => {
     const name = placeholderFor(use, task, names)
-    if (name === undefined || canBeFilledIn(use, name)) return []
+    if (name === undefined || isAllowed(use, name)) return []
     const message = `${use.found} needs a shell, and there is none here; write {starling.${name}}`
     return [{ path: use.path, message }]
   })

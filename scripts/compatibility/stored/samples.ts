@@ -46,13 +46,11 @@ export function describeWrite(
   return isSound ? { sort: 'record', name } : undefined
 }
 
-/** Returns the paths of the fields, down to a depth at which they are still named by a schema. */
-export function fieldsOf(value: unknown, depth = 2): string[] {
-  if (depth === 0 || !isPlainObject(value)) return []
-  return Object.entries(value).flatMap(([name, field]) => [
-    name,
-    ...(name === 'body' ? fieldsOf(field, depth - 1).map((inner) => `body.${inner}`) : []),
-  ])
+/** Returns the names of its fields, and of those of a record's body. */
+function fieldsOf(value: unknown): string[] {
+  if (!isPlainObject(value)) return []
+  const ofBody = isPlainObject(value.body) ? Object.keys(value.body) : []
+  return [...Object.keys(value), ...ofBody.map((name) => `body.${name}`)]
 }
 
 /** Keeps a sample if it is the first of its name, or has a field that those before it lack. */

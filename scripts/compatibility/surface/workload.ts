@@ -21,7 +21,9 @@ function jobs(): { [file: string]: object } {
   const checks = [{ type: 'command', command: ['true'], interval: '1s' }]
   const web = { id: 'web', count: 1, services: [{ name: 'web', port: 'http', tags: ['a'] }] }
   const batch = (id: string, fields: object = {}) => ({
-    ...{ id, type: 'batch', tasks: [task(id, 'true')] },
+    id,
+    type: 'batch',
+    tasks: [task(id, 'true')],
     ...fields,
   })
   return {
@@ -33,11 +35,15 @@ function jobs(): { [file: string]: object } {
     resize: batch('resize', { parameters: { required: ['width'], payload: 'required' } }),
     yearly: batch('yearly', { schedule: { cron: '0 3 29 2 *' } }),
     store: {
-      ...{ id: 'shop/store', update, volumes: [{ name: 'data', size: 1 }] },
+      id: 'shop/store',
+      update,
+      volumes: [{ name: 'data', size: 1 }],
       tasks: [task('store', sleep, { env: secret })],
     },
     front: {
-      ...{ id: 'front', update, needs: ['web'] },
+      id: 'front',
+      update,
+      needs: ['web'],
       services: [{ name: 'front', port: 'http', routes: [{ host: 'shop.example' }] }],
       tasks: [task('front', sleep, { ports })],
     },

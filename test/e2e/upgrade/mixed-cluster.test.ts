@@ -43,7 +43,9 @@ upgrade.before(async () => {
   built = mkdtempSync(join(tmpdir(), 'starling-release-'))
   const flags = ['--on-stop', 'keep', '--labels', 'stays=yes', '--log', 'json']
   cluster = new LocalCluster({
-    ...{ agents: 3, runtime: 'auto', flags },
+    agents: 3,
+    runtime: 'auto',
+    flags,
     program: buildCommit(release, built),
   })
   // The agents share a network, so only one of them can serve the addresses of services.

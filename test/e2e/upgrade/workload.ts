@@ -65,7 +65,9 @@ export class Workload {
   objects(): [collection: string, object: { metadata: { name: string } }][] {
     const labels = { app: 'pod' }
     const main = {
-      ...{ name: 'main', image: this.#image, command: ['sleep', '3600'] },
+      name: 'main',
+      image: this.#image,
+      command: ['sleep', '3600'],
       envFrom: [{ configMapRef: { name: 'colours' } }],
     }
     const pod = { containers: [main], terminationGracePeriodSeconds: 1 }
