@@ -369,7 +369,7 @@ export class Agent {
       peersOf: (job, task) => peersOf(viewFor(task), job),
       endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
       secrets: this.#secrets,
-      guards: createGuards(settings.data, this.#clock),
+      guards: createGuards(settings.data, this.#clock, logger),
       taskFiles: this.#taskFiles,
       resolverFor: (job) => this.#names.resolverFor(job),
       tell: (event) => this.#driver.tell(event),

@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { Clock } from '../../base/clock.ts'
+import type { Logger } from '../../base/logger.ts'
 import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from '../clean-start.ts'
 import { defaultPath } from '../command.ts'
@@ -42,6 +43,8 @@ export interface GuardsOptions {
   readonly guardMs: number
   /** In seconds since the machine was started, also while it was suspended. */
   readonly uptime?: () => number
+  /** The lease had ended so many seconds before it was extended, so the guard has killed the tasks. */
+  readonly onLapsed?: (allocation: AllocationId, seconds: number) => void
 }
 
 /** The file has the same length at all times, so that it can be written on a full disk. */
@@ -68,8 +71,15 @@ export class Guards {
     this.#until.set(allocation, until)
     const seconds = Math.floor((until + this.#aheadMs) / 1000)
     const file = await open(join(this.#directory, allocation, 'until'), 'r+').catch(ignoreMissing)
-    const line = `${String(Math.max(0, seconds)).padStart(timeLength)}\n`
-    await file?.write(line, 0).finally(() => file.close())
+    if (file === undefined) return
+    try {
+      const before = Number.parseInt(await file.readFile('latin1'), 10)
+      await file.write(`${String(Math.max(0, seconds)).padStart(timeLength)}\n`, 0)
+      const lapsed = Math.floor((this.#options.now() + this.#aheadMs) / 1000) - before
+      if (lapsed >= 0 && seconds > before) this.#options.onLapsed?.(allocation, lapsed)
+    } finally {
+      await file.close()
+    }
   }
 
   /** Returns what guards the task, given that its slot has a lease until then. */
@@ -111,8 +121,17 @@ export class Guards {
   }
 }
 
-export function createGuards(dataDir: string, clock: Pick<Clock, 'now'>): Guards {
-  return new Guards({ dataDir, now: () => clock.now(), guardMs: 2 * defaultConfig.leaseMs })
+export function createGuards(dataDir: string, clock: Pick<Clock, 'now'>, logger?: Logger): Guards {
+  return new Guards({
+    dataDir,
+    now: () => clock.now(),
+    guardMs: 2 * defaultConfig.leaseMs,
+    onLapsed: (allocation, seconds) =>
+      logger?.warn(
+        { allocation, expiredSecondsAgo: seconds },
+        'the lease expired before the agent could renew it, so the guard has killed the tasks',
+      ),
+  })
 }
 
 function readUptime(): number {

@@ -93,4 +93,31 @@ test('what others agreed to before the machine was suspended counts no more', as
   }
 })
 
+test('the next agent reports a lease that has expired, and no other one', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'starling-guards-'))
+  const time = { ms: 1000 }
+  const lapses = []
+  const nextAgent = () =>
+    new Guards({
+      dataDir,
+      guardMs,
+      now: () => time.ms,
+      uptime: () => time.ms / 1000,
+      onLapsed: (...lapse) => lapses.push(lapse),
+    })
+  try {
+    await nextAgent().begin('a', time.ms + guardMs)
+    time.ms += guardMs - 1000
+    await nextAgent().extend('a', time.ms + guardMs)
+    assert.equal(lapses, [])
+    time.ms += guardMs + 7000
+    const guards = nextAgent()
+    await guards.extend('a', time.ms + guardMs)
+    await guards.begin('a', time.ms + guardMs)
+    assert.equal(lapses, [['a', 7]])
+  } finally {
+    rmSync(dataDir, { recursive: true, force: true })
+  }
+})
+
 test.run()
