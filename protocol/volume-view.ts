@@ -57,7 +57,9 @@ function stateIn(volumes: Volumes, placed: PlacedVolume): VolumeView['state'] {
   if (volumes.isOnItsWay(placed)) return 'moving'
   if (body.move !== undefined) return isHandedOver(body) ? 'left-behind' : 'moving'
   if (body.isOfNode) return 'free'
-  return volumes.holderOf(body.job, body.slot) === member ? 'free' : 'left-behind'
+  if (volumes.holderOf(body.job, body.slot) === member) return 'free'
+  // The volumes of a slot can be on several nodes, if some versions of its job lack some of them.
+  return volumes.lastOf(body.job, body.slot, body.name) === placed ? 'free' : 'left-behind'
 }
 
 function followedBy({ follows }: VolumeBody): VolumeView['follows'] {

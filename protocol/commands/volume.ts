@@ -48,8 +48,10 @@ function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
     const body = { goesOn, isKept: !command.isMissing, copy: held.copy! }
     return { writes: [{ key: deletion, body }], accepted: () => accepted }
   }
-  if (asked !== undefined)
-    return { writes: [{ key: deletion, body: atOnce }], accepted: () => accepted }
+  if (asked !== undefined) {
+    const writes = [{ key: deletion, body: atOnce }, ...endOfRecoveries(held, facts)]
+    return { writes, accepted: () => accepted }
+  }
   const { allocation, job } = held
   if (isOnItsWay(held) && !isForced)
     return {

@@ -262,11 +262,16 @@ export class Volumes {
     })
   }
 
-  /** A slot may fall back to an older version of its job. That must not lose more than the newest one allows. */
+  /**
+   * A slot may fall back to an older version of its job. That must not lose more than the newest one allows, which is
+   * nothing for a volume that it does not have.
+   */
   onLostOf(job: JobId, volume: VolumeSpec): NonNullable<VolumeSpec['onLost']> {
     const submitted = kinds.spec.read(this.#context.read(kinds.spec.key(job))?.body ?? null)
-    const newest = submitted?.spec.volumes?.find(({ name }) => name === volume.name) ?? volume
-    const both = [volume, newest].map(({ onLost = 'wait' }) => onLost)
+    const newest = submitted
+      ? submitted.spec.volumes?.find(({ name }) => name === volume.name)
+      : volume
+    const both = [volume, newest].map((each) => each?.onLost ?? 'wait')
     if (both.includes('wait')) return 'wait'
     return both.includes('copy') ? 'copy' : 'new'
   }

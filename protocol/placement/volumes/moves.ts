@@ -154,7 +154,12 @@ export class VolumeMoves {
       if (move !== undefined) this.#keep(volumes)
       return
     }
-    if (known.holderOf(job, slot) !== context.self) {
+    const holder = known.holderOf(job, slot)
+    // Volumes that are apart from the others of their slot may join them.
+    const isLast = ({ id, body }: OwnVolume): boolean =>
+      known.lastOf(job, slot, body.name)?.id === id
+    const isJoining = wish !== undefined && wish === holder && volumes.every(isLast)
+    if (holder !== context.self && !isJoining) {
       if (wish !== undefined) this.#giveUpOutdated(volumes, now)
       else if (move !== undefined) this.#keep(volumes)
       return

@@ -217,6 +217,21 @@ volumes('a deleted volume cannot be recovered, and a deletion ends a recovery', 
   assert.equal(agents.starts.at(-1)!.archives, [])
 })
 
+volumes('the deletion of a recovered successor also ends the recovery before it', () => {
+  const [agents, old] = begin()
+  agents.powerOff(old.member)
+  agents.advance(20 * second)
+  assert.ok(giveUp(agents, old, { goesOn: true }).ok)
+  const next = inUse(agents)
+  stopJob(agents)
+  assert.ok(giveUp(agents, next, { goesOn: true, isMissing: true }).ok)
+  assert.ok(giveUp(agents, next, {}).ok)
+  agents.submit(someone(agents), job)
+  agents.advance(20 * second)
+  assert.is(places(agents).length, 1)
+  assert.equal(agents.starts.at(-1)!.archives, [])
+})
+
 volumes('a volume whose directory is gone is recovered while its node is there', () => {
   const [agents, old] = begin()
   assert.not(giveUp(agents, old, { goesOn: true }).ok)
@@ -246,7 +261,8 @@ volumes('what is restored into a volume ranks as data', () => {
   assert.is((body as { isUsed: boolean }).isUsed, true)
 })
 
-volumes('a volume that a version brings back does not begin empty on another node', () => {
+/** Leaves the slot with `data` on one node and `cache` on another, and submits a version that needs both. */
+function splitVolumes(): [Agents, VolumeView] {
   const [agents, old] = begin()
   const cache = { name: 'cache', size: 100, onLost: 'new' }
   agents.submit('a', { ...job, volumes: [cache] })
@@ -259,11 +275,31 @@ volumes('a volume that a version brings back does not begin empty on another nod
   stopJob(agents)
   agents.submit('a', { ...job, volumes: [data, cache] })
   agents.advance(60 * second)
+  return [agents, old]
+}
+
+volumes('a volume that a version brings back does not begin empty on another node', () => {
+  const [agents, old] = splitVolumes()
   assert.equal(places(agents), [], 'its volumes are on two nodes')
   agents.submit('a', job)
   agents.advance(60 * second)
   assert.is(inUse(agents).id, old.id)
 })
+
+volumes(
+  'volumes of a slot on two nodes are not shown as left behind, and a move joins them',
+  () => {
+    const [agents, old] = splitVolumes()
+    const needed = volumesOf(agents).filter(({ state }) => state === 'free')
+    assert.equal(needed.map(({ name }) => name).sort(), ['cache', 'data'])
+    const to = needed.find(({ name }) => name === 'cache')!.member
+    const { id: volume, member } = old
+    assert.is.not(to, member)
+    agents.ask(someone(agents), { type: 'move-volume', volume, member, to, copies: null })
+    agents.advance(120 * second)
+    assert.equal(places(agents), [`0@${to}`])
+  },
+)
 
 volumes('the version that a slot falls back to loses no more than the newest one allows', () => {
   const [agents, old] = begin({ ...job, volumes: [{ ...data, onLost: 'new' }] })
@@ -272,6 +308,20 @@ volumes('the version that a slot falls back to loses no more than the newest one
   agents.powerOff(old.member)
   agents.advance(90 * second)
   assert.equal(places(agents), [])
+})
+
+volumes('a fallback does not give up a volume that the newest version lacks', () => {
+  const [agents, old] = begin({ ...job, volumes: [{ ...data, onLost: 'new' }] })
+  agents.submit('a', { ...neverHealthy, volumes: [{ name: 'cache', size: 100, onLost: 'new' }] })
+  agents.advance(10 * second)
+  agents.powerOff(old.member)
+  agents.advance(400 * second)
+  assert.equal(
+    volumesOf(agents)
+      .filter(({ name }) => name === 'data')
+      .map(({ id }) => id),
+    [old.id],
+  )
 })
 
 volumes('a volume that is deleted while it moves does not come back on the other node', () => {
