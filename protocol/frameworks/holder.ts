@@ -151,6 +151,7 @@ export class Holder {
     this.#learn(tasks)
     if (this.closedAt !== undefined) return []
     const written = frameworkOf(view, this.framework.key)
+    if (written !== undefined) this.#overtake(written, now)
     const message = written && this.#endOf(written)
     if (message !== undefined) return [{ type: 'error', message }]
     const events: StreamEvent[] = []
@@ -195,6 +196,17 @@ export class Holder {
     if (end !== otherEnd) return end > otherEnd
     const isOwn = ({ stream }: Task) => Number(stream === this.framework.stream.id)
     return (isOwn(task) - isOwn(other) || task.launchedAt - other.launchedAt) > 0
+  }
+
+  /**
+   * A stream that seems to begin in the future was there before this one, and this member's clock is behind. It has
+   * heard of that stream only after its own subscription.
+   */
+  #overtake({ stream }: Framework, now: Millis): void {
+    const own = this.framework.stream
+    const isNew = now < own.since + frameworkTimes.catchUpMs && own.since <= now
+    if (isNew && stream.id !== own.id && stream.since > now + frameworkTimes.catchUpMs)
+      this.framework = { ...this.framework, stream: { ...own, since: stream.since + 1 } }
   }
 
   #endOf({ removedAt, stream }: Framework): string | undefined {
