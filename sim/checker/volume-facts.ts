@@ -5,7 +5,7 @@ import { kinds } from '../../protocol/records/kinds.ts'
 import type { VolumeBody } from '../../protocol/records/volume.ts'
 import type { Machine } from '../machine/machine.ts'
 
-interface Place {
+export interface Place {
   readonly member: MemberId
   readonly id: string
 }

@@ -11,12 +11,14 @@
  */
 import type { AllocationId, MemberId, Stamp } from '../../protocol/base/id.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'
+import type { StopRequest } from '../../protocol/placement/state/message.ts'
 import { kindOf, kinds } from '../../protocol/records/kinds.ts'
 import { isHandedOver, type VolumeBody, type VolumeMove } from '../../protocol/records/volume.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+import { faultOfDeletion, faultOfStop } from './volume-decisions.ts'
 import {
   canAct,
   goesOn,
@@ -48,6 +50,8 @@ interface Tracked {
   body?: VolumeBody
   stamp?: Stamp
   directory?: Directory
+  /** That of the newest record that deletes or recovers it. */
+  deletionStamp?: Stamp
   isDeleted?: boolean
   isRecovered?: boolean
   /** Somebody has put data into it. */
@@ -84,7 +88,7 @@ export class VolumeChecker implements VolumeWatcher {
       if (value === null || !key.startsWith('record/volume')) continue
       const record = value as unknown as ReplicaRecord
       const kind = kindOf(record.key)
-      if (kind === kinds.volumeDeletion) this.#onDeletion(record)
+      if (kind === kinds.volumeDeletion) this.#onDeletion(record, member)
       if (kind !== kinds.volume) continue
       const [owner, id] = kinds.volume.idsOf(record.key)
       const body = kinds.volume.read(record.body)
@@ -96,6 +100,11 @@ export class VolumeChecker implements VolumeWatcher {
       volume.stamp = record.stamp
       this.#onRecord(volume, body)
     }
+  }
+
+  onStopRequest(member: MemberId, request: StopRequest): void {
+    const fault = faultOfStop(this.#simulator.byId.get(member)!, request)
+    if (fault !== undefined) this.#complain(fault)
   }
 
   onReceived(directory: Directory): void {
@@ -160,10 +169,15 @@ export class VolumeChecker implements VolumeWatcher {
     for (const slot of divided) this.#settle(slot, isAgreed ? this.#survivorOf(slot) : undefined)
   }
 
-  #onDeletion({ key, body }: ReplicaRecord): void {
-    const deletion = kinds.volumeDeletion.read(body)
+  #onDeletion(record: ReplicaRecord, at: MemberId): void {
+    const deletion = kinds.volumeDeletion.read(record.body)
     if (deletion === undefined) return
-    const volume = this.#track(...kinds.volumeDeletion.idsOf(key))
+    const volume = this.#track(...kinds.volumeDeletion.idsOf(record.key))
+    if (record.stamp > (volume.deletionStamp ?? 0)) {
+      volume.deletionStamp = record.stamp
+      const fault = record.author === at && faultOfDeletion(this.#simulator.byId.get(at)!, record)
+      if (fault) this.#complain(fault)
+    }
     if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
     else volume.isDeleted = true
   }

@@ -34,6 +34,7 @@ export class Waiting {
     if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
+    if (isSplit(job, slot, witness)) return true
     if (!this.#mayBeFull) return false
     const machines = holders.length > 0 ? holders : this.#simulator.up()
     const isFull = !machines.some((machine) => hasRoom(machine, job))
@@ -72,6 +73,19 @@ export class Waiting {
       .filter((each) => each.job === id && each.slot === slot && each.state !== 'left-behind')
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
+}
+
+/** Whether no machine has all of the slot's data. Then somebody has to move or delete a volume. */
+function isSplit({ id, activeSpec }: JobView, slot: number, { core }: Machine): boolean {
+  const names = activeSpec.volumes?.map(({ name }) => name) ?? []
+  const all = core.view().volumes()
+  const needed = all.filter(
+    (each) =>
+      each.job === id && each.slot === slot && each.state === 'free' && names.includes(each.name),
+  )
+  const byMember = Map.groupBy(needed, ({ member }) => member)
+  const count = new Set(needed.map(({ name }) => name)).size
+  return byMember.size > 1 && [...byMember.values()].every(({ length }) => length < count)
 }
 
 /** A slot of a service keeps its place in a quota while it has no instance. These are the slots of other jobs. */

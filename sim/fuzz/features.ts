@@ -85,6 +85,12 @@ function shortOutages(dice: Dice): object {
   return { fault, at: '45s', mean: '40s', target: { count: 1 }, for: '5s..25s' }
 }
 
+/** A node is cut off before its slot has settled on one of two volumes. That is the case only for some seconds. */
+function contestedOutages({ random }: Dice): object[] {
+  const fault = { fault: 'cut', at: '35s', every: '2s', target: { contested: 1 }, for: '10s..30s' }
+  return random.chance(1, 2) ? [fault] : []
+}
+
 /** Each run leaves some commands out. An operator who recovers or deletes at once would never let `onLost` act. */
 function volumeActs({ random }: Dice): object {
   const weights = { recover: 4, move: 4, restore: 2, delete: 1, give: 1, pause: 1, grow: 3 }
@@ -167,7 +173,8 @@ export const features = {
   volumes: (dice) => {
     const [onLost, later] = dice.random.pick(onLostEdits)!
     const healthyAfter = oneOf(dice, '0s..3s', '0s..30s', '10s..40s')
-    const job = { count: '2..3', cpu: '50..200', onLost, healthyAfter }
+    const several = dice.random.chance(1, 3) && { volumeNames: ['cache', 'data'] }
+    const job = { count: '2..3', cpu: '50..200', onLost, healthyAfter, ...several }
     const [jobs, arrivals] = changing(dice, 'volumes', job)
     const changesAt = seconds(dice, 25, 65)
     const slowEdits = { mean: '10s', acts: edits, healthyAfter: '10s..60s' }
@@ -179,7 +186,7 @@ export const features = {
         { ...arrivals, at: changesAt, onLost: later, ...(later !== onLost && slowEdits) },
         { load: 'volume-commands', at: '20s', ...operator },
       ],
-      faults: [volumeFault(dice, onLost), shortOutages(dice)],
+      faults: [volumeFault(dice, onLost), shortOutages(dice), ...contestedOutages(dice)],
     }
   },
   quotas: (dice) => ({

@@ -339,6 +339,8 @@ export class Machine implements Agent, AgentMachine {
     for (const effect of effects)
       if (effect.type === 'start-task' && harmOf(effect.task))
         this.#simulator.harmListener?.onAsked(this, effect)
+      else if (effect.type === 'send' && effect.message.type === 'stop-request')
+        this.sharedVolumes.watcher?.onStopRequest(this.id, effect.message)
     this.#performer.performAll(effects)
     effects.length = 0
     effectLists.push(effects)

@@ -6,6 +6,7 @@
  */
 import type { AllocationId, MemberId } from '../../protocol/base/id.ts'
 import type { SendVolumes, StoreWrite, TaskVolume } from '../../protocol/contract/effect.ts'
+import type { StopRequest } from '../../protocol/placement/state/message.ts'
 
 /** One set of data, which stays the same one when it is moved. */
 export interface Dataset {
@@ -34,6 +35,8 @@ export interface VolumeWatcher {
   onPersist(member: MemberId, writes: readonly StoreWrite[]): void
   /** A task is about to write into the directory. */
   onOpened(directory: Directory, allocation: AllocationId): void
+  /** The agent of the member has decided to ask for that. */
+  onStopRequest(member: MemberId, request: StopRequest): void
   onReceived(directory: Directory): void
   onRestored(directory: Directory): void
   onRemoved(directory: Directory): void

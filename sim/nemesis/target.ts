@@ -21,6 +21,8 @@ export function machinesOf(
     machines.filter(({ index }) => chosen.includes(topology.regionOf(index)))
   if (members !== undefined) return machines.filter(({ name }) => members.includes(name))
   if (target.holders !== undefined) return up().filter((each) => isHolder(each) === target.holders)
+  if (target.contested !== undefined)
+    return some(up().filter(hasContestedVolume), target.contested, random)
   if (count !== undefined) return some(up(), even(random, countRange(count)), random)
   if (share !== undefined) return some(up(), shareOf(machines.length, share), random)
   if (rack !== undefined) return ofRacks([topology.rackNames.indexOf(rack)])
@@ -35,6 +37,21 @@ export function machinesOf(
 function isHolder({ id, core }: Machine): boolean {
   return frameworksIn(core.view()).some(
     ({ stream, disconnectedAt }) => stream.member === id && disconnectedAt === undefined,
+  )
+}
+
+function hasContestedVolume({ id, core }: Machine): boolean {
+  const all = core.view().volumes()
+  const used = all.filter(({ member, state }) => member === id && state === 'in-use')
+  return used.some((own) =>
+    all.some(
+      (each) =>
+        each !== own &&
+        each.job === own.job &&
+        each.slot === own.slot &&
+        each.name === own.name &&
+        each.state === 'free',
+    ),
   )
 }
 

@@ -45,12 +45,14 @@ const targetSchema = refine(
     class: optional(text({ min: 1, max: 40 })),
     /** The members that hold the streams of frameworks. */
     holders: optional(boolean()),
+    /** So many of the members with an instance whose slot has another volume of the same name. There may be none. */
+    contested: optional(integer(1, 100)),
   }),
   (target, path, complain) => {
     if (Object.keys(target).length !== 1)
       complain(
         path,
-        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders',
+        'must have exactly one of members, count, share, rack, racks, region, regions, class, holders, contested',
       )
   },
 )

@@ -74,6 +74,8 @@ const sizeFields = {
   reserves: optional(boolean()),
   /** The slots of the jobs have volumes, with this `onLost`. */
   onLost: optional(literal('wait', 'copy', 'new')),
+  /** With `onLost`: each version of a job has some of the volumes with these names. */
+  volumeNames: optional(list(shortName, 4)),
   takesMachineDown,
   /** The tasks have a health check, which passes so long after their agent has begun to run it. */
   healthyAfter: optional(durationRange),

@@ -25,6 +25,7 @@ export type Sizes = Pick<
   | 'singleton'
   | 'reserves'
   | 'onLost'
+  | 'volumeNames'
   | 'healthyAfter'
   | 'priority'
   | 'minHealthy'
@@ -98,10 +99,18 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     ...(sizes.minHealthy && { update: { minHealthy: sizes.minHealthy } }),
     ...(sizes.singleton && { singleton: true }),
     ...(sizes.reserves && { reservation: { cpu, memory } }),
-    ...(sizes.onLost && { volumes: [{ name: 'data', size: 100, onLost: sizes.onLost }] }),
+    ...(sizes.onLost && { volumes: drawVolumes(sizes, random) }),
     ...sizes.fields,
   }
   return { spec, count, cpu: count * cpu, memory: count * memory, runsUs }
+}
+
+function drawVolumes({ onLost, volumeNames = [] }: Sizes, random: Random): object[] {
+  const names =
+    volumeNames.length === 0
+      ? ['data']
+      : random.sample(volumeNames, 1 + random.below(volumeNames.length)).sort()
+  return names.map((name) => ({ name, size: 100, onLost }))
 }
 
 function fileWith(setting: 'variable' | 'secret'): object {

@@ -12,45 +12,22 @@ import { Run } from '../../../sim/scenario/run.ts'
 import { seedsOf } from '../../protocol/worlds/seeds.ts'
 
 const mixed = suite('sim/fuzz/mixed')
-/** Seeds that once broke a guarantee, or that reach a rare case. */
-const special = {
-  43: 'a destroyed machine is forgotten',
-  287: 'a version has failed, and there is none to go back to',
-  441: 'a node is alone with a clock that is far ahead',
-  808: 'two nodes restart in a network partition, one with a wrong clock',
-  1116: 'a node is lost again before it has told of a restarted instance',
-  1959: 'a Mesos task waits while its agent starts with a wrong clock',
-  2198: 'a new node reaches none of its seeds',
-  2295: 'a slot with two used volumes becomes healthy',
-  2776: 'a framework subscribes at an agent that starts with its clock behind',
-  3305: 'an instance gets its lease after its version was quarantined',
-  3822: 'the record of a recovery arrives before that of its copy',
-  4205: 'a slot is empty during a rolling update',
-  4567: 'hosts end each new allocation as a duplicate',
-  5011: 'a task exits after the agent that stopped it has ended',
-  5296: 'nodes that were long down return together with a lost one',
-  5311: 'one side of a network partition deletes a volume that the other has moved',
-  6007: 'a volume on trial is lost too',
-  6220: 'the proven version is beyond a quota',
-  6244: 'a singleton that waits for its lease is reverted',
-  6543: 'the record of a successor arrives late',
-  7281: 'a node is drained with a canary and the instance beside it',
-  7846: 'others return while a node is about to follow its wrong clock',
-  7969: 'a quarantined version is retried at once',
-  8163: 'a lost instance had waited long before it started',
-  8355: 'one side of a network partition recovers a volume that the other has given away',
-  8548: 'a node with a wrong clock counts available instances',
-  8863: 'an archive is restored into the successor of a recovered volume',
-  9316: 'the loss of a node is confirmed late',
-  9526: 'the successor is deleted while the recovered volume is in use behind a network partition',
-}
-const seeds = [...seedsOf(1, 40), ...Object.keys(special).map(Number)]
+/**
+ * Scenarios that once broke a guarantee, or that reach a rare case. They are stored as they were drawn, one a line,
+ * because a change to the fuzzer draws another scenario from the same seed.
+ */
+const regressions = readFileSync(new URL('regressions.jsonl', import.meta.url), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line))
+  .map(({ seed, ...stored }) => ({ ...parseScenario(JSON.stringify(stored), stored.name), seed }))
+const drawn = seedsOf(1, 40).map((seed) => drawMixedScenario(seed))
 const accepted = new Set()
 const checked = { S9: 0, quotas: 0 }
 
-for (const seed of seeds)
-  mixed(`seed ${seed}: ${special[seed] ?? 'drawn'}`, () => {
-    const run = new Run(drawMixedScenario(seed))
+for (const scenario of [...drawn, ...regressions])
+  mixed(`seed ${scenario.seed}: ${scenario.about}`, () => {
+    const run = new Run(scenario)
     assert.is(judge(run).finding?.text, undefined)
     for (const type of run.simulator.acceptedCommands) accepted.add(type)
     checked.S9 += run.minHealthy.checked
@@ -72,8 +49,8 @@ mixed('each command of the core was accepted, or is listed with a reason', () =>
 })
 
 mixed('each feature was drawn, and the checkers of S9 and of quotas had work', () => {
-  const drawn = seeds.flatMap((seed) => drawMixedScenario(seed).about.split(', '))
-  assert.equal([...new Set(drawn)].sort(), Object.keys(features).sort())
+  const names = drawn.flatMap(({ about }) => about.split(', '))
+  assert.equal([...new Set(names)].sort(), Object.keys(features).sort())
   assert.ok(checked.S9 > 0 && checked.quotas > 0, JSON.stringify(checked))
 })
 

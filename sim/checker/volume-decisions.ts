@@ -1,0 +1,56 @@
+/**
+ * The part of S11 about decisions, which are judged by the records of the agent that makes them. The checker of
+ * contents accepts whatever follows from a recovery or a deletion, and sees a wrong stop only if data is lost by it.
+ */
+import type { StopRequest } from '../../protocol/placement/state/message.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
+import { generationOf, type VolumeBody } from '../../protocol/records/volume.ts'
+import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
+import type { Machine } from '../machine/machine.ts'
+import { isGivenUpAt, knowledgeAt, type Place, volumeAt } from './volume-facts.ts'
+
+/** Returns what is wrong with a deletion or recovery that this agent has just written. */
+export function faultOfDeletion(machine: Machine, record: ReplicaRecord): string | undefined {
+  const deletion = kinds.volumeDeletion.read(record.body)
+  const [member, id] = kinds.volumeDeletion.idsOf(record.key)
+  const body = volumeAt(machine, { member, id })
+  if (deletion === undefined || body === undefined || body.isOfNode) return undefined
+  if (deletion.goesOn) {
+    const newer = newerThan(machine, body)
+    return newer && `${id} is recovered, although its slot has continued with ${newer.id}`
+  }
+  if (deletion.isKept || !body.isUsed || body.move !== undefined || body.follows === undefined)
+    return undefined
+  const before = { member: body.follows.member, id: body.follows.volume }
+  const { isRecovered } = knowledgeAt(machine, before, body.job)
+  if (!isRecovered || generationOf(volumeAt(machine, before)!) >= generationOf(body))
+    return undefined
+  return `${id} is deleted, and its slot is to go back to the older copy of ${before.id}`
+}
+
+/** Returns what is wrong with a steward's request to stop one of two instances of a slot. */
+export function faultOfStop(
+  machine: Machine,
+  { allocation, winner }: StopRequest,
+): string | undefined {
+  const isDoomed = (id: string): boolean => {
+    const placed = machine.core.view().allocation(id)
+    const volumes = Object.values(placed?.body.volumes ?? {})
+    return volumes.some((each) => isGivenUpAt(machine, { member: placed!.member, id: each }))
+  }
+  if (winner === undefined || !isDoomed(winner) || isDoomed(allocation)) return undefined
+  return `${allocation} is to stop in favour of ${winner}, whose volume was given up`
+}
+
+/** A later volume of the same slot with which an instance was healthy. */
+function newerThan(machine: Machine, body: VolumeBody): Place | undefined {
+  const all = machine.core.view().volumes()
+  return all.find(
+    (each) =>
+      each.job === body.job &&
+      each.slot === body.slot &&
+      each.name === body.name &&
+      knowledgeAt(machine, each, body.job).isProven &&
+      generationOf(volumeAt(machine, each)!) > generationOf(body),
+  )
+}
