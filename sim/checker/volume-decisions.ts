@@ -2,6 +2,7 @@
  * The part of S11 about decisions, which are judged by the records of the agent that makes them. The checker of
  * contents accepts whatever follows from a recovery or a deletion, and sees a wrong stop only if data is lost by it.
  */
+import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import type { StopRequest } from '../../protocol/placement/state/message.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { generationOf, type VolumeBody } from '../../protocol/records/volume.ts'
@@ -9,8 +10,15 @@ import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import { isGivenUpAt, knowledgeAt, type Place, volumeAt } from './volume-facts.ts'
 
-/** Returns what is wrong with a deletion or recovery that this agent has just written. */
-export function faultOfDeletion(machine: Machine, record: ReplicaRecord): string | undefined {
+/**
+ * Returns what is wrong with a deletion or recovery that this agent is about to persist in a batch of writes. The
+ * agent's view does not include the batch yet.
+ */
+export function faultOfDeletion(
+  machine: Machine,
+  record: ReplicaRecord,
+  batch: readonly StoreWrite[],
+): string | undefined {
   const deletion = kinds.volumeDeletion.read(record.body)
   const [member, id] = kinds.volumeDeletion.idsOf(record.key)
   const body = volumeAt(machine, { member, id })
@@ -22,6 +30,8 @@ export function faultOfDeletion(machine: Machine, record: ReplicaRecord): string
   if (deletion.isKept || !body.isUsed || body.move !== undefined || body.follows === undefined)
     return undefined
   const before = { member: body.follows.member, id: body.follows.volume }
+  const key = `record/${kinds.volumeDeletion.key(before.member, before.id)}`
+  if (batch.some((write) => write.key.startsWith(key))) return undefined
   const { isRecovered } = knowledgeAt(machine, before, body.job)
   if (!isRecovered || generationOf(volumeAt(machine, before)!) >= generationOf(body))
     return undefined

@@ -88,7 +88,7 @@ export class VolumeChecker implements VolumeWatcher {
       if (value === null || !key.startsWith('record/volume')) continue
       const record = value as unknown as ReplicaRecord
       const kind = kindOf(record.key)
-      if (kind === kinds.volumeDeletion) this.#onDeletion(record, member)
+      if (kind === kinds.volumeDeletion) this.#onDeletion(record, member, writes)
       if (kind !== kinds.volume) continue
       const [owner, id] = kinds.volume.idsOf(record.key)
       const body = kinds.volume.read(record.body)
@@ -142,6 +142,7 @@ export class VolumeChecker implements VolumeWatcher {
       this.#complain(`${slot.name} starts ${how} in ${this.#nameOf(volume)}, and had ${names}`)
     }
     if (body.follows === undefined) this.#checkChoice(volume, slot)
+    else this.#checkSuccession(volume, slot)
     if (!isTrial(body) || slot.current.size === 0) this.#makeCurrent(dataset, slot)
   }
 
@@ -169,13 +170,14 @@ export class VolumeChecker implements VolumeWatcher {
     for (const slot of divided) this.#settle(slot, isAgreed ? this.#survivorOf(slot) : undefined)
   }
 
-  #onDeletion(record: ReplicaRecord, at: MemberId): void {
+  #onDeletion(record: ReplicaRecord, at: MemberId, batch: readonly StoreWrite[]): void {
     const deletion = kinds.volumeDeletion.read(record.body)
     if (deletion === undefined) return
     const volume = this.#track(...kinds.volumeDeletion.idsOf(record.key))
     if (record.stamp > (volume.deletionStamp ?? 0)) {
       volume.deletionStamp = record.stamp
-      const fault = record.author === at && faultOfDeletion(this.#simulator.byId.get(at)!, record)
+      const fault =
+        record.author === at && faultOfDeletion(this.#simulator.byId.get(at)!, record, batch)
       if (fault) this.#complain(fault)
     }
     if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
@@ -218,6 +220,15 @@ export class VolumeChecker implements VolumeWatcher {
       const better = `${isRecovered ? 'the copy of ' : ''}${this.#nameOf(other)}`
       this.#complain(`${slot.name} starts with ${this.#nameOf(volume)}, and not with ${better}`)
     }
+  }
+
+  /** A lost volume is replaced once. A second successor would drop all that was written to the first. */
+  #checkSuccession(volume: Tracked, slot: Slot): void {
+    for (const [other, { isProven }] of volume.knew ?? [])
+      if (isProven && !volume.body!.isUsed && this.#followedBy(other) === this.#followedBy(volume))
+        this.#complain(
+          `${slot.name} starts again in ${this.#nameOf(volume)}, and had ${this.#nameOf(other)}`,
+        )
   }
 
   /** Whether the volume may be used although it does not have the data that its slot had last. */

@@ -93,8 +93,27 @@ function contestedOutages({ random }: Dice): object[] {
 
 /** Each run leaves some commands out. An operator who recovers or deletes at once would never let `onLost` act. */
 function volumeActs({ random }: Dice): object {
-  const weights = { recover: 4, move: 4, restore: 2, delete: 1, give: 1, pause: 1, grow: 3 }
+  const weights = {
+    recover: 4,
+    move: 4,
+    restore: 2,
+    delete: 1,
+    give: 1,
+    pause: 1,
+    grow: 3,
+    wipe: 1,
+  }
   return Object.fromEntries(Object.entries(weights).filter(() => random.chance(2, 3)))
+}
+
+/** An operator who recovers at once, in overlapping network partitions. Recoveries then race with returning nodes. */
+function hastyRecoveries(dice: Dice): Required<Pick<Part, 'workload' | 'faults'>> {
+  const cuts = { fault: 'cut', at: '20s', mean: '12s', target: { count: '1..2' }, for: '5s..45s' }
+  const acts = { recover: 4, grow: 2 }
+  const operator = { load: 'volume-commands', at: '20s', mean: '1s', acts }
+  return dice.random.chance(1, 4)
+    ? { workload: [operator], faults: [cuts] }
+    : { workload: [], faults: [] }
 }
 
 export const features = {
@@ -179,14 +198,21 @@ export const features = {
     const changesAt = seconds(dice, 25, 65)
     const slowEdits = { mean: '10s', acts: edits, healthyAfter: '10s..60s' }
     const operator = { mean: seconds(dice, 2, 6), pauses: '3s..30s', acts: volumeActs(dice) }
+    const hasty = hastyRecoveries(dice)
     return {
       workload: [
         jobs!,
         { ...arrivals, until: changesAt },
         { ...arrivals, at: changesAt, onLost: later, ...(later !== onLost && slowEdits) },
         { load: 'volume-commands', at: '20s', ...operator },
+        ...hasty.workload,
       ],
-      faults: [volumeFault(dice, onLost), shortOutages(dice), ...contestedOutages(dice)],
+      faults: [
+        volumeFault(dice, onLost),
+        shortOutages(dice),
+        ...contestedOutages(dice),
+        ...hasty.faults,
+      ],
     }
   },
   quotas: (dice) => ({

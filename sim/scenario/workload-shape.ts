@@ -176,7 +176,7 @@ const volumeCommandsSchema = object({
   /**
    * The weights of the commands. `pause` scales a job to 0 and back, so that its volumes are free for a while. A
    * `restore` of a volume in use does that, too. `grow` asks every agent for one more slot, so that both sides of a
-   * network partition start it.
+   * network partition start it. `wipe` pauses a job and deletes a volume that was in use.
    */
   acts: withDefault(
     object({
@@ -185,10 +185,11 @@ const volumeCommandsSchema = object({
       restore: withDefault(integer(0, 100), 0),
       delete: withDefault(integer(0, 100), 0),
       give: withDefault(integer(0, 100), 0),
+      wipe: withDefault(integer(0, 100), 0),
       pause: withDefault(integer(0, 100), 0),
       grow: withDefault(integer(0, 100), 0),
     }),
-    { recover: 6, move: 2, restore: 2, delete: 1, give: 1, pause: 1, grow: 0 },
+    { recover: 6, move: 2, restore: 2, delete: 1, give: 1, pause: 1, grow: 0, wipe: 0 },
   ),
   pauses: withDefault(durationRange, '5s..60s'),
 })

@@ -13,15 +13,15 @@ import type { VolumeCommandsShape } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
 type Act = keyof VolumeCommandsShape['acts']
-type CommandAct = Exclude<Act, 'restore' | 'pause' | 'grow'>
+type CommandAct = Exclude<Act, 'restore' | 'pause' | 'grow' | 'wipe'>
 type Slot = Pick<VolumeView, 'job' | 'slot'>
 /** Runs something after a time, unless the load has ended by then. */
 type Later = (delayUs: number, run: () => void) => void
 
 /** A second command about the same slot comes within this time. */
 const followUpUs = 2_000_000
-/** A restore is tried once a second until the volume is free. */
-const restoreTries = 5
+/** A restore or a wipe is tried once a second until the volume is free. */
+const triesMax = 5
 /** No job grows beyond this. */
 const countMax = 5
 
@@ -34,11 +34,21 @@ const suits: { readonly [act in Act]: (volume: VolumeView) => boolean } = {
   give: ({ state }) => state === 'free',
   pause: ({ state }) => state === 'in-use',
   grow: ({ isNodeHere }) => !isNodeHere,
+  wipe: ({ state }) => state === 'in-use',
 }
 
 export class VolumeOperator {
   /** How often each act was accepted. */
-  readonly done = { recover: 0, delete: 0, move: 0, restore: 0, give: 0, pause: 0, grow: 0 }
+  readonly done = {
+    recover: 0,
+    delete: 0,
+    move: 0,
+    restore: 0,
+    give: 0,
+    pause: 0,
+    grow: 0,
+    wipe: 0,
+  }
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #later: Later
@@ -62,9 +72,10 @@ export class VolumeOperator {
     const unusual = suitable.filter((one) => all.some((each) => each !== one && isOf(each, one)))
     const isDrawn = unusual.length > 0 && this.#random.chance(2, 3)
     const volume = this.#random.pick(isDrawn ? unusual : suitable)!
-    if (act === 'pause' || (act === 'restore' && volume.state === 'in-use'))
+    if (act === 'pause' || act === 'wipe' || (act === 'restore' && volume.state === 'in-use'))
       this.#pause(volume, machine, even(this.#random, durationRangeUs(entry.pauses)))
-    if (act === 'restore') this.#restore(volume, restoreTries)
+    if (act === 'restore') this.#restore(volume, triesMax)
+    else if (act === 'wipe') this.#wipe(volume, machine, triesMax)
     else if (act === 'grow') this.#grow(volume, machine)
     else if (act !== 'pause') this.#give(act, volume, machine)
     // People change their minds, so commands about one slot overlap.
@@ -95,6 +106,15 @@ export class VolumeOperator {
     this.#later(forUs, () =>
       this.#random.pick(this.#simulator.up())?.request(scaling(volume, count), () => {}),
     )
+  }
+
+  #wipe(volume: VolumeView, machine: Machine, tries: number): void {
+    if (!machine.isUp || machine.isFrozen) return
+    const about = { member: volume.member, volume: volume.id, copies: null }
+    machine.request({ type: 'delete-volume', ...about, isForced: false }, ({ ok }) => {
+      if (ok) this.done.wipe++
+      else if (tries > 1) this.#later(1_000_000, () => this.#wipe(volume, machine, tries - 1))
+    })
   }
 
   #grow(volume: VolumeView, machine: Machine): void {
