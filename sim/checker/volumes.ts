@@ -282,9 +282,8 @@ export class VolumeChecker implements VolumeWatcher {
     // on the other side of a network partition.
     const followed = this.#track(body.follows.member, body.follows.volume)
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
-    const hasLeft = followed.isDeleted || followed.slot !== slot
-    if (followed.isRecovered && isItsCopy && (isTrial(followed.body!) || hasLeft))
-      return 'recovered'
+    const isDisplaced = (followed.body && isTrial(followed.body)) || this.#hasLeft(followed, slot)
+    if (followed.isRecovered && isItsCopy && isDisplaced) return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
     if (isNewestCopy && isRecovered) return 'recovered'
@@ -298,6 +297,14 @@ export class VolumeChecker implements VolumeWatcher {
       (this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last))
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
+  }
+
+  /** Whether the volume was deleted or given to another job, on its own node or after a move. */
+  #hasLeft(volume: Tracked, slot: Slot): boolean {
+    if (volume.isDeleted || volume.slot !== slot) return true
+    const move = volume.body?.move
+    const moved = move && this.#track(move.to, move.as)
+    return moved?.body !== undefined && this.#hasLeft(moved, slot)
   }
 
   #makeCurrent(dataset: Dataset, { current }: Slot): void {
