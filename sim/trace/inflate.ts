@@ -1,5 +1,5 @@
 /**
- * Makes more tasks out of a trace, to fill a cluster as in the experiments of the FGD paper (baseline/README.md). Only
+ * Makes more tasks out of a trace, to fill a cluster as in the experiments of the FGD paper (see baseline/fgd.ts). Only
  * the machines with GPUs count. To the tasks of the trace come others, drawn from it, until together they ask for a
  * given share of the GPUs. At 130 % the cluster is full with every scheduler.
  */

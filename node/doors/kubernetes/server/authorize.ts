@@ -1,4 +1,4 @@
-/** Refuses the requests that the caller may not make. `rbac/README.md` has the rules. */
+/** Refuses the requests that the caller may not make. docs/compatibility/kubernetes.md has the rules. */
 import { check } from '../../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'

@@ -1,4 +1,4 @@
-/** Makes one job of a workload of Kubernetes. README.md has what becomes of each field. */
+/** Makes one job of a workload of Kubernetes. docs/compatibility/kubernetes.md has each field. */
 import { check, type Issue } from '../../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
