@@ -15,6 +15,7 @@ import {
   type SettingName,
   type Settings,
   settingTable,
+  spellingsOf,
   variableOf,
 } from './settings.ts'
 
@@ -23,7 +24,7 @@ export function agentVerbs(program: Command): void {
   addInit(program)
   program
     .command('version')
-    .description('Print the version of this program, and on stderr its commit')
+    .description('Print the version, and its commit on stderr')
     .option('--json', 'print JSON')
     .action(({ json }: { json?: boolean }) => printVersion(json === true))
 }
@@ -56,8 +57,12 @@ function addAgent(program: Command): void {
       'after',
       `\nEach option is also read from ${variableOf('<name>')}, and from a settings file in YAML.`,
     )
-  for (const [name, { value, help, fallback }] of Object.entries(settingTable))
-    agent.option(`--${name} <${value}>`, `${help} (default: ${fallback})`)
+  for (const [name, { value, help, fallback }] of Object.entries(settingTable)) {
+    const [standard, ...older] = spellingsOf(name as SettingName)
+    agent.option(`--${standard} <${value}>`, `${help} (default: ${fallback})`)
+    // install.sh accepts only the settings that the help shows.
+    for (const old of older) agent.option(`--${old} <${value}>`, `the old name of --${standard}`)
+  }
   agent.option('--config <FILE>', 'settings file')
   agent.option('--check', 'only check the settings, and start nothing')
   agent.action(async ({ check }: { check?: boolean }) => {
@@ -83,7 +88,7 @@ function flagsOf(options: { readonly [name: string]: unknown }): Flags {
 function addInit(program: Command): void {
   program
     .command('init [file]')
-    .description('Make the key of a cluster that is not locked; its machines start with --key FILE')
+    .description('Create a cluster key for agents that start with --key')
     .action(async (file: string | undefined) => {
       const path = resolve(file ?? defaultKeyFile())
       if (existsSync(path))

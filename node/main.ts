@@ -1,15 +1,12 @@
 /** The entry of the program: the commands that run and set up an agent, and those that ask one over HTTP. */
+import { agentVerbFile } from './agent-verb-file.ts'
 import { AgentError } from './base/errors.ts'
 import { createCli, runCli } from './cli/program.ts'
 
 const words = process.argv.slice(2)
-const agentVerbs = {
-  verbs: ['agent', 'init', 'version'],
-  load: async () => (await import('./agent-verbs.ts')).agentVerbs,
-}
 
 try {
-  process.exitCode = await runCli(await createCli(words, [agentVerbs]), words)
+  process.exitCode = await runCli(await createCli(words, [agentVerbFile]), words)
 } catch (error) {
   if (!(error instanceof AgentError)) throw error
   process.stderr.write(`error: ${error.message}\n`)

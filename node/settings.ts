@@ -126,16 +126,16 @@ interface Setting {
 
 /** All settings, in the order in which `starling agent --help` shows them. */
 export const settingTable = {
-  data: { value: 'DIR', help: 'where the agent keeps everything', fallback: '~/.starling' },
+  data: { value: 'DIR', help: 'the data directory', fallback: '~/.starling' },
   api: { value: 'HOST:PORT', help: 'address of the HTTP API', fallback: '127.0.0.1:4600' },
   'cluster-token': {
     value: 'on|off',
-    help: "with off, the cluster's key gives no access to the API",
+    help: 'off disables the API token that is derived from the cluster key',
     fallback: 'on',
   },
   auth: {
     value: 'auto|always',
-    help: 'when the API asks for a token',
+    help: 'when the API requires a token',
     fallback: 'auto: unless it listens on loopback',
   },
   tls: {
@@ -146,12 +146,12 @@ export const settingTable = {
   'tls-cert': {
     value: 'FILE',
     help: 'a certificate for the API, with its chain',
-    fallback: "one from the cluster's authority",
+    fallback: "one from the cluster's CA",
   },
   'tls-key': { value: 'FILE', help: 'the key of that certificate', fallback: 'none' },
   oidc: {
     value: 'FILE',
-    help: 'a provider of OpenID Connect, and the roles of its people',
+    help: 'OpenID Connect provider and role mappings',
     fallback: 'none',
   },
   listen: {
@@ -161,7 +161,7 @@ export const settingTable = {
   },
   advertise: {
     value: 'HOST',
-    help: 'host that others reach this node at',
+    help: 'the address that other nodes use to reach this node',
     fallback: 'found from --listen',
   },
   join: {
@@ -171,49 +171,53 @@ export const settingTable = {
   },
   'join-token': {
     value: 'TOKEN',
-    help: "gets the cluster's key if this machine lacks it; see `starling join-command`",
+    help: 'fetches the cluster key if this node lacks it; see `starling join-command`',
     fallback: 'none',
   },
   key: { value: 'FILE', help: "the cluster's key", fallback: 'cluster.key in the data directory' },
   name: { value: 'NAME', help: "the node's name", fallback: "the machine's host name" },
-  runtime: { value: 'auto|docker|process', help: 'what runs tasks', fallback: 'auto' },
+  runtime: { value: 'auto|docker|process', help: 'the task runtime', fallback: 'auto' },
   cpu: { value: 'MILLICORES', help: 'CPU to offer', fallback: 'all of the machine' },
   memory: { value: 'MIB', help: 'memory to offer', fallback: 'all but 512 MiB' },
   ...resourceSettings,
   labels: { value: 'K=V,…', help: 'labels for constraints', fallback: 'none' },
   cloud: {
     value: cloudChoices.join('|'),
-    help: 'take labels from this cloud, and drain a spot machine before its end',
+    help: "read labels from this cloud's metadata, and drain a spot instance before it is reclaimed",
     fallback: 'none',
   },
   ...policySettings,
-  'keep-images': { value: 'TIME', help: 'how long unused images of tasks stay', fallback: '72h' },
+  'keep-images': { value: 'TIME', help: 'how long unused task images are kept', fallback: '72h' },
   'engine-free': {
     value: 'MIB',
-    help: "room to keep on Docker's disk by removing what is unused",
+    help: "free space to keep on Docker's disk by removing unused images and containers",
     fallback: '4096',
   },
   ports: { value: 'FIRST-LAST', help: 'host ports to give to tasks', fallback: '20000-29999' },
-  log: { value: 'auto|pretty|json', help: 'how to log', fallback: 'pretty on a terminal' },
-  'log-level': { value: logLevels.join('|'), help: 'how much to log', fallback: 'info' },
+  log: { value: 'auto|pretty|json', help: 'the log format', fallback: 'pretty on a terminal' },
+  'log-level': { value: logLevels.join('|'), help: 'the log level', fallback: 'info' },
   outlets: {
     value: 'FILE',
-    help: 'webhooks, and where logs of tasks and traces go',
+    help: 'exporters: webhooks, log shipping and tracing',
     fallback: 'none',
   },
-  pools: { value: 'FILE', help: 'machines to ask for while jobs wait for room', fallback: 'none' },
+  pools: { value: 'FILE', help: 'node pools for node autoscaling', fallback: 'none' },
   names: {
     value: 'auto|off',
-    help: 'names and addresses of services on this machine',
+    help: 'DNS names and virtual IPs of services on this node',
     fallback: 'auto: if the agent is root',
   },
   'service-cidr': {
     value: 'RANGE',
-    help: 'where services have addresses; the same on all nodes',
+    help: "the range of the services' virtual IPs; the same on all nodes",
     fallback: usualRange.cidr,
   },
   ...ingressSettings,
-  'on-stop': { value: 'stop|keep', help: 'tasks when the agent stops', fallback: 'stop' },
+  'on-stop': {
+    value: 'stop|keep',
+    help: 'stop or keep tasks when the agent stops',
+    fallback: 'stop',
+  },
   upgrades: {
     value: 'auto|off',
     help: 'whether `starling upgrade` may replace this agent',
@@ -224,7 +228,18 @@ export const settingTable = {
 
 export type SettingName = keyof typeof settingTable
 const names = Object.keys(settingTable) as SettingName[]
-const variables = new Map(names.map((name) => [name, variableOf(name)]))
+
+/** The standard names of settings that were released under another one. Both work as a flag, a variable and a key. */
+const standardNames: { readonly [name in SettingName]?: string } = {
+  outlets: 'exporters',
+  names: 'service-discovery',
+}
+
+/** All names of a setting. The first is the one that the manual uses. */
+export function spellingsOf(name: SettingName): readonly string[] {
+  const standard = standardNames[name]
+  return standard === undefined ? [name] : [standard, name]
+}
 
 /** The names are those of `settingTable`, and `config`. */
 export type Flags = { readonly [name: string]: string | undefined }
@@ -257,9 +272,8 @@ function readFile(file: string): unknown {
 function settingsIn(content: unknown, file: string): SettingsFile {
   if (typeof content !== 'object' || content === null || Array.isArray(content))
     throw invalid(`${file}: settings are expected, one \`name: value\` a line`)
-  const unknown = Object.keys(content).find(
-    (key) => key !== 'protocol' && !names.includes(key as SettingName),
-  )
+  const known = ['protocol', ...names.flatMap(spellingsOf)]
+  const unknown = Object.keys(content).find((key) => !known.includes(key))
   if (unknown !== undefined) throw invalid(`${file}: there is no setting ${unknown}`)
   return content as SettingsFile
 }
@@ -271,14 +285,27 @@ function find(
   file: SettingsFile,
   fileName: string,
 ): Given | undefined {
-  const flag = flags[name]
-  if (flag !== undefined) return { text: flag, from: `--${name}` }
-  const variable = variables.get(name)!
-  const text = env[variable] ?? ''
-  if (text !== '' && !isForClients(name, text)) return { text, from: variable }
-  const value = file[name]
-  if (value === undefined || value === null) return undefined
-  return { text: textOf(value), from: `${name} in ${fileName}` }
+  const inFlags = (spelling: string): Given | undefined => {
+    const text = flags[spelling]
+    return text === undefined ? undefined : { text, from: `--${spelling}` }
+  }
+  const inVariables = (spelling: string): Given | undefined => {
+    const from = variableOf(spelling)
+    const text = env[from] ?? ''
+    return text === '' || isForClients(name, text) ? undefined : { text, from }
+  }
+  const inFile = (spelling: string): Given | undefined => {
+    const value = file[spelling]
+    if (value === undefined || value === null) return undefined
+    return { text: textOf(value), from: `${spelling} in ${fileName}` }
+  }
+  for (const source of [inFlags, inVariables, inFile]) {
+    const [given, other] = spellingsOf(name).flatMap((spelling) => source(spelling) ?? [])
+    if (given === undefined) continue
+    if (other === undefined || other.text === given.text) return given
+    throw invalid(`${given.from} and ${other.from} are the same setting: remove one of them`)
+  }
+  return undefined
 }
 
 export function variableOf(name: string): string {

@@ -14,8 +14,8 @@ export function talking(program: Command, form: string, description: string): Co
   return program
     .command(form)
     .description(description)
-    .option('--api <url>', `the agent to ask; STARLING_API, or ${defaultApi}`)
-    .option('--token <token>', 'the bearer token that it asks for; STARLING_TOKEN')
+    .option('--api <url>', `the agent's address (default: STARLING_API, or ${defaultApi})`)
+    .option('--token <token>', 'the access token (default: STARLING_TOKEN)')
 }
 
 export function reading(program: Command, form: string, description: string): Command {

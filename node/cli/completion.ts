@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Argument, type Command } from 'commander'
 import { type CommonOptions, clientOf, print } from './command.ts'
+import { simulatorCommands } from './help/help.ts'
 
 interface Verb {
   readonly name: string
@@ -19,7 +20,7 @@ const shells = { bash, zsh, fish }
 const simulatorVerbs: readonly Verb[] = [
   {
     name: 'sim',
-    description: 'Run a scenario on simulated machines, or what-ifs on a snapshot',
+    description: simulatorCommands.sim,
     flags: [
       { flag: '--scenario', description: 'of the library, or a YAML file' },
       { flag: '--members', description: 'so many machines' },
@@ -50,7 +51,7 @@ const simulatorVerbs: readonly Verb[] = [
   },
   {
     name: 'replay',
-    description: 'Run a flight record again, up to the first difference',
+    description: simulatorCommands.replay,
     flags: [{ flag: '--json', description: 'print JSON' }],
     choices: [],
   },
@@ -113,7 +114,7 @@ export function addCompletion(program: Command): void {
   addNames(program)
   program
     .command('completion')
-    .description('Print a completion script: source <(starling completion bash)')
+    .description('Print a shell completion script')
     .addArgument(new Argument('<shell>').choices(Object.keys(shells)))
     .action((shell: keyof typeof shells) => print(shells[shell](verbsOf(program))))
 }
@@ -121,8 +122,9 @@ export function addCompletion(program: Command): void {
 function verbsOf(program: Command): Verb[] {
   const verbs = program.commands
     .filter((command) => command.name() !== 'complete')
-    .map((command) => ({
-      name: command.name(),
+    .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ name, command })))
+    .map(({ name, command }) => ({
+      name,
       description: command.description(),
       flags: command.options.flatMap(({ long, description }) =>
         long ? [{ flag: long, description }] : [],

@@ -14,28 +14,22 @@ import { waitForJob } from './wait-job.ts'
 type DecisionOptions = CommonOptions & WaitOptions
 
 export function addDeployments(program: Command): void {
-  reading(
-    program,
-    'deployments [job]',
-    'Show how far the newest version of each service is, or the last versions of one',
-  ).action(async (job: string | undefined, options: CommonOptions, command: Command) => {
-    const isJob = job !== undefined && !job.endsWith('/')
-    const client = clientOf(options, command)
-    const items = isJob
-      ? await client.list<Deployment>(`${jobPath(job)}/deployments`)
-      : await client.list<Deployment>('/v1/deployments', { folder: job && readFolder(job) })
-    if (options.json) printJson({ items })
-    else
-      print(items.length === 0 ? 'no deployments: there is no service\n' : showDeployments(items))
-  })
-  addDecision(program, 'promote', 'Let the version of the canaries replace the others, too')
-  addDecision(
-    program,
-    'pause',
-    'Let the roll-out of the newest version stand still, or the schedule of a batch',
+  reading(program, 'deployments [job]', 'Show the progress of rolling updates').action(
+    async (job: string | undefined, options: CommonOptions, command: Command) => {
+      const isJob = job !== undefined && !job.endsWith('/')
+      const client = clientOf(options, command)
+      const items = isJob
+        ? await client.list<Deployment>(`${jobPath(job)}/deployments`)
+        : await client.list<Deployment>('/v1/deployments', { folder: job && readFolder(job) })
+      if (options.json) printJson({ items })
+      else
+        print(items.length === 0 ? 'no deployments: there is no service\n' : showDeployments(items))
+    },
   )
-  addDecision(program, 'resume', 'Let a paused roll-out or schedule go on')
-  addDecision(program, 'restart', 'Replace all instances by new ones, as in a roll-out')
+  addDecision(program, 'promote', 'Promote the canary version to all instances')
+  addDecision(program, 'pause', 'Pause a rolling update or a schedule')
+  addDecision(program, 'resume', 'Resume a paused rolling update or schedule')
+  addDecision(program, 'restart', 'Replace all instances of a job in a rolling restart')
   addRollback(program)
 }
 
@@ -48,7 +42,7 @@ const done = {
 
 function addDecision(program: Command, verb: keyof typeof done, description: string): void {
   const command = talking(program, `${verb} <job>`, description)
-  if (verb !== 'pause') addWaiting(command, 'until all of it has proved to be healthy')
+  if (verb !== 'pause') addWaiting(command, 'wait until the job is stable')
   command.action(async (job: string, options: DecisionOptions, own: Command) => {
     const client = clientOf(options, own)
     const isEarly = verb === 'promote' && (await isUntried(client, job))
@@ -69,9 +63,9 @@ function addRollback(program: Command): void {
     talking(
       program,
       'rollback <job> [version]',
-      'Go back to the last version that was healthy, or to the one that is named',
+      'Roll back to the last healthy version, or to a given one',
     ),
-    'until all of it has proved to be healthy',
+    'wait until the job is stable',
   ).action(async (job: string, version: string | undefined, options: DecisionOptions, own) => {
     const client = clientOf(options, own)
     const path = `${jobPath(job)}/rollback`

@@ -22,12 +22,12 @@ interface DispatchOptions extends CommonOptions, WaitOptions {
 
 export function addDispatch(program: Command): void {
   addWaiting(
-    reading(program, 'dispatch <job>', 'Start a run of a batch that has parameters or a schedule'),
-    'until the end of the run',
+    reading(program, 'dispatch <job>', 'Start a run of a parameterized or scheduled job'),
+    'wait until the run has ended',
   )
     .option('--param <name=value>', 'a parameter; may be repeated', collect)
     .option('--payload <file>', 'a file for the run, of up to 16 KiB; - is standard input')
-    .option('--idempotency-token <text>', 'the same text again starts no second run')
+    .option('--idempotency-token <text>', 'a repeated request with this token starts no second run')
     .action(async (job: string, options: DispatchOptions, command: Command) => {
       const client = clientOf(options, command)
       const { param = [], payload, idempotencyToken } = options
@@ -42,16 +42,14 @@ export function addDispatch(program: Command): void {
       else print(`${run.id} ${answer.status === 201 ? 'started' : 'was started before'}\n`)
       if (options.wait) await waitForJob(client, run.id, options)
     })
-  reading(
-    program,
-    'runs <job>',
-    'Show the last runs of a batch that has a schedule or parameters',
-  ).action(async (job: string, options: CommonOptions, command: Command) => {
-    const client = clientOf(options, command)
-    const items = await client.list<Run>(`${jobPath(job)}/runs`)
-    if (options.json) printJson({ items })
-    else print(items.length > 0 ? showRuns(items, Date.now()) : await whyNoRuns(client, job))
-  })
+  reading(program, 'runs <job>', 'List the recent runs of a parameterized or scheduled job').action(
+    async (job: string, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      const items = await client.list<Run>(`${jobPath(job)}/runs`)
+      if (options.json) printJson({ items })
+      else print(items.length > 0 ? showRuns(items, Date.now()) : await whyNoRuns(client, job))
+    },
+  )
 }
 
 async function whyNoRuns(client: Client, job: string): Promise<string> {

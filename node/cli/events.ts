@@ -30,9 +30,9 @@ const retryMs = 1000
 const awayMaxMs = 60_000
 
 export function addEvents(program: Command): void {
-  reading(program, 'events', 'Print what happened of late, with --follow also what happens')
-    .option('-f, --follow', 'go on with what happens from now on')
-    .option('-n, --tail <number>', 'begin with the last ones', readNumber, 100)
+  reading(program, 'events', 'Print recent cluster events')
+    .option('-f, --follow', 'stream new events')
+    .option('-n, --tail <number>', 'the number of past events to print', readNumber, 100)
     .option('--job <job>', 'only of this job')
     .option('--node <node>', 'only of this node')
     .option('--type <type>', 'only of this type')
@@ -41,7 +41,7 @@ export function addEvents(program: Command): void {
       const query = { follow, tail, job, node, type }
       await show(clientOf(options, command), query, follow, json ? toJsonLine : toLine)
     })
-  reading(program, 'failures', 'Count how often tasks have failed in the last 24 hours').action(
+  reading(program, 'failures', 'Count the task failures of the last 24 hours').action(
     async (options: CommonOptions, command: Command) => {
       const failures = await clientOf(options, command).get<Failures>('/v1/failures')
       if (options.json) printJson(failures)

@@ -23,26 +23,26 @@ import { waitForJob } from './wait-job.ts'
 type ScaleOptions = CommonOptions & WaitOptions
 
 export function addJobs(program: Command): void {
-  reading(
-    program,
-    'jobs [jobs...]',
-    'List all jobs, some, or those in a folder such as shop/',
-  ).action(async (names: string[], options: CommonOptions, command: Command) => {
-    const client = clientOf(options, command)
-    const items: BriefJob[] = []
-    for (const name of names.length === 0 ? [undefined] : names)
-      items.push(...(await listJobs(client, name, options.json !== true)))
-    if (options.json) return printJson({ items })
-    const isNamed = names.some((name) => !name.endsWith('/'))
-    const shown = isNamed ? items : items.filter((job) => !isPastRun(job))
-    const past = items.length - shown.length
-    print(showJobs(shown, names.join(', ')))
-    if (past > 0)
-      print(`\n${past} past run${past === 1 ? ' is' : 's are'} left out; --json has all of them\n`)
-  })
+  reading(program, 'jobs [jobs...]', 'List jobs').action(
+    async (names: string[], options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      const items: BriefJob[] = []
+      for (const name of names.length === 0 ? [undefined] : names)
+        items.push(...(await listJobs(client, name, options.json !== true)))
+      if (options.json) return printJson({ items })
+      const isNamed = names.some((name) => !name.endsWith('/'))
+      const shown = isNamed ? items : items.filter((job) => !isPastRun(job))
+      const past = items.length - shown.length
+      print(showJobs(shown, names.join(', ')))
+      if (past > 0)
+        print(
+          `\n${past} past run${past === 1 ? ' is' : 's are'} left out; --json has all of them\n`,
+        )
+    },
+  )
   addWaiting(
-    talking(program, 'scale <job> <count>', 'Change how many instances a job has'),
-    'until as many have proved to be healthy; for a batch, until its end',
+    talking(program, 'scale <job> <count>', 'Set the number of instances of a job'),
+    'wait until all instances are stable, or until a batch job has ended',
   ).action(async (job: string, count: string, options: ScaleOptions, command: Command) => {
     const client = clientOf(options, command)
     const body = { count: readArgument('count', count) }
@@ -52,14 +52,14 @@ export function addJobs(program: Command): void {
     if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
     if (options.wait) await waitForJob(client, job, { ...options, anyVersion: true })
   })
-  reading(program, 'history <job>', 'Show the versions of a job, with those that lost').action(
+  reading(program, 'history <job>', 'List the versions of a job').action(
     async (job: string, options: CommonOptions, command: Command) => {
       const items = await clientOf(options, command).list<Change>(`${jobPath(job)}/history`)
       if (options.json) printJson({ items })
       else print(showHistory(items))
     },
   )
-  reading(program, 'export <job>', 'Print a job as a file, to change it and run it again').action(
+  reading(program, 'export <job>', 'Print a job as a job file').action(
     async (job: string, options: CommonOptions, command: Command) => {
       const client = clientOf(options, command)
       const { spec, version, deployment } = await client.get<Job>(jobPath(job))

@@ -33,14 +33,14 @@ interface LogsOptions extends CommonOptions {
 }
 
 export function addLogs(program: Command): void {
-  reading(program, 'logs <target> [slot]', 'Print the output of a job, slot, allocation or folder/')
-    .option('-f, --follow', 'go on with what is written from now on, also by new instances')
-    .option('-n, --tail <lines>', 'so many of the last lines of each instance', readNumber)
-    .option('--since <time>', 'only what was written since then: 10m, or a time', readSince)
+  reading(program, 'logs <target> [slot]', 'Print the logs of a job, instance or folder')
+    .option('-f, --follow', 'stream new output, including that of new instances')
+    .option('-n, --tail <lines>', 'the number of last lines of each instance', readNumber)
+    .option('--since <time>', 'only output since a duration such as 10m, or a timestamp', readSince)
     .option('-t, --timestamps', 'begin each line with its time')
-    .option('--stdout', 'only what was written to stdout')
-    .option('--stderr', 'only what was written to stderr')
-    .option('--stream <stream>', 'the same: stdout, stderr or both')
+    .option('--stdout', 'only stdout')
+    .option('--stderr', 'only stderr')
+    .option('--stream <stream>', 'select stdout, stderr or both')
     .option('--task <name>', 'only this task; may be repeated', collect)
     .action(async (target: string, slotText: string | undefined, ...rest) => {
       const [options, command] = rest as [LogsOptions, Command]

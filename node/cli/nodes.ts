@@ -20,15 +20,15 @@ const actions = ['certificates', 'lock', 'unlock', 'revoke', 'forget'] as const
 const actionsHelp = `
 Actions:
   certificates   list who has admitted each node, and the nodes that were revoked
-  lock, unlock   say whether a machine needs a certificate besides the cluster's key
-  revoke         throw nodes out for good, and replace the cluster's key
-  forget         after a disaster, stop counting a node when strict slots need more than half`
+  lock, unlock   set whether a node needs a certificate in addition to the cluster key
+  revoke         remove nodes permanently, and rotate the cluster key
+  forget         after a disaster, remove a lost node from the quorum of singletons`
 
 export function addNodes(program: Command): void {
-  reading(program, 'nodes', 'List the nodes, with what is taken of what they have')
+  reading(program, 'nodes', 'List nodes with their allocated and total resources')
     .addArgument(new Argument('[action]').choices(actions))
-    .argument('[nodes...]', 'those to revoke, or the one to forget')
-    .option('-y, --yes', 'revoke or forget without asking first')
+    .argument('[nodes...]', 'the nodes to revoke, or the node to forget')
+    .option('-y, --yes', 'revoke or forget without confirmation')
     .addHelpText('after', actionsHelp)
     .action(async (action, nodes: string[], options: ForgetOptions, command: Command) => {
       const client = clientOf(options, command)
@@ -37,7 +37,7 @@ export function addNodes(program: Command): void {
       if (options.json) printJson({ items })
       else print(showNodes(items) + showTroubles(items) + showKeys(items))
     })
-  reading(program, 'watchers <node>', 'Who watches a node, and whether it answers them').action(
+  reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').action(
     async (node: string, options: CommonOptions, command: Command) => {
       const path = `${pathOf('nodes', node)}/watchers`
       const { items } = (await clientOf(options, command).get(path)) as { items: Watcher[] }
@@ -46,15 +46,15 @@ export function addNodes(program: Command): void {
     },
   )
   addWaiting(
-    talking(program, 'drain <nodes...>', 'Move the work of nodes elsewhere and give them no more'),
-    'until nothing is left on them',
+    talking(program, 'drain <nodes...>', 'Move all work off nodes, and mark them unschedulable'),
+    'wait until the nodes are empty',
   )
-    .option('--off', 'take the nodes back into use')
+    .option('--off', 'end the drain, and make the nodes schedulable')
     .option(
       '--deadline <duration>',
-      'stop what is still there then, also batches that have not ended',
+      'after this time, stop all remaining instances, including batch jobs',
     )
-    .option('--move-volumes', 'take the volumes along, which their instances cannot do without')
+    .option('--move-volumes', 'also move persistent volumes, with their instances')
     .action(async (nodes: string[], options: DrainOptions, command: Command) => {
       const client = clientOf(options, command)
       const { deadline } = options
@@ -69,18 +69,16 @@ export function addNodes(program: Command): void {
       if (!options.wait || options.off) return
       for (const node of nodes) await waitUntilDrained(client, node, options.timeout)
     })
-  addCordon(program, 'cordon', 'Let nodes keep what they run, and give them no more')
-  addCordon(program, 'uncordon', 'Take nodes back into use, after `cordon` or `drain`')
-  talking(
-    program,
-    'label <node> <changes...>',
-    'Change labels of a node: disk=ssd sets one, disk- takes it away',
-  ).action(async (node: string, changes: string[], options: CommonOptions, command: Command) => {
-    const body = readLabels(changes)
-    const path = `${pathOf('nodes', node)}/labels`
-    await clientOf(options, command).ask({ method: 'POST', path, body })
-    print(`${node} labelled; what no longer may run there moves\n`)
-  })
+  addCordon(program, 'cordon', 'Mark nodes unschedulable, and keep their instances')
+  addCordon(program, 'uncordon', 'Mark nodes schedulable again')
+  talking(program, 'label <node> <changes...>', 'Set or remove the labels of a node').action(
+    async (node: string, changes: string[], options: CommonOptions, command: Command) => {
+      const body = readLabels(changes)
+      const path = `${pathOf('nodes', node)}/labels`
+      await clientOf(options, command).ask({ method: 'POST', path, body })
+      print(`${node} labelled; what no longer may run there moves\n`)
+    },
+  )
 }
 
 async function act(

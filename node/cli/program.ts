@@ -8,30 +8,28 @@ import { version } from '../base/version.ts'
 import { defaultApi } from './client.ts'
 import { addCompletion } from './completion.ts'
 import { CommandFailure, Ended } from './failure.ts'
+import { addHelp } from './help/help.ts'
 import { filesFor, type VerbFile, verbFiles } from './verbs.ts'
 
 /**
- * The program with the verbs that these words need. `own` come first in the help: the verbs that set an agent up.
+ * The program with the verbs that these words need. `own` are the commands that set an agent up.
  */
 export async function createCli(
   words: readonly string[],
   own: readonly VerbFile[] = [],
 ): Promise<Command> {
   const program = new Command('starling')
-    .description('A data center as one computer, with no master in it')
-    .option('--api <url>', `the agent to ask; STARLING_API, or ${defaultApi}`)
-    .option('--token <token>', 'the bearer token that it asks for; STARLING_TOKEN')
+    .description('Starling is a masterless cluster orchestrator for containers and processes.')
+    .option('--api <url>', `the agent's address (default: STARLING_API, or ${defaultApi})`)
+    .option('--token <token>', 'the access token (default: STARLING_TOKEN)')
     .version(version, '-V, --version', 'print the version of this program')
-    .addHelpText(
-      'after',
-      '\nstarling sim and starling replay run the simulator: each has a --help of its own.',
-    )
     .enablePositionalOptions()
     .exitOverride()
     .showHelpAfterError('(add --help for the options)')
   const files = filesFor([...own, ...verbFiles], words)
   for (const add of await Promise.all(files.map(({ load }) => load()))) add(program)
   addCompletion(program)
+  addHelp(program)
   addHabit(program, words)
   return program
 }

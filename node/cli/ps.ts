@@ -14,8 +14,8 @@ interface PsOptions extends CommonOptions {
 }
 
 export function addPs(program: Command): void {
-  reading(program, 'ps [job]', 'List what runs: of all jobs, of one, or of a folder such as shop/')
-    .option('-a, --all', 'also what has ended')
+  reading(program, 'ps [job]', 'List running instances')
+    .option('-a, --all', 'include instances that have ended')
     .action(async (job: string | undefined, options: PsOptions, command: Command) => {
       const client = clientOf(options, command)
       const found = job?.endsWith('/')

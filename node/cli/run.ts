@@ -47,28 +47,32 @@ export function addRun(program: Command): void {
   const verb = reading(
     program,
     'run [words...]',
-    'Submit a job: from a job file or a Compose file (- is standard input), or as given',
+    'Submit or update a job, from a job file, a Compose file or flags',
   )
-  addWaiting(verb, 'until all of it has proved to be healthy; for a batch, until its end')
+  addWaiting(verb, 'wait until the job is stable, or until a batch job has ended')
     .usage('[options] <file>\n       starling run [options] --id <name> -- <command> [arguments]')
-    .option('-y, --yes', 'change a job that is there already, without asking first')
+    .option('-y, --yes', 'update an existing job without confirmation')
     .option('--replace', 'the same as --yes')
     .option(
       '--check-version <version>',
-      'only if the job still has this version, or the number in front of it; 0 for a new job',
+      'submit only if the job still has this version or version number; 0 for a new job',
     )
-    .option('--copies <number>', 'nodes that must hold the job before it counts', readNumber)
-    .option('--id <name>', 'a job of one task, without a file')
+    .option(
+      '--copies <number>',
+      'nodes that must store the job before it is acknowledged',
+      readNumber,
+    )
+    .option('--id <name>', 'create a job of one task from flags, without a file')
     .option('--type <type>', 'service, batch or system')
-    .option('--count <number>', 'how many instances', readNumber)
-    .option('--attempts <number>', 'how often a batch may be repeated: 0 for never', readNumber)
+    .option('--count <number>', 'the number of instances', readNumber)
+    .option('--attempts <number>', 'how often a batch job may be retried; 0 for never', readNumber)
     .option('--docker <image>', 'run a container instead of a process')
-    .option('--cpu <millicores>', 'of each instance', readNumber)
-    .option('--memory <MiB>', 'of each instance', readNumber)
-    .option('--env <NAME=value>', 'may be repeated', collect)
+    .option('--cpu <millicores>', 'CPU of each instance', readNumber)
+    .option('--memory <MiB>', 'memory of each instance', readNumber)
+    .option('--env <NAME=value>', 'an environment variable; may be repeated', collect)
     .option(
       '--secret <NAME=secret>',
-      'a variable with the value of a secret; may be repeated',
+      'an environment variable from a secret; may be repeated',
       collect,
     )
     .option(
@@ -94,23 +98,25 @@ export function addRun(program: Command): void {
         )
       await (await import('./doors/up.ts')).up(client, { ...options, file: [file], input })
     })
-  reading(
-    program,
-    'plan <file>',
-    'Show what `run` would do: the changed fields, and what becomes of each instance',
-  ).action(async (file: string, options: CommonOptions, command: Command) => {
-    const [client, input] = [clientOf(options, command), await readInput(file)]
-    if (formatOfText(input) === 'compose')
-      return (await import('./doors/up.ts')).up(client, {
-        ...options,
-        file: [file],
-        input,
-        dryRun: true,
-      })
-    for (const plan of await askPlans(client, jobsIn(file, input)))
-      if (options.json) printJson(plan)
-      else print(showPlan(plan))
-  })
+  addPlan(program)
+}
+
+function addPlan(program: Command): void {
+  reading(program, 'plan <file>', 'Show what `run` would change, without changing it').action(
+    async (file: string, options: CommonOptions, command: Command) => {
+      const [client, input] = [clientOf(options, command), await readInput(file)]
+      if (formatOfText(input) === 'compose')
+        return (await import('./doors/up.ts')).up(client, {
+          ...options,
+          file: [file],
+          input,
+          dryRun: true,
+        })
+      for (const plan of await askPlans(client, jobsIn(file, input)))
+        if (options.json) printJson(plan)
+        else print(showPlan(plan))
+    },
+  )
 }
 
 function jobOf(words: string[], options: RunOptions, command: Command): WrittenJob {

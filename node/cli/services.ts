@@ -9,24 +9,24 @@ import { showServicePath } from './text/cluster.ts'
 import { table } from './text/table.ts'
 
 export function addServices(program: Command): void {
-  reading(
-    program,
-    'services [name]',
-    'List the services, all or those in a folder such as shop/, or the instances of one',
-  ).action(async (name: string | undefined, options: CommonOptions, command: Command) => {
-    const client = clientOf(options, command)
-    if (name === undefined || name.endsWith('/')) {
-      const folder = name && readFolder(name)
-      const items = await client.list<Service>('/v1/services', { folder })
-      if (options.json) return printJson({ items })
-      const hasAddress = items.some(({ address }) => address !== undefined)
-      return print(showServices(items, folder) + (hasAddress ? await lackOfAddresses(client) : ''))
-    }
-    const service = await client.get<Service>(pathOf('services', name))
-    if (options.json) return printJson(service)
-    const lack = service.address === undefined ? '' : await lackOfAddresses(client)
-    return print(showAddress(service) + showEndpoints(service) + lack)
-  })
+  reading(program, 'services [name]', 'List services, or the endpoints of one service').action(
+    async (name: string | undefined, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      if (name === undefined || name.endsWith('/')) {
+        const folder = name && readFolder(name)
+        const items = await client.list<Service>('/v1/services', { folder })
+        if (options.json) return printJson({ items })
+        const hasAddress = items.some(({ address }) => address !== undefined)
+        return print(
+          showServices(items, folder) + (hasAddress ? await lackOfAddresses(client) : ''),
+        )
+      }
+      const service = await client.get<Service>(pathOf('services', name))
+      if (options.json) return printJson(service)
+      const lack = service.address === undefined ? '' : await lackOfAddresses(client)
+      return print(showAddress(service) + showEndpoints(service) + lack)
+    },
+  )
 }
 
 function showServices(services: readonly Service[], folder: string | undefined): string {

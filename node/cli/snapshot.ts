@@ -10,12 +10,8 @@ interface SnapshotOptions extends CommonOptions {
 }
 
 export function addSnapshot(program: Command): void {
-  talking(
-    program,
-    'snapshot [file]',
-    'Save the whole state as JSON, for starling sim --from; without a file, print it',
-  )
-    .option('-o, --output <file>', 'the same as the file given as a word')
+  talking(program, 'snapshot [file]', "Save the cluster's state as JSON, for `starling sim --from`")
+    .option('-o, --output <file>', 'the same as the file argument')
     .action(async (word: string | undefined, options: SnapshotOptions, command: Command) => {
       if (word !== undefined && options.output !== undefined)
         throw new InvalidArgumentError('the file is given twice')

@@ -51,7 +51,7 @@ export function addStatus(program: Command): void {
   reading(
     program,
     'status [job]',
-    'Show everything about a job on one page: versions, slots, failures, and what to do; or the cluster',
+    'Show the state of a job or of the cluster, with failures and advice',
   ).action(async (id: string | undefined, options: CommonOptions, command: Command) => {
     const client = clientOf(options, command)
     if (id === undefined) {

@@ -34,12 +34,12 @@ export function addStop(program: Command): void {
 }
 
 function addDelete(program: Command): void {
-  const what = 'Delete jobs and stop all that runs of them; shop/ is a folder'
+  const what = 'Stop and delete jobs'
   const verb = talking(program, 'stop <jobs...>', what)
-  addWaiting(verb, 'until all of it has stopped')
-    .option('--allocation', 'stop allocations instead; their slots are placed again')
-    .option('--kill', 'give the tasks no time to end, also if they are stopping already')
-    .option('-y, --yes', 'delete the jobs of a folder without asking first')
+  addWaiting(verb, 'wait until all instances have stopped')
+    .option('--allocation', 'stop allocations instead of jobs; they are rescheduled')
+    .option('--kill', 'kill the tasks without a grace period, even if they are already stopping')
+    .option('-y, --yes', 'delete the jobs of a folder without confirmation')
     .action(async (names: string[], options: StopOptions, command: Command) => {
       const client = clientOf(options, command)
       if (options.allocation) await stopAllocations(client, names, options)
@@ -68,8 +68,8 @@ async function stopJobs(
 
 function addCancel(program: Command): void {
   addWaiting(
-    talking(program, 'cancel <job>', 'End a batch, and keep its results and logs'),
-    'until all of it has stopped',
+    talking(program, 'cancel <job>', 'Cancel a batch job, and keep its results and logs'),
+    'wait until all instances have stopped',
   ).action(async (id: string, options: CommonOptions & WaitOptions, command: Command) => {
     const client = clientOf(options, command)
     await client.ask({ method: 'POST', path: `${jobPath(id)}/cancel` })
@@ -79,11 +79,10 @@ function addCancel(program: Command): void {
 }
 
 function addStart(program: Command): void {
-  const what =
-    'Start a job again that was stopped lately, as it last ran; without a name, list such jobs'
+  const what = 'Restart a recently stopped job, or list such jobs'
   addWaiting(
     reading(program, 'start [job]', what),
-    'until all of it has proved to be healthy; for a batch, until its end',
+    'wait until the job is stable, or until a batch job has ended',
   ).action(async (id: string | undefined, options: StartOptions, command: Command) => {
     const client = clientOf(options, command)
     if (id === undefined) return listStopped(client, options)

@@ -7,12 +7,11 @@ import type { Command } from 'commander'
 export type Addition = (program: Command) => void
 
 export interface VerbFile {
-  /** The verbs that the file adds to the program. A test compares this with what it does. */
+  /** The verbs that the file adds to the program, with their aliases. A test compares this with what it does. */
   readonly verbs: readonly string[]
   readonly load: () => Promise<Addition>
 }
 
-/** In the order of the help. */
 export const verbFiles: readonly VerbFile[] = [
   { verbs: ['run', 'plan'], load: async () => (await import('./run.ts')).addRun },
   { verbs: ['up'], load: async () => (await import('./doors/up.ts')).addUp },
@@ -34,7 +33,10 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['logs'], load: async () => (await import('./logs.ts')).addLogs },
   { verbs: ['exec'], load: async () => (await import('./exec/exec.ts')).addExec },
   { verbs: ['cp'], load: async () => (await import('./exec/cp.ts')).addCopy },
-  { verbs: ['forward'], load: async () => (await import('./exec/forward.ts')).addForward },
+  {
+    verbs: ['forward', 'port-forward'],
+    load: async () => (await import('./exec/forward.ts')).addForward,
+  },
   { verbs: ['why', 'graph'], load: async () => (await import('./explain/why.ts')).addWhy },
   {
     verbs: ['deployments', 'promote', 'pause', 'resume', 'restart', 'rollback'],

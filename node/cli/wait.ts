@@ -28,7 +28,7 @@ export function addWaiting(command: Command, what: string): Command {
     .addOption(
       new Option(
         '--timeout <duration>',
-        'how long to wait: 30s, 5m (default: 5m; for the end of a batch, without a limit)',
+        'how long to wait, such as 30s (default: 5m; no limit for a batch job)',
       ).argParser(readDuration),
     )
 }

@@ -15,22 +15,18 @@ import { showPrediction } from './text/prediction.ts'
 type Given = Change | { readonly type: 'deploy'; readonly file: string }
 
 const optionsOfChanges: readonly [type: WordedChange, value: string, description: string][] = [
-  ['kill', 'nodes', 'these nodes are lost at the same moment: a,b'],
-  ['power-off', 'nodes', 'the same, but nothing tells the others, so they need longer to find out'],
+  ['kill', 'nodes', 'these nodes fail at the same time: a,b'],
+  ['power-off', 'nodes', 'like --kill, but without connection resets, so detection takes longer'],
   ['drain', 'nodes', 'these nodes are drained'],
-  ['add', 'nodes', 'so many nodes join: 5:like=NODE, or 5:cpu=16000,memory=65536,zone=a'],
-  ['scale', 'job=count', 'the job has another count'],
+  ['add', 'nodes', 'add nodes: 5:like=NODE, or 5:cpu=16000,memory=65536,zone=a'],
+  ['scale', 'job=count', 'scale a job'],
   ['stop', 'job', 'the job is deleted'],
   ['rebalance', 'aims', 'a rebalance: all, or some of spread,affinity,load'],
 ]
 
 export function addWhatIf(program: Command): void {
   const given: Given[] = []
-  const verb = reading(
-    program,
-    'what-if',
-    'Predict what changes would do; each comes when the cluster is at rest after the one before',
-  )
+  const verb = reading(program, 'what-if', 'Predict the effect of node failures or other changes')
   for (const [type, value, description] of optionsOfChanges)
     verb.option(`--${type} <${value}>`, `${description}; may be repeated`, (words: string) => {
       given.push(changeOf(type, words))

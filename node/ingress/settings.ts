@@ -6,12 +6,12 @@ import type { HostPort } from '../network/wire/address.ts'
 export const ingressSettings = {
   ingress: {
     value: 'HOST:PORT',
-    help: 'address at which the ingress takes HTTP, such as 0.0.0.0:80',
+    help: 'HTTP address of the ingress, such as 0.0.0.0:80',
     fallback: 'none',
   },
   'ingress-tls': {
     value: 'HOST:PORT',
-    help: 'address at which the ingress takes HTTPS',
+    help: 'HTTPS address of the ingress',
     fallback: 'none',
   },
   'ingress-ports': {
@@ -21,17 +21,17 @@ export const ingressSettings = {
   },
   'ingress-certificate': {
     value: 'SECRET',
-    help: 'certificate for the hosts that have none of their own',
+    help: 'the default TLS certificate',
     fallback: 'none',
   },
   'ingress-acme': {
     value: 'letsencrypt|URL',
-    help: 'authority to ask for certificates; you agree to its terms',
+    help: 'the ACME CA that issues certificates; you agree to its terms',
     fallback: 'none',
   },
   'ingress-proxy': {
     value: 'built-in|haproxy',
-    help: 'what serves HTTP; HAProxy has to be installed',
+    help: 'the reverse proxy; HAProxy must be installed separately',
     fallback: 'built-in',
   },
   'ingress-processes': {
@@ -41,7 +41,7 @@ export const ingressSettings = {
   },
   'ingress-log': {
     value: 'on|off',
-    help: 'whether requests are noted in ingress.log',
+    help: 'write an access log to ingress.log',
     fallback: 'on',
   },
 }

@@ -80,7 +80,7 @@ export class Names {
   #isClosed = false
   #isForbidden = false
   /** Why this machine will have no addresses, whatever the process says. */
-  #lack: string | undefined = 'the agent was started with `--names off`'
+  #lack: string | undefined = 'the agent was started with `--service-discovery off`'
   #timer: NodeJS.Timeout | undefined
   #notBefore = 0
   /** Another agent has told the process what to serve. */

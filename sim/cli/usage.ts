@@ -72,7 +72,7 @@ exit codes: 0 all promises were kept and all expectations met, or the prediction
 
 examples
   starling sim --scenario rack-loss --seed 7
-  starling sim --members 10000 --scenario rack-loss --seed 7 --report out
+  starling sim --members 5000 --scenario quiet --report out
   starling sim --seeds 100
   starling sim --from now.json --kill node7 --add 5:cpu=16000,memory=65536 --scale web=40 --deploy job.yaml
   starling sim --trace alibaba-gpu-2023 ~/traces/alibaba-gpu-2023 --speed 10000

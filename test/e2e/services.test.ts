@@ -106,7 +106,8 @@ services(
     }))
     await agent(1).request('POST', '/v1/jobs', { ...job, tasks })
     await says(agent(1), 'services', /^db +10\.[0-9.]+ +80 +1\/1 \+1 standby +127\./m)
-    const shown = /^127\.0\.0\.1:[0-9]+ +standby +n1 +db\.1\..+only .+ started with `--names off`/ms
+    const shown =
+      /^127\.0\.0\.1:[0-9]+ +standby +n1 +db\.1\..+only .+ started with `--service-discovery off`/ms
     await says(agent(1), 'services db', shown)
     await agent(1).request('DELETE', '/v1/jobs/db')
   },

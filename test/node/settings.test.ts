@@ -90,6 +90,24 @@ settings('a flag counts before a variable, and that before the file', () => {
   })
 })
 
+settings('a setting with a standard name is read under both of its names', () => {
+  for (const [old, standard, value] of [
+    ['outlets', 'exporters', 'hooks.yaml'],
+    ['names', 'service-discovery', 'off'],
+  ])
+    for (const name of [old, standard]) {
+      const variable = `STARLING_${name.toUpperCase().replace('-', '_')}`
+      assert.is(readSettings({ [name]: value }, {})[old], value)
+      assert.is(readSettings({}, { [variable]: value })[old], value)
+      withFile(`${name}: ${value}`, (config) => assert.is(readSettings({ config }, {})[old], value))
+    }
+  assert.is(readSettings({ names: 'auto' }, { STARLING_SERVICE_DISCOVERY: 'off' }).names, 'auto')
+  assert.throws(
+    () => readSettings({ names: 'auto', 'service-discovery': 'off' }, {}),
+    /--service-discovery and --names are the same setting/,
+  )
+})
+
 settings('lists, pairs and addresses', () => {
   const read = readSettings(
     {

@@ -24,13 +24,13 @@ interface AuditOptions extends CommonOptions {
 }
 
 export function addAudit(program: Command): void {
-  reading(program, 'audit', 'Show who has changed what, on all nodes')
-    .option('--tail <count>', 'so many of the last entries (default: 100)', readNumber)
+  reading(program, 'audit', 'Show the audit log of all nodes')
+    .option('--tail <count>', 'the number of last entries (default: 100)', readNumber)
     .option('--since <time>', 'only those since then, such as 2h')
     .option('--until <time>', 'only those before then')
     .option('--who <token>', 'only those of the token with this name or id')
     .option('--folder <folder>', 'only those about this folder')
-    .option('--node <node>', 'only those that this node was asked')
+    .option('--node <node>', 'only requests to this node')
     .action(async (options: AuditOptions, command: Command) => {
       const { tail, since, until, who, folder, node } = options
       const query = { tail, since, until, who, folder, node }
@@ -38,7 +38,7 @@ export function addAudit(program: Command): void {
       if (options.json) printJson(audit)
       else show(audit)
     })
-  talking(program, 'authority', 'Print the certificate that clients trust for TLS').action(
+  talking(program, 'authority', "Print the cluster's CA certificate, for TLS clients").action(
     async (options: CommonOptions, command: Command) =>
       print((await clientOf(options, command).get<ApiAccess>('/v1/cluster/access')).authority),
   )

@@ -15,11 +15,11 @@ interface JoinOptions extends CommonOptions {
 }
 
 export function addJoin(program: Command): void {
-  reading(program, 'join-command', 'Print the one line that adds a machine to the cluster')
-    .option('--ttl <time>', 'how long the line works', '1h')
-    .option('--uses <count>', 'how many machines it admits', readNumber, 1)
+  reading(program, 'join-command', 'Print the command that adds a node to the cluster')
+    .option('--ttl <time>', 'how long the join token is valid', '1h')
+    .option('--uses <count>', 'how many nodes can join with it', readNumber, 1)
     .action((options: JoinOptions, command: Command) => create(clientOf(options, command), options))
-  reading(program, 'join-tokens', 'List the tokens that join-command has made, or revoke one')
+  reading(program, 'join-tokens', 'List or revoke join tokens')
     .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
     .argument('[id]', 'the token to revoke: its id, or the whole token')
     .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {

@@ -16,10 +16,10 @@ interface Options extends CommonOptions {
 }
 
 export function addKeyring(program: Command): void {
-  reading(program, 'keyring', "Show the cluster's key, or replace it while all goes on")
+  reading(program, 'keyring', 'Show or rotate the cluster key, without downtime')
     .addArgument(new Argument('[action]').choices(['rotate']))
-    .option('--grace <time>', "the cluster's old token and old join tokens count for so long")
-    .option('-y, --yes', 'rotate without asking first')
+    .option('--grace <time>', 'how long the old cluster token and join tokens stay valid')
+    .option('-y, --yes', 'rotate without confirmation')
     .action(async (action: string | undefined, options: Options, command: Command) => {
       const client = clientOf(options, command)
       if (action !== undefined) return await rotate(client, options)

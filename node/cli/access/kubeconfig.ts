@@ -19,9 +19,9 @@ interface Options extends CommonOptions {
 }
 
 export function addKubeconfig(program: Command): void {
-  talking(program, 'kubeconfig', 'Print a kubeconfig, with which kubectl and helm use this cluster')
-    .option('--hosts', 'print the lines for /etc/hosts, for a machine without our DNS')
-    .option('--direct', 'use only the agent that is asked, which needs no name')
+  talking(program, 'kubeconfig', 'Print a kubeconfig for kubectl and helm')
+    .option('--hosts', "print /etc/hosts entries, for a machine without Starling's DNS")
+    .option('--direct', 'connect directly to this agent, without DNS')
     .action(async (options: Options, command: Command) => {
       const client = clientOf(options, command)
       const access = await client.get<ApiAccess>('/v1/cluster/access')

@@ -30,41 +30,47 @@ interface TokenOptions extends CommonOptions {
 const roleHelp = `
 Without --role it prints the cluster's own token, which allows everything and needs the key file.
 
-  none      may do only what the bindings of Kubernetes give to its --name and --group
+  none      may do only what Kubernetes role bindings grant to its --name and --group
   read      sees jobs, instances, logs, events and variables
   submit    also runs, changes and stops jobs, sets secrets and variables, and deletes volumes
   operate   also has exec, cp and the contents of volumes; for the whole cluster also drain and cordon
-  admin     also makes and revokes tokens; for the whole cluster it may do everything`
+  admin     also creates and revokes tokens; for the whole cluster it may do everything`
 
 export function addTokens(program: Command): void {
-  reading(program, 'token', "Make a token with a role, or print the cluster's own")
-    .addOption(new Option('--role <role>', 'what it allows').choices(accessRoles))
-    .option('--folder <folder>', 'only there; may be repeated (default: everywhere)', collect)
-    .option('--ttl <time>', 'how long it works, such as 8h or 90d (default: 30d)')
-    .option('--name <name>', 'who has it, for the list, the audit log and bindings of Kubernetes')
-    .option('--group <group>', 'a group for bindings of Kubernetes; may be repeated', collect)
+  reading(program, 'token', 'Create an access token with a role, or print the cluster token')
+    .addOption(new Option('--role <role>', 'the role of the token').choices(accessRoles))
     .option(
-      '--host-access',
-      'its jobs may be processes, and use paths, devices and the network of nodes',
+      '--folder <folder>',
+      'limit the token to this folder; may be repeated (default: all folders)',
+      collect,
     )
+    .option('--ttl <time>', 'how long it is valid, such as 8h or 90d (default: 30d)')
+    .option(
+      '--name <name>',
+      'the user name, for the token list, the audit log and Kubernetes role bindings',
+    )
+    .option('--group <group>', 'a group for Kubernetes role bindings; may be repeated', collect)
+    .option('--host-access', 'allow jobs with processes, host paths, devices and the host network')
     .option('--key <FILE>', "the cluster's key (default: cluster.key in the data directory)")
     .option('--data <DIR>', 'data directory of an agent (default: ~/.starling)')
     .addHelpText('after', roleHelp)
     .action((options: TokenOptions, command: Command) =>
       options.role === undefined ? printOwn(options) : create(clientOf(options, command), options),
     )
-  reading(program, 'tokens', 'List the tokens that have a role, or revoke one')
+  reading(program, 'tokens', 'List or revoke access tokens')
     .addArgument(new Argument('[action]').choices(['ls', 'revoke']).default('ls'))
     .argument('[id]', 'the token to revoke: its id, or the whole token')
     .action((action: string, id: string | undefined, options: CommonOptions, command: Command) => {
       const client = clientOf(options, command)
       return action === 'ls' ? show(client, options) : revoke(client, id, options)
     })
-  reading(program, 'login', 'Log in with a browser, and print a token for STARLING_TOKEN')
-    .addOption(new Option('--role <role>', 'less than your highest one').choices(accessRoles))
-    .option('--host-access', 'only the folders in which your jobs may reach their nodes')
+  reading(program, 'login', 'Log in with OpenID Connect, and print an access token')
+    .addOption(
+      new Option('--role <role>', 'request a lower role than your highest').choices(accessRoles),
+    )
+    .option('--host-access', 'only the folders in which you have host access')
     .action((options: TokenOptions, command: Command) => logIn(clientOf(options, command), options))
-  reading(program, 'whoami', 'Say what your token allows').action(
+  reading(program, 'whoami', 'Show the permissions of your token').action(
     async (options: CommonOptions, command: Command) => {
       const caller = await clientOf(options, command).get<ShownCaller>('/v1/whoami')
       if (options.json) printJson(caller)

@@ -8,18 +8,17 @@ import { CommandFailure } from '../failure.ts'
 import { table } from '../text/table.ts'
 
 export function addArtifacts(program: Command): void {
-  reading(
-    program,
-    'artifacts [job]',
-    'List the files that nodes keep for tasks, or those of a job',
-  ).action(async (job: string | undefined, options: CommonOptions, command: Command) => {
-    const found = await clientOf(options, command).get<Holdings>('/v1/artifacts', { job })
-    if (options.json) return printJson(found)
-    print(showHoldings(found.items))
-    for (const pull of found.pulls ?? []) print(`${sentenceOnPulls([pull])}\n`)
-    for (const { node, reason } of found.missing) print(`nothing is known of ${node}: ${reason}\n`)
-  })
-  reading(program, 'artifact', 'Remove a file from all nodes. No job may need it')
+  reading(program, 'artifacts [job]', 'List the artifacts that nodes store').action(
+    async (job: string | undefined, options: CommonOptions, command: Command) => {
+      const found = await clientOf(options, command).get<Holdings>('/v1/artifacts', { job })
+      if (options.json) return printJson(found)
+      print(showHoldings(found.items))
+      for (const pull of found.pulls ?? []) print(`${sentenceOnPulls([pull])}\n`)
+      for (const { node, reason } of found.missing)
+        print(`nothing is known of ${node}: ${reason}\n`)
+    },
+  )
+  reading(program, 'artifact', 'Delete an unused artifact from all nodes')
     .addArgument(new Argument('<action>').choices(['delete']))
     .argument('<digest>', 'the beginning of its SHA-256, as `starling artifacts` shows it')
     .action(async (_action: string, digest: string, options: CommonOptions, command: Command) => {

@@ -29,13 +29,9 @@ interface LockOptions extends CommonOptions {
 const atOnce = 8
 
 export function addLock(program: Command): void {
-  talking(
-    program,
-    'lock <file>',
-    'Write the missing checksums of artifacts into a job file or a package',
-  )
-    .option('--update', 'look at all sources again, also those that have a checksum')
-    .option('--dependencies', 'add the packages that those of Maven need to run')
+  talking(program, 'lock <file>', 'Add the missing artifact checksums to a job file or package')
+    .option('--update', 'download all sources again, including those with a checksum')
+    .option('--dependencies', 'add the runtime dependencies of Maven packages')
     .action(lock)
 }
 

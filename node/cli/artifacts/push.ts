@@ -19,9 +19,13 @@ interface PushOptions extends CommonOptions {
 }
 
 export function addPush(program: Command): void {
-  reading(program, 'push [file]', 'Give a file or an image to the cluster, for tasks that name it')
-    .option('--image <NAME>', 'an image of the Docker engine here, in place of a file')
-    .option('--copies <number>', 'nodes that must have the file before it counts: 2', readNumber)
+  reading(program, 'push [file]', 'Upload a file or an image to the cluster')
+    .option('--image <NAME>', 'push an image from the local Docker engine instead of a file')
+    .option(
+      '--copies <number>',
+      'nodes that must store the file before it is acknowledged (default: 2)',
+      readNumber,
+    )
     .action(async (file: string | undefined, options: PushOptions, command: Command) => {
       const { image, json } = options
       if ((file === undefined) === (image === undefined))

@@ -27,10 +27,8 @@ interface ConvertOptions extends ProjectFlags {
 export function addConvert(program: Command): void {
   const verb = program
     .command('convert <file>')
-    .description(
-      'Print a Kubernetes manifest, a Compose file or a Nomad job as jobs; - is standard input',
-    )
-  withProjectFlags(verb, 'a Compose file that is laid over the first one')
+    .description('Convert a Kubernetes manifest, Compose file or Nomad job to jobs')
+  withProjectFlags(verb, 'a Compose file that overrides the first one')
     .option('--var <name=value>', 'a variable of a Nomad job; may be repeated', collect)
     .action(async (file: string, options: ConvertOptions) => {
       const conversion = await convert(file, await readInput(file), options)

@@ -33,11 +33,11 @@ export function addDown(program: Command): void {
   const verb = talking(
     program,
     'down',
-    'Stop the stack of the Compose file in this directory; its volumes stay',
+    'Stop the services of a Compose file, and keep their volumes',
   )
-  addWaiting(withProjectFlags(verb), 'until all of it has stopped, which is the default')
+  addWaiting(withProjectFlags(verb), 'wait until all instances have stopped (default)')
     .option('--no-wait', 'return at once')
-    .option('-v, --volumes', 'delete its volumes, too, with all that is in them')
+    .option('-v, --volumes', 'also delete its volumes and their data')
     .option('-y, --yes', 'delete the volumes without asking')
     .addOption(new Option('--remove-orphans').hideHelp())
     .action(async (options: DownOptions, command: Command) =>

@@ -17,15 +17,15 @@ export interface ProjectFlags {
 
 export function withProjectFlags(
   command: Command,
-  file = 'a Compose file in place of the usual ones',
+  file = 'the Compose file, instead of the default ones',
 ): Command {
   return command
     .option('-f, --file <file>', `${file}; may be repeated`, collect)
-    .option('-p, --project-name <name>', 'the name of the stack, in place of that of its directory')
-    .option('--profile <name>', 'also the services of this profile; may be repeated', collect)
+    .option('-p, --project-name <name>', 'the project name (default: the name of the directory)')
+    .option('--profile <name>', 'enable this profile; may be repeated', collect)
     .option(
       '--env-file <file>',
-      'variables for the Compose file, in place of .env; may be repeated',
+      'variables for the Compose file (default: .env); may be repeated',
       collect,
     )
 }

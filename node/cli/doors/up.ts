@@ -32,35 +32,22 @@ export type UpOptions = ProjectFlags &
   }
 
 export function addUp(program: Command): void {
-  const verb = reading(
-    program,
-    'up [services...]',
-    'Run the services of the Compose file in this directory',
-  )
-  addWaiting(
-    withProjectFlags(verb),
-    'until all of it has proved to be healthy, which is the default',
-  )
+  const verb = reading(program, 'up [services...]', 'Run the services of a Compose file')
+  addWaiting(withProjectFlags(verb), 'wait until all jobs are stable (default)')
     .option('--no-wait', 'return as soon as the jobs are submitted')
-    .option('--build', 'build also the images that the engine here has already')
+    .option('--build', 'rebuild images that the local Docker engine already has')
     .option(
       '--node <name>',
-      'the node that has the host paths and shared volumes, in place of this machine',
+      'the node with the host paths and shared volumes (default: this machine)',
     )
-    .option(
-      '--unrestricted',
-      'go on although restrictions of networks and addresses do not hold here',
-    )
+    .option('--unrestricted', 'continue although network and address restrictions are not enforced')
     .option('--dry-run', 'show the plan, and change nothing')
-    .option('-y, --yes', 'change and stop jobs of the stack without asking first')
+    .option('-y, --yes', 'update and stop jobs without confirmation')
     .option(
       '--remove-orphans',
-      'stop the jobs of services that have left the file without asking first',
+      'stop services that are no longer in the file, without confirmation',
     )
-    .option(
-      '--force-recreate',
-      'restart also the services that have not changed, and run the batches again',
-    )
+    .option('--force-recreate', 'also restart unchanged services, and run batch jobs again')
     .option('-d, --detach', 'wait only until each service has started')
     .action((services: string[], options: UpOptions, command: Command) =>
       up(clientOf(options, command), { ...options, wait: options.wait ?? true }, services),

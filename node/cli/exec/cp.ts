@@ -26,15 +26,15 @@ One of the two is in a task: JOB:PATH is in the first healthy instance, JOB#2:PA
 that allocation. A relative path begins in the directory of the task. As with cp -r, directories are copied with all
 that is in them, and go into the target if that is a directory.
 
-Examples:
+More examples:
   starling cp notes.txt web:                   into the directory of the task
   starling cp web#2:/var/log ./logs            becomes ./logs, or ./logs/log if ./logs is there already
   starling cp web:data - | tar -t              - writes a tar archive, or reads one
   starling cp ./a:b web:/tmp                   a file of this machine with a : in its name`
 
 export function addCopy(program: Command): void {
-  talking(program, 'cp <source> <target>', 'Copy files and directories from or to a running task')
-    .option('--task <name>', 'the task; the first one unless given')
+  talking(program, 'cp <source> <target>', 'Copy files to or from a running task')
+    .option('--task <name>', 'the task (default: the first one)')
     .addHelpText('after', help)
     .action(async (source: string, target: string, options: CopyOptions, command: Command) => {
       const [from, to] = [readPlace(source), readPlace(target)]

@@ -15,7 +15,7 @@ interface ExecOptions extends CommonOptions {
 }
 
 const examples = `
-Examples:
+More examples:
   starling exec web                            a shell in the first healthy instance
   starling exec web 2 -- ls -l                 a command in slot 2
   starling exec web -- sh -c 'cat >new' <old   reads from a file or a pipe
@@ -26,11 +26,11 @@ executable. If the connection ends, so does the command.`
 export function addExec(program: Command): void {
   talking(program, 'exec <target> [words...]', 'Run a command or a shell in a running task')
     .usage('[options] <job or allocation> [slot] [-- command...]')
-    .option('--task <name>', 'the task; the first one unless given')
-    .option('-i, --stdin', 'pass standard input on, which is the default')
+    .option('--task <name>', 'the task (default: the first one)')
+    .option('-i, --stdin', 'forward standard input (default)')
     .option('--no-stdin', 'give the command an empty standard input')
-    .option('-t, --tty', 'give the command a terminal, which is the default at a terminal')
-    .option('--no-tty', 'give the command no terminal')
+    .option('-t, --tty', 'allocate a TTY (default in a terminal)')
+    .option('--no-tty', 'do not allocate a TTY')
     .addHelpText('after', examples)
     .showHelpAfterError('(options of the command stand behind --: starling exec web -- ls -l)')
     .action(async (target: string, words: string[], options: ExecOptions, command: Command) => {

@@ -19,20 +19,21 @@ interface Mapping {
 }
 
 const examples = `
-Examples:
-  starling forward web 8080:http       127.0.0.1:8080 leads to the port that the job calls http
-  starling forward web http            the same from a free port, which is printed
-  starling forward db 5432 9187        two ports, with the same numbers here and in the task
-  starling forward db 5432 --slot 1    only to this slot
+More examples:
+  starling port-forward web 8080:http       127.0.0.1:8080 forwards to the job's port http
+  starling port-forward web http            the same from a free port, which is printed
+  starling port-forward db 5432 9187        two ports, with the same numbers here and in the task
+  starling port-forward db 5432 --slot 1    only to this slot
 
 The target is a job, a service or an allocation. Connections go to one healthy instance for as long as it is there, and
 then to another. Those that are open end with their instance. Ctrl-C ends the command.`
 
 export function addForward(program: Command): void {
-  talking(program, 'forward <target> <ports...>', 'Reach TCP ports of a job from this machine')
+  talking(program, 'forward <target> <ports...>', 'Forward local TCP ports to a job')
+    .alias('port-forward')
     .usage('[options] <job, service or allocation> [local:]port...')
-    .option('--slot <number>', 'only this slot of the job', readNumber)
-    .option('--address <host>', 'where to listen; whoever reaches it needs no token', '127.0.0.1')
+    .option('--slot <number>', 'only the instance with this index', readNumber)
+    .option('--address <host>', 'the address to listen on; its clients need no token', '127.0.0.1')
     .addHelpText('after', examples)
     .action(async (target: string, ports: string[], options: ForwardOptions, command: Command) => {
       const mappings = ports.map(readMapping)

@@ -10,12 +10,8 @@ interface AdviceOptions extends CommonOptions {
 }
 
 export function addAdvice(program: Command): void {
-  reading(
-    program,
-    'advice [job]',
-    'Say what could be changed, so that the cluster holds more or survives more',
-  )
-    .option('--apply', 'let the job ask for the CPU and memory that it was seen to use')
+  reading(program, 'advice [job]', 'Recommend changes for better capacity and resilience')
+    .option('--apply', "set the job's CPU and memory to its observed usage")
     .action(async (job: string | undefined, options: AdviceOptions, command: Command) => {
       const client = clientOf(options, command)
       if (options.apply) return await apply(client, job, options)

@@ -26,19 +26,19 @@ export function addAutoscale(program: Command): void {
 }
 
 function addPolicy(program: Command): void {
-  reading(program, 'autoscale <job>', 'Let the count of a service follow its load, or show how')
-    .option('--min <count>', 'the fewest instances; with 0 a request wakes it', readNumber)
-    .option('--max <count>', 'the most instances', readNumber)
+  reading(program, 'autoscale <job>', 'Configure or show the autoscaling of a service')
+    .option('--min <count>', 'the minimum number of instances; 0 enables scale to zero', readNumber)
+    .option('--max <count>', 'the maximum number of instances', readNumber)
+    .option('--cpu <percent>', 'target CPU utilization; 0 removes a target', readNumber)
+    .option('--memory <percent>', 'target memory utilization', readNumber)
+    .option('--requests <count>', 'target requests per second for each instance', readNumber)
     .option(
-      '--cpu <percent>',
-      'how much of its CPU an instance is to use; 0 drops a target',
+      '--concurrency <count>',
+      'target concurrent requests or connections for each instance',
       readNumber,
     )
-    .option('--memory <percent>', 'how much of its memory', readNumber)
-    .option('--requests <count>', 'requests a second for each instance', readNumber)
-    .option('--concurrency <count>', 'open requests or connections for each instance', readNumber)
-    .option('--cooldown <time>', 'how long there are too many instances before some stop')
-    .option('--off', 'keep the count that it has now')
+    .option('--cooldown <time>', 'the delay before scaling down')
+    .option('--off', 'disable autoscaling, and keep the current count')
     .action(async (id: string, options: Options, command: Command) => {
       const client = clientOf(options, command)
       const isChange = fields.some((field) => options[field] !== undefined)
@@ -53,7 +53,7 @@ function addPolicy(program: Command): void {
 }
 
 function addPools(program: Command): void {
-  reading(program, 'pools', 'Show which machines the agent asks for, and which nodes are empty')
+  reading(program, 'pools', 'Show the state of node autoscaling')
     .option('--plan <file>', 'show what the pools of this file would do; nothing is changed')
     .action(async (options: CommonOptions & { plan?: string }, command: Command) => {
       const client = clientOf(options, command)

@@ -13,7 +13,7 @@ import { paint } from '../text/colour.ts'
 const [readyMs, reportMs] = [10_000, 40_000]
 
 export function addDoctor(program: Command): void {
-  reading(program, 'doctor', 'Examine an agent and its cluster, and say what to do')
+  reading(program, 'doctor', 'Run diagnostics on the cluster and suggest fixes')
     .option('--from <snapshot>', 'examine a file of `starling snapshot`, and ask no agent')
     .action(async (options: CommonOptions & { from?: string }, command: Command) => {
       const { from, json } = options

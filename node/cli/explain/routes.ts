@@ -16,19 +16,15 @@ interface Options extends CommonOptions {
 
 export function addRoutes(program: Command): void {
   const proxies = ['haproxy', 'caddy', 'nginx', 'traefik']
-  reading(
-    program,
-    'routes [folder]',
-    'List the routes of the ingress, all or those in a folder such as shop/',
-  )
+  reading(program, 'routes [folder]', 'List ingress routes')
     .addOption(
       new Option(
         '--config <proxy>',
         'print all of them as the configuration of this proxy',
       ).choices(proxies),
     )
-    .option('--http <host:port>', 'where that proxy takes HTTP (default: 0.0.0.0:80)')
-    .option('--https <host:port>', 'where it takes HTTPS (default: 0.0.0.0:443)')
+    .option('--http <host:port>', 'HTTP address of that proxy (default: 0.0.0.0:80)')
+    .option('--https <host:port>', 'HTTPS address of that proxy (default: 0.0.0.0:443)')
     .option('--certificates <dir>', 'where it finds HOST.pem (default: /etc/starling/certificates)')
     .action(async (name: string | undefined, options: Options, command: Command) => {
       const client = clientOf(options, command)

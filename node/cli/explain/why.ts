@@ -22,7 +22,7 @@ import { type Cell, duration, table } from '../text/table.ts'
 type Slot = Why['slots'][number]
 
 export function addWhy(program: Command): void {
-  reading(program, 'why <job> [slot]', 'Show where each slot is and why, or what it waits for')
+  reading(program, 'why <job> [slot]', 'Explain where each instance runs, or why it is pending')
     .option('--from <snapshot>', 'answer from a file of `starling snapshot`, and ask no agent')
     .action(
       async (job: string, slot: string | undefined, options: WhyOptions, command: Command) => {
@@ -35,7 +35,7 @@ export function addWhy(program: Command): void {
         else print(showWhy(why, only, at))
       },
     )
-  reading(program, 'graph [job]', 'Draw which jobs wait for which others; shop/ is a folder')
+  reading(program, 'graph [job]', 'Show the dependencies between jobs')
     .option('--dot', 'for Graphviz')
     .option('--mermaid', 'for Mermaid')
     .action(async (name: string | undefined, options: GraphOptions, command: Command) => {

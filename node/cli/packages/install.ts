@@ -37,15 +37,15 @@ export function addInstall(program: Command): void {
   const verb = reading(
     program,
     'install <package>',
-    'Run a package: one that comes with Starling, a file of your own, or a URL',
+    'Install a package from the catalog, a file or a URL',
   )
-  addWaiting(verb, 'until all of it has proved to be healthy, which is the default')
-    .option('--no-wait', 'return at once, without a look at the room or the files')
-    .option('--as <name>', 'the id of its first job; left out, the name of the package')
+  addWaiting(verb, 'wait until all jobs are stable (default)')
+    .option('--no-wait', 'return at once, without checking capacity or artifacts')
+    .option('--as <name>', 'the id of its first job (default: the name of the package)')
     .option('--set <option=value>', 'may be repeated; `starling describe` lists them', collect)
     .option('--dry-run', 'print the jobs, and submit nothing')
-    .option('--upgrade', 'change what is installed; options that are left out stay as they are')
-    .option('-y, --yes', 'upgrade without asking first')
+    .option('--upgrade', 'update an installed package; omitted options keep their values')
+    .option('-y, --yes', 'upgrade without confirmation')
     .action(async (where: string, options: InstallOptions, command: Command) => {
       const found = await explained(() => findPackage(where))
       await install(clientOf(options, command), found, options)

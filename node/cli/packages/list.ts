@@ -8,32 +8,30 @@ import { table } from '../text/table.ts'
 import { explained, type InstalledJob, installedJobs } from './installed.ts'
 
 export function addPackages(program: Command): void {
-  reading(
-    program,
-    'packages',
-    'List the packages that come with Starling, and what is installed',
-  ).action(async (options: CommonOptions, command: Command) => {
-    const packages = await listPackages()
-    const installed = await installedJobs(clientOf(options, command))
-    const namesOf = (of: string) => [
-      ...new Set(installed.filter((each) => each.package === of).map(({ name }) => name)),
-    ]
-    if (options.json)
-      return printJson({
-        items: packages.map((each) => ({ ...each, installedAs: namesOf(each.package) })),
-      })
-    const rows = packages.map(({ package: name, version, description }) => [
-      ...[name, version, namesOf(name).join(', ') || '-', description],
-    ])
-    const known = new Set(packages.map((each) => each.package))
-    const others = installed.filter((each) => !known.has(each.package))
-    for (const { package: name, version } of new Map(
-      others.map((each) => [each.package, each]),
-    ).values())
-      rows.push([name, version, namesOf(name).join(', '), 'a package of your own'])
-    print(table(['PACKAGE', 'VERSION', 'INSTALLED AS', 'DESCRIPTION'], rows))
-    print(showOptions(installed))
-  })
+  reading(program, 'packages', 'List the available and the installed packages').action(
+    async (options: CommonOptions, command: Command) => {
+      const packages = await listPackages()
+      const installed = await installedJobs(clientOf(options, command))
+      const namesOf = (of: string) => [
+        ...new Set(installed.filter((each) => each.package === of).map(({ name }) => name)),
+      ]
+      if (options.json)
+        return printJson({
+          items: packages.map((each) => ({ ...each, installedAs: namesOf(each.package) })),
+        })
+      const rows = packages.map(({ package: name, version, description }) => [
+        ...[name, version, namesOf(name).join(', ') || '-', description],
+      ])
+      const known = new Set(packages.map((each) => each.package))
+      const others = installed.filter((each) => !known.has(each.package))
+      for (const { package: name, version } of new Map(
+        others.map((each) => [each.package, each]),
+      ).values())
+        rows.push([name, version, namesOf(name).join(', '), 'a package of your own'])
+      print(table(['PACKAGE', 'VERSION', 'INSTALLED AS', 'DESCRIPTION'], rows))
+      print(showOptions(installed))
+    },
+  )
   program
     .command('describe <package>')
     .description('Show the options of a package')

@@ -12,7 +12,7 @@ import { withOwnFiles } from './own-files.ts'
 const template = new URL('../../catalog/template.yaml', import.meta.url)
 
 const examples = `
-Examples:
+More examples:
   starling package run kafka                   lists its commands
   starling package run kafka topics --list     runs one beside a healthy instance
   starling package run kafka 2 status          the same in slot 2
@@ -21,10 +21,10 @@ Examples:
   starling package lock mine.yaml              writes its checksums, as \`starling lock\` does`
 
 export function addPackage(program: Command): void {
-  talking(program, 'package', 'Run a command of an installed package, or begin one of your own')
+  talking(program, 'package', 'Run a command of an installed package, or create a package')
     .addArgument(new Argument('<action>').choices(['run', 'new', 'lock']))
     .argument('<name>', 'as `starling packages` shows it')
-    .argument('[words...]', 'a slot if you like, and the command with its arguments')
+    .argument('[words...]', 'an optional instance index, and the command with its arguments')
     .allowUnknownOption()
     .addHelpText('after', examples)
     .action(

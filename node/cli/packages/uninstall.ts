@@ -20,9 +20,9 @@ interface UninstallOptions extends CommonOptions, WaitOptions {
 }
 
 export function addUninstall(program: Command): void {
-  const what = 'Stop all jobs of an installed package; its volumes stay'
-  addWaiting(talking(program, 'uninstall <name>', what), 'until all of it has stopped')
-    .option('--volumes', 'delete its volumes, too, with all that is in them')
+  const what = 'Stop the jobs of an installed package, and keep its volumes'
+  addWaiting(talking(program, 'uninstall <name>', what), 'wait until all instances have stopped')
+    .option('--volumes', 'also delete its volumes and their data')
     .option('-y, --yes', 'delete the volumes without asking')
     .action((name: string, options: UninstallOptions, command: Command) =>
       uninstall(clientOf(options, command), name, options),

@@ -35,32 +35,34 @@ export function addRebalance(program: Command): void {
     const option = new Option(flags, description)
     return option.conflicts(modes.filter((other) => other !== option.name()))
   }
-  reading(program, 'rebalance [jobs...]', 'Move instances, so that load and spread are even again')
+  reading(program, 'rebalance [jobs...]', 'Move instances to even out load and spread')
     .addOption(mode('--plan', 'only show the moves'))
-    .option('--only <aims>', 'some of spread,affinity,load', (aims: string) => aims.split(','))
+    .option('--only <aims>', 'the goals: any of spread,affinity,load', (aims: string) =>
+      aims.split(','),
+    )
     .option(
       '--tolerance <points>',
-      "how far off the cluster's load a node may be (default: 5)",
+      "allowed difference from the cluster's load, in percentage points (default: 5)",
       readNumber,
     )
-    .option('--max-moves <count>', 'so many instances move at most', readNumber)
+    .option('--max-moves <count>', 'the maximum number of moves', readNumber)
     .option(
       '--parallel <count>',
       'moves at a time (default: 4, or a tenth of the nodes)',
       readNumber,
     )
-    .option(
-      '--stop-first',
-      'also move what has to stop before it starts elsewhere, such as singletons',
-    )
-    .option('--move-volumes', 'also move what has volumes; it stops while they are copied')
-    .option('-y, --yes', 'begin without asking first')
+    .option('--stop-first', 'also move instances that must stop first, such as singletons')
+    .option('--move-volumes', 'also move instances with volumes; they stop during the copy')
+    .option('-y, --yes', 'begin without confirmation')
     .option('--detach', 'do not wait for the end')
-    .addOption(mode('--status', 'show how far the newest rebalance is'))
+    .addOption(mode('--status', 'show the progress of the latest rebalance'))
     .addOption(mode('--wait', 'wait for the end of the rebalance that is under way'))
-    .addOption(mode('--cancel', 'let no further move begin'))
+    .addOption(mode('--cancel', 'start no further moves'))
     .addOption(
-      mode('--auto <state>', 'let it happen by itself, with these options').choices(['on', 'off']),
+      mode('--auto <state>', 'enable or disable automatic rebalancing with these options').choices([
+        'on',
+        'off',
+      ]),
     )
     .option('--every <duration>', 'with --auto on: how often the cluster looks (default: 5m)')
     .action((jobs: string[], options: Options, command: Command) =>

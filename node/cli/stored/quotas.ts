@@ -37,13 +37,13 @@ const examples = `
 `
 
 export function addQuotas(program: Command): void {
-  reading(program, 'quotas', 'List the quotas of folders, or set and delete one')
+  reading(program, 'quotas', 'List, set or delete the resource quotas of folders')
     .addArgument(new Argument('[action]').choices(['ls', 'set', 'rm']).default('ls'))
     .argument('[folder]')
-    .option('--limit <amounts>', `the most that it gets, of ${measures.join(', ')}`, addAmounts)
-    .option('--share <amounts>', 'what it has without borrowing', addAmounts)
-    .option('--weight <number>', 'its part of what is borrowed', orNone(readNumber))
-    .option('--max-priority <number>', 'the highest priority that counts', orNone(readNumber))
+    .option('--limit <amounts>', `hard limits for ${measures.join(', ')}`, addAmounts)
+    .option('--share <amounts>', 'the guaranteed share', addAmounts)
+    .option('--weight <number>', 'the fair-share weight for borrowed capacity', orNone(readNumber))
+    .option('--max-priority <number>', 'the highest effective priority', orNone(readNumber))
     .addHelpText('after', examples)
     .action(async (action: string, name: string | undefined, options: SetOptions, command) => {
       const client = clientOf(options, command)
@@ -56,7 +56,7 @@ export function addQuotas(program: Command): void {
       tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
       if (body && !options.json) await show(client, folder, options)
     })
-  reading(program, 'preemption', 'Show or set whether jobs stop others that have a lower priority')
+  reading(program, 'preemption', 'Show, enable or disable preemption')
     .addArgument(new Argument('[state]').choices(['on', 'off']))
     .action(async (state: string | undefined, options: CommonOptions, command: Command) => {
       const client = clientOf(options, command)

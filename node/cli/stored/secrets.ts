@@ -19,8 +19,8 @@ interface SecretOptions extends CommonOptions {
 
 /** Both verbs do the same. People say `secrets` to see them, and `secret` to set one. */
 export function addSecrets(program: Command): void {
-  addVerb(program, 'secrets', 'List the secrets, or those in a folder, never their values')
-  addVerb(program, 'secret', 'Set a secret for env: { NAME: { secret: shop/db } }, or delete it')
+  addVerb(program, 'secrets', 'List secrets, without their values')
+  addVerb(program, 'secret', 'Set or delete a secret')
 }
 
 function addVerb(program: Command, verb: string, what: string): void {
@@ -30,9 +30,13 @@ function addVerb(program: Command, verb: string, what: string): void {
     .argument('[name]')
     .option(
       '--file <FILE>',
-      'holds the value, with its last line break if it has one; left out, standard input does',
+      'read the value from this file, including a final newline (default: standard input)',
     )
-    .option('--copies <number>', 'nodes that must hold the secret before it counts', readNumber)
+    .option(
+      '--copies <number>',
+      'nodes that must store the secret before it is acknowledged',
+      readNumber,
+    )
     .action(
       async (word = 'ls', name: string | undefined, options: SecretOptions, command: Command) => {
         const action = Object.hasOwn(actions, word) ? actions[word]! : undefined

@@ -20,7 +20,7 @@ type Action = (client: Client, words: readonly string[], options: CommonOptions)
 const actions: { readonly [action: string]: Action } = { ls: show, get, set, rm: remove }
 
 export function addVariables(program: Command): void {
-  reading(program, 'vars', 'List variables, or get, set and delete them')
+  reading(program, 'vars', 'List, get, set or delete variables')
     .addArgument(new Argument('[action]').choices(Object.keys(actions)).default('ls'))
     .argument('[names...]')
     .addHelpText('after', examples)

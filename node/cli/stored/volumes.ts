@@ -23,40 +23,39 @@ interface VolumeOptions extends CommonOptions, WaitOptions {
 }
 
 const help = `
-  move ID NODE      the instance of its slot stops, and goes on there with its data
-  give ID JOB       it belongs to the same slot of that job from now on; no instance may use it
-  archive ID FILE   writes all that is in it into a tar archive, with gzip for .gz and .tgz; - is the standard output
-  restore ID FILE   puts what is in a tar archive in the place of all that is in it; no instance may use it
-  recover ID        its node or its directory is lost: verifies the newest copy, and lets its slot continue from that
-  delete ID         deletes it with all that is in it
+  move ID NODE      stops its instance, and starts it on that node with its data
+  give ID JOB       reassigns an unused volume to the same instance index of that job
+  archive ID FILE   writes its data to a tar archive, with gzip for .gz and .tgz; - is standard output
+  restore ID FILE   replaces the data of an unused volume with a tar archive
+  recover ID        after the loss of its node or directory: verifies the newest snapshot, and starts from it
+  delete ID         deletes it with its data
 
 An id changes when the volume moves. Except for delete, the job can stand in its place: db, db/0 or db/0:data.
 What is in a volume that is in use may change while it is archived. A database has a command of its own for that.`
 
 export function addVolumes(program: Command): void {
-  reading(
+  reading(program, 'volumes [jobs]', 'List persistent volumes').action(
+    async (of: string | undefined, options: CommonOptions, command: Command) => {
+      const query = of?.endsWith('/') ? { folder: readFolder(of) } : { job: of }
+      const items = await clientOf(options, command).list<Volume>('/v1/volumes', query)
+      return options.json ? printJson({ items }) : print(showVolumes(items))
+    },
+  )
+  const volume = talking(
     program,
-    'volumes [jobs]',
-    'List the volumes, or those of a job or of a folder: whose they are, and where',
-  ).action(async (of: string | undefined, options: CommonOptions, command: Command) => {
-    const query = of?.endsWith('/') ? { folder: readFolder(of) } : { job: of }
-    const items = await clientOf(options, command).list<Volume>('/v1/volumes', query)
-    return options.json ? printJson({ items }) : print(showVolumes(items))
-  })
-  const volume = talking(program, 'volume', 'Move, give away, archive, restore or delete a volume')
+    'volume',
+    'Move, reassign, archive, restore, recover or delete a volume',
+  )
     .addArgument(new Argument('<action>').choices(Object.keys(actions)))
     .argument('<id>', 'as `starling volumes` shows it, or JOB[/SLOT][:NAME]')
     .argument('[to]', 'the node, the job or the file')
     .option(
       '--force',
-      'delete it also if its node is gone, and an instance may still use it there; archive an old copy',
+      'delete it even if its node is unreachable and may still use it; or archive an old copy',
     )
-    .option('-y, --yes', 'delete or restore it without asking first')
+    .option('-y, --yes', 'delete or restore it without confirmation')
     .addHelpText('after', help)
-  addWaiting(
-    volume,
-    'until it has moved or was recovered, and its service is healthy again',
-  ).action(
+  addWaiting(volume, 'wait until the move or recovery is done and the service is healthy').action(
     async (action: Action, id: string, to: string | undefined, options: VolumeOptions, command) => {
       if ((to === undefined) !== ['delete', 'recover'].includes(action))
         throw new InvalidArgumentError(`write \`starling volume ${usage[action]}\``)

@@ -17,12 +17,8 @@ interface TopOptions extends CommonOptions {
 const refreshMs = 2000
 
 export function addTop(program: Command): void {
-  reading(
-    program,
-    'top [job]',
-    'Show what is used now: by all, by one job, or by a folder such as shop/',
-  )
-    .option('--once', 'print it once, and not until q or Ctrl-C; so it is in a pipe, too')
+  reading(program, 'top [job]', 'Show the live resource usage of jobs')
+    .option('--once', 'print once and exit (default in a pipe)')
     .action(async (job: string | undefined, options: TopOptions, command: Command) => {
       const client = clientOf(options, command)
       const load = await read(client, job)

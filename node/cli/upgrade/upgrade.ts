@@ -30,21 +30,21 @@ interface Options extends CommonOptions {
 }
 
 export function addUpgrade(program: Command): void {
-  reading(program, 'upgrade [version]', 'Take all agents to a version, or show how far they are')
+  reading(program, 'upgrade [version]', 'Upgrade all agents, or show the progress of an upgrade')
     .option(
       '--from <DIR|URL>',
       'where the release is; not needed for a version that the nodes have',
     )
-    .option('--canary <node>', 'the node that tries it first (default: one with few tasks)')
+    .option('--canary <node>', 'the node to upgrade first (default: one with few tasks)')
     .option('--canary-only', 'leave the other nodes as they are')
-    .option('--watch <duration>', 'how long the canary has to be well (default: 1m)')
+    .option('--watch <duration>', 'how long the canary must stay healthy (default: 1m)')
     .option('--parallel <count>', 'nodes at a time after the canary (default: 1)', readNumber)
     .option('--timeout <duration>', 'how long a new agent may take to start (default: 20s)')
     .option('--dry-run', 'only show the plan')
     .option('--detach', 'do not wait for the end')
-    .option('-y, --yes', 'begin without asking first')
+    .option('-y, --yes', 'begin without confirmation')
     .option('--wait', 'without a version: wait for the end of the upgrade that is under way')
-    .option('--cancel', 'let no further node begin')
+    .option('--cancel', 'upgrade no further nodes')
     .action((version: string | undefined, options: Options, command: Command) => {
       const client = clientOf(options, command)
       if (options.cancel) return cancel(client, options)

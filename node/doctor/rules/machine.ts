@@ -49,7 +49,7 @@ function names(node: Patient, name: string): Finding | undefined {
     return warning(
       'no-service-addresses',
       `Services have no names and addresses on ${name}: ${namesLack}.`,
-      'Run its agent as root on Linux, with ip, nsenter and unshare. Or start it with --names off.',
+      'Run its agent as root on Linux, with ip, nsenter and unshare. Or start it with --service-discovery off.',
     )
   if (dns === undefined) return undefined
   if (!dns.answers && !dns.isReached)

@@ -46,7 +46,7 @@ const table: readonly Row[] = [
     /^the outlet /,
     problem,
     'outlet',
-    'See whether the receiver runs, and correct its URL or its headers in the file of --outlets.',
+    'See whether the receiver runs, and correct its URL or its headers in the file of --exporters.',
   ],
   [
     /^less than 1 GiB is free/,

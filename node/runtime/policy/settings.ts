@@ -34,18 +34,18 @@ export const policySettings = {
   },
   'shared-volumes': {
     value: 'NAME,…',
-    help: 'volumes of Docker that jobs of several folders may mount',
+    help: 'Docker volumes that jobs of several folders may mount',
     fallback: 'none',
     entry: names,
   },
   'unsafe-sub-paths': {
     ...allowOrDeny,
-    help: 'a subPath that a task could swap for a link to the machine',
+    help: 'a subPath that a task could replace with a symlink to the host',
     fallback: 'deny',
   },
   'host-network': {
     ...allowOrDeny,
-    help: "containers in the machine's network",
+    help: 'containers in the host network',
     fallback: 'deny',
   },
   capabilities: {
@@ -80,7 +80,7 @@ export const policySettings = {
   },
   'image-keys': {
     value: 'PATTERN=FILE|none,…',
-    help: 'public keys of cosign that must have signed images; other images do not run',
+    help: 'cosign public keys; images without a valid signature do not run',
     fallback: 'all=none',
     // A job could get around a pattern with a tag by naming the digest.
     entry: [
@@ -97,7 +97,7 @@ export const policySettings = {
   },
   processes: {
     value: 'auto|isolated|plain|none',
-    help: 'how tasks run that are processes of the machine',
+    help: 'the isolation of process tasks',
     fallback: 'auto: isolated if the API asks for a token and the machine can',
     words: { auto: [usual], plain: ['plain'], isolated: ['isolated'], none: [] },
   },

@@ -15,18 +15,18 @@ import { coresIn, machineCores, type Offer, parseCores, type Unit } from './offe
 export const resourceSettings = {
   'cpu-overcommit': {
     value: 'FACTOR',
-    help: 'offer so many times the CPU that there is, such as 1.5',
+    help: 'CPU overcommit factor, such as 1.5',
     fallback: '1',
   },
   cores: {
     value: 'LIST',
-    help: 'cores that tasks can have to themselves, such as 2-7',
+    help: 'cores that tasks can reserve exclusively, such as 2-7',
     fallback: 'none',
   },
   devices: {
     value: 'KIND=FILE,…',
-    help: 'devices that tasks can ask for, such as fpga=/dev/fpga*, or licence=4 for a mere count',
-    fallback: 'the GPUs of NVIDIA',
+    help: 'devices that tasks can request, such as fpga=/dev/fpga*, or a counted resource such as licence=4',
+    fallback: 'NVIDIA GPUs',
   },
 } as const
 

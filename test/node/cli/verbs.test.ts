@@ -14,7 +14,7 @@ verbs('each file adds the verbs that it is listed with', async () => {
     const program = new Command()
     const add = await file.load()
     add(program)
-    const added = program.commands.map((command) => command.name())
+    const added = program.commands.flatMap((command) => [command.name(), ...command.aliases()])
     assert.equal(added, file.verbs)
   }
 })

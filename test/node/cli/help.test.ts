@@ -1,0 +1,53 @@
+/** The help lists every command in a group, and each command has an example that its parser accepts. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { agentVerbFile } from '../../../node/agent-verb-file.ts'
+import { commandGroups } from '../../../node/cli/help/groups.ts'
+import { exampleOf } from '../../../node/cli/help/help.ts'
+import { createCli } from '../../../node/cli/program.ts'
+import { commandsIn, faultOfCommand } from '../../docs/commands.ts'
+import { runStarling } from './process.ts'
+
+const help = suite('help')
+const program = await createCli([], [agentVerbFile])
+const commands = program.commands.filter((command) => command.name() !== 'complete')
+
+help('each command is in exactly one group', () => {
+  const grouped = commandGroups.flatMap(({ examples }) => Object.keys(examples))
+  assert.equal(grouped.sort(), commands.map((command) => command.name()).sort())
+})
+
+help('the help of each command has a valid example of it', async () => {
+  for (const command of commands) {
+    const example = exampleOf(command.name())!
+    assert.match(command.helpInformation(), `Example:\n  ${example}\n`)
+    const [words] = commandsIn(example)
+    assert.is(words![0], command.alias() ?? command.name())
+    assert.is(await faultOfCommand(words!), undefined, example)
+  }
+})
+
+help('--help fits two screens and names every command; --help-all describes them', async () => {
+  const short = await runStarling(['--help'])
+  const full = await runStarling(['--help-all'])
+  assert.equal([short.code, full.code], [0, 0])
+  const lines = short.out.split('\n')
+  assert.ok(lines.length <= 48, `${lines.length} lines`)
+  assert.equal(
+    lines.filter((line) => line.length > 100),
+    [],
+  )
+  for (const command of commands) {
+    assert.match(short.out, new RegExp(` ${command.alias() ?? command.name()}[ ,\n]`))
+    assert.match(full.out, command.description())
+  }
+})
+
+help('port-forward and forward are one command', async () => {
+  for (const name of ['port-forward', 'forward']) {
+    const { code, err } = await runStarling([name, 'web', 'not:a:port'])
+    assert.equal([code, /is no port/.test(err)], [2, true], err)
+  }
+})
+
+help.run()
