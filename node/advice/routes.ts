@@ -65,7 +65,7 @@ export function adviceRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/advice',
-      summary: 'What people could change, so that the cluster holds more or survives more',
+      summary: 'Recommend changes for better capacity and resilience',
       answers: { 200: { shape: adviceShape } },
       async handle({ request, reply }) {
         const now = backend.view().time()
@@ -87,7 +87,7 @@ function applyRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/apply-advice',
-    summary: 'Let a job ask for the CPU and memory that it was seen to use. No limit falls',
+    summary: 'Set the CPU and memory of a job to its observed usage. No limit is lowered',
     answers: {
       200: { shape: appliedShape },
       404: refused,

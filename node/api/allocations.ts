@@ -144,7 +144,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations',
-      summary: 'All allocations, by job and slot; ended ones while they are kept',
+      summary: 'List allocations, including recently ended ones',
       query: {
         ...paging,
         ...stateFilter,
@@ -158,7 +158,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id',
-      summary: 'One allocation',
+      summary: 'Get an allocation',
       answers: { 200: { shape: allocationShape }, ...notFound },
       handle({ params }) {
         const view = backend.view()
@@ -170,7 +170,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/allocations/:id/stop',
-      summary: 'Stop one allocation; its slot is placed again',
+      summary: 'Stop an allocation. Its instance is rescheduled',
       query: { kill: flag('End its tasks at once, whatever their `stopGrace` is.') },
       answers: { 200: { shape: writtenShape }, ...notFound },
       async handle({ params, query: { kill: isKill = false } }) {

@@ -37,8 +37,7 @@ function dispatchRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/dispatch',
-    summary:
-      'Start a run of a batch that has parameters or a schedule; the run is a job of its own',
+    summary: 'Start a run of a scheduled or parameterized job. The run is a job of its own',
     query: copies,
     body: { name: 'Dispatch', schema: dispatchSchema },
     answers: {
@@ -64,7 +63,7 @@ function cancelRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/cancel',
-    summary: 'End a batch, and keep its results and logs',
+    summary: 'Cancel a batch job, and keep its results and logs',
     query: copies,
     headers: ifMatch,
     answers: { 200: { shape: writtenShape }, ...refused },
@@ -118,7 +117,7 @@ function runsRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/runs',
-    summary: 'The last runs of a batch that has a schedule or parameters, newest first',
+    summary: 'List the recent runs of a scheduled or parameterized job, newest first',
     query: paging,
     answers: { 200: { shape: listOf(runShape) }, 404: { shape: problemShape } },
     handle({ params, query }) {

@@ -125,7 +125,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
     route({
       method: 'GET',
       path: '/v1/cluster',
-      summary: 'Members by state, and the digest: equal on agents that agree',
+      summary: 'Count nodes by state. The digest is equal on agents that have the same state',
       answers: { 200: { shape: clusterShape } },
       handle() {
         const view = backend.view()
@@ -154,14 +154,14 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
     route({
       method: 'GET',
       path: '/v1/cluster/agents',
-      summary: 'Up to 8 other agents that answer the same, for when this one is gone',
+      summary: 'List up to 8 other agents, for client failover',
       answers: { 200: { shape: listOf(otherAgentShape) } },
       handle: async () => ({ items: await agents.list(Date.now()) }),
     }),
     route({
       method: 'GET',
       path: '/v1/failures',
-      summary: 'How often tasks have failed, in each half hour of the last day',
+      summary: 'Count the task failures in each half hour of the last day',
       answers: { 200: { shape: failuresShape } },
       handle: ({ request }) => visibleFailures(callerOf(request), failures.read()),
     }),
@@ -196,7 +196,7 @@ function monitoringRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/healthz',
-      summary: 'Answers while the agent runs',
+      summary: 'Liveness check of the agent',
       answers: { 200: { shape: healthShape } },
       open: true,
       handle() {
@@ -207,7 +207,7 @@ function monitoringRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/readyz',
-      summary: 'Whether the agent has its state and takes requests',
+      summary: 'Readiness check: the agent has its state and accepts requests',
       answers: { 200: { shape: readinessShape }, 503: { shape: problemShape } },
       open: true,
       handle() {
@@ -224,7 +224,7 @@ function monitoringRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/metrics',
-      summary: 'Figures for Prometheus',
+      summary: 'Prometheus metrics',
       answers: { 200: { mediaType: 'text/plain' } },
       async handle({ request, reply }) {
         // Only the clients of Marathon ask for JSON here.

@@ -54,7 +54,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/deployments',
-      summary: 'The newest deployment of each service, by job',
+      summary: 'List the latest rolling update of each service',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(deploymentShape) } },
       handle({ query, request }) {
@@ -70,7 +70,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/deployments',
-      summary: 'The last deployments of a service, newest first',
+      summary: 'List the recent rolling updates of a service, newest first',
       answers: { 200: { shape: listOf(deploymentShape) }, ...notFound },
       handle({ params }) {
         const view = backend.view()
@@ -83,10 +83,10 @@ function readingRoutes(backend: Backend): Route[] {
 }
 
 const decisions = [
-  ['promote', 'Let the version of the canaries replace the other instances, too'],
-  ['pause', 'Let the roll-out stand still, or the schedule of a batch'],
-  ['resume', 'Let a paused roll-out or schedule go on'],
-  ['restart', 'Replace all instances by new ones of the same version, as in a roll-out'],
+  ['promote', 'Promote the canary version to all instances'],
+  ['pause', 'Pause a rolling update or a schedule'],
+  ['resume', 'Resume a paused rolling update or schedule'],
+  ['restart', 'Replace all instances in a rolling restart'],
 ] as const
 
 function decisionRoutes(backend: Backend): Route[] {
@@ -121,7 +121,7 @@ function rollbackRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/rollback',
-    summary: 'Submit an earlier version of a job again; its count stays as it is',
+    summary: 'Roll back to an earlier version, and keep the current count',
     query: copies,
     headers: ifMatch,
     body: { name: 'Rollback', schema: rollbackSchema },

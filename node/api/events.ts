@@ -45,7 +45,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
     route({
       method: 'GET',
       path: '/v1/events',
-      summary: 'What happens, as server-sent events; Last-Event-ID continues where a client was',
+      summary: 'Stream events as server-sent events. Last-Event-ID resumes a stream',
       query: {
         job: name('Only events of this job.'),
         node: name('Only events of this node.'),

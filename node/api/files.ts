@@ -78,7 +78,7 @@ export function fileRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/allocations/:id/files',
-      summary: 'Unpack a tar archive beside a running task',
+      summary: 'Extract a tar archive into a running task',
       query: {
         ...query,
         as: oneOf(

@@ -153,7 +153,7 @@ export function digestRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path,
-    summary: 'What the tag of an image stands for now. Agents without an engine ask this',
+    summary: 'Resolve an image tag to its digest. Agents without Docker use this',
     query: { source: name('The fields image, pull, credentials and logins of a task, as JSON.') },
     answers: {
       200: { shape: { name: 'ImageDigest', schema: answerSchema } },

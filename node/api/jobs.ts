@@ -201,7 +201,7 @@ function stateRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/jobs',
       forTasks: true,
-      summary: 'All jobs, by id',
+      summary: 'List jobs',
       query: {
         ...paging,
         folder,
@@ -227,7 +227,7 @@ function stateRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/jobs/:id',
       forTasks: true,
-      summary: 'One job; the ETag is its version with that of its count, for If-Match',
+      summary: 'Get a job. The ETag, for If-Match, covers its version and its count',
       answers: { 200: { shape: jobShape }, ...notFound },
       handle({ params, reply }) {
         const view = backend.view()
@@ -239,7 +239,7 @@ function stateRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/allocations',
-      summary: "A job's allocations, by slot; ended ones while they are kept",
+      summary: 'List the allocations of a job, including recently ended ones',
       query: { ...paging, ...stateFilter, node: name('Only those on this node.') },
       answers: { 200: { shape: listOf(allocationShape) }, ...notFound },
       handle({ params, query }) {
@@ -257,8 +257,7 @@ function fileRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/file',
-    summary:
-      'One job as a YAML file, to change it and submit it again; without what has its default',
+    summary: 'Export a job as YAML, without default values',
     query: {
       version: name('This version, in place of the one that runs.'),
       count: wholeNumber(0, limits.slotsPerJob, 'With so many instances.'),
@@ -296,7 +295,8 @@ function explainingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/why',
-      summary: 'Where each slot runs or what it waits for, with every candidate’s score or refusal',
+      summary:
+        'Explain where each instance runs or why it is pending, with the score of each candidate node',
       query: {
         slot: wholeNumber(0, limits.slotsPerJob, 'Leave out the candidates of all other slots.'),
       },

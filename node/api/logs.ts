@@ -55,7 +55,7 @@ export function logRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/logs',
-      summary: 'What the instances of a job wrote, on all nodes, in the order of time',
+      summary: 'Get the logs of all instances of a job, ordered by time',
       query: { ...query, slot: wholeNumber(0, 999_999_999, 'Only this slot.') },
       answers,
       endless: true,
@@ -76,7 +76,7 @@ export function logRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/logs',
-      summary: 'What one allocation wrote, in the order of time',
+      summary: 'Get the logs of an allocation, ordered by time',
       query,
       answers,
       endless: true,

@@ -130,7 +130,7 @@ export function nodeRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/nodes',
       forTasks: true,
-      summary: 'All nodes, by name',
+      summary: 'List nodes',
       query: { ...paging, state: nodeStates },
       answers: { 200: { shape: listOf(nodeShape) } },
       handle({ query }) {
@@ -144,14 +144,15 @@ export function nodeRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/nodes/:id',
       forTasks: true,
-      summary: 'One node, by its id, its name, or a part of the id that no other has',
+      summary: 'Get a node by its id, its name, or a unique part of its id',
       answers: { 200: { shape: nodeShape }, 404: { shape: problemShape } },
       handle: ({ params }) => present(findNode(backend.view(), params.id!)),
     }),
     route({
       method: 'GET',
       path: '/v1/nodes/:id/watchers',
-      summary: 'Who watches a node, and whether it answers them. Nobody watches one that is down',
+      summary:
+        'Show which nodes probe a node, and their results. A node that is down is not probed',
       answers: { 200: { shape: listOf(watcherShape) }, 404: { shape: problemShape } },
       async handle({ params, request, reply }) {
         const view = backend.view()
@@ -203,7 +204,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/drain',
-      summary: 'Move the work of a node elsewhere; `{"draining": false}` takes it back into use',
+      summary: 'Drain a node. `{"draining": false}` makes it schedulable again',
       query: copies,
       body: drainShape,
       bodyIsOptional: true,
@@ -221,7 +222,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       method: 'POST',
       path: '/v1/nodes/:id/cordon',
       summary:
-        'Let a node keep what it runs and give it no more, also after a drain; `{"cordoned": false}` ends that',
+        'Mark a node unschedulable, and keep its instances. `{"cordoned": false}` reverses that',
       query: copies,
       body: cordonShape,
       bodyIsOptional: true,
@@ -237,8 +238,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       method: 'POST',
       path: '/v1/nodes/:id/forget',
       summary:
-        'Do not count a node any more that is gone for good, when strict slots need more than half of the nodes. If ' +
-        'it still runs somewhere, such a slot could run twice',
+        'Remove a lost node from the quorum of singletons. If it still runs, a singleton could run twice',
       query: copies,
       answers: {
         200: { shape: writtenShape },
@@ -251,7 +251,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
       method: 'POST',
       path: '/v1/nodes/:id/labels',
       summary:
-        'Change labels of a node while its agent runs; null takes one away. What no longer may run there moves',
+        'Set labels of a node; null removes one. Instances whose constraints no longer hold are moved',
       query: copies,
       body: labelsShape,
       answers: { 200: { shape: writtenShape }, 404: { shape: problemShape } },

@@ -69,7 +69,8 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/history',
-      summary: 'The versions of a job that are kept, newest first, with those that lost',
+      summary:
+        'List the versions of a job, newest first, including those that lost a concurrent update',
       answers: { 200: { shape: listOf(historyShape) }, ...notFound },
       handle({ params }) {
         const view = backend.view()
@@ -82,7 +83,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/stopped-jobs',
-      summary: 'Jobs that were stopped, while they are kept; by id',
+      summary: 'List recently stopped jobs',
       query: paging,
       answers: { 200: { shape: listOf(stoppedShape) } },
       handle({ query, request }) {
@@ -102,7 +103,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/stopped-jobs/:id',
-      summary: 'A job that was stopped, with the spec that ran last, to submit it again',
+      summary: 'Get a stopped job with its last spec',
       answers: { 200: { shape: wholeShape }, ...notFound },
       handle({ params }) {
         const view = backend.view()

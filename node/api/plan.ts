@@ -134,13 +134,13 @@ export function planRoutes(backend: Backend): Route[] {
     route({
       ...common,
       path: '/v1/jobs/:id/plan',
-      summary: 'What submitting this job would do; nothing is changed',
+      summary: 'Show what submitting this job would change (dry run)',
       handle: ({ params, body, request }) => plan(specOf(params.id!, body), request),
     }),
     route({
       ...common,
       path: '/v1/plan',
-      summary: 'The same for a job that has its id in it, as in a job file',
+      summary: 'Dry run for a job file that contains its id',
       handle: ({ body, request }) => plan(body, request),
     }),
   ]

@@ -135,7 +135,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/secrets',
-      summary: 'All secrets, by name: who set them and when, and never their values',
+      summary: 'List secrets with their authors and times, without values',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(secretShape) } },
       handle({ query, request }) {
@@ -150,7 +150,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/secrets/:name',
-      summary: 'One secret: who set it and when; the ETag is its version, for If-Match',
+      summary: 'Get the metadata of a secret. The ETag is its version, for If-Match',
       answers: { 200: { shape: secretShape }, 404: problem },
       handle({ params, request, reply }) {
         const view = viewFor(backend, request)
@@ -167,7 +167,7 @@ function setRoute(backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/secrets/:name',
-    summary: 'Set a secret. Tasks that run keep the value that they began with',
+    summary: 'Set a secret. Running tasks keep the value that they started with',
     query: copies,
     headers: { ...ifMatch, ...ifNoneMatch },
     body: secretValueShape,
@@ -211,7 +211,8 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/secrets/:name',
-    summary: 'Delete a secret. Tasks that run keep its value; none starts that names it',
+    summary:
+      'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
     query: copies,
     headers: ifMatch,
     answers: { 200: { shape: deletedShape }, ...unwritten, 404: problem },

@@ -211,7 +211,7 @@ export function allRoutes(backend: Backend, sources: RouteSources): Route[] {
   const openapi = route({
     method: 'GET',
     path: '/openapi.json',
-    summary: 'This description',
+    summary: 'The OpenAPI document',
     answers: { 200: { mediaType: 'application/json' } },
     handle: () => description,
   })

@@ -98,7 +98,7 @@ export function serviceRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/services',
       forTasks: true,
-      summary: 'All services and their endpoints, as the replicated state has them',
+      summary: 'List services and their endpoints, from the replicated state',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(serviceShape) } },
       handle({ query, request }) {
@@ -118,7 +118,7 @@ export function serviceRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/services/http_sd',
       forTasks: true,
-      summary: 'All endpoints for TCP, as Prometheus asks for them with `http_sd_configs`',
+      summary: 'List TCP endpoints for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
       handle: ({ request }) =>
         targetsOf(viewFor(backend, request).services(), nodeNames(backend.view())),
@@ -148,8 +148,7 @@ function serviceRoute(backend: Backend): Route {
     path: '/v1/services/:name',
     forTasks: true,
     summary:
-      'One service: its endpoints, found with the DHT where that answers in time. The name may also be that in DNS, ' +
-      'or the address',
+      'Get the endpoints of a service by name, DNS name or virtual IP. Uses the DHT if it answers in time',
     query: {
       watch: flag(
         'Send it as a server-sent event, and again after each change, until the client leaves.',

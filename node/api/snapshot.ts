@@ -14,7 +14,7 @@ export function snapshotRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/snapshot',
-      summary: 'The whole state: nodes, jobs with their history, allocations, all records',
+      summary: 'Get the whole state: nodes, jobs with their history, allocations and all records',
       answers: { 200: { mediaType: 'application/json' } },
       endless: true,
       handle({ reply }) {

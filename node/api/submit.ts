@@ -50,8 +50,7 @@ function createRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs',
-    summary:
-      'Submit a job. With ?upsert=true it may replace one; without, another content is a 409',
+    summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
     query: { ...copies, upsert: flag('Replace the job when it is there with another content.') },
     headers: ifMatch,
     body: jobSpecShape,
@@ -74,7 +73,7 @@ function replaceRoute(backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/jobs/:id',
-    summary: 'Replace a job; only the version of If-Match, where it is given',
+    summary: 'Replace a job. With If-Match, only that version is replaced',
     query: copies,
     headers: { ...ifMatch, ...ifNoneMatch },
     body: jobSpecShape,
@@ -93,7 +92,7 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/jobs/:id',
-    summary: 'Delete a job and stop all that runs of it',
+    summary: 'Delete a job and stop its instances',
     query: copies,
     headers: ifMatch,
     answers: { 200: written, ...notFound, 409: { shape: problemShape } },
@@ -134,7 +133,7 @@ function scaleRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/scale',
-    summary: 'Change how many instances a job has, and nothing else of it',
+    summary: 'Set the number of instances of a job',
     query: copies,
     headers: ifMatch,
     body: countShape,

@@ -91,7 +91,8 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/stats',
-      summary: 'What the tasks use now, in millicores and MiB, and with `since` what they used',
+      summary:
+        'Get the current usage of the tasks in millicores and MiB, and with `since` its history',
       query: { since: time('Also what was noted every 30 s since then, for a day at most.') },
       answers: { 200: { shape: statsShape }, ...elsewhere },
       async handle({ params, query, request, reply }) {
@@ -104,7 +105,7 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/usage',
-      summary: 'What all running allocations use now, in millicores and MiB',
+      summary: 'Get the current usage of all running allocations, in millicores and MiB',
       query: {
         job: name('Only those of this job.'),
         folder,
@@ -126,7 +127,7 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/:id/usage',
-      summary: 'What all tasks of a node together have used in the last day',
+      summary: 'Get the total usage of the tasks of a node over the last day',
       query: { since: time('Only since then.') },
       answers: { 200: { shape: courseShape }, ...elsewhere },
       handle({ params, query, request, reply }) {

@@ -105,7 +105,7 @@ function listRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/volumes',
-    summary: 'All volumes, by job, slot and name',
+    summary: 'List volumes',
     query: { ...paging, folder, job: name('Only those of this job.') },
     answers: { 200: { shape: listOf(volumeShape) } },
     handle({ query, request }) {
@@ -130,8 +130,7 @@ function moveRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/move',
-    summary:
-      'Take a volume, and the others of its slot, to another node. The instance stops, and goes on there with its data',
+    summary: 'Move all volumes of an instance to another node. The instance restarts there',
     query: copies,
     body: { name: 'VolumeMove', schema: moveSchema },
     answers: { 200: { shape: writtenShape }, 404: problem, 409: problem, 503: problem },
@@ -157,7 +156,7 @@ function giveRoute(backend: Backend): Route {
     method: 'POST',
     path: '/v1/volumes/:id/give',
     summary:
-      'Give a volume that no instance uses to the same slot of another job, which need not be there yet',
+      'Reassign an unused volume to the same instance index of another job, which need not exist yet',
     body: { name: 'VolumeGift', schema: giftSchema },
     answers: {
       200: { shape: writtenShape },
@@ -219,8 +218,7 @@ function recoverRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/recover',
-    summary:
-      'Give up a volume whose node or directory is lost. Its slot continues from the newest copy, if that is intact',
+    summary: 'Recover a lost volume from its newest snapshot, if that is intact',
     query: copies,
     answers: {
       200: { shape: writtenShape },
@@ -246,7 +244,7 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/volumes/:id',
-    summary: 'Delete a volume with all that is in it. No instance may use it',
+    summary: 'Delete an unused volume and its data',
     query: {
       ...copies,
       force: flag('Also if its node is gone, and an instance may still use it there.'),

@@ -29,7 +29,7 @@ export function neededFilesRoute(files: FetchesFiles): Route {
   return route({
     method: 'POST',
     path,
-    summary: 'Let this node get, check and unpack the files of a task that will come soon',
+    summary: 'Prefetch, verify and unpack the artifacts of a task on this node',
     body: neededShape,
     answers: { 200: { shape: fetchedShape }, 422: problem, 502: problem },
     endless: true,

@@ -55,7 +55,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
     route({
       method: 'PUT',
       path: '/v1/artifacts/:sha256',
-      summary: 'Give a file to the cluster. A task that names its SHA-256 gets it',
+      summary: 'Upload an artifact. Tasks refer to it by its SHA-256',
       query: copies,
       upload: fileType,
       answers: { 200: { shape: keptShape }, 415: problem, 422: problem, 507: problem },
@@ -74,8 +74,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
     route({
       method: 'POST',
       path: '/v1/artifacts/:sha256/fetch',
-      summary:
-        'A file by its SHA-256. The node gets it first if it has to, and sends it as it comes',
+      summary: 'Download an artifact. The node fetches and streams it if it has no copy',
       body: fetchShape,
       answers: {
         200: { mediaType: fileType },

@@ -55,7 +55,7 @@ export function autoscaleRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/autoscale',
-    summary: 'The load of a job with autoscale, its bounds, and why its count last changed',
+    summary: 'Get the load and bounds of an autoscaled job, and the reason for its last change',
     answers: {
       200: { shape: { name: 'Autoscale', schema: autoscaleSchema } },
       404: { shape: problemShape },

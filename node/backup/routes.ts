@@ -31,14 +31,14 @@ export function backupRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/backup',
-      summary: 'All jobs, variables, secrets and manifests. The values of secrets stay sealed',
+      summary: 'Export all jobs, variables, secrets and manifests. Secret values stay encrypted',
       answers: { 200: { shape: { name: 'Backup', schema: backupSchema } } },
       handle: (): Backup => ({ format, at: backend.view().time(), items: itemsOf(backend.view()) }),
     }),
     route({
       method: 'POST',
       path: '/v1/restore',
-      summary: 'Restore one item of a backup, unless there is something of its name already',
+      summary: 'Restore one item of a backup, unless its name exists',
       body: { name: 'BackupItem', schema: itemSchema },
       answers: {
         200: { shape: { name: 'Restored', schema: object({ restored: boolean() }) } },

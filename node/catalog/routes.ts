@@ -77,7 +77,7 @@ export function packageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/packages',
-      summary: 'The packages that come with Starling, with their options',
+      summary: 'List the packages of the catalog, with their options',
       query: paging,
       answers: { 200: { shape: listOf(packageShape) } },
       async handle({ query }) {
@@ -87,7 +87,7 @@ export function packageRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/packages/:name/plan',
-      summary: 'The jobs that a package makes with these options. Nothing is submitted',
+      summary: 'Render the jobs of a package with these options (dry run)',
       body: orderShape,
       bodyIsOptional: true,
       answers: { 200: { shape: installingShape }, 400: problem, 404: problem, 422: problem },

@@ -44,7 +44,7 @@ export function doctorRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: checkupPath,
-      summary: 'What this agent finds on its own machine, and which other nodes it reaches',
+      summary: 'Run diagnostics on this node, and test its connectivity to others',
       answers: { 200: { shape: { name: 'Checkup', schema: checkupSchema } } },
       handle: () => checkUp(backend, settings),
     }),

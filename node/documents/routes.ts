@@ -51,7 +51,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/variables',
-      summary: 'All variables, by name, with their values and the jobs that name them',
+      summary: 'List variables, with their values and the jobs that use them',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(variableShape) } },
       handle({ query, request }) {
@@ -65,7 +65,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/variables/:name',
-      summary: 'One variable',
+      summary: 'Get a variable',
       answers: { 200: { shape: variableShape }, 404: problem },
       handle({ params, request }) {
         const view = viewFor(backend, request)
@@ -77,7 +77,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/variables',
-      summary: 'Set variables by name, and delete those with null. All of it happens, or nothing',
+      summary: 'Set variables atomically; null deletes one',
       query: copies,
       body: changesShape,
       answers: {

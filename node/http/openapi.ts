@@ -26,7 +26,7 @@ export function describeApi(routes: readonly Route[], version: string): Json {
     info: {
       title: 'Starling',
       version,
-      description: 'A data center as one computer. Every agent answers for the whole cluster.',
+      description: 'The HTTP API of Starling. Every agent answers for the whole cluster.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     security: [{}, { token: [] }],

@@ -53,7 +53,7 @@ export function ingressRoutes(backend: Backend, settings: IngressSettings | unde
     route({
       method: 'GET',
       path: '/v1/routes',
-      summary: 'The routes that jobs and Ingress objects ask for, and what is wrong with them',
+      summary: 'List the routes of jobs and Ingress objects, with their errors',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf({ name: 'Route', schema: shownSchema }) } },
       async handle({ query, request }) {
@@ -73,7 +73,7 @@ export function ingressRoutes(backend: Backend, settings: IngressSettings | unde
       method: 'GET',
       path: '/v1/routes/config',
       summary:
-        'The routes and their healthy instances, as the configuration of a proxy. It has no certificate in it',
+        'Export the routes and their healthy instances as a proxy configuration, without certificates',
       query: {
         proxy: oneOf(
           ['haproxy', 'caddy', 'nginx', 'traefik'],

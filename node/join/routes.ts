@@ -79,7 +79,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'POST',
       path: '/v1/join-tokens',
-      summary: "Make a token for which new machines get the cluster's key. It is told only here",
+      summary: 'Create a join token. Its value is returned only once',
       query: copies,
       body: { name: 'JoinTokenWish', schema: wishSchema },
       bodyIsOptional: true,
@@ -101,7 +101,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'GET',
       path: '/v1/join-tokens',
-      summary: 'All join tokens, by id, with the machines that have used them',
+      summary: 'List join tokens, with the nodes that used them',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'JoinToken', schema: listedSchema }) } },
       handle: ({ query }) =>
@@ -115,7 +115,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/join-tokens/:id',
-      summary: 'Revoke a join token. The machines that have used it stay members',
+      summary: 'Revoke a join token. Nodes that used it stay in the cluster',
       query: copies,
       answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
       async handle({ params, query }) {

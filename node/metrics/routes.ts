@@ -22,7 +22,7 @@ export function metricsRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/nodes/http_sd',
       forTasks: true,
-      summary: 'All agents, as Prometheus asks for them with `http_sd_configs`',
+      summary: 'List agents for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
       handle({ request }) {
         const targets = [request.headers.host ?? 'localhost']
@@ -39,7 +39,7 @@ export function metricsRoutes(backend: Backend): Route[] {
       method: 'GET',
       path: '/v1/nodes/:id/metrics',
       forTasks: true,
-      summary: 'What the agent of a node answers at /metrics',
+      summary: 'Get the Prometheus metrics of another node',
       answers: { 200: { mediaType: 'text/plain' }, 404: problem, 502: problem },
       async handle({ params, request, reply }) {
         const member = findNode(backend.view(), params.id!).id

@@ -36,7 +36,7 @@ export class OutletMount {
     return route({
       method: 'POST',
       path: '/v1/webhooks/:name/events',
-      summary: 'Only for other agents: keep these events of a webhook, and tell which are settled',
+      summary: 'Internal: store the events of a webhook, and report which are settled',
       body: offerShape,
       answers: { 200: { shape: settledShape }, 404: { shape: problemShape } },
       handle: ({ params, body, request }) => {

@@ -55,7 +55,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/quotas',
-      summary: 'The quotas by folder, with what is used of them, and whether preemption is on',
+      summary: 'List quotas with their usage, and whether preemption is enabled',
       answers: { 200: { shape: quotasShape } },
       handle({ request }): Quotas {
         const { isPreempting, quotas } = viewFor(backend, request).quotas()
@@ -65,7 +65,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/quotas/:name',
-      summary: 'Set the whole quota of a folder. A lower limit stops nothing that runs',
+      summary: 'Replace the quota of a folder. A lower limit stops no running instance',
       query: copies,
       body: { name: 'QuotaSpec', schema: submittedQuotaSchema },
       answers: withBody,
@@ -86,7 +86,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/preemption',
-      summary: 'Say whether jobs that find no room stop instances that have a lower priority',
+      summary: 'Enable or disable preemption',
       query: copies,
       body: { name: 'PreemptionSwitch', schema: switchSchema },
       answers: withBody,

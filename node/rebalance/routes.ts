@@ -25,14 +25,14 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/rebalance',
-      summary: 'How far the newest rebalance is, and whether the cluster rebalances by itself',
+      summary: 'Get the progress of the latest rebalance, and the automatic settings',
       answers: { 200: status },
       handle: () => toStatus(backend.view()),
     }),
     route({
       method: 'POST',
       path: '/v1/rebalance/plan',
-      summary: 'The moves that a rebalance would make. Nothing is changed',
+      summary: 'List the moves of a rebalance (dry run)',
       body: { name: 'RebalanceOptions', schema: optionsSchema },
       bodyIsOptional: true,
       answers: {
@@ -47,7 +47,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'POST',
       path: '/v1/rebalance',
-      summary: 'Begin a rebalance. `rebalance` is null if nothing has to move',
+      summary: 'Start a rebalance. `rebalance` is null if nothing has to move',
       body: { name: 'RebalanceWish', schema: wishSchema },
       bodyIsOptional: true,
       answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
@@ -56,7 +56,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/rebalance',
-      summary: 'Let no further move begin. Those that are under way are finished',
+      summary: 'Cancel the rebalance. Moves in progress are completed',
       answers: { 200: status, 404: problem, 503: problem },
       handle: () => write(backend, { type: 'cancel-rebalance', copies: null }),
     }),
@@ -70,7 +70,7 @@ function automaticRoutes(backend: Source): Route[] {
     route({
       method: 'PUT',
       path: '/v1/rebalance/automatic',
-      summary: 'Let the cluster rebalance by itself, with these options',
+      summary: 'Enable automatic rebalancing with these options',
       body: { name: 'AutomaticRebalance', schema: policySchema },
       bodyIsOptional: true,
       answers: { 200: status, 422: problem, 503: problem },
@@ -80,7 +80,7 @@ function automaticRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/rebalance/automatic',
-      summary: 'Let no further rebalance begin by itself',
+      summary: 'Disable automatic rebalancing',
       answers: { 200: status, 503: problem },
       handle: () => write(backend, { ...automate, policy: null }),
     }),

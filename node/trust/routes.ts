@@ -64,15 +64,14 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/keyring',
-      summary: "The name of the cluster's key, and the nodes that do not use it yet",
+      summary: 'Get the name of the cluster key, and the nodes that do not use it yet',
       answers: { 200: { shape: { name: 'KeyStatus', schema: keyStatusSchema } } },
       handle: () => keyStatus(backend.view(), held),
     }),
     route({
       method: 'POST',
       path: '/v1/keyring/rotate',
-      summary:
-        "Replace the cluster's key, and revoke nodes. It waits up to 20 s for all others to follow",
+      summary: 'Rotate the cluster key, and revoke nodes. Waits up to 20 s for the other nodes',
       body: { name: 'RotationWish', schema: wishSchema },
       bodyIsOptional: true,
       answers: {
@@ -91,7 +90,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'PUT',
       path: '/v1/keyring/lock',
-      summary: 'Say whether a machine needs a certificate besides the key',
+      summary: 'Set whether a node needs a certificate in addition to the cluster key',
       body: { name: 'Lock', schema: lockSchema },
       answers: { 200: { shape: writtenShape }, ...problems, 507: problem },
       async handle({ body }) {
@@ -103,7 +102,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/certificates',
-      summary: 'The certificates of nodes, by name, and the nodes that were revoked',
+      summary: 'List node certificates and revoked nodes',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'Certificate', schema: certificateSchema }) } },
       handle: ({ query }) =>

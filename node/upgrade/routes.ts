@@ -30,14 +30,14 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
     route({
       method: 'GET',
       path: '/v1/upgrade',
-      summary: 'The version of each node, and how far the last upgrade is',
+      summary: 'Get the version of each node, and the progress of the latest upgrade',
       answers: { 200: status },
       handle: () => present(upgradeIn(backend.view())),
     }),
     route({
       method: 'POST',
       path: '/v1/upgrade',
-      summary: 'Take all agents to a version. `upgrade` is null if those that are here have it',
+      summary: 'Upgrade all agents. `upgrade` is null if all reachable agents have that version',
       body: { name: 'UpgradeWish', schema: wishSchema },
       answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
       handle: async ({ body }) =>
@@ -46,7 +46,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
     route({
       method: 'DELETE',
       path: '/v1/upgrade',
-      summary: 'Let no further node begin. Those that try the new version finish that',
+      summary: 'Cancel the upgrade. Nodes that have started it complete it',
       answers: { 200: status, 404: problem, 503: problem },
       async handle() {
         const upgrade = upgradeIn(backend.view())

@@ -35,8 +35,7 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/volumes/:id/archive',
-    summary:
-      'All that is in a volume, as a tar archive. Files that are written meanwhile may be half old and half new',
+    summary: 'Download a volume as a tar archive. Concurrent writes may make it inconsistent',
     query: {
       force: flag('Also if it is an old copy, whose slot has gone on with another volume.'),
     },
@@ -67,8 +66,7 @@ function restoreRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/volumes/:id/archive',
-    summary:
-      'Replace all that is in a volume by what is in a tar archive, plain or with gzip. No instance may use it',
+    summary: 'Replace the data of an unused volume with a tar archive, plain or gzip',
     upload: archiveType,
     answers: { 200: { shape: copyShape }, 415: problem, ...problems },
     endless: true,
@@ -97,7 +95,7 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/volume-copies/:id',
-    summary: 'Agents copy volumes to each other with this, before a slot moves',
+    summary: 'Internal: receive a volume that moves to this node',
     upload: archiveType,
     answers: { 200: { shape: copyShape }, 415: problem, ...problems },
     endless: true,

@@ -24,8 +24,7 @@ export function whatIfRoutes(backend: Backend): Route[] {
       method: 'POST',
       path,
       summary:
-        'What would happen if nodes were lost or added, or jobs changed; nothing is changed. JSON lines tell the ' +
-        'progress, and the last one has the result or a problem',
+        'Predict the effect of changes. JSON lines report progress, and the last one has the result or an error',
       body: whatIfShape,
       answers: {
         200: { mediaType: jsonLinesType, lines: predictionLineShape },

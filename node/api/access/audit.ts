@@ -42,7 +42,7 @@ export function auditRoute(backend: Backend, log: AuditLog): Route {
   return route({
     method: 'GET',
     path: '/v1/audit',
-    summary: 'The last writes, shells, copies and refusals on all nodes, the oldest first',
+    summary: 'Get the audit log of all nodes, oldest first',
     query: {
       tail: wholeNumber(1, tailMax, `So many of the last ones; ${tailDefault} unless given.`),
       since: time('Only those since then.'),

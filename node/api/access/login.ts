@@ -140,7 +140,7 @@ export function loginRoutes(backend: Source, audit: AuditLog, settings?: LoginSe
   const offer = route({
     method: 'GET',
     path: '/v1/login',
-    summary: 'The provider of OpenID Connect at which people log in, or null',
+    summary: 'Get the OpenID Connect provider, or null',
     open: true,
     answers: { 200: { shape: { name: 'LoginOffer', schema: offerSchema } } },
     handle: (): LoginOffer => ({ issuer: settings?.issuer ?? null }),
@@ -153,8 +153,7 @@ function browserRoutes(logins: Logins): Route[] {
     route({
       ...common,
       path: '/v1/login/browser',
-      summary:
-        'Begin a login: where the browser has to go, and what the page has to keep meanwhile',
+      summary: 'Start a browser login. Returns the authorization URL and the state to keep',
       body: { name: 'LoginPage', schema: pageSchema },
       answers: { 200: { shape: { name: 'LoginDeparture', schema: departureSchema } }, ...problems },
       async handle({ body }): Promise<Departure> {
@@ -164,7 +163,7 @@ function browserRoutes(logins: Logins): Route[] {
     route({
       ...common,
       path: '/v1/login/browser/token',
-      summary: 'Finish a login with the address at which the browser has come back',
+      summary: 'Finish a browser login with its redirect URL',
       body: { name: 'LoginReturn', schema: returnSchema },
       answers: { 200: { shape: newTokenShape }, ...problems },
       async handle({ body, request }) {
@@ -183,14 +182,14 @@ function deviceRoutes(logins: Logins): Route[] {
     route({
       ...common,
       path: '/v1/login/device',
-      summary: 'Begin a login of a command line: where the person has to enter which code',
+      summary: 'Start a device login. Returns the verification URL and the user code',
       answers: { 200: { shape: { name: 'DeviceLogin', schema: deviceSchema } }, ...problems },
       handle: async (): Promise<DeviceLogin> => (await logins.provider()).beginAsDevice(),
     }),
     route({
       ...common,
       path: '/v1/login/device/token',
-      summary: 'Finish that login. The answer is 202 as long as the person has not confirmed it',
+      summary: 'Finish a device login. Returns 202 until the user has confirmed it',
       body: { name: 'DevicePoll', schema: pollSchema },
       answers: {
         200: { shape: newTokenShape },

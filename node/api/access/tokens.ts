@@ -85,7 +85,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/tokens',
-      summary: 'All access tokens, by id. Those that have ended are kept for a day at least',
+      summary: 'List access tokens. Expired ones are kept for at least a day',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'Token', schema: listedSchema }) } },
       handle({ query, request }) {
@@ -98,7 +98,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/tokens/:id',
-      summary: 'Revoke an access token, and those that were made with it',
+      summary: 'Revoke an access token, and all tokens that were created with it',
       query: copies,
       answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
       async handle({ params, query, request }) {
@@ -112,7 +112,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/whoami',
-      summary: 'What the token of this request allows',
+      summary: "Get the permissions of this request's token",
       answers: { 200: { shape: { name: 'Caller', schema: callerSchema } } },
       handle({ request }): ShownCaller {
         const caller = callerOf(request)
@@ -127,7 +127,7 @@ function createRoute(backend: Source): Route {
     method: 'POST',
     path: '/v1/tokens',
     summary:
-      'Make a token with a role, for some folders or the whole cluster. It is told only here',
+      'Create an access token for some folders or the whole cluster. Its value is returned only once',
     query: copies,
     body: { name: 'TokenWish', schema: wishSchema },
     answers: {

@@ -66,7 +66,7 @@ export function engineRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/images',
-      summary: 'What an image says of itself, such as the ports that it exposes',
+      summary: 'Inspect an image, for example for its exposed ports',
       query: { image: name('Its name.'), pull: flag('Pull it if the node does not have it.') },
       answers: { 200: { shape: imageShape }, ...problems },
       handle(asked) {
@@ -79,8 +79,7 @@ export function engineRoutes(backend: Backend): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/nodes/:id/engine-volumes/:name',
-      summary:
-        'Delete a volume of the Docker engine, and the stopped containers of the node that have it',
+      summary: "Delete a Docker volume, and the node's stopped containers that use it",
       answers: { 200: { shape: deletedShape }, ...problems },
       handle: (asked) =>
         atNode(asked, deleteTimeoutMs, async (own) => {

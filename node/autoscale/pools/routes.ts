@@ -47,8 +47,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
     route({
       method: 'GET',
       path: '/v1/pools',
-      summary:
-        "The pools of this agent's --pools: the machines that they lack, and their empty nodes",
+      summary: 'List the node pools of this agent, with their missing and empty nodes',
       answers: { 200: { shape } },
       handle: (): ShownPools => {
         if (scaler === undefined) return { dryRun: true, pools: [], stuck: [], steps: [] }
@@ -59,7 +58,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
     route({
       method: 'POST',
       path: '/v1/pools/plan',
-      summary: 'The same for the pools of a file; nothing is changed',
+      summary: 'Dry run for the node pools of a file',
       body: fileShape,
       answers: { 200: { shape }, 422: { shape: problemShape } },
       handle: ({ body }): ShownPools => {
