@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs, upgrades or removes Starling on a machine with systemd. node/install/README.md explains it.
+# Installs, upgrades or removes Starling on a machine with systemd. docs/operations/install.md explains it.
 set -eu
 usage='usage: sh install.sh [--from DIR|URL] [--format deb|rpm|run] [--unprivileged] [--no-start] [--downgrade] [--SETTING VALUE]...
        sh install.sh --uninstall
@@ -139,7 +139,7 @@ print_hints() {
   if has firewall-cmd; then
     echo '  firewall-cmd --permanent --zone=trusted --add-source=THEIR_NETWORK && firewall-cmd --reload'
   fi
-  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. node/install/firewalls.md has rules against that.'; fi
+  if has dockerd; then echo 'Docker opens the ports of containers to all, past a firewall. docs/operations/firewalls.md has rules against that.'; fi
 }
 
 install_all() {
@@ -186,7 +186,7 @@ uninstall() {
 
 [ "${1:-}" != --help ] || { echo "$usage" && exit; }
 [ "$(uname -s)" = Linux ] ||
-  fail 'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which scripts/release.ts builds (see "In a container" in node/install/README.md).'
+  fail 'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which scripts/release.ts builds (see docs/operations/install.md).'
 [ "$(id -u)" = 0 ] || fail 'run this as root'
 umask 022
 [ "$*" != --uninstall ] || { uninstall; exit; }

@@ -12,7 +12,7 @@ import { existsSync, readFileSync } from 'node:fs'
 const least = [22, 18]
 const needsLinux =
   'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which ' +
-  'scripts/release.ts builds (see "In a container" in node/install/README.md).'
+  'scripts/release.ts builds (see docs/operations/install.md).'
 /** With the Node.js of the dependencies, where there is one. */
 const env = { ...process.env, PATH: `${process.cwd()}/node_modules/.bin:${process.env.PATH}` }
 

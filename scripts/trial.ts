@@ -77,11 +77,13 @@ keys: the cluster's key is rotated and a node is revoked, while a service gets 1
 peers: a member that holds the key attacks an agent in many ways. It fails if the agent ends, takes 300 MiB, stops its
   task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
-  one of them virtual. It needs root, what release.ts needs, and the programs that node/install/README.md names.
+  one of them virtual. It needs root, what release.ts needs, systemd-nspawn, qemu-system-x86_64, qemu-aarch64-static,
+  rpm, dockerd, docker-compose, ansible-playbook, shellcheck, lintian, ansible-lint, terraform, and Ubuntu's keys in
+  /usr/share/keyrings/ubuntu-archive-keyring.gpg.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
 upgrade: four machines under load go from an earlier commit ($BEFORE) to this one and to a made-up next one, and back.
   It fails if a task is restarted, a request fails or a job is lost. It needs root, systemd-nspawn, mmdebstrap and nfpm.
-disasters: a node, a rack, the majority and at last all machines are lost, and the commands of node/install/disasters.md
+disasters: a node, a rack, the majority and at last all machines are lost, and the commands in docs/operations/
   are run as they stand there. It needs root, systemd-nspawn and mmdebstrap. With $REUSE set it takes its last release.
 doctor: a cluster of three machines is broken and mended in many ways, and starling doctor has to name the cause and
   the cure of each. It needs root and nft. $ONLY selects causes by a pattern.

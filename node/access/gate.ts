@@ -1,7 +1,7 @@
 /**
  * Every request passes this gate before its route sees it. The gate asks, in this order: does it come from another web
  * site, whose token is it, has the token asked too often, does its role allow the route, and is what the request is
- * about in its folders. README.md has the rules.
+ * about in its folders. docs/security/access-control.md has the rules.
  */
 
 import type { IncomingMessage } from 'node:http'

@@ -56,7 +56,7 @@ export const networkLimits = {
   dhtProvides: 2,
 } as const
 
-/** What one member may use of this agent. network/peers/README.md says what happens beyond it. */
+/** What one member may use of this agent. docs/security/threat-model.md says what happens beyond it. */
 export const peerLimits = {
   /**
    * Direct messages. A steward places 800 slots a second, with a request and an answer each. The burst is twice what

@@ -6,7 +6,7 @@ import { AgentError } from './errors.ts'
 
 export const needsLinux =
   'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which ' +
-  'scripts/release.ts builds (see "In a container" in node/install/README.md).'
+  'scripts/release.ts builds (see docs/operations/install.md).'
 
 export function requireLinux(): void {
   if (process.platform !== 'linux') throw new AgentError('needs-linux', needsLinux)

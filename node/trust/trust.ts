@@ -1,6 +1,7 @@
 /**
- * Follows what the cluster has decided about its members and its key (README.md): it cuts the links to revoked nodes,
+ * Follows what the cluster has decided about its members and its key: it cuts the links to revoked nodes,
  * takes the steps of a rotation, and mends what two decisions at the same time have left undone.
+ * See docs/security/certificates.md.
  */
 
 import { existsSync } from 'node:fs'

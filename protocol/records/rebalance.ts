@@ -1,6 +1,6 @@
 /**
  * The records of a rebalance. Its plan is a fixed list of moves. Its steward notes how far each of them is, with one
- * character for each move. protocol/rebalance/README.md tells how they work together.
+ * character for each move. docs/operations/drain-and-rebalance.md describes a rebalance.
  */
 import { hashText, hex32 } from '../base/hash.ts'
 import type { AllocationId, JobId, MemberId, Stamp } from '../base/id.ts'

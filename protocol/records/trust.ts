@@ -1,6 +1,6 @@
 /**
  * These records say who belongs to the cluster. The core only replicates them, and the agent acts on them
- * (node/trust/README.md).
+ * (docs/security/certificates.md).
  */
 import { limits } from '../base/limits.ts'
 import { boolean, type Infer, list, natural, object, text } from '../base/schema.ts'

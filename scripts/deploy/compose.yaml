@@ -1,4 +1,4 @@
-# Runs the agent in a container. Its tasks are containers beside it, on the same engine. node/install/README.md explains it.
+# Runs the agent in a container. Its tasks are containers beside it, on the same engine. docs/operations/install.md explains it.
 name: starling
 services:
   agent:

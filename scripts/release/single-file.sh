@@ -15,7 +15,7 @@ unpack() {
 }
 
 if [ "$(uname -s)" != Linux ]; then
-  echo 'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which scripts/release.ts builds (see "In a container" in node/install/README.md).' >&2
+  echo 'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which scripts/release.ts builds (see docs/operations/install.md).' >&2
   exit 1
 fi
 if [ "${1:-}" = --unpack ]; then

@@ -16,7 +16,7 @@ const nodeRemedies = new Map([
   ],
   [
     'engine-rules-missing',
-    `${restartDocker}, and keep the firewall from flushing its rules (node/install/firewalls.md).`,
+    `${restartDocker}, and keep the firewall from flushing its rules (docs/operations/firewalls.md).`,
   ],
   ['engine-bridge-missing', `${restartDocker}, which creates the bridge again.`],
   [

@@ -131,7 +131,7 @@ export function trustFacts(newest: Newest, now: number): Omit<Facts, 'nodes'> {
 }
 
 const findingSchema = object({
-  /** A stable word for scripts. The README lists them. */
+  /** A stable word for scripts. docs/operations/troubleshooting.md lists them. */
   cause: words,
   /** A problem means that something does not work. A warning means that it works, and is at risk. */
   severity: literal('problem', 'warning'),

@@ -45,7 +45,7 @@ function placeOf({ body }: Patient): string {
 }
 
 function openPort(node: Patient): string {
-  return `Let all machines of the cluster reach ${placeOf(node)} by TCP (node/install/firewalls.md).`
+  return `Let all machines of the cluster reach ${placeOf(node)} by TCP (docs/operations/firewalls.md).`
 }
 
 function newIdentity(node: Patient, name: string, namesakes: Patient[]): Finding | undefined {
@@ -118,6 +118,6 @@ function taskPorts(node: Patient, name: string, knocks: Heard): Finding | undefi
   return problem(
     'task-ports-closed',
     `${who} can reach the agent of ${name}, but not port ${failed[0]!.taskPort}, which is for its tasks.`,
-    `Let all machines of the cluster reach its ports ${first} to ${last} (node/install/firewalls.md).`,
+    `Let all machines of the cluster reach its ports ${first} to ${last} (docs/operations/firewalls.md).`,
   )
 }

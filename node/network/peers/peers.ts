@@ -1,6 +1,6 @@
 /**
  * Keeps for each member what it has used of this agent, and its score. Both outlast its connections, so that to dial
- * again gains nothing. README.md says why so little counts against the score.
+ * again gains nothing. docs/security/threat-model.md says why so little counts against the score.
  */
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { peerLimits } from '../../base/limits.ts'

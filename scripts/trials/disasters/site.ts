@@ -11,6 +11,12 @@ import { machineScript } from '../install/bed.ts'
 const preamble = `set -eo pipefail; export PATH=/usr/local/bin:$PATH; cd /trial/disasters
   sh() { command sh "$@" --format run; }`
 
+/** The text under a heading of a page in docs/operations/. It is empty if the page has no such heading. */
+export function sectionOf(page: string, heading: string): string {
+  const sections = readFileSync(join(root, 'docs/operations', page), 'utf8').split('\n## ')
+  return sections.find((each) => each.startsWith(`${heading}\n`)) ?? ''
+}
+
 export class Site {
   readonly #directory: string
   /** The operator types on this machine. */
@@ -38,10 +44,9 @@ export class Site {
     return stdout
   }
 
-  /** Runs a block of commands from a page in node/install/. `block` counts from 0 below the heading. */
+  /** Runs a block of commands from a page in docs/operations/. `block` counts from 0 below the heading. */
   follow(page: string, heading: string, block = 0): string {
-    const sections = readFileSync(join(root, 'node/install', page), 'utf8').split('\n## ')
-    const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? ''
+    const section = sectionOf(page, heading)
     const commands = [...section.matchAll(/^```sh\n(.*?)^```/gms)][block]?.[1]
     assert.ok(commands, `${page} has no block ${block} under "${heading}"`)
     return this.type(commands)

@@ -1,10 +1,9 @@
-/** A cluster loses more and more of its machines, and its operator does what the pages in node/install/ say. */
+/** A cluster loses more and more of its machines, and its operator does what the pages in docs/operations/ say. */
 import assert from 'node:assert/strict'
-import { cpSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { root } from '../../cluster/checkout.ts'
 import { files, shell, withMachines } from '../install/bed.ts'
-import { Site } from './site.ts'
+import { Site, sectionOf } from './site.ts'
 
 const page = `curl -fsS -m 5 "$(starling services | awk '$1 == "web" { print $2 }')/page"`
 const starts = `starling exec db -- sh -c 'cat $VOLUME_DATA/starts'`
@@ -40,17 +39,20 @@ async function begin(site: Site): Promise<void> {
   await site.expect('ledger runs on m5', 'starling ps', runsOn('ledger', '5'))
   site.type('starling uncordon m1 m2 m3 m4 && starling scale web 3 --wait')
   await site.expect('the volume has a copy', 'starling volumes', / ago\n/)
-  assert.match(site.follow('operating.md', 'Sizes'), /^web \d +m[23] → m[145]$/m)
-  assert.match(site.follow('operating.md', 'What to watch'), /nodes: 5 alive/)
+  assert.match(site.follow('sizing.md', 'How many nodes do I need?'), /^web \d +m[23] → m[145]$/m)
+  assert.match(
+    site.follow('monitoring.md', 'Check cluster health from the command line'),
+    /nodes: 5 alive/,
+  )
 }
 
 async function loseNode(site: Site): Promise<void> {
   site.type('starling cordon m2 m3 m4')
   site.destroy(5)
   await site.expect('db waits for its node', 'starling why db', /its volume is on m5/)
-  assert.match(site.follow('disasters.md', 'First, look'), /m5 \(gone\)/)
+  assert.match(site.follow('disaster-recovery.md', 'Assess the damage'), /m5 \(gone\)/)
   await site.expect('ledger moves by itself', 'starling ps', runsOn('ledger', '1'))
-  site.follow('disasters.md', 'A node is gone')
+  site.follow('disaster-recovery.md', 'Recover from a lost node')
   await site.expect('db goes on with its copy', starts, /^m5\nm1\n$/)
   site.type('starling uncordon m2 m3 m4')
   const missed = `curl -s -H "Authorization: Bearer $(starling token --data /var/lib/starling)" \\
@@ -64,9 +66,7 @@ async function loseNode(site: Site): Promise<void> {
 
 /** `starling_node_down` has no values at that time, but its description is there. */
 function namedMetrics(): RegExp {
-  const names = readFileSync(join(root, 'node/install/operating.md'), 'utf8').match(
-    /starling_\w+/g,
-  )!
+  const names = sectionOf('monitoring.md', 'Alert rules').match(/starling_\w+/g)!
   return new RegExp(`^${names.map((name) => `(?=.*# HELP ${name} )`).join('')}`, 's')
 }
 
@@ -75,7 +75,7 @@ async function loseRack(site: Site): Promise<void> {
   const before = ledger()
   site.destroy(2, 3)
   await site.expect('web is whole without the rack', 'starling ps', runsOn('web', '145', 3))
-  site.follow('disasters.md', 'A rack is gone')
+  site.follow('disaster-recovery.md', 'Recover from a lost rack')
   await site.expect('three nodes count', 'starling why ledger', /2 of 3 nodes/)
   assert.equal(ledger(), before)
 }
@@ -84,29 +84,32 @@ async function loseMajority(site: Site): Promise<void> {
   site.destroy(4, 6)
   await site.expect('ledger has stopped', 'starling why ledger', /waits for a quorum/)
   await site.expect('web is whole on the last node', 'starling ps', runsOn('web', '1', 3))
-  site.follow('disasters.md', 'The majority is gone')
+  site.follow('disaster-recovery.md', 'Recover from loss of quorum')
   await site.expect('ledger runs again', 'starling ps', runsOn('ledger', '1'))
 }
 
 async function loseAll(site: Site): Promise<void> {
-  site.follow('operating.md', 'What to back up')
+  site.follow('backup.md', 'What to back up')
   site.moveTo(7, ['backup', 'cluster.key'])
   site.destroy(1)
-  const line = /^sh install\.sh .*/m.exec(site.follow('disasters.md', 'Everything is gone'))![0]
+  const rebuild = (block: number) =>
+    site.follow('disaster-recovery.md', 'Rebuild a cluster from a backup', block)
+  const line = /^sh install\.sh .*/m.exec(rebuild(0))![0]
   site.type(`${line} --name m2`, 8)
   site.type('starling cordon m7')
-  assert.equal(site.follow('disasters.md', 'Everything is gone', 1), 'restored: 1 secret, 3 jobs\n')
+  assert.equal(rebuild(1), 'restored: 1 secret, 3 jobs\n')
   await site.expect('web has its pushed file and its secret', page, /^open sesame\n$/)
   await site.expect('ledger runs in the new cluster', 'starling ps', runsOn('ledger', '2'))
-  site.follow('disasters.md', 'Volumes from a backup')
+  site.follow('disaster-recovery.md', 'Restore volumes from a backup')
   await site.expect('db has its data', starts, /^m5\nm1\nm2\n$/)
   site.type('starling uncordon m7')
 }
 
 async function takeOut(site: Site): Promise<void> {
-  for (const block of [0, 1]) site.follow('operating.md', 'Taking a machine out', block)
+  for (const block of [0, 1])
+    site.follow('drain-and-rebalance.md', 'Drain a node for maintenance', block)
   await site.expect('db is back after a drain', starts, /^m5\nm1\nm2\nm2\n$/)
-  site.follow('operating.md', 'Taking a machine out', 2)
+  site.follow('drain-and-rebalance.md', 'Remove a node from the cluster')
   site.type('command sh install.sh --uninstall', 8)
   await site.expect('db has left with its data', starts, /^m5\nm1\n(m2\n)+m7\n$/)
   await site.expect('the machine no longer counts', 'starling why ledger', /1 of 1 nodes/)

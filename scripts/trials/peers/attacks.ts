@@ -1,4 +1,4 @@
-/** All attacks by a member that holds the key. node/network/peers/README.md has their figures. */
+/** All attacks by a member that holds the key. docs/security/threat-model.md has the limits that they test. */
 import type { Attack } from './attacker.ts'
 import { documentAttacks } from './documents.ts'
 import { libp2pAttacks } from './libp2p.ts'

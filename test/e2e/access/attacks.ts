@@ -1,4 +1,4 @@
-/** The attacks on the API, each with its outcome. node/SECURITY.md tells the same in words. */
+/** The attacks on the API, each with its outcome. docs/security/threat-model.md tells the same in words. */
 import { container, pod, type Sent, type Team, type Teams } from './teams.ts'
 
 /** The tokens of the attackers. */

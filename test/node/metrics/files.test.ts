@@ -10,8 +10,8 @@ import { MeasuredAgents } from './agents.ts'
 
 const files = suite('metrics files')
 
-const textOf = (path: string) => readFileSync(`${root}/node/${path}`, 'utf8')
-const ofPackage = (name: string) => textOf(`catalog/packages/prometheus/${name}`)
+const textOf = (path: string) => readFileSync(`${root}/${path}`, 'utf8')
+const ofPackage = (name: string) => textOf(`node/catalog/packages/prometheus/${name}`)
 
 interface Rule {
   readonly alert: string
@@ -34,9 +34,9 @@ interface Panel {
 const { groups } = parse(ofPackage('alerts.yaml')) as { groups: { rules: Rule[] }[] }
 const rules = groups.flatMap((group) => group.rules)
 const { panels } = JSON.parse(ofPackage('dashboard.json')) as { panels: Panel[] }
-const examples = [...textOf('metrics/README.md').matchAll(/^(?:sum|max|time).*$/gm)].map(
-  ([line]) => line,
-)
+const examples = [
+  ...textOf('docs/operations/monitoring.md').matchAll(/^(?:sum|max|time).*$/gm),
+].map(([line]) => line)
 const queries = [
   ...rules.map(({ expr }) => expr),
   ...panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr)),

@@ -68,8 +68,10 @@ outlets('a wrong file is refused by its field, and none of its secrets is repeat
   }
 })
 
-outlets('the example of the README is valid', () => {
-  const [, example] = /```yaml\n(.*?)```/s.exec(readFileSync('node/outlets/README.md', 'utf8'))!
+outlets('the example of the manual is valid', () => {
+  const [, example] = /```yaml\n(.*?)```/s.exec(
+    readFileSync('docs/operations/exporters.md', 'utf8'),
+  )!
   writeFileSync(join(directory, 'example.yaml'), example!.replace('whsec_…', secret))
   assert.is(readOutlets(join(directory, 'example.yaml')).logs.length, 3)
 })

@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Name this file under `rule_files` of its configuration.
-# README.md beside it says what the metrics mean. `job` is what Prometheus calls the cluster: see `job_name` there.
+# docs/operations/monitoring.md says what the metrics mean. `job` is what Prometheus calls the cluster: see `job_name` there.
 #
 # One agent tells of each job. If that agent goes, nobody does until Prometheus has asked the next one. An alert would end
 # and begin again, so the rules about jobs take the last answer of two minutes. Let Prometheus ask at least once a minute.

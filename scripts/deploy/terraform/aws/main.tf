@@ -1,4 +1,4 @@
-# Makes a cluster on AWS, whose machines find each other by a tag. node/install/README.md explains the steps.
+# Makes a cluster on AWS, whose machines find each other by a tag. docs/operations/install.md explains the steps.
 terraform {
   required_version = ">= 1.9"
   required_providers {

@@ -1,5 +1,5 @@
 # Makes a cluster on DigitalOcean. Its machines join by addresses, because each would need a token of the account to
-# find the others by a tag. node/install/README.md explains the steps.
+# find the others by a tag. docs/operations/install.md explains the steps.
 terraform {
   required_version = ">= 1.9"
   required_providers {
