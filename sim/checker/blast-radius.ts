@@ -5,7 +5,7 @@
  * Instances that began at the same time cannot be stopped by anybody, so they count as one. A node is only blamed for
  * what it can know when it decides: it has to have the records of both instances, and has to know that they were lost.
  * If it learned of the first loss only after the second instance began, and other machines failed too, it cannot tell
- * the two losses from one outage. They count as one then (protocol/placement/quarantine/README.md, "Innocent jobs").
+ * the two losses from one outage. They count as one then (docs/guides/rolling-updates.md, "Unrelated outages").
  */
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import { type Condition, conditions } from '../base/condition.ts'

@@ -1,4 +1,4 @@
-/** The full names in DNS of what is in the cluster. The README has examples. */
+/** The full names in DNS of what is in the cluster. docs/guides/service-discovery.md has examples. */
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 
 export const domain = 'starling'

@@ -1,6 +1,6 @@
 /**
  * Judges a version by the nodes that were lost with its unproven instances. The first loss puts it on probation, and
- * the second reverts or quarantines it. README.md in this directory has the reasons.
+ * the second reverts or quarantines it. docs/guides/rolling-updates.md has the reasons.
  */
 import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isLive, isProven } from '../../records/allocation.ts'

@@ -81,7 +81,8 @@ async function underWay(work: Promise<unknown>, isUnderWay: () => boolean): Prom
 
 /** It runs the program of the manual. */
 function countOnSpark(bed: Bed, directory: string): Promise<string> {
-  const manual = readFileSync(new URL('../../../node/catalog/data.md', import.meta.url), 'utf8')
+  const page = new URL('../../../docs/guides/data-services.md', import.meta.url)
+  const manual = readFileSync(page, 'utf8')
   bed.write('words.py', /```python\n(.*?)```/s.exec(manual)![1]!)
   const parts = '--conf spark.sql.files.maxPartitionBytes=12m'
   return bed.run(

@@ -169,12 +169,12 @@ packages('a file that is no package says what is wrong with it', () => {
 })
 
 packages('each package makes jobs that an agent takes, those of the manual, too', async () => {
-  const manual = readFileSync('node/catalog/README.md', 'utf8')
+  const manual = readFileSync('docs/guides/packages.md', 'utf8')
   const template = readFileSync('node/catalog/template.yaml', 'utf8').replaceAll('NAME', 'mine')
   const example = /```yaml\n(package: hello\n[\s\S]*?)```/.exec(manual)![1]!
   const all = await listPackages()
   assert.ok(all.length > 0)
-  const others = [readPackage('README.md', example), readPackage('template.yaml', template)]
+  const others = [readPackage('packages.md', example), readPackage('template.yaml', template)]
   for (const each of [...others, ...all]) {
     for (const job of render(each, each.package, {}).jobs) {
       const checked = check(submittedJobSchema, job)
