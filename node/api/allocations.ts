@@ -186,7 +186,7 @@ function execRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/allocations/:id/exec',
-    summary: `Run a command beside a task, over a WebSocket with the protocol ${channelProtocol}`,
+    summary: `Run a command in a task, over a WebSocket with the protocol ${channelProtocol}`,
     query: {
       task: name('The first task unless given.'),
       command: texts('The command and its arguments, one after the other; a shell unless given.'),

@@ -56,7 +56,7 @@ export function fileRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/files',
-      summary: `What is at a path of a running task, as a tar archive; ${reportTrailer} tells what is missing`,
+      summary: `Download a path of a running task as a tar archive. ${reportTrailer} names omitted files`,
       query,
       answers: { 200: { mediaType: archiveType }, ...problems },
       endless: true,

@@ -37,7 +37,7 @@ export function doctorRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/doctor',
-      summary: `What is wrong with the cluster, and what to do. Up to ${examinedMax} agents examine their machines`,
+      summary: `Run diagnostics on up to ${examinedMax} nodes, and suggest fixes`,
       answers: { 200: { shape: { name: 'DoctorReport', schema: reportSchema } } },
       handle: ({ reply }) => examine(sources, signalOf(reply)),
     }),

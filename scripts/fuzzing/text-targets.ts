@@ -27,16 +27,12 @@ export const jobFiles = () =>
   files('node/job-file/examples/*.yaml').flatMap((file) =>
     splitDocuments(file).map(({ text }) => text),
   )
-/** The examples of the reference have the fields that those of the command line lack. */
+/** The examples of the guides have the fields that those of the command line lack. */
 const documentedJobs = () =>
-  files('{README.md,node/jobs.md}')
+  files('docs/guides/*.md')
     .flatMap((page) => [...page.matchAll(/^```yaml\n(.*?)^```/gms)])
+    .filter(([, text]) => /^id:/m.test(text!))
     .flatMap(([, text]) => splitDocuments(text!).map((each) => parse(each.text)))
-    .map((fields) => ({
-      id: 'web',
-      tasks: [{ name: 'main', process: { command: ['true'] } }],
-      ...fields,
-    }))
 const jobs = () => asJson(...jobFiles().map((text) => parse(text)), ...documentedJobs())
 const ofRequest = { isRefusal: oneOf(RequestProblem) }
 

@@ -1,10 +1,11 @@
 /**
- * Makes node/jobs.md, the reference of the job file for people, from the schema of a job. Each object has a section,
+ * Generates the reference of the job file from the schema of a job. Each object has a section,
  * and each field an entry with its type, its default, what it does, and an example.
  */
 import { stringify } from 'yaml'
 import { exampleNamed } from '../../node/job-file/examples.ts'
 import type { JsonSchema } from '../../protocol/base/schema.ts'
+import { fenced, page } from './markdown.ts'
 
 interface Section {
   /** Such as `tasks.docker`; empty for the job itself. */
@@ -12,60 +13,37 @@ interface Section {
   readonly schema: JsonSchema
 }
 
-const remake = 'REWRITE=1 node --no-warnings test/scripts/reference/job-reference.test.ts'
-
 export function jobReference(schema: JsonSchema): string {
   const sections = sectionsOf({ path: '', schema })
-  return [introduction, ...examples, fieldsIntroduction, ...sections.map(describeSection)].join(
-    '\n',
-  )
+  return page('Job file reference', 'the job schema in protocol/records/job/', [
+    introduction,
+    ...sections.map(describeSection),
+    '## Example files',
+    ...examples,
+  ])
 }
 
-const introduction = `# The job file
+const introduction = `A job file in YAML or JSON says what runs, how many instances it has, and on which nodes. The guide
+[Jobs](../guides/jobs.md) introduces it, and \`starling run --example service\` prints [a file to start from](#example-files).
 
-<!-- This file is made from the schema of a job, protocol/records/job/. After a change there:
-${remake} -->
+Editors with the YAML language server complete and validate the fields. The first line of each example names the JSON
+Schema, which every agent serves at \`/v1/job-schema.json\`.
 
-A job says what runs, how often, and on which nodes. Write it in YAML or JSON.
+## Fields
 
-\`\`\`
-starling run --example service > web.yaml    # a file to start from; also batch, system and secret
-starling plan web.yaml                       # what it would change
-starling run web.yaml --wait                 # submits it, and waits until it has proved to be healthy
-\`\`\`
-
-A YAML file can have several jobs, with a line \`---\` between them. They are submitted in this order. If one is
-not valid, none is submitted.
-
-Editors with the YAML language server complete the fields, explain them, and mark what is wrong. They find the schema by
-the first line of the examples. Any agent serves it, and [job.schema.json](job.schema.json) is the same.
+A field is optional unless it is marked _required_. A _duration_ is a whole number with a unit: \`500ms\`, \`10s\`,
+\`5m\` or \`1h\`. Names consist of lower-case letters, digits, dots and dashes. Values that only the node knows are
+[placeholders](../guides/jobs.md#placeholders-and-environment-variables), such as \`{starling.port.http}\`.
 `
 
-const examples = [
-  [
-    'A service',
-    'Web servers that are checked, found by name, and replaced one after the other.',
-    'service',
-  ],
-  [
-    'A batch',
-    'Work that comes to an end. The same job again is no new work: stop it first, or change it.',
-    'batch',
-  ],
-  ['A batch with parameters', 'Work that runs each time that somebody dispatches it.', 'dispatch'],
-  ['A schedule', 'Work that runs at its times. Each time is a run of its own.', 'schedule'],
-  ['A schedule after another', 'Work that follows each run of other jobs.', 'chain'],
-  ['A system job', 'Something that every node needs.', 'system'],
-].map(
-  ([title, text, name]) => `## ${title}\n\n${text}\n\n\`\`\`yaml\n${exampleNamed(name!)}\`\`\`\n`,
-)
-
-const fieldsIntroduction = `## All fields
-
-A field can be left out unless it says _required_. A _duration_ is a whole number with its unit: \`500ms\`, \`10s\`,
-\`5m\` or \`1h\`. Names consist of lower-case letters, digits, dots and dashes. What only the node knows, such as a free
-port, is written \`{starling.port.http}\`: [the README](../README.md#a-job) has the list.
-`
+const examples = Object.entries({
+  Service: 'service',
+  'Batch job': 'batch',
+  'Parameterized batch job': 'dispatch',
+  'Cron job': 'schedule',
+  'Job that runs after another': 'chain',
+  'System job': 'system',
+}).flatMap(([title, name]) => [`### ${title}`, fenced('yaml', exampleNamed(name))])
 
 /** The object itself, and then all objects within it, in the order of their fields. */
 function sectionsOf(section: Section): Section[] {
@@ -95,7 +73,7 @@ function describeSection({ path, schema }: Section): string {
   const fields = Object.entries(fieldsOf(schema)).map(([name, field]) =>
     describeField(name, field, { path, isRequired: required.includes(name) }),
   )
-  return `### ${path === '' ? 'The job' : path}\n\n${fields.join('\n')}\n`
+  return `### ${path === '' ? 'Top-level fields' : path}\n\n${fields.join('\n')}\n`
 }
 
 function describeField(
@@ -104,7 +82,7 @@ function describeField(
   { path, isRequired }: { path: string; isRequired: boolean },
 ): string {
   const facts = [typeOf(field), isRequired ? '_required_' : defaultOf(field)].filter(Boolean)
-  const section = within(path, name).replaceAll('.', '')
+  const section = within(path, name).replaceAll('.', '').toLowerCase()
   const title = objectIn(field) === undefined ? `**${name}**` : `**[${name}](#${section})**`
   const examples = ((field.examples ?? []) as unknown[]).map(
     (example) => ` Example: \`${inOneLine({ [name]: example })}\``,
@@ -131,10 +109,10 @@ function typeOf(schema: JsonSchema): string {
   if (schema.enum !== undefined) return (schema.enum as readonly string[]).join(' or ')
   if (type === 'integer')
     return Number(maximum) > numberMax ? 'integer' : `integer from ${minimum} to ${maximum}`
-  if (type === 'boolean') return 'true or false'
+  if (type === 'boolean') return 'boolean'
   if (type === 'array') return `list of up to ${schema.maxItems}`
-  if (type === 'object') return schema.properties === undefined ? 'names with values' : 'object'
-  return 'text'
+  if (type === 'object') return schema.properties === undefined ? 'map' : 'object'
+  return 'string'
 }
 
 /** As YAML, without the braces around it. */

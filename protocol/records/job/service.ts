@@ -175,7 +175,7 @@ export const serviceSchema = object({
     30_080,
   ),
   routes: described(
-    'What the [ingress](ingress/README.md) passes on to the healthy instances of this job. An edit restarts nothing.',
+    'The ingress routes to the healthy instances of this job. An edit restarts nothing.',
     optional(list(routeSchema, 16)),
     [{ host: 'shop.example.com', path: '/api' }],
   ),

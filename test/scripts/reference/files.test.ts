@@ -1,23 +1,17 @@
-/** The reference of the job file, and the schema for editors, are what the schema of a job says. */
-import { readFileSync, writeFileSync } from 'node:fs'
+/** The generated pages and the job schema for editors are up to date. */
+import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { jobFileSchema } from '../../../node/job-file/schema.ts'
 import type { JsonSchema } from '../../../protocol/base/schema.ts'
-import { jobReference } from '../../../scripts/reference/job-reference.ts'
+import { generatedFiles } from '../../../scripts/reference/files.ts'
 
 const reference = suite('scripts/reference')
 
-const files = {
-  'node/jobs.md': jobReference(jobFileSchema),
-  'node/job.schema.json': `${JSON.stringify(jobFileSchema, null, 2)}\n`,
-}
-
-for (const [file, wanted] of Object.entries(files))
-  reference(`${file} is up to date`, () => {
-    if (process.env.REWRITE) writeFileSync(file, wanted)
-    const again = `make it again: REWRITE=1 node --no-warnings test/scripts/reference/job-reference.test.ts`
-    assert.is(readFileSync(file, 'utf8'), wanted, `${file} is not what the schema says; ${again}`)
+for (const [file, generate] of Object.entries(generatedFiles))
+  reference(`${file} is up to date`, async () => {
+    const advice = `${file} differs from its source: run node scripts/reference.ts`
+    assert.fixture(readFileSync(file, 'utf8'), await generate(), advice)
   })
 
 reference('every field has a description', () => {

@@ -1,0 +1,16 @@
+/** The generated files, by their paths in the checkout. A test checks that they are up to date. */
+import { jobFileSchema } from '../../node/job-file/schema.ts'
+import { agentReference } from './agent-reference.ts'
+import { apiReference } from './api-reference.ts'
+import { cliReference } from './cli-reference.ts'
+import { jobReference } from './job-reference.ts'
+import { limitsReference } from './limits-reference.ts'
+
+export const generatedFiles: { readonly [path: string]: () => string | Promise<string> } = {
+  'docs/reference/job.md': () => jobReference(jobFileSchema),
+  'docs/reference/cli.md': cliReference,
+  'docs/reference/agent.md': agentReference,
+  'docs/reference/http-api.md': apiReference,
+  'docs/reference/limits.md': limitsReference,
+  'node/job.schema.json': () => `${JSON.stringify(jobFileSchema, null, 2)}\n`,
+}
