@@ -12,7 +12,8 @@ const introduction = `Each setting has one name, and can be given in three ways.
 | Settings file in YAML | \`log-level: debug\` |
 
 \`--config FILE\` or \`STARLING_CONFIG\` names the settings file. An installed agent reads \`/etc/starling/agent.yaml\`.
-\`starling agent --check\` validates the settings and starts nothing. \`GET /v1/settings\` returns those of a running agent.`
+\`starling agent --check\` validates the settings and starts nothing.
+\`GET /v1/settings\` returns those of a running agent.`
 
 const protocolIntroduction = `The settings file can tune the protocol under the key \`protocol\`, for example
 \`protocol: { probeIntervalMs: 2000 }\`. Use the same values on all nodes. The [guarantees](../guarantees.md) and

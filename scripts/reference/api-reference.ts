@@ -15,7 +15,8 @@ interface OpenApi {
   readonly paths: { readonly [path: string]: { readonly [method: string]: Operation } }
 }
 
-const introduction = `Every agent serves the same API, by default at \`http://127.0.0.1:4600\`, and answers for the whole cluster.
+const introduction = `Every agent serves the same API, by default at \`http://127.0.0.1:4600\`,
+and answers for the whole cluster.
 \`GET /openapi.json\` returns the OpenAPI 3.1 document, with the schemas of all requests and responses.
 
 \`\`\`sh

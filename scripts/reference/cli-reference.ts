@@ -14,9 +14,9 @@ const introduction = `Any agent answers for the whole cluster. Every command tha
 | \`--api <url>\` | The agent's address. The default is \`STARLING_API\`, or \`http://127.0.0.1:4600\`. |
 | \`--token <token>\` | The access token. The default is \`STARLING_TOKEN\`. |
 
-The exit code is 0 on success, 1 if the command failed, and 2 if the command line is wrong. \`run --wait\` for a batch job
-returns the exit code of the job, and \`exec\` that of its command. For shell completion, run
-\`source <(starling completion bash)\`; zsh and fish are supported, too.`
+The exit code is 0 on success, 1 if the command failed, and 2 if the command line is wrong.
+\`run --wait\` for a batch job returns the exit code of the job, and \`exec\` that of its command.
+For shell completion, run \`source <(starling completion bash)\`; zsh and fish are supported, too.`
 
 export async function cliReference(): Promise<string> {
   const program = await createCli([], [agentVerbFile])

@@ -23,8 +23,9 @@ export function jobReference(schema: JsonSchema): string {
   ])
 }
 
-const introduction = `A job file in YAML or JSON says what runs, how many instances it has, and on which nodes. The guide
-[Jobs](../guides/jobs.md) introduces it, and \`starling run --example service\` prints [a file to start from](#example-files).
+const introduction = `A job file in YAML or JSON says what runs, how many instances it has, and on which nodes.
+The guide [Jobs](../guides/jobs.md) introduces it, and
+\`starling run --example service\` prints [a file to start from](#example-files).
 
 Editors with the YAML language server complete and validate the fields. The first line of each example names the JSON
 Schema, which every agent serves at \`/v1/job-schema.json\`.
