@@ -171,6 +171,8 @@ export const limits = {
   /** Hadoop has 190 jars. Each takes some 150 B in the record of the job: 256 × 150 B = 38 KiB of 64. */
   artifactsPerTask: 256,
   volumesPerJob: 16,
+  /** Removals of volumes that are repeated when a failed disk works again: 256 × 72 B = 18 KiB. */
+  removalsRemembered: 256,
   /** Why a task ended or an allocation failed: five lines of a terminal, in every member's copy. */
   reasonLength: 400,
   /** Services that one member provides: as many as it can run tasks with a port. */

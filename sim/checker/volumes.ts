@@ -129,7 +129,8 @@ export class VolumeChecker implements VolumeWatcher {
     if (slot === undefined || body === undefined) return
     const { dataset } = directory
     if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenTrialsOf(volume, slot))
-    if (isMadeAgain)
+    // A crash on a full disk brings the record of a deleted volume back, until the deletion arrives again.
+    if (isMadeAgain && !volume.isDeleted)
       this.#complain(
         `${slot.name} starts empty, since the directory of ${this.#nameOf(volume)} is gone`,
       )
@@ -215,11 +216,20 @@ export class VolumeChecker implements VolumeWatcher {
 
   /** Also a slot with two sets of data must not go back to one that its host knows to be the worse. */
   #checkChoice(volume: Tracked, slot: Slot): void {
+    const isAsGood = volume.body!.isUsed || this.#hasProvenSibling(volume)
     for (const [other, { isProven, isRecovered }] of volume.knew ?? []) {
-      if (!isRecovered && (!isProven || volume.body!.isUsed)) continue
+      if (!isRecovered && (!isProven || isAsGood)) continue
       const better = `${isRecovered ? 'the copy of ' : ''}${this.#nameOf(other)}`
       this.#complain(`${slot.name} starts with ${this.#nameOf(volume)}, and not with ${better}`)
     }
+  }
+
+  /** The volumes of one instance belong together. One that has data is not exchanged if another one was healthy. */
+  #hasProvenSibling({ member, body, directory }: Tracked): boolean {
+    const isSibling = (each: Tracked) =>
+      each.member === member && each.body?.allocation === body!.allocation
+    const siblings = directory!.writes > 0 ? [...this.#volumes.values()].filter(isSibling) : []
+    return siblings.some((each) => each.body!.isUsed)
   }
 
   /** A lost volume is replaced once. A second successor would drop all that was written to the first. */
@@ -271,6 +281,7 @@ export class VolumeChecker implements VolumeWatcher {
     if (!copies.some(isKnown)) return 'partitioned'
     // The record of the new volume is what tells people of the loss, unless they have deleted the successor.
     if (body?.follows === undefined) {
+      if (holders.some((each) => this.#hasLostSuccessor(each, slot))) return 'deleted'
       const wasDeleted = [...slot.volumes].some((each) => each.isDeleted && each.body?.follows)
       return wasDeleted && known.some((each) => each.isRecoveryEnded) ? 'deleted' : undefined
     }
@@ -297,6 +308,12 @@ export class VolumeChecker implements VolumeWatcher {
       (this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last))
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
+  }
+
+  /** It was set aside after a recovery, and somebody has deleted or given away the volume that took its place. */
+  #hasLostSuccessor({ isRecovered, body }: Tracked, slot: Slot): boolean {
+    const next = body?.successor && this.#track(body.successor.member, body.successor.volume)
+    return isRecovered === true && next?.body !== undefined && this.#hasLeft(next, slot)
   }
 
   /** Whether the volume was deleted or given to another job, on its own node or after a move. */

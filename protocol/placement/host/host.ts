@@ -249,6 +249,7 @@ export class Host {
       return
     }
     this.allocations.repeatWatches()
+    this.allocations.volumes.removals.repeat(out)
     for (const id of this.#jobs.ended.withPorts())
       out.push({ type: 'release-ports', allocation: id })
   }

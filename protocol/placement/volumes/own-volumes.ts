@@ -38,6 +38,7 @@ import {
 import { volumeIsElsewhere } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
+import { Removals } from './removals.ts'
 
 /** A missing record may also be one whose tombstone has expired. This wait is much shorter than a tombstone's life. */
 const successorWaitMs = 3_600_000
@@ -57,6 +58,7 @@ export interface TakenVolumes {
 }
 
 export class OwnVolumes {
+  readonly removals: Removals
   readonly #context: PlacementContext
   readonly #known: Volumes
   readonly #roster: { readonly committed: Resources }
@@ -71,6 +73,7 @@ export class OwnVolumes {
     this.#context = context
     this.#roster = roster
     this.#known = known
+    this.removals = new Removals(context)
   }
 
   get isEmpty(): boolean {
@@ -338,8 +341,7 @@ export class OwnVolumes {
     const next = this.#known.successorOf(body)
     const successor = next && { successor: { member: next.member, volume: next.id } }
     this.write(id, { leftBehindAt: millisOf(this.#context.stamp(now)), ...successor, ...rest })
-    const key = kinds.volumeDeletion.key(self, id)
-    this.#context.expire([key], this.#context.read(key)!.stamp)
+    this.removals.endDeletion(id)
   }
 
   /** Whether no instance, move or recovery needs the volume any more. */
@@ -364,15 +366,12 @@ export class OwnVolumes {
   #removeUnwanted(id: string, out: EffectSink, isEmpty = false): void {
     const { self } = this.#context
     const body = this.#volumes.get(id)
-    const deletion = kinds.volumeDeletion.key(self, id)
-    const asked = this.#context.read(deletion)
+    const asked = this.#context.read(kinds.volumeDeletion.key(self, id))
     const isDeleted = asked !== undefined && asked.body !== null
     if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
     if (!isDeleted && !isEmpty && !this.#isSuperfluous(body)) return
     this.#volumes.delete(id)
-    this.#context.write(kinds.volume.key(self, id), null)
-    if (isDeleted) this.#context.expire([deletion], asked.stamp)
-    out.push({ type: 'remove-volume', volume: id })
+    this.removals.remove(id, out)
   }
 
   /**

@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Reply } from '../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Agents } from '../worlds/agents.ts'
 import { database, places, second, someone, start } from './volume-cluster.ts'
 
@@ -352,6 +353,45 @@ volumes('a slot starts anew after its recovered volume was moved and then delete
   agents.advance(20 * second)
   assert.is(places(agents).length, 1)
   assert.equal(agents.starts.at(-1)!.archives, [])
+})
+
+/** Deletes the volume at another agent, while the disk of its own node is full. */
+function deleteOnFullDisk(agents: Agents, { member, id: volume }: VolumeView): void {
+  const other = agents.members().find((each) => each !== member)!
+  agents.fillDisk(member, true)
+  agents.ask(other, { type: 'delete-volume', member, volume, isForced: false, copies: null })
+  agents.advance(5 * second)
+  assert.ok(agents.replies.at(-1)!.reply.ok)
+}
+
+volumes('a directory is removed although the write of its deletion has failed', () => {
+  const [agents, old] = begin()
+  stopJob(agents)
+  deleteOnFullDisk(agents, old)
+  agents.fillDisk(old.member, false)
+  agents.advance(10 * second)
+  assert.equal([...agents.removedVolumes], [old.id])
+  assert.equal(volumesOf(agents), [])
+})
+
+volumes('a volume that was deleted on a full disk stays deleted after a power failure', () => {
+  const [agents, old] = begin()
+  const other = agents.members().find((each) => each !== old.member)!
+  stopJob(agents)
+  agents.fillDisk(old.member, true)
+  agents.submit(other, { ...job, id: 'other', count: 0 })
+  agents.advance(2500)
+  deleteOnFullDisk(agents, old)
+  assert.equal([...agents.removedVolumes], [old.id])
+  const key = kinds.volumeDeletion.key(old.member, old.id)
+  const deletion = () => agents.core(other).view().record(key)?.body ?? null
+  assert.ok(deletion(), 'the node will need it again, since its disk still has the old record')
+  agents.powerOff(old.member)
+  agents.fillDisk(old.member, false)
+  agents.start(old.member)
+  agents.advance(30 * second)
+  assert.equal(volumesOf(agents), [])
+  assert.is(deletion(), null)
 })
 
 volumes('the size of a volume is told although it is a small part of its limit', () => {

@@ -64,6 +64,8 @@ export class Agents {
   /** Every start of a task, ever. */
   readonly starts: Start[] = []
   readonly volumes = new VolumeContents()
+  /** The ids of the volumes whose directories were removed. */
+  readonly removedVolumes = new Set<string>()
   readonly network: Network
   /** These members start as with `--join`. */
   readonly joining = new Set<MemberId>()
@@ -332,6 +334,8 @@ export class Agents {
           const isThere = [member, ...this.network.reachableFrom(member)].includes(effect.to)
           this.tell(member, this.volumes.send(member, effect, isThere))
         })
+      case 'remove-volume':
+        return void this.removedVolumes.add(effect.volume)
       case 'stop-agent':
         return this.#after(effect.afterMs, member, () => this.kill(member))
       default:
