@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=http://127.0.0.1:4600/v1/job-schema.json
-# Three copies of a loop that says hello. Submit it with: scripts/starling run scripts/examples/hello.yaml
+# Three instances of a loop that says hello. Submit it with: scripts/starling run scripts/examples/hello.yaml
 id: hello
 count: 3
 tasks:

@@ -6,19 +6,19 @@ tasks:
     process:             # or docker: { image: nginx:1.27 }
       command: [python3, -m, http.server, "{starling.port.http}"]
     ports:
-      - name: http       # a free port of the node; with host: 8080 it is always that one
+      - name: http       # a free host port; add host: 8080 for a fixed one
     env:
       LOG_LEVEL: info
     resources:
       cpu: 100           # millicores: 1000 is one core
       memory: 64         # MiB
     checks:
-      - type: http       # or tcp, or command
+      - type: http       # a health check; other types include tcp and command
         port: http
         path: /
 services:
-  - name: web            # `starling services web` says where its instances are
+  - name: web            # `starling services web` lists its instances
     port: http
 update:
-  canary: 1              # one instance tries a new version next to the old ones; `starling promote web` goes on
-  minHealthyTime: 10s    # an instance of a new version has to be healthy for so long before it replaces an old one
+  canary: 1              # one new instance runs beside the old ones until `starling promote web`
+  minHealthyTime: 10s    # a new instance must be healthy this long before it replaces an old one

@@ -2,8 +2,8 @@
 id: report
 type: batch
 schedule:
-  after: [backup]        # a run begins after each complete run of that job, which has a schedule of its own
-  concurrency: forbid    # no run begins while the one before it goes on
+  after: [backup]        # runs after each successful run of this scheduled job
+  concurrency: forbid    # runs never overlap
 tasks:
   - name: main
     process:
@@ -12,4 +12,4 @@ tasks:
       cpu: 100           # millicores: 1000 is one core
       memory: 32         # MiB
 restart:
-  attempts: 2            # how often each run may be repeated; with 0 its work is never begun twice
+  attempts: 2            # retries per run; with 0, the work never starts twice

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=http://127.0.0.1:4600/v1/job-schema.json
 id: resize
 type: batch
-parameters:              # so it does not run by itself, but each time that somebody dispatches it:
+parameters:              # the job runs only when it is dispatched:
   required: [width]      # `starling dispatch resize --param width=640 --payload list.txt --wait`
   payload: required      # a file of up to 16 KiB
 tasks:
@@ -12,7 +12,7 @@ tasks:
       cpu: 100           # millicores: 1000 is one core
       memory: 32         # MiB
 restart:
-  attempts: 2            # how often each run may be repeated; with 0 its work is never begun twice
+  attempts: 2            # retries per run; with 0, the work never starts twice
 batch:
-  deadline: 1h           # what is not done by then has failed
-  keep: 24h              # how long each run stays after its end, with its logs
+  deadline: 1h           # the job fails if it takes longer
+  keep: 24h              # how long a finished run and its logs are kept

@@ -2,10 +2,10 @@
 id: backup
 type: batch
 schedule:
-  cron: '0 3 * * *'      # minute, hour, day, month, day of the week; or `every: 10m` in its place
+  cron: '0 3 * * *'      # minute, hour, day, month, weekday; or use `every: 10m`
   timezone: Europe/Berlin
-  concurrency: forbid    # a time is skipped while the run before it goes on
-  startDeadline: 1h      # after an outage the newest missed time runs, if it is no later than this
+  concurrency: forbid    # skips a run while the previous one is active
+  startDeadline: 1h      # after an outage, the last missed run may start this late
 tasks:
   - name: main
     process:
@@ -14,4 +14,4 @@ tasks:
       cpu: 100           # millicores: 1000 is one core
       memory: 32         # MiB
 restart:
-  attempts: 2            # how often each run may be repeated; with 0 its work is never begun twice
+  attempts: 2            # retries per run; with 0, the work never starts twice

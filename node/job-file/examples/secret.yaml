@@ -9,7 +9,7 @@ tasks:
     env:
       DB_HOST: db.example.com
       DB_PASSWORD:
-        secret: shop/db  # the task gets the value that the secret has when the task starts
+        secret: shop/db  # the secret is read when the task starts
     resources:
       cpu: 50            # millicores: 1000 is one core
       memory: 16         # MiB

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=http://127.0.0.1:4600/v1/job-schema.json
 id: node-report
-type: system             # one instance on each node, also on those that join later
+type: system             # one instance per node, including nodes that join later
 tasks:
   - name: main
     process:
@@ -8,5 +8,5 @@ tasks:
     resources:
       cpu: 20            # millicores: 1000 is one core
       memory: 16         # MiB
-# constraints:           # only on the nodes that were started with --labels zone=eu-1
+# constraints:           # only on nodes started with --labels zone=eu-1
 #   - { attribute: label.zone, operator: "=", value: eu-1 }

@@ -47,30 +47,27 @@ export const outsideOfTask =
 export const artifactSchema = refine(
   object({
     source: described(
-      'Where the file comes from: a URL, `maven:GROUP:ARTIFACT:VERSION`, `pypi:NAME==VERSION`, `npm:NAME@VERSION`, ' +
-        '`conda:CHANNEL/PLATFORM/FILE`, or `hdfs://NAME/PATH` for a file in an HDFS of this cluster. ' +
-        'If it is left out, the file is one that somebody has given to the cluster with `starling push`.',
+      'A URL, `maven:GROUP:ARTIFACT:VERSION`, `pypi:NAME==VERSION`, `npm:NAME@VERSION`, ' +
+        '`conda:CHANNEL/PLATFORM/FILE`, or `hdfs://NAME/PATH` for an HDFS in this cluster. Omit it for a file ' +
+        'uploaded with `starling push`.',
       optional(sourceSchema),
       'https://example.com/tool-1.2.tar.gz',
     ),
     sha256: described(
-      'The SHA-256 of the file. `starling lock FILE` writes it into the job file. A task never gets a file with ' +
-        'another one.',
+      'The checksum that the file must match. `starling lock FILE` fills it in.',
       digestSchema,
       '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03',
     ),
     unpack: described(
-      'Whether the task gets what is in the archive, and not the archive. If it is left out, it does where the name ' +
-        'of the source ends with `.tar`, `.tar.gz`, `.tgz`, `.tar.xz`, `.zip`, `.whl` or `.conda`. A `.jar` ' +
-        'stays whole.',
+      'Extracts the archive. Default: true if the source ends in `.tar`, `.tar.gz`, `.tgz`, `.tar.xz`, `.zip`, ' +
+        '`.whl` or `.conda`, but not `.jar`.',
       optional(boolean()),
       false,
     ),
     destination: described(
-      "Where the task finds it, within the task's directory, or the working directory of its container. What is in " +
-        'an archive goes into this directory. A file gets this name, or with a `/` at the end goes into this ' +
-        "directory. If it is left out, all goes directly into the task's directory. In a container it may also be an " +
-        'absolute path.',
+      'The file name, or a directory if it ends in `/` or the artifact is unpacked. It is relative to the task ' +
+        "directory or the container's working directory, which is the default. Containers also accept an absolute " +
+        'path.',
       optional(text({ min: 1, max: 1024 })),
       'lib/',
     ),

@@ -27,19 +27,19 @@ const target = integer(1, 100_000_000)
 const percent = integer(1, 100_000, 'percent: write 70 for 70%')
 
 const sourceFields = {
-  target: described('So much of it is for one instance.', target, 20),
+  target: described('The target value per instance.', target, 20),
   service: described(
-    'The service of this cluster that is asked, with its folder.',
+    'The service to query, including its folder.',
     optional(jobIdSchema),
     'shop/broker',
   ),
   port: described(
-    'The name of the port, if the service has several.',
+    'The port name, if the service has several.',
     optional(text({ min: 1, max: 63 })),
     'http',
   ),
   url: described(
-    'A server that is asked in place of a service. A token needs `--host-access` for it.',
+    'A server to query instead of a service. The submitting token needs `--host-access`.',
     optional(
       text({
         max: 512,
@@ -49,9 +49,9 @@ const sourceFields = {
     ),
     'https://metrics.example.com',
   ),
-  user: described('Who asks.', optional(text({ min: 1, max: 256 })), 'monitor'),
+  user: described('The user name.', optional(text({ min: 1, max: 256 })), 'monitor'),
   password: described(
-    'The secret with the password. HTTP gets it as a bearer token if there is no `user`.',
+    'The password secret. Without `user`, HTTP sends it as a bearer token.',
     optional(secretReference),
     { secret: 'shop/monitor' },
   ),
@@ -59,18 +59,14 @@ const sourceFields = {
 
 const queueFields = object({
   ...sourceFields,
-  list: described(
-    'The key of a list in Redis, whose length counts.',
-    optional(text({ min: 1, max: 256 })),
-    'orders',
-  ),
+  list: described('The key of a Redis list.', optional(text({ min: 1, max: 256 })), 'orders'),
   path: described(
-    'A path of HTTP that answers with the length, as a number or in JSON.',
+    'An HTTP path that returns the length as a number or in JSON.',
     optional(text({ max: 512, pattern: /^\/[!-~]*$/, hint: 'must be a path such as /length' })),
     '/api/queues/%2F/orders',
   ),
   field: described(
-    'Where the length is in that JSON. Dots lead into objects and lists.',
+    'The dotted path to the length in that JSON.',
     optional(text({ min: 1, max: 256 })),
     'messages',
   ),
@@ -86,7 +82,7 @@ const queueSchema = refine(queueFields, (queue, path, complain) => {
 
 const queryFields = object({
   promql: described(
-    'The query. It has to give one number. While it gives none, no instance is stopped.',
+    'A query that returns one number. An empty result prevents scaling down.',
     text({ min: 1, max: 2048 }),
     'sum(kafka_consumergroup_lag)',
   ),
@@ -110,15 +106,19 @@ function checkSource(
 }
 
 const periodSchema = object({
-  cron: described('When it begins, as in a crontab.', text({ min: 1, max: 256 }), '0 8 * * 1-5'),
-  for: described('How long it lasts.', duration, '10h'),
+  cron: described(
+    'The start time, as a cron expression.',
+    text({ min: 1, max: 256 }),
+    '0 8 * * 1-5',
+  ),
+  for: described('How long the period lasts.', duration, '10h'),
   timezone: described(
-    'The time zone of `cron`. If it is left out, it is `UTC`.',
+    'The time zone of `cron`. Default: `UTC`.',
     optional(text({ min: 1, max: 64 })),
     'Europe/Berlin',
   ),
-  min: described('The fewest instances in that time.', optional(least), 5),
-  max: described('The most instances in that time.', optional(most), 50),
+  min: described('The minimum count in this period.', optional(least), 5),
+  max: described('The maximum count in this period.', optional(most), 50),
 })
 
 const instead = new Map(
@@ -132,54 +132,58 @@ const instead = new Map(
 
 const fields = {
   min: described(
-    'The fewest instances. With 0 the last one stops when nobody uses it, and a request starts it again.',
+    'The minimum instance count. With 0, an idle job scales to zero and a request wakes it.',
     least,
     1,
   ),
-  max: described('The most instances.', most, 10),
+  max: described('The maximum instance count.', most, 10),
   cpu: described(
-    'The instances are to use so many percent of their `resources.cpu`, on average.',
+    'The target average CPU usage, in percent of `resources.cpu`.',
     optional(percent),
     70,
   ),
-  memory: described('The same for `resources.memory`.', optional(percent), 80),
+  memory: described(
+    'The target average memory usage, in percent of `resources.memory`.',
+    optional(percent),
+    80,
+  ),
   requests: described(
-    'So many requests a second are for one instance. The ingress and the addresses of services count them.',
+    'The target requests per second per instance, counted at the ingress and virtual IPs.',
     optional(target),
     100,
   ),
   concurrency: described(
-    'So many requests that are under way, or open connections, are for one instance.',
+    'The target in-flight requests or open connections per instance.',
     optional(target),
     50,
   ),
-  queue: described('The length of a queue, in Redis or behind HTTP.', optional(queueSchema), {
+  queue: described('Scales on a queue length from Redis or HTTP.', optional(queueSchema), {
     service: 'shop/redis',
     list: 'orders',
     target: 20,
   }),
-  query: described('The result of a query to Prometheus.', optional(querySchema), {
+  query: described('Scales on a Prometheus query.', optional(querySchema), {
     service: 'prometheus',
     promql: 'sum(kafka_consumergroup_lag)',
     target: 1000,
   }),
   upAfter: described(
-    'Instances are added when there have been too few for so long. If it is left out, it is `3s`.',
+    'How long the load must stay high before scaling up. Default: `3s`.',
     optional(duration),
     '30s',
   ),
   cooldown: described(
-    'Instances are stopped when there have been too many for so long. If it is left out, it is `1m`.',
+    'How long the load must stay low before scaling down. Default: `1m`.',
     optional(duration),
     '5m',
   ),
   wakeTimeout: described(
-    'How long a request waits for an instance, where `min` is 0. If it is left out, it is `1m`.',
+    'How long a request waits for an instance when `min` is 0. Default: `1m`.',
     optional(duration),
     '2m',
   ),
   schedules: described(
-    'Times with another `min` or `max`. Where they overlap, the greatest numbers count.',
+    'Periods that override `min` or `max`. If they overlap, the highest values win.',
     optional(list(periodSchema, 16)),
     [{ cron: '0 8 * * 1-5', for: '10h', min: 5 }],
   ),

@@ -9,20 +9,18 @@ const keepMinMs = 60_000
 export const batchSchema = refine(
   object({
     parallelism: described(
-      'How many instances run at the same time. Those with the lowest numbers come first. If it is left out, all run ' +
-        'at once, as far as there is room.',
+      'How many instances run at once, lowest index first. Default: all that fit.',
       optional(integer(1, limits.slotsPerJob)),
       10,
     ),
     deadline: described(
-      'How long the whole job may take from its submission. Then what still runs is stopped, and the job has failed. ' +
-        'If it is left out, the job may take as long as it likes.',
+      'The time limit from submission, after which the job is stopped and fails. Default: none.',
       optional(duration),
       '2h',
     ),
     keep: described(
-      'How long the job stays after its end, with its results and logs. Then it is deleted. If it is left out, it is ' +
-        '`24h`. Of all jobs that have ended, the newest stay that have 10000 instances together.',
+      'How long a finished job is kept, with its results and logs. Default: `24h`. Only the newest finished jobs ' +
+        'are kept, up to 10,000 instances in total.',
       optional(duration),
       '72h',
     ),

@@ -43,103 +43,89 @@ const headerValue = text({
 export const checkSchema = refine(
   object({
     type: described(
-      'What is checked.',
+      'The kind of health check.',
       choice({
-        http: 'a request is answered with a good status, and with the wanted text',
+        http: 'the response matches `status` and `body`',
         tcp: 'the port accepts a connection and keeps it open',
         command: 'a command exits with 0',
-        grpc: 'the standard health service, `grpc.health.v1.Health/Check`, answers `SERVING`',
-        image:
-          "the command of the image's `HEALTHCHECK` exits with 0. The times are those of this check, and not those " +
-          'of the image',
+        grpc: '`grpc.health.v1.Health/Check` returns `SERVING`',
+        image: "the image's `HEALTHCHECK` command exits with 0, using this check's timing",
       }),
     ),
     // Fields without a default in the schema came later (see update.ts).
     for: described(
-      'What the check decides. If it is left out, it decides about requests and restarts: the instance gets requests ' +
-        'only while the check passes, and the task is restarted when it has failed.',
+      'What the check controls. Default: both readiness and liveness.',
       optional(
         choice({
           startup:
-            'whether a slow task is up. The other checks of the task begin when it has passed, and then it does not ' +
-            'run again. The task is restarted if it has not passed when its `grace` is over',
-          readiness:
-            'whether the instance gets requests. The task is never restarted because of it',
-          liveness: 'whether the task is restarted. It does not matter for requests',
+            'delays the other checks until it passes once. The task restarts if it does not pass within `grace`',
+          readiness: 'controls traffic, and never restarts the task',
+          liveness: 'restarts the task, and does not affect traffic',
           service:
-            'whether the services of the job lead to this instance, as for the one instance of a database that takes ' +
-            'writes. The others are as healthy, and stand by',
+            'selects the instances that get service traffic, such as a database primary. The others stay healthy ' +
+            'as standbys',
         }),
       ),
     ),
     port: described(
-      'The name of the port that `http`, `tcp` and `grpc` connect to. They need it. It is one of this task, or of ' +
-        'another one in its group.',
+      'The name of a port of this task or its network group. Required for `http`, `tcp` and `grpc`.',
       optional(shortName),
       'http',
     ),
     loopback: described(
-      "Whether it connects to 127.0.0.1, and not to the node's address. That is for a task in the network of its node.",
+      "Connects to 127.0.0.1 instead of the node's address, for a task on the host network.",
       optional(boolean()),
     ),
-    path: described(
-      'The path that `http` asks for.',
-      withDefault(text({ min: 1, max: 2048 }), '/'),
-      '/healthz',
-    ),
+    path: described('The HTTP path.', withDefault(text({ min: 1, max: 2048 }), '/'), '/healthz'),
     method: described(
-      'The method of the request of `http`. If it is left out, it is `GET`.',
+      'The HTTP method. Default: `GET`.',
       optional(literal('GET', 'HEAD', 'POST')),
       'HEAD',
     ),
     headers: described(
-      'Headers of the request of `http`. Everybody who may read the job sees them, so they are no place for secrets.',
+      'HTTP request headers, visible to anyone who can read the job.',
       optional(dictionary(headerValue, 32, /^[A-Za-z0-9_-]{1,64}$/)),
       { host: 'shop.example' },
     ),
     status: described(
-      'The good statuses of `http`: one, or a range. If it is left out, they are `200-399`.',
+      'The accepted HTTP status or range. Default: `200-399`.',
       optional(oneOrMoreStatuses),
       '200-299',
     ),
     body: described(
-      'A text that has to be in the answer of `http`, within the first 64 KiB.',
+      'A string that must appear in the first 64 KiB of the HTTP response.',
       optional(text({ min: 1, max: 1024 })),
       '"status":"ok"',
     ),
-    tls: described(
-      'Whether `http` speaks HTTPS. Any certificate is accepted.',
-      optional(boolean()),
-    ),
+    tls: described('Uses HTTPS, without verifying the certificate.', optional(boolean())),
     service: described(
-      'The service that `grpc` asks about. If it is left out, the check is about the whole server.',
+      'The gRPC service to check. Default: the whole server.',
       optional(text({ max: 255 })),
       'shop.Cart',
     ),
     command: described(
-      'The command of a `command` check. It runs where the task runs: in its container, or in its directory.',
+      "The command of a `command` check. It runs in the task's container or directory.",
       optional(list(argument, 64, 1)),
       ['pg_isready', '-p', '{starling.port.db}'],
     ),
     interval: described(
-      'The time between two checks, at least `100ms`. While a task starts, it is checked more often.',
+      'The time between checks, at least `100ms`. A starting task is checked more often.',
       withDefault(duration, '5s'),
     ),
     delay: described(
-      'How long after the start of the task the check runs first. It is a part of `grace`.',
+      'The delay before the first check. It counts towards `grace`.',
       optional(duration),
       '10s',
     ),
-    timeout: described('A check that takes longer has failed.', withDefault(duration, '2s')),
+    timeout: described('A check that takes longer fails.', withDefault(duration, '2s')),
     grace: described(
-      'The time that the task has to start. Until then failures do not count, unless the check has passed before. ' +
-        'After a `startup` check the time of the others begins when that has passed. A new instance of a service ' +
-        'also has to be up within `update.healthyDeadline`.',
+      'The startup period, in which failures are ignored until the check first passes. For the other checks, it ' +
+        'begins once a `startup` check has passed. `update.healthyDeadline` still applies to a service.',
       withDefault(duration, '30s'),
     ),
     failures: described(
-      'After this many failures in a row the check has failed. Then the task is restarted, unless the check is for ' +
-        '`readiness` or `service`.',
+      'How many consecutive failures fail the check. The task then restarts, unless the check is for `readiness` ' +
+        'or `service`.',
       withDefault(integer(1, 100), 3),
     ),
   }),

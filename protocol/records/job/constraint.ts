@@ -12,7 +12,7 @@ import {
 } from '../../base/schema.ts'
 
 const attribute = described(
-  'What to look at: `node.name`, `node.id`, `node.address`, or a label of the nodes, such as `label.zone`.',
+  '`node.name`, `node.id`, `node.address` or a node label.',
   text({ min: 1, max: 128 }),
   'label.zone',
 )
@@ -21,22 +21,22 @@ export const constraintSchema = refine(
   object({
     attribute,
     operator: described(
-      'What has to be true of it.',
+      'The condition on the attribute.',
       choice({
-        '=': 'it is `value`',
-        '!=': 'it is not `value`',
-        like: 'it matches `value`, a pattern such as `eu-*|us-?`',
-        unlike: 'it does not match `value`',
-        unique: 'each instance has another one',
-        'max-per': 'at most `value` instances have the same one',
-        cluster: 'all instances have the same one; with a `value`, that one',
+        '=': 'equals `value`',
+        '!=': 'does not equal `value`',
+        like: 'matches `value`, a glob such as `eu-*|us-?`',
+        unlike: 'does not match `value`',
+        unique: 'is different for each instance',
+        'max-per': 'is shared by at most `value` instances',
+        cluster: 'is the same for all instances, and equals `value` if that is set',
         'group-by':
-          'no group of nodes with the same one gets its second instance before each has its first; `value` says how ' +
-          'many groups there must be for that',
+          'groups the nodes. No group gets a second instance until each has one. `value` is the expected number of ' +
+          'groups',
       }),
     ),
     value: described(
-      'A text, in quotes if it is a number. `=`, `!=`, `like`, `unlike` and `max-per` need it.',
+      'Required for `=`, `!=`, `like`, `unlike` and `max-per`. Quote numbers.',
       optional(text({ max: 256 })),
       'eu-1',
     ),
@@ -64,9 +64,10 @@ export const spreadSchema = object({ attribute })
 
 export const affinitySchema = object({
   attribute,
-  value: described('The value that the preferred nodes have.', text({ max: 256 }), 'ssd'),
+  value: described('The preferred value.', text({ max: 256 }), 'ssd'),
   weight: described(
-    'How much it counts. Below 0, such nodes are avoided. 100 counts more than an instance of the job on the node.',
+    'The strength of the preference. A negative weight avoids matching nodes. 100 outweighs the penalty for one ' +
+      'instance of the job already on the node.',
     withDefault(integer(-100, 100), 50),
   ),
 })

@@ -18,12 +18,12 @@ export const jobsMax = 32
 export const needsSchema = list(jobIdSchema, jobsMax, 1)
 
 const afterFields = object({
-  jobs: described('The batches that have to end first.', list(jobIdSchema, jobsMax, 1), [
+  jobs: described('The batch jobs to wait for.', list(jobIdSchema, jobsMax, 1), [
     'import',
     'clean',
   ]),
   when: described(
-    'How they have to end: all of them well, at least one well, or at least one not.',
+    'The required outcome of those jobs.',
     withDefault(literal('all-succeeded', 'any-succeeded', 'any-failed'), 'all-succeeded'),
   ),
 })

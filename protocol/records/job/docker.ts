@@ -43,9 +43,9 @@ function writtenAs<T>(form: string, schema: Schema<T>): Schema<T> {
 }
 
 const credentialsSchema = object({
-  user: described('The user at the registry.', text({ min: 1, max: 256 }), 'deploy'),
+  user: described('The registry user.', text({ min: 1, max: 256 }), 'deploy'),
   password: described(
-    'The secret that has the password or the token.',
+    'The secret with the password or token.',
     writtenAs(
       '{ secret: NAME }, since others can read the job; `starling secret set NAME` sets it',
       secretReference,
@@ -74,26 +74,26 @@ const capability = refine(text({ min: 1, max: 32 }), (name, path, complain) => {
 
 const capabilitiesSchema = object({
   add: described(
-    'What the container gets besides those that the engine gives to all. Those that lead out of it, such as ' +
-      '`SYS_ADMIN`, need a node that names them in `--capabilities`.',
+    "Capabilities to add to Docker's defaults. Those that allow a container escape, such as `SYS_ADMIN`, must be " +
+      "in the node's `--capabilities`.",
     optional(list(capability, 64)),
     ['IPC_LOCK'],
   ),
   drop: described(
-    'What is taken from it. With `ALL` it has only those of `add`.',
+    'Capabilities to remove. `ALL` leaves only those in `add`.',
     optional(list(capability, 64)),
     ['ALL'],
   ),
 })
 
 const deviceSchema = object({
-  source: described('The device on the node.', absolutePath, '/dev/fuse'),
+  source: described('The device path on the node.', absolutePath, '/dev/fuse'),
   target: described(
-    'Where the container finds it. If it is left out, it is the same as on the node.',
+    'The path in the container. Default: `source`.',
     optional(absolutePath),
     '/dev/modem',
   ),
-  readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
+  readOnly: described('Makes the device read-only.', withDefault(boolean(), false)),
 })
 
 const ulimitNames = `core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime
@@ -127,224 +127,204 @@ const ulimitsSchema = refine(dictionary(ulimit, ulimitNames.length), (ulimits, p
 const mib = integer(1, 16_777_216)
 
 const tmpfsSchema = object({
-  target: described('Where the container finds it.', absolutePath, '/tmp'),
-  size: described('The most that it holds, in MiB.', withDefault(mib, 64)),
+  target: described('The mount path.', absolutePath, '/tmp'),
+  size: described('The size limit in MiB.', withDefault(mib, 64)),
 })
 
 const logsSchema = object({
   size: described(
-    'The size in MiB at which the engine begins a new file. If it is left out, it is 10.',
+    'The size in MiB at which a log file is rotated. Default: 10.',
     optional(integer(1, 1024)),
     50,
   ),
-  files: described(
-    'How many files the engine keeps. If it is left out, it is 3.',
-    optional(integer(1, 100)),
-    5,
-  ),
+  files: described('How many log files are kept. Default: 3.', optional(integer(1, 100)), 5),
   driver: described(
-    'The log driver of the engine. If it is left out, it is `json-file`. `starling logs` also works with one that ' +
-      'sends the lines elsewhere, since Docker 20.10 and later keep a copy. With `none` there are no logs.',
+    'The Docker log driver. Default: `json-file`. `starling logs` also works with remote drivers on Docker 20.10 ' +
+      'or later. `none` disables logs.',
     optional(text({ min: 1, max: 256 })),
     'syslog',
   ),
   options: described(
-    'The options of the driver. Everybody who may read the job sees them, so they are no place for secrets.',
+    'Log driver options, visible to anyone who can read the job.',
     optional(dictionary(text({ max: 1024 }), 32, /^[A-Za-z0-9._-]{1,64}$/)),
     { tag: 'shop' },
   ),
 })
 
 const hostSchema = object({
-  name: described('The name.', text({ min: 1, max: 253, pattern: /^[\w.-]+$/ }), 'db.example'),
-  address: described('Its IP address.', text({ min: 1, max: 45 }), '10.0.0.7'),
+  name: described('The hostname.', text({ min: 1, max: 253, pattern: /^[\w.-]+$/ }), 'db.example'),
+  address: described('The IP address.', text({ min: 1, max: 45 }), '10.0.0.7'),
 })
 
 export const dockerSchema = part({
   image: described(
-    'The image. Without a tag it is `latest`. When the job is submitted, the tag is resolved to a digest, which ' +
-      'every start of that version gets. Submit the job again to roll out what the tag stands for then.',
+    'The container image. The tag (default `latest`) is pinned to a digest at submission. Resubmit the job to roll ' +
+      'out a tag that has moved.',
     text({ min: 1, max: 512 }),
     'nginx:1.27',
   ),
-  args: described(
-    "The arguments, in place of the image's own (`CMD` in a Dockerfile).",
-    withDefault(list(argument, 256), []),
-    ['-p', '{starling.containerPort.http}'],
-  ),
-  entrypoint: described(
-    "The program, in place of the image's own (`ENTRYPOINT` in a Dockerfile).",
-    optional(list(argument, 64)),
-    ['/bin/server'],
-  ),
+  args: described("Overrides the image's `CMD`.", withDefault(list(argument, 256), []), [
+    '-p',
+    '{starling.containerPort.http}',
+  ]),
+  entrypoint: described("Overrides the image's `ENTRYPOINT`.", optional(list(argument, 64)), [
+    '/bin/server',
+  ]),
   archive: described(
-    'The SHA-256 of the image as a file, as `starling push --image` prints it. The node gets that file from the ' +
-      'cluster, and needs no registry. Then `image` is only a name for people.',
+    'The SHA-256 that `starling push --image` prints. Nodes load the image from the cluster instead of a registry, ' +
+      'and `image` is only a display name.',
     optional(digestSchema),
     '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03',
   ),
-  directory: described(
-    'The working directory. If it is left out, it is that of the image.',
-    optional(absolutePath),
-    '/app',
-  ),
+  directory: described("Overrides the image's working directory.", optional(absolutePath), '/app'),
   network: described(
-    'The network of the container.',
+    'The network mode.',
     withDefault(
       choice({
-        bridge: 'a network of its own, with the ports of the task published on the node',
+        bridge: "a private network namespace, with the task's ports published on the node",
         group:
-          'one network for all tasks of the instance that say so. They reach each other at `localhost`, and their ' +
-          'ports are published on the node',
-        host: 'the network of the node, if that has `--host-network allow`',
+          "like `bridge`, but the instance's `group` tasks share the namespace and `localhost`, as in a pod",
+        host: 'the host network. The node needs `--host-network allow`',
         none: 'no network',
       }),
       'bridge',
     ),
   ),
   user: described(
-    'The user, and the group if you like, in the container. If it is left out, it is that of the image.',
+    "Overrides the image's user, and optionally its group.",
     optional(text({ min: 1, max: 64 })),
     '1000:1000',
   ),
   mounts: described(
-    'Directories of the node and volumes that the container sees.',
+    'Host paths and Docker volumes to mount.',
     withDefault(list(mountSchema, 32), []),
     [{ source: 'web-data', target: '/var/lib/data' }],
   ),
-  readOnly: described(
-    'Whether the container may write only to its mounts.',
-    withDefault(boolean(), false),
-  ),
+  readOnly: described('Makes the root file system read-only.', withDefault(boolean(), false)),
   pull: described(
-    'When the image is pulled.',
+    'The image pull policy.',
     withDefault(
       choice({
-        missing: 'if the node does not have it',
-        always:
-          'for each new container. A task that is restarted in its instance keeps the one that it has',
-        possible: 'the same, but if the pull fails and the node has the image, it takes that',
-        never: 'not at all: the start fails if the node does not have the image',
+        missing: 'pulls if the node lacks the image',
+        always: 'pulls for each new container, but not when a task restarts in its existing one',
+        possible: 'like `always`, but uses the local image if the pull fails',
+        never: 'fails the start if the node lacks the image',
       }),
       'missing',
     ),
   ),
   // These came later. They have no defaults, so that older jobs keep their hashes.
   credentials: described(
-    'Who pulls the image. If it is left out, the node uses what `docker login` has stored for the user of its agent.',
+    "Registry credentials. Default: the `docker login` of the agent's user.",
     optional(writtenAs('{ user: NAME, password: { secret: NAME } }', credentialsSchema)),
     { user: 'deploy', password: { secret: 'shop/registry' } },
   ),
   capabilities: described(
-    'What root may do in the container. The names are those of Linux, without `CAP_`.',
+    'Linux capabilities, without the `CAP_` prefix.',
     optional(writtenAs('{ add: [NET_ADMIN], drop: [MKNOD] }', capabilitiesSchema)),
     { drop: ['ALL'], add: ['NET_BIND_SERVICE'] },
   ),
   devices: described(
-    'Devices of the node that the container may use. The node has to name each of them in `--host-paths`. ' +
-      'Several containers can have the same. One that `resources.devices` or `resources.gpu` gives is refused here.',
+    "Host devices, which containers may share. Each must be in the node's `--host-paths`. Devices allocated " +
+      'through `resources.devices` or `resources.gpu` are rejected.',
     optional(list(writtenAs('{ source: /dev/fuse }', deviceSchema), 32)),
     [{ source: '/dev/fuse' }],
   ),
   ulimits: described(
-    `Limits of each process, by name: ${ulimitNames.join(', ')}. One number is both the soft and the hard limit, ` +
-      'sizes are in bytes, and -1 is no limit.',
+    `Per-process limits: ${ulimitNames.join(', ')}. One number sets both the soft and hard limit. Sizes are in ` +
+      'bytes, and -1 is unlimited.',
     optional(writtenAs('{ nofile: 4096 }', ulimitsSchema)),
     { memlock: -1, nofile: { soft: 1024, hard: 4096 } },
   ),
   tmpfs: described(
-    'Directories in memory, which are empty at each start. What is in them counts towards `resources.memory`. ' +
-      'They belong to `user` if that is a number, and otherwise to root. Everybody may write there, but with ' +
-      'runc before 1.1.8 only the owner.',
+    'In-memory directories, which start empty and count towards `resources.memory`. The owner is `user` if ' +
+      'numeric, otherwise root. They are world-writable with runc 1.1.8 or later.',
     optional(list(writtenAs('{ target: /tmp, size: 64 }', tmpfsSchema), 32)),
     [{ target: '/tmp' }],
   ),
   shmSize: described(
-    'The size of `/dev/shm` in MiB. If it is left out, the engine gives 64. What is in it counts towards ' +
-      '`resources.memory`.',
+    'The size of `/dev/shm` in MiB. Default: 64. Its contents count towards `resources.memory`.',
     optional(mib),
     256,
   ),
-  logs: described('What the engine does with the output.', optional(logsSchema), {
+  logs: described('Log rotation and the log driver.', optional(logsSchema), {
     size: 50,
     files: 5,
   }),
   volumes: described(
-    'The volumes of the job that the container sees. If it is left out, it sees all, each at its `path`.',
+    'The job volumes to mount. Default: all, each at its `path`.',
     optional(list(volumeMountSchema, 32)),
     [{ name: 'data', target: '/var/lib/data' }],
   ),
   directories: described(
-    'Directories with files from variables and secrets, which the container can only read. They are in the memory ' +
-      'of the node, and follow changes while the task runs: all files of one at once.',
+    'Read-only, in-memory directories of files from variables and secrets. Each is updated atomically while the ' +
+      'task runs.',
     optional(list(directorySchema, 32)),
     [{ target: '/etc/server', files: [{ variable: 'shop/settings' }] }],
   ),
   envFrom: described(
-    'Environment variables from bundles, as they are when the task starts. Later ones win, and `env` wins over all.',
+    'Environment variables from the keys of variables and secrets, read at task start. Later entries win, and ' +
+      '`env` overrides them all.',
     optional(list(envSourceSchema, 256)),
     [{ secret: 'shop/db', key: 'password', as: 'DB_PASSWORD' }],
   ),
   expand: described(
-    'Whether `$(NAME)` stands for an environment variable, and `$$` for `$`, as in Kubernetes. `entrypoint` and ' +
-      '`args` can name all of them, and everybody on the node can read those. The texts in `env` ' +
-      'cannot name each other.',
+    'Expands `$(NAME)` to an environment variable and `$$` to `$`, as in Kubernetes. `entrypoint` and `args` can ' +
+      'reference any variable, which exposes it to all users of the node. `env` values cannot reference each other.',
     optional(boolean()),
   ),
   logins: described(
-    'Secrets with a `config.json` of Docker, as their value or under the key `.dockerconfigjson`. The first that ' +
-      'knows the registry pulls the image. Those that are not set are passed over.',
+    'Image pull secrets that hold a Docker `config.json`, directly or under the key `.dockerconfigjson`. The first ' +
+      'that matches the registry is used. Missing secrets are skipped.',
     optional(list(jobIdSchema, 8)),
     ['shop/registry'],
   ),
-  limits: described('The same as `limits` of the task, which came later.', optional(limitsSchema), {
+  limits: described("An alias for the task's `limits`.", optional(limitsSchema), {
     memory: 512,
   }),
   hostname: described(
-    'The name of the host in the container. What follows its first dot is the domain. A group has that of the task ' +
-      'that starts first.',
+    'The hostname. The part after the first dot is the domain. In a network group, the first task to start sets it.',
     optional(fillableText(512)),
     'db-{starling.slot}',
   ),
   hasAddress: described(
-    'For `network: group` in a job with `slotAddresses`: programs can also listen on the address of their slot. The ' +
-      'task that starts first decides. The agent has to be root, and its node needs `nft`.',
+    "With `network: group` and `slotAddresses`, lets programs bind to the instance's virtual IP. The first task to " +
+      'start sets it. It needs a root agent and `nft`.',
     optional(boolean()),
   ),
   hosts: described(
-    'More lines for `/etc/hosts`. A group has those of the task that starts first.',
+    'Extra `/etc/hosts` entries. In a network group, the first task to start sets them.',
     optional(list(hostSchema, 64)),
     [{ name: 'db.example', address: '10.0.0.7' }],
   ),
   sysctls: described(
-    "Settings of the kernel for the container's own network and IPC.",
+    "Kernel parameters for the container's network and IPC namespaces.",
     optional(dictionary(text({ max: 256 }), 32, /^[a-z][\w./-]{0,127}$/)),
     { 'net.core.somaxconn': '1024' },
   ),
   groups: described(
-    'More groups of the user, by number or name.',
+    'Supplementary groups, by GID or name.',
     optional(list(text({ min: 1, max: 64 }), 64)),
     ['999'],
   ),
   nonRoot: described(
-    'Whether the start fails unless the user, here or in the image, is a number other than 0.',
+    'Fails the start unless the user, here or in the image, is a non-zero numeric UID.',
     optional(boolean()),
   ),
   fresh: described(
-    'Whether each restart of the task gets a new container, without the files that the last one has written. Only ' +
-      'the logs of the last two containers are kept.',
+    "Recreates the container on each restart, discarding its files. Only the last two containers' logs are kept.",
     optional(boolean()),
   ),
   noNewPrivileges: described(
-    'Whether programs with the setuid bit, such as `sudo`, get no more rights than their caller.',
+    'Prevents privilege escalation through setuid programs such as `sudo`.',
     optional(boolean()),
   ),
   stdin: described(
-    'Keeps the input of the program open, for `kubectl attach`. If it is left out, the input is empty.',
-    optional(choice({ open: 'as long as it runs', once: 'until the first client ends its input' })),
+    'Keeps standard input open for `kubectl attach`. By default it is empty.',
+    optional(choice({ open: 'while the program runs', once: 'until the first client closes it' })),
     'once',
   ),
-  tty: described('Whether the program has a terminal.', optional(boolean())),
+  tty: described('Allocates a terminal.', optional(boolean())),
 })
 
 export type DockerSpec = Infer<typeof dockerSchema>

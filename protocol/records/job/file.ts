@@ -18,36 +18,32 @@ export const signals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SI
 
 const file = object({
   path: described(
-    "Where the task finds it: within the task's directory, or for a container an absolute path.",
+    'A path relative to the task directory, or an absolute path for a container.',
     plainPath,
     'server.properties',
   ),
   text: described(
-    'What is in it. `{starling.port.http}` stands for a port, and `{starling.peers.http}` for the addresses of all ' +
-      'instances, as in `10.0.0.1:20001,10.0.0.2:20004`. `{starling.endpoints.db}` has the same of the service `db`, ' +
-      'which may be of another job. `{starling.var.shop/limit}` stands for a variable, and ' +
-      '`{starling.secret.shop/key}` for a secret. A file with a secret is kept in memory, and only the user of the ' +
-      'task can read it.',
+    'The template. Placeholders include `{starling.port.http}`, `{starling.peers.http}` (all instance addresses), ' +
+      '`{starling.endpoints.db}` (those of the service `db`), `{starling.var.shop/limit}` and ' +
+      "`{starling.secret.shop/key}`. A file with a secret stays in memory, and only the task's user can read it.",
     argument,
     'port={starling.port.http}\n',
   ),
   onChange: described(
-    'What happens when a variable, a secret or an address in the file changes while the task runs. If it is left ' +
-      'out, the file stays as it was when the task started.',
+    'What happens when a variable, secret or address in the file changes. By default, the file is not updated ' +
+      'while the task runs.',
     optional(
       choice({
-        restart:
-          'a roll-out starts new instances, as for a new version of the job, and the old ones keep what they had',
+        restart: 'starts a rolling update. Old instances keep the old file',
         signal:
-          'the file is written anew, and then the task gets a signal. In its first 10 s it gets none, as it ' +
-          'may not be ready for one, so such a change waits until then',
-        nothing: 'the file is written anew, and the program finds that out by itself',
+          'rewrites the file and signals the task. Changes wait until the task has run for 10 s',
+        nothing: 'only rewrites the file',
       }),
     ),
     'signal',
   ),
   signal: described(
-    'The signal for `onChange: signal`. If it is left out, it is SIGHUP.',
+    'The signal for `onChange: signal`. Default: `SIGHUP`.',
     optional(literal(...signals)),
     'SIGUSR1',
   ),

@@ -46,7 +46,7 @@ export const slotCount = integer(0, limits.slotsPerJob)
 export const jobSchema = refine(
   part({
     id: described(
-      'The name of the job. It may begin with folders: `shop/cart` is the job `cart` in the folder `shop`.',
+      'The job name, optionally prefixed with folders (nested namespaces).',
       jobIdSchema,
       'shop/cart',
     ),
@@ -54,152 +54,147 @@ export const jobSchema = refine(
       'How the job runs.',
       withDefault(
         choice({
-          service: 'its instances run until the job is stopped',
-          batch: 'its instances run to their end',
-          system: 'one instance runs on each node that the constraints allow',
+          service: 'instances run until the job is stopped',
+          batch: 'instances run to completion',
+          system: 'one instance runs on each node that matches the constraints',
         }),
         'service',
       ),
     ),
     count: described(
-      'How many instances run. A batch is complete when so many of them have ended with success; each finds its ' +
-        'number, from 0 on, in `$STARLING_SLOT`. Whoever changes a job and leaves this out keeps the count that it ' +
-        'has, such as that of the last `starling scale`. It means nothing for a system job.',
+      'The number of instances. Each has an index from 0, called its slot, in `$STARLING_SLOT`. A batch job ' +
+        'completes when this many have succeeded. An update that omits it keeps the current count. System jobs ' +
+        'ignore it.',
       withDefault(slotCount, 1),
     ),
     autoscale: described(
-      'Lets the count follow the load. `count` is then only its first value, and `starling scale` is refused.',
+      'Scales the job with its load. `count` is then only the initial value, and `starling scale` is rejected.',
       optional(autoscaleSchema),
       { min: 1, max: 10, cpu: 70 },
     ),
     fixedCount: described(
-      'Says what to do instead of `starling scale`, which is then refused. It is for programs that another number of ' +
-        'instances would break. The job can still be submitted with another `count`.',
+      'Rejects `starling scale` with this message, for programs that scaling would break. You can still submit a ' +
+        'different `count`.',
       optional(text({ min: 1, max: 256 })),
       'add a replica with the option replicas',
     ),
     priority: described(
-      'While there is not enough room, jobs with a higher priority are placed first. After `starling preemption on` ' +
-        'they also stop instances that have a lower one, as far as their `update.minHealthy` allows.',
+      'Higher-priority jobs are placed first when capacity is short. After `starling preemption on`, they also ' +
+        "preempt lower-priority instances, subject to those jobs' `update.minHealthy`.",
       withDefault(integer(0, 100), 50),
     ),
-    preempt: described('With false, nothing is ever stopped for this job.', optional(boolean())),
+    preempt: described('If false, this job never preempts others.', optional(boolean())),
     labels: described(
-      'Notes for you and your tools. Starling uses only those that begin with `package`, and its ingress those ' +
-        'of Traefik and marathon-lb.',
+      'Free-form metadata. Starling reads only labels that start with `package`, and the ingress reads Traefik and ' +
+        'marathon-lb labels.',
       withDefault(dictionary(text({ max: 256 }), 64), {}),
       { team: 'checkout' },
     ),
     tasks: described(
-      'The programs of one instance. They run on the same node, and at the same time unless they have a `role`. An ' +
-        'instance of a batch has ended when all of them have, except those with `role: sidecar`.',
+      'The processes and containers of one instance. They share a node, and run concurrently unless they have a ' +
+        '`role`. A batch instance finishes when all but its sidecars have exited.',
       list(taskSchema, limits.tasksPerJob, 1),
       [{ name: 'server', docker: { image: 'nginx:1.27' } }],
     ),
     volumes: described(
-      'Directories that stay when an instance ends. A slot with one runs only where its volume is, and only one ' +
-        'instance of a slot runs at a time.',
+      'Persistent volumes. An instance runs only on the node that has its volume, and never overlaps with its ' +
+        'replacement.',
       optional(list(volumeSchema, limits.volumesPerJob)),
       [{ name: 'data', size: 10_240 }],
     ),
     ...reservationFields,
     singleton: described(
-      'No slot of the job ever runs twice at once, not even while the network is cut or a machine does not answer. ' +
-        'For that it runs only where more than half of all nodes can be reached, and if its node is lost it starts ' +
-        'elsewhere after 45 s. `count: 1` alone promises none of this.',
+      'Guarantees at most one running instance per index, even during a network partition or node failure. It ' +
+        'needs a quorum of nodes, and fails over after 45 s. `count: 1` alone does not guarantee this.',
       optional(boolean()),
       true,
     ),
     services: described(
-      'Names under which others find the ports of healthy instances.',
+      'Service discovery names for the ports of healthy instances.',
       withDefault(list(serviceSchema, 32), []),
       [{ name: 'web', port: 'http' }],
     ),
     slotAddresses: described(
-      'Gives each slot an IP address of its own, which stays while its instance moves: `{starling.address}` in an ' +
-        'argument, `$STARLING_ADDRESS` in the environment, and `0.kafka.job.starling` in DNS. Each port is there by ' +
-        `the number on which the program listens. Such a service has at most ${slotsWithAddress} instances.`,
+      'Gives each instance index a virtual IP that follows it across nodes: `{starling.address}`, ' +
+        '`$STARLING_ADDRESS`, or `0.kafka.job.starling` in DNS. It exposes the port numbers that the program listens ' +
+        `on. The limit is ${slotsWithAddress} instances.`,
       optional(boolean()),
       true,
     ),
     constraints: described(
-      'What has to be true for a node to get an instance. All of them have to be. An instance moves if its node no ' +
-        'longer fits, and the others stay.',
+      'Conditions that a node must all meet. An instance moves if its node stops matching.',
       withDefault(list(constraintSchema, 32), []),
       [{ attribute: 'label.zone', operator: '=', value: 'eu-1' }],
     ),
     spread: described(
-      'The instances are spread evenly over the values of these attributes, as far as there is room.',
+      'Spreads instances evenly across the values of these node attributes, as capacity allows.',
       withDefault(list(spreadSchema, 4), []),
       [{ attribute: 'label.zone' }],
     ),
     affinities: described(
-      'Which nodes are better than others, if there is a choice.',
+      'Soft preferences for nodes.',
       withDefault(list(affinitySchema, 16), []),
       [{ attribute: 'label.disk', value: 'ssd' }],
     ),
-    restart: described('What happens when a task fails.', omittable(restartSchema), {
+    restart: described('The restart policy for failed tasks.', omittable(restartSchema), {
       attempts: 0,
     }),
-    batch: described('How a batch is worked off.', optional(batchSchema), {
+    batch: described('Settings for batch jobs.', optional(batchSchema), {
       parallelism: 10,
       deadline: '2h',
     }),
     parameters: described(
-      'A batch with parameters does not run by itself. Each `starling dispatch` starts a run of it. The job stays ' +
-        'until it is deleted.',
+      'Makes a batch job run only on `starling dispatch`. The job stays until it is deleted.',
       optional(parametersSchema),
       { required: ['date'] },
     ),
     schedule: described(
-      'A batch with a schedule runs at its times. Each time is a run of its own. The job stays until it is deleted.',
+      'Makes a batch job a cron job, which starts a separate run each time. The job stays until it is deleted.',
       optional(scheduleSchema),
       { cron: '0 3 * * *', timezone: 'Europe/Berlin' },
     ),
     run: described(
-      'What a run was given. `starling dispatch` writes it, and nobody else.',
+      'The inputs of a dispatched run. Only `starling dispatch` sets this.',
       optional(runSchema),
       { job: 'backup', parameters: { date: '2026-12-18' } },
     ),
     needs: described(
-      'Jobs that must have a healthy instance before this one begins. Later it does not depend on them.',
+      'Jobs that must have a healthy instance before this job first starts.',
       optional(needsSchema),
       ['db'],
     ),
-    after: described(
-      'Batches that must have ended before this job begins.',
-      optional(afterSchema),
-      { jobs: ['import'] },
-    ),
+    after: described('Batch jobs that must finish before this job starts.', optional(afterSchema), {
+      jobs: ['import'],
+    }),
     firstStart: described(
-      'How the instances of a new job begin. It means nothing once the job has been healthy, or if it has a volume ' +
-        'that was in use. If it is left out, it is `together`.',
+      "The start order of a new job's instances. It is ignored once the job has been healthy, or if it has a " +
+        'previously used volume. Default: `together`.',
       optional(
         choice({
-          together: 'at the same time',
-          'slot-0-first': 'slot 0 begins alone, and the others once it has been healthy',
+          together: 'all start at once',
+          'slot-0-first': 'instance 0 starts alone, and the others follow once it has been healthy',
         }),
       ),
       'slot-0-first',
     ),
-    update: described('How a new version replaces the running one.', omittable(updateSchema), {
+    update: described('The rolling update strategy.', omittable(updateSchema), {
       parallel: 2,
       minHealthyTime: '30s',
     }),
     onHeal: described(
-      'While a cluster is cut in two, an instance can run on both sides. This is the one that stays.',
+      'Which duplicate of an instance is kept when a network partition heals.',
       withDefault(
         choice({
-          'keep-original': 'the older one',
-          'keep-replacement': 'the younger one',
-          'longest-running': 'the one that has run for the longest time',
-          'best-score': 'the one whose node is filled best',
+          'keep-original': 'the older instance',
+          'keep-replacement': 'the newer instance',
+          'longest-running': 'the instance that has run longest',
+          'best-score': 'the instance on the best-packed node',
         }),
         'keep-original',
       ),
     ),
     lostAfter: described(
-      'How long a node has to be gone before its instances are started elsewhere.',
+      'How long a node must be down before its instances are rescheduled.',
       withDefault(duration, '0s'),
     ),
   }),

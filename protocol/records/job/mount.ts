@@ -28,34 +28,28 @@ const innerPath = refine(text({ min: 1, max: 1024 }), (value, path, complain) =>
 
 export const mountSchema = object({
   source: described(
-    'A path on the node, which has to be there and within its `--host-paths`. Or the name of a volume of the Docker ' +
-      "engine, which is made if needed, and then belongs to the job's folder.",
+    "An existing host path within the node's `--host-paths`, or the name of a Docker volume. A volume is created " +
+      "on demand and belongs to the job's folder.",
     text({ min: 1, max: 4096 }),
     'web-data',
   ),
-  target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
-  readOnly: described('Whether the container may only read it.', withDefault(boolean(), false)),
-  create: described(
-    'Whether a path that the node lacks is made, as a directory.',
-    optional(boolean()),
-    true,
-  ),
+  target: described('The mount path.', absolutePath, '/var/lib/data'),
+  readOnly: described('Mounts it read-only.', withDefault(boolean(), false)),
+  create: described('Creates a missing host path as a directory.', optional(boolean()), true),
 })
 
 export const volumeMountSchema = object({
-  name: described('The name of a volume of the job.', shortName, 'data'),
-  target: described('Where the container finds it.', absolutePath, '/var/lib/data'),
+  name: described('The name of a job volume.', shortName, 'data'),
+  target: described('The mount path.', absolutePath, '/var/lib/data'),
   subPath: described(
-    'A path within the volume, which the container sees in place of the whole. It is made as a directory if it is ' +
-      'missing, and it must not lead through a link. If a task may write above it meanwhile, the node needs ' +
-      '`--unsafe-sub-paths allow`.',
+    'Mounts only this path of the volume, creating a directory if it is missing. It must not traverse a symlink. ' +
+      'If a task can write to a parent directory meanwhile, the node needs `--unsafe-sub-paths allow`.',
     optional(innerPath),
     'db',
   ),
-  readOnly: described('Whether the container may only read it.', optional(boolean()), true),
+  readOnly: described('Mounts it read-only.', optional(boolean()), true),
   fromImage: described(
-    'Whether an empty volume first gets the files and the owner that the image has at `target`, as a volume of ' +
-      'Docker does.',
+    "Initializes an empty volume with the image's files and owner at `target`, as Docker does.",
     optional(boolean()),
     true,
   ),
@@ -63,18 +57,18 @@ export const volumeMountSchema = object({
 
 const bundleFields = {
   variable: described(
-    'A variable that is a bundle: its value is a JSON object of texts. Bytes are written `{"base64":"…"}`.',
+    'A variable that holds a JSON object of strings, like a ConfigMap. Binary values are written `{"base64":"…"}`.',
     optional(jobIdSchema),
     'shop/settings',
   ),
-  secret: described('A secret that is a bundle.', optional(jobIdSchema), 'shop/db'),
+  secret: described('A secret in the same format as `variable`.', optional(jobIdSchema), 'shop/db'),
   key: described(
-    'The one value of the bundle that is taken. If it is left out, all are, each under its key.',
+    'The single key to use. Default: all keys, each under its own name.',
     optional(text({ min: 1, max: 253 })),
     'password',
   ),
   optional: described(
-    'Whether the task starts without it if the bundle or the key is missing. Otherwise the task waits.',
+    'Starts the task even if the source or key is missing. Otherwise the task waits.',
     optional(boolean()),
     true,
   ),
@@ -87,8 +81,8 @@ const envText = text({ min: 1, max: 256, pattern: envName, hint: 'must be a name
 export const envSourceSchema = refine(
   object({
     ...bundleFields,
-    as: described('The name for the value of `key`.', optional(envText), 'DB_PASSWORD'),
-    prefix: described('What is put before each name.', optional(envText), 'DB_'),
+    as: described('The environment variable name for `key`.', optional(envText), 'DB_PASSWORD'),
+    prefix: described('A prefix for each name.', optional(envText), 'DB_'),
   }),
   ({ variable, secret, key, as }, path, complain) => {
     if ((variable === undefined) === (secret === undefined))
@@ -101,17 +95,17 @@ const fileSourceSchema = refine(
   object({
     ...bundleFields,
     text: described(
-      'What is in the file, in place of a bundle. It has the same placeholders as the text of `files`.',
+      "Inline content instead of a variable or secret, with the same placeholders as the task's `files`.",
       optional(argument),
       'port={starling.containerPort.http}\n',
     ),
     as: described(
-      'The path of the file in the directory, for `text` or `key`.',
+      'The relative file path for `text` or `key`.',
       optional(innerPath),
       'server.conf',
     ),
     mode: described(
-      'Who may read and run the file, as for `chmod`: 0o400 in YAML, or 256. If it is left out, it is 0o644.',
+      'The file permissions, such as 0o400 in YAML or 256 in JSON. Default: 0o644.',
       optional(integer(0, 0o777)),
       0o400,
     ),
@@ -126,20 +120,19 @@ const fileSourceSchema = refine(
 )
 
 export const directorySchema = object({
-  target: described('Where the container finds it.', absolutePath, '/etc/server'),
+  target: described('The mount path.', absolutePath, '/etc/server'),
   files: described(
-    'What is in it. Of two files with one path the later one counts.',
+    'The files in the directory. If two have the same path, the later one wins.',
     list(fileSourceSchema, 64),
     [{ variable: 'shop/settings' }],
   ),
   subPath: described(
-    'One of its files, or a directory in it, which the container sees at `target` in place of the whole. It stays ' +
-      'as it was when the task started.',
+    'Mounts only this file or subdirectory. It is not updated while the task runs.',
     optional(innerPath),
     'server.conf',
   ),
   group: described(
-    'The number of a group that may read all files, whatever their `mode`. They belong to root.',
+    'A GID that can read all files, regardless of `mode`. The owner is root.',
     optional(integer(0, 2 ** 31 - 1)),
     1000,
   ),

@@ -32,15 +32,20 @@ const parameterLength = 4096
 export const parametersSchema = refine(
   object({
     required: described(
-      'The names of the parameters that each run has. `{starling.parameter.date}` stands for one of them, in ' +
-        'arguments and in `env`.',
+      'The required parameters. Use them as `{starling.parameter.date}` in arguments and `env`.',
       optional(names),
       ['date'],
     ),
-    optional: described('The names of those that a run may have.', optional(names), ['verbose']),
+    optional: described('The optional parameters.', optional(names), ['verbose']),
     payload: described(
-      'Whether a run gets a file of up to 16 KiB. Its path is in `$STARLING_PAYLOAD`. If it is left out, it may.',
-      optional(choice({ optional: 'it may', required: 'it does', forbidden: 'it does not' })),
+      'Whether a dispatch includes a file of up to 16 KiB. Its path is in `$STARLING_PAYLOAD`. Default: `optional`.',
+      optional(
+        choice({
+          optional: 'a payload is allowed',
+          required: 'a payload is required',
+          forbidden: 'a payload is rejected',
+        }),
+      ),
     ),
   }),
   ({ required = [], optional: others = [] }, path, complain) => {
@@ -73,9 +78,9 @@ export const givenFields = {
 export const givenSchema = object(givenFields)
 
 export const runSchema = object({
-  job: described('The job that was dispatched.', jobIdSchema, 'backup'),
-  parameters: described('The parameters that it was given.', givenFields.parameters, {
+  job: described('The dispatched job.', jobIdSchema, 'backup'),
+  parameters: described('The parameter values.', givenFields.parameters, {
     date: '2026-12-18',
   }),
-  payload: described('Its payload, in base64.', givenFields.payload, 'aGVsbG8='),
+  payload: described('The payload, in base64.', givenFields.payload, 'aGVsbG8='),
 })

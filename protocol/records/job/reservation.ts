@@ -27,7 +27,7 @@ const amounts = {
 export const reservationSchema = object({
   ...amounts,
   ports: described(
-    'Ports of the node that other jobs cannot ask for. They should be outside of those that it gives out as free ones.',
+    "Host ports that other jobs cannot request. They should be outside the node's dynamic port range.",
     optional(list(integer(1, 65_535), reservedPortsMax)),
     [31_000],
   ),
@@ -46,15 +46,15 @@ export type Reserved = Infer<typeof reservedSchema>
 
 export const reservationFields = {
   reservation: described(
-    'Room that each instance keeps on its node besides that of its tasks. Only jobs that name this one in `reserved` ' +
-      'get it. A smaller one holds at once, and a greater one for the next instance.',
+    'Extra capacity that each instance reserves on its node for jobs that list this one in `reserved`. A decrease ' +
+      'applies immediately, and an increase applies to the next instance.',
     optional(reservationSchema),
     { cpu: 2000, memory: 4096 },
   ),
   reserved: described(
-    'So much of what the tasks ask for comes from the reservations of other jobs, and counts for no quota again. An ' +
-      'instance runs only beside an instance of each of these, and ends with it. It may also have their ports. Name ' +
-      'the node in `constraints`, or each one is asked in turn.',
+    "The part of the tasks' requests that comes from other jobs' reservations, and is not charged to a quota " +
+      'again. An instance runs only beside an instance of each listed job, stops with it, and may use its reserved ' +
+      'ports. Select the node in `constraints`, or every node is tried in turn.',
     optional(reservedSchema),
     [{ job: 'shop/room', cpu: 100, memory: 64 }],
   ),

@@ -61,22 +61,22 @@ function readGpus(value: unknown, path: string, issues: Issue[]): number {
 
 const amounts = {
   cpu: described(
-    'CPU in millicores: 1000 is one core. On a busy node each task gets its share by this number. What others leave ' +
-      'idle, it may use as well.',
+    "The CPU request in millicores (1000 is one core). It sets the task's weight on a busy node. The task may also " +
+      'use idle CPU.',
     withDefault(millicores, 100),
   ),
   memory: described(
-    'Memory in MiB. A task that needs more is killed and restarted, unless it has a higher `limits.memory`. With 0 ' +
-      'there is no limit.',
+    'The memory request in MiB. A task that exceeds it is killed and restarted, unless `limits.memory` is higher. ' +
+      '0 is unlimited.',
     withDefault(mebibytes(16_777_216), 64),
   ),
   disk: described(
-    'Disk space in MiB. It counts when a node is chosen, and is no limit for the task.',
+    'Disk space in MiB. It counts for placement, but is not enforced.',
     withDefault(mebibytes(1_073_741_824), 0),
   ),
   gpu: described(
-    'Whole GPUs, which no other task can open while this one runs. `$STARLING_GPUS` has their numbers, or their ' +
-      'files if `--devices` names them. A constraint on the label `gpu-model` chooses their type.',
+    'Whole GPUs for exclusive use. `$STARLING_GPUS` lists their indexes, or their device files if set by ' +
+      '`--devices`. Select a model with a constraint on the label `gpu-model`.',
     withDefault(wholeGpus, 0),
   ),
 }
@@ -93,29 +93,29 @@ export const takenSchema = object({
 const requestFields = part({
   ...amounts,
   gpuShare: described(
-    'A share of one GPU in thousandths: 250 is a quarter. The shares on a GPU never add up to more than all of it, ' +
-      'but the program has to keep to its own, which it finds in `$STARLING_GPU_SHARE`.',
+    'A share of one GPU in thousandths. GPUs are never overcommitted, but the program must itself stay within ' +
+      '`$STARLING_GPU_SHARE`.',
     optional(integer(1, wholeGpu - 1, 'thousandths: write 250 for a quarter')),
     250,
   ),
   cores: described(
-    'Cores on which no other task runs. The task runs only on these, and they count in place of `cpu`. A node has ' +
-      'to offer them with `--cores`. `$STARLING_CORES` has their numbers.',
+    'Dedicated cores that the task is pinned to, counted instead of `cpu`. The node must offer them with ' +
+      '`--cores`. `$STARLING_CORES` lists them.',
     optional(integer(1, 1000)),
     2,
   ),
   devices: described(
-    'How many devices of each kind the task has to itself. A node offers them with `--devices`. ' +
-      '`$STARLING_DEVICES_FPGA` has the files of the kind `fpga`, or its numbers from 0 on if it is only counted.',
+    'Exclusive devices by kind, which a node offers with `--devices`. `$STARLING_DEVICES_FPGA` lists the `fpga` ' +
+      'device files, or indexes from 0 for a kind without files.',
     optional(deviceCounts(1)),
     { fpga: 1 },
   ),
   latency: described(
-    'Who goes first while the cores of the node are busy. If it is left out, the task gets its share by `cpu`.',
+    'The CPU priority on a busy node. By default, the task is weighted by `cpu`.',
     optional(
       choice({
-        sensitive: 'it goes before tasks without this field, as a web server beside a batch should',
-        tolerant: 'it runs only while no other task wants the core',
+        sensitive: 'takes priority over tasks without this field',
+        tolerant: 'runs only on otherwise idle cores',
       }),
     ),
     'sensitive',
@@ -131,13 +131,13 @@ export type Request = Infer<typeof requestSchema>
 
 export const limitsSchema = object({
   cpu: described(
-    'The most CPU that it gets, in millicores, also on an idle node. If it is left out or 0, there is no limit.',
+    'The CPU limit in millicores, even on an idle node. Default: 0, which is unlimited.',
     optional(millicores),
     1500,
   ),
   memory: described(
-    'The hard limit in MiB, at which it is killed. With 0 there is none. `resources.memory` is then the soft limit: ' +
-      'the node keeps only that much free, and if its memory runs out, tasks that may use more are killed first.',
+    'The hard limit in MiB, at which the task is killed. 0 is unlimited. The node reserves only ' +
+      '`resources.memory`, the soft limit. If it runs out of memory, tasks with a higher hard limit are killed first.',
     optional(mebibytes(16_777_216)),
     512,
   ),

@@ -2,14 +2,13 @@
 import { choice, type Infer } from '../../base/schema.ts'
 
 export const roleSchema = choice({
-  main: 'it is what the instance is for',
+  main: "the instance's primary workload",
   prepare:
-    'it runs to its end before the others, once for a new volume, and never on one that another task has used. If it ' +
-    'fails or is interrupted, it runs again',
-  init: 'it runs to its end before the main tasks start, once for each instance, and again after the machine restarts',
-  sidecar:
-    'it runs beside the main tasks. A batch does not wait for its end. It stops when the main tasks have',
-  last: 'it runs when all others have ended, also when the instance is stopped. After its `stopGrace` it is killed',
+    'runs to completion before the other tasks, once per new volume and never on a used one. It runs again if it ' +
+    'fails or is interrupted',
+  init: 'runs to completion before the main tasks, once per instance and again after a node reboot',
+  sidecar: 'runs beside the main tasks and stops after them. A batch job does not wait for it',
+  last: 'runs after all other tasks have exited, even if the instance is stopped. It is killed after its `stopGrace`',
 })
 
 export type TaskRole = Infer<typeof roleSchema>

@@ -18,66 +18,60 @@ import { part } from './part.ts'
 const fields = refine(
   part({
     cron: described(
-      'The times, as in a crontab: minute, hour, day of the month, month, and day of the week, with the second in ' +
-        'front of them if you like. YAML needs quotes around a text that begins with `*`. When the clocks go ' +
-        'forward, what is due in the hour that is left out runs right after it. When they go back, what is due at a ' +
-        'fixed time runs once.',
+      'A cron expression with five fields, or six with seconds first. Quote it in YAML if it starts with `*`. When ' +
+        "daylight saving time skips an hour, that hour's runs start right after it. When an hour repeats, a fixed " +
+        'time runs once.',
       optional(text({ min: 1, max: 256 })),
       '0 3 * * *',
     ),
     every: described(
-      'The time between two runs, in place of `cron`: a duration, or a repeating interval of ISO 8601, such as ' +
-        '`R/2026-12-18T03:00:00/P1M`. Without a beginning, the times are counted from midnight of 1 January 1970.',
+      'An alternative to `cron`: a duration, or an ISO 8601 repeating interval such as ' +
+        '`R/2026-12-18T03:00:00/P1M`. Without a start time, intervals count from the Unix epoch.',
       optional(text({ min: 1, max: 128 })),
       '10m',
     ),
     after: described(
-      'Other jobs, in place of `cron`. Each of them has a schedule or parameters. Each time that all of them have ' +
-        'had a new complete run, a run of this job begins.',
+      'An alternative to `cron`: scheduled or parameterized jobs whose runs trigger this job.',
       optional(list(jobIdSchema, jobsMax, 1)),
       ['import'],
     ),
     when: described(
-      'Which runs of the jobs in `after` count. If it is left out, it is `all-succeeded`. What was cancelled never ' +
-        'counts.',
+      'Which runs of the `after` jobs trigger a run. Cancelled runs never do. Default: `all-succeeded`.',
       optional(
         choice({
-          'all-succeeded': 'a run begins once each of the jobs has had a new complete run',
-          'any-succeeded': 'a run begins after each complete run of any of them',
-          'any-failed': 'a run begins after each failed run of any of them',
+          'all-succeeded': 'a new successful run of every job',
+          'any-succeeded': 'each successful run of any job',
+          'any-failed': 'each failed run of any job',
         }),
       ),
     ),
     timezone: described(
-      'The time zone of `cron`, and of the days and months in `every`. If it is left out, it is UTC.',
+      'The time zone for `cron`, and for days and months in `every`. Default: `UTC`.',
       optional(text({ min: 1, max: 64 })),
       'Europe/Berlin',
     ),
     concurrency: described(
-      'What happens while an earlier run goes on, whether a new one is due or somebody dispatches it. If it is left ' +
-        'out, it is `allow`.',
+      'What happens if a run is due or dispatched while another is active. Default: `allow`.',
       optional(
         choice({
           allow: 'both run',
-          forbid: 'the time is skipped, and a dispatch is refused',
-          replace: 'the earlier run is stopped first',
+          forbid: 'the scheduled run is skipped, or the dispatch is rejected',
+          replace: 'the active run is stopped first',
         }),
       ),
     ),
     startDeadline: described(
-      'How late a run may begin. If it is left out, a run may begin until the next scheduled time. With `after` it ' +
-        'may begin at any time.',
+      'How late a run may start. Default: until the next scheduled time, or unlimited with `after`.',
       optional(duration),
       '1h',
     ),
     catchUp: described(
-      'What happens to the times that have passed while the cluster was off. If it is left out, it is `last`. ' +
-        'Whatever it is, no run begins later than `startDeadline` allows.',
+      'Which missed runs start after a cluster outage, within `startDeadline`. Default: `last`.',
       optional(
         choice({
-          none: 'nothing runs more than a minute late',
-          last: 'the newest of them runs',
-          all: 'all of them run',
+          none: 'none that is over a minute late',
+          last: 'the most recent one',
+          all: 'all of them',
         }),
       ),
     ),

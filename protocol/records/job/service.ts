@@ -24,18 +24,18 @@ import type { TaskSpec } from './task.ts'
 const tlsSchema = refine(
   object({
     secret: described(
-      'The secret with the certificate, its chain and its key, all in PEM. A Secret of Kubernetes with `tls.crt` and ' +
-        '`tls.key` will do, too. Without this and `acme` the ingress shows that of its `--ingress-certificate`.',
+      'A secret with the PEM certificate, chain and key, or a Kubernetes Secret with `tls.crt` and `tls.key`. ' +
+        'Without this or `acme`, the ingress uses its `--ingress-certificate`.',
       optional(jobIdSchema),
       'shop/certificate',
     ),
     acme: described(
-      'The ingress gets a certificate from the authority of its `--ingress-acme`, and renews it.',
+      'Obtains and renews a certificate from the CA in `--ingress-acme`.',
       optional(boolean()),
       true,
     ),
     allowHttp: described(
-      'Requests without TLS are served as well. If it is left out, they are redirected.',
+      'Also serves plain HTTP, instead of redirecting it to HTTPS.',
       optional(boolean()),
       true,
     ),
@@ -48,8 +48,8 @@ const tlsSchema = refine(
 
 const routeFields = object({
   host: described(
-    'The host that requests name. `*.example.com` stands for all that have one more label. If it is left out, the ' +
-      'route is for all hosts without a route. A host belongs to the folder that has named it first.',
+    'The hostname to match. `*.example.com` matches one extra label. Default: all hosts without a route. A host ' +
+      'belongs to the first folder that claims it.',
     optional(
       text({
         min: 1,
@@ -61,8 +61,7 @@ const routeFields = object({
     'shop.example.com',
   ),
   path: described(
-    'The route is for this path and all below it: `/api` is for `/api/cart`, and not for `/apis`. The longest one ' +
-      'that fits counts. If it is left out, it is `/`.',
+    'The path prefix: `/api` matches `/api/cart` but not `/apis`. The longest match wins. Default: `/`.',
     optional(
       text({
         min: 1,
@@ -73,43 +72,39 @@ const routeFields = object({
     ),
     '/api',
   ),
-  exact: described(
-    'The route is for the path itself, and for nothing below it.',
-    optional(boolean()),
-    true,
-  ),
+  exact: described('Matches only the exact path.', optional(boolean()), true),
   stripPath: described(
-    'The instance gets `/cart` for `/api/cart`, and `/api` in the header `X-Forwarded-Prefix`.',
+    'Strips the path prefix, and sends it in the `X-Forwarded-Prefix` header.',
     optional(boolean()),
     true,
   ),
   weight: described(
-    'The percentage of the requests that this job gets, where several jobs have the same host and path. Those ' +
-      'without a weight share the rest.',
+    "This job's percentage of requests when several jobs share a host and path. Jobs without a weight share the " +
+      'rest.',
     optional(integer(0, 100)),
     5,
   ),
   protocol: described(
-    'What the instances speak. Clients may speak either. If it is left out, it is `http1`.',
+    'The backend protocol. Clients may use either. Default: `http1`.',
     optional(
-      choice({ http1: 'HTTP/1.1, also with WebSockets', http2: 'HTTP/2 without TLS, as for gRPC' }),
+      choice({ http1: 'HTTP/1.1, including WebSockets', http2: 'cleartext HTTP/2, as for gRPC' }),
     ),
     'http2',
   ),
   timeout: described(
-    'How long an instance may take to begin its answer. If it is left out, it is `60s`.',
+    'How long an instance may take to start its response. Default: `60s`.',
     optional(duration),
     '5m',
   ),
   maxBody: described(
-    'The MiB that the body of a request may have. If it is left out, there is no limit.',
+    'The request body limit in MiB. Default: unlimited.',
     optional(integer(1, 1_048_576)),
     10,
   ),
-  tls: described('The host is served with TLS.', optional(tlsSchema), { acme: true }),
+  tls: described('Serves the host over HTTPS.', optional(tlsSchema), { acme: true }),
   port: described(
-    'In place of HTTP: the ingress passes on all that comes to this port, by TCP or UDP as the port of the service ' +
-      'says. It has to be among its `--ingress-ports`, and belongs to the folder that has named it first.',
+    "Forwards this ingress port as TCP or UDP, following the service's port, instead of routing HTTP. It must be " +
+      'in `--ingress-ports`, and belongs to the first folder that claims it.',
     optional(integer(1024, 65_535)),
     5432,
   ),
@@ -133,7 +128,7 @@ export type RouteSpec = Infer<typeof routeSchema>
 
 export const serviceSchema = object({
   name: described(
-    'The name of the service. Several jobs of a folder may offer the same one.',
+    'The service name. Several jobs in a folder may offer the same service.',
     text({
       min: 1,
       max: 63,
@@ -142,66 +137,62 @@ export const serviceSchema = object({
     }),
     'web',
   ),
-  port: described('The name of a port of one of the tasks.', shortName, 'http'),
+  port: described("The name of a task's port.", shortName, 'http'),
   listen: described(
-    'The port at the address of the service, which stays while instances move. If it is left out, it is the ' +
-      '`container` port; else 80 for a port called `http`, and 443 for `https`; else the fixed `host` port. Without ' +
-      'any of these the service has no address.',
+    "The port on the service's virtual IP. The default is the `container` port, then 80 for a port named `http` or " +
+      '443 for `https`, then the fixed `host` port. Without any of these, the service has no virtual IP.',
     optional(integer(1, 65_535)),
     5432,
   ),
   weight: described(
-    'How many connections each instance gets beside those of other jobs that offer the same service: one with 3 ' +
-      'gets three times as many as one with 1, which is the default.',
+    "Each instance's relative share of connections when several jobs offer the service. Default: 1.",
     optional(integer(1, 65_535)),
     3,
   ),
   sessionAffinity: described(
-    'Whether a client keeps its instance. If it is left out, each connection goes to the instance that has the fewest.',
+    'Keeps a client on one instance. Default: least-connections load balancing.',
     optional(
       choice({
         'client-ip':
-          'connections from one address go to the same instance while that is healthy. The programs of one node ' +
-          'count as one client',
+          'one source IP uses the same instance while it is healthy. All programs on a node count as one client',
       }),
     ),
     'client-ip',
   ),
   nodePort: described(
-    'A port for TCP at which each node takes connections for the service, for clients outside of the cluster. It is ' +
-      'open at the address at which other nodes reach the node, if that serves the addresses of services. ' +
-      'Only one folder can have it, and a team or a token without host access only those from 30000 to 32767.',
+    'A TCP port for external clients, opened on the advertised address of every node that serves virtual IPs. Only ' +
+      'one folder can use it. Teams and tokens without host access are limited to 30000 to 32767.',
     optional(integer(1024, 65_535)),
     30_080,
   ),
   routes: described(
-    'The ingress routes to the healthy instances of this job. An edit restarts nothing.',
+    "Ingress routes to the job's healthy instances. Editing them restarts nothing.",
     optional(list(routeSchema, 16)),
     [{ host: 'shop.example.com', path: '/api' }],
   ),
   slot: described(
-    'The one slot to which the service leads. If it is left out, it leads to all.',
+    'Sends traffic only to the instance with this index. Default: all instances.',
     optional(integer(0, limits.slotsPerJob)),
     0,
   ),
   revisions: described(
-    'The service leads only to instances whose first task has one of these as its `revision`. So during a roll-out ' +
-      'one service can have the old instances and another the new ones.',
+    'Sends traffic only to instances whose first task has one of these `revision` values. This can separate old ' +
+      'and new instances during a rolling update.',
     optional(list(text({ max: 256 }), 16)),
     ['2026-12-18'],
   ),
   evenUnhealthy: described(
-    'Whether the service also leads to instances that run and are not healthy.',
+    'Also sends traffic to running instances that are unhealthy.',
     optional(boolean()),
   ),
   slotNames: described(
-    'For a job with `slotAddresses`: in DNS the name of the service has the addresses of its slots, and not its own. ' +
-      'With `slotNames: pg`, slot 0 of the service `db` is also `pg-0.db`, healthy or not.',
+    "With `slotAddresses`, makes the service name resolve to the instances' virtual IPs, like a headless Service. " +
+      'With `pg`, instance 0 of the service `db` is also `pg-0.db`, even when unhealthy.',
     optional(text({ min: 1, max: 63, pattern: /^[a-z0-9-]+$/, hint: 'must be a DNS label' })),
     'pg',
   ),
   tags: described(
-    'Words for those who look the service up. The ingress reads those that begin with `traefik.`.',
+    'Tags for service discovery clients. The ingress reads those that start with `traefik.`.',
     withDefault(list(text({ min: 1, max: 63 }), 16), []),
     ['v2'],
   ),

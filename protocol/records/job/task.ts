@@ -39,20 +39,19 @@ const hook = list(text({ max: 16_384 }), 64, 1)
 
 const processSchema = part({
   command: described(
-    'The program and its arguments. There is no shell between, unless the program is one, as in `[sh, -c, "a | b"]`.',
+    'The program and its arguments, run without a shell. For a shell, write `[sh, -c, "a | b"]`.',
     list(argument, 256, 1),
     ['python3', '-m', 'http.server', '{starling.port.http}'],
   ),
   directory: described(
-    "The working directory. If it is left out, it is the task's own directory, which is empty at first.",
+    'The working directory. Default: the task directory, which starts empty.',
     optional(text({ min: 1, max: 4096 })),
     '/srv/web',
   ),
   user: described(
-    'The user of the node as whom the program runs. A node that isolates processes, as an installed one does, gives ' +
-      'each folder a user of its own, and takes only the names of its `--process-users` here. On other nodes the ' +
-      'default is the user of the agent. `unprivileged` is for programs that refuse to run as root: it is the user ' +
-      'of the folder, or `nobody` in place of root.',
+    'The user to run as. A node with process isolation, such as an installed one, defaults to one user per folder ' +
+      "and accepts only its `--process-users`. Other nodes default to the agent's user. `unprivileged` selects the " +
+      "folder's user, or `nobody` instead of root.",
     optional(text({ min: 1, max: 64 })),
     'www-data',
   ),
@@ -60,58 +59,49 @@ const processSchema = part({
 
 const portSchema = object({
   name: described(
-    'The name of the port, which no other port of the job has. The port `http` is `{starling.port.http}` in an ' +
-      'argument and `$PORT_HTTP` in the environment.',
+    'The port name, unique in the job. The port `http` is available as `{starling.port.http}` and `$PORT_HTTP`.',
     shortName,
     'http',
   ),
   host: described(
-    'The number of the port on the node. If it is left out, it is a free one. With a number, two instances never run ' +
-      'on one node.',
+    'A fixed host port, which allows only one instance per node. Default: a free port.',
     optional(integer(1, 65_535)),
     8080,
   ),
   stable: described(
-    'Whether each slot keeps the number of the port wherever it runs. Its first instance gets a free one. Later the ' +
-      'slot does not run on a node where that number is taken.',
+    'Keeps the first host port assigned to each instance index. The instance then runs only on nodes where that ' +
+      'port is free.',
     optional(boolean()),
     true,
   ),
   container: described(
-    'The port on which the program in the container listens. If it is left out, it is the same as on the node.',
+    'The port inside the container. Default: the host port.',
     optional(integer(1, 65_535)),
     80,
   ),
   protocol: described(
-    'What the program speaks at this port. If it is left out, it is `tcp`.',
-    optional(
-      choice({ tcp: 'connections, as HTTP and databases use them', udp: 'single packets, as DNS' }),
-    ),
+    'The transport protocol. Default: `tcp`.',
+    optional(choice({ tcp: 'TCP connections', udp: 'UDP datagrams' })),
     'udp',
   ),
 })
 
 export const taskSchema = refine(
   part({
-    name: described(
-      'The name of the task, which no other task of the job has.',
-      shortName,
-      'server',
-    ),
+    name: described('The task name, unique in the job.', shortName, 'server'),
     process: described(
-      'Runs a program of the node. Each task has either `process` or `docker`.',
+      'Runs a process on the node. Set either `process` or `docker`.',
       optional(processSchema),
       { command: ['sleep', '60'] },
     ),
     docker: described(
-      'Runs a container. Each task has either `process` or `docker`.',
+      'Runs a container. Set either `process` or `docker`.',
       optional(dockerSchema),
       { image: 'nginx:1.27' },
     ),
     env: described(
-      'Environment variables. The program gets numbers, `true` and `false` exactly as you write them. ' +
-        '`{ secret: NAME }` stands for the value of a secret, `{starling.port.http}` for a port, and ' +
-        '`{starling.var.shop/limit}` for a variable.',
+      'Environment variables. Numbers and booleans are passed as written. Use `{ secret: NAME }` for a secret, ' +
+        '`{starling.port.http}` for a port and `{starling.var.shop/limit}` for a variable.',
       withDefault(environment, {}),
       {
         DEBUG: true,
@@ -120,47 +110,43 @@ export const taskSchema = refine(
       },
     ),
     resources: described(
-      'What the task asks for. The node keeps it free for the task.',
+      'Resource requests, which the node reserves for the task.',
       omittable(requestSchema),
       { cpu: 500, memory: 256 },
     ),
-    limits: described('What the task may use beyond its `resources`.', optional(limitsSchema), {
+    limits: described('Resource limits, which may exceed the requests.', optional(limitsSchema), {
       memory: 512,
     }),
     files: described(
-      'Files that are written before each start, such as the settings of the program.',
+      'Files rendered from templates before each start.',
       optional(list(fileSchema, limits.filesPerTask)),
       [{ path: 'server.properties', text: 'port={starling.port.http}\n' }],
     ),
     ports: described(
-      'The ports on which the task listens.',
+      'The ports that the task listens on.',
       withDefault(list(portSchema, limits.portsPerTask), []),
       [{ name: 'http' }],
     ),
     checks: described(
-      'How to tell whether the task is healthy. Without a check it is healthy while it runs.',
+      'Health checks. Without one, a running task is healthy.',
       withDefault(list(checkSchema, 8), []),
       [{ type: 'http', port: 'http', path: '/healthz' }],
     ),
     stopGrace: described(
-      'How long the task has to end after its stop signal. Then it is killed. Before that signal, an instance of a ' +
-        'service waits for its open requests, for this time at most.',
+      'The grace period between the stop signal and SIGKILL. Before the signal, a service instance also waits up ' +
+        'to this long for open requests.',
       withDefault(duration, '10s'),
     ),
     stopSignal: described(
-      'The signal that asks the task to end. If it is left out, it is SIGTERM, or what the image asks for.',
+      "The stop signal. Default: the image's stop signal, or `SIGTERM`.",
       optional(literal(...signals)),
       'SIGINT',
     ),
     // Fields without a default in the schema came later. Agents that do not know them would refuse every job.
-    role: described(
-      'When the task runs. If it is left out, it is `main`.',
-      optional(roleSchema),
-      'init',
-    ),
+    role: described('When the task runs. Default: `main`.', optional(roleSchema), 'init'),
     artifacts: described(
-      "Files that the node gets before the task starts, and puts into the task's directory. A cluster downloads each " +
-        'of them once. If two have a file at the same path, the task gets that of the first.',
+      'Files fetched into the task directory before the task starts. The cluster downloads each once. If paths ' +
+        'collide, the first artifact wins.',
       optional(list(artifactSchema, limits.artifactsPerTask)),
       [
         {
@@ -171,51 +157,50 @@ export const taskSchema = refine(
       ],
     ),
     stopSignalTo: described(
-      'Who gets the stop signal. If it is left out, it is `main`. A container has only that.',
+      'Which processes get the stop signal. Default: `main`, the only option for containers.',
       optional(
         choice({
-          main: 'the main process. What is left of the task when that has ended is killed',
-          all: 'the whole process group, as with Ctrl-C. A shell that does not `exec` its program needs this',
+          main: 'the main process. Remaining processes are killed when it exits',
+          all: 'the whole process group. A shell that does not `exec` its program needs this',
         }),
       ),
     ),
     stopDelay: described(
-      'How long a task that is to stop goes on after its instance has left the services, and before it gets its stop ' +
-        'signal. Clients that still know the instance are served until then. If it is left out, it is `2s` if the ' +
-        'job has a service, and `0s` otherwise. Make it longer than clients remember an address. A process goes on ' +
-        'for up to 5 s more while new connections come to its ports.',
+      'The delay between removal from services and the stop signal. Set it longer than clients cache addresses. ' +
+        'Default: `2s` if the job has a service, otherwise `0s`. A process gets up to 5 s more while new connections ' +
+        'arrive.',
       optional(duration),
       '10s',
     ),
     afterStart: described(
-      'A command that runs beside the task right after each start. The task counts as started when that has ended ' +
-        'with 0. If it fails, or takes more than five minutes, the start has failed.',
+      'A hook command that runs after each start. The task counts as started only if it exits with 0 within five ' +
+        'minutes. Otherwise the start fails.',
       optional(hook),
       ['/bin/warm-up'],
     ),
     beforeStop: described(
-      'A command that runs beside the task before it gets its stop signal. Its time is taken from `stopGrace`.',
+      'A hook command that runs before the stop signal. Its time counts towards `stopGrace`.',
       optional(hook),
       ['nginx', '-s', 'quit'],
     ),
     startsFirst: described(
-      'For a sidecar: it takes its turn among the `init` tasks, in the order of the list. Those behind it, and the ' +
-        'main tasks, start when it runs and its checks for `startup` have passed.',
+      'Starts a sidecar in list order among the `init` tasks. Later tasks and main tasks wait until it runs and ' +
+        'passes its `startup` checks.',
       optional(boolean()),
     ),
     mayFinish: described(
-      'For a main task of a service: if it ends with 0 while another one goes on, it is not started again.',
+      'Lets a main task of a service exit with 0 without a restart, while another main task still runs.',
       optional(boolean()),
     ),
     withoutEnv: described(
-      'Environment variables of Starling that the task does not get. `own` are those such as `HOST` and ' +
-        '`PORT_HTTP`, whose names do not begin with `STARLING_`. `services` are those such as `DB_SERVICE_HOST`. ' +
-        '`token` are `STARLING_TOKEN` and `STARLING_API`.',
+      'Built-in environment variables to omit. `own` covers those without the `STARLING_` prefix, such as `HOST` ' +
+        'and `PORT_HTTP`. `services` covers those such as `DB_SERVICE_HOST`. `token` covers `STARLING_TOKEN` and ' +
+        '`STARLING_API`.',
       optional(list(literal('own', 'services', 'token'), 3)),
       ['own'],
     ),
     revision: described(
-      'Any text. Like every change of a task, another one replaces the instances.',
+      'An arbitrary string. Changing it replaces the instances.',
       optional(text({ max: 256 })),
       '2026-12-18',
     ),

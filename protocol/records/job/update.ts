@@ -32,72 +32,66 @@ const countOrShare: Schema<number | string> = {
 
 export const updateSchema = object({
   parallel: described(
-    'How many instances are replaced at the same time.',
+    'How many instances are replaced at a time.',
     withDefault(integer(1, 1000), 1),
   ),
   order: described(
-    'What comes first when an instance is replaced.',
+    'The order of replacement.',
     withDefault(
       choice({
-        'start-first':
-          'the new one starts, and the old one stops when the new one has proved itself',
-        'stop-first': 'the old one stops, so two of them never run at the same time',
+        'start-first': 'the old instance stops once the new one is stable',
+        'stop-first': 'the old instance stops first, so the two never overlap',
         'stop-all-first':
-          'the same, and no new one starts while any old one is being stopped. With `parallel` as high as ' +
-          '`count`, two versions never run at the same time',
+          'like `stop-first`, but no new instance starts while any old instance is stopping. If `parallel` equals ' +
+          '`count`, versions never overlap',
       }),
       'start-first',
     ),
   ),
   // Fields without a default in the schema came later. Agents that do not know them would refuse every job.
   minHealthyTime: described(
-    'How long a new instance has to be healthy, without a restart, before it replaces another one. If it is left ' +
-      'out, it is `10s`. Make it longer than a bad version takes to fail.',
+    'How long a new instance must be healthy, without a restart, to be stable. Set it longer than a bad version ' +
+      'takes to fail. Default: `10s`.',
     optional(duration),
     '30s',
   ),
   healthyDeadline: described(
-    'How long a new instance may take until it has been healthy for `minHealthyTime`. If it takes longer, it has ' +
-      'failed.',
+    'A new instance fails if it is not stable within this time.',
     withDefault(duration, '5m'),
   ),
   minHealthy: described(
-    'So many instances, or such a share of them, are always healthy while others are replaced, moved or preempted. ' +
-      'If it is left out, all are, or `parallel` fewer where the old instance has to stop first: with ' +
-      '`order: stop-first`, or with a fixed host port. Where there is no room for one more instance, the roll-out ' +
-      'waits. A batch that leaves it out can be preempted as a whole.',
+    'The number or percentage of instances that stay healthy during updates, moves and preemption. Default: all, ' +
+      'or `parallel` fewer with `order: stop-first` or a fixed host port. An update waits if there is no capacity ' +
+      'for an extra instance. A batch job without it can be preempted entirely.',
     optional(countOrShare),
     '80%',
   ),
   progressDeadline: described(
-    'The new version has failed if no further instance has become healthy for this long. If it is left out, it is ' +
-      '`10m`.',
+    'The new version fails if no further instance becomes healthy for this long. Default: `10m`.',
     optional(duration),
     '20m',
   ),
   canary: described(
-    'So many instances of a new version run next to the old ones, until somebody promotes it (`starling promote`). ' +
-      'If it is left out, there are none. With the full `count` this is a blue/green deployment.',
+    'How many new instances run beside the old ones until `starling promote`. The full `count` gives a blue/green ' +
+      'deployment. Default: 0.',
     optional(slots),
     1,
   ),
   autoPromote: described(
-    'Whether a new version is promoted by itself when all its canaries have been healthy for `minHealthyTime`. If ' +
-      'it is left out, it is not.',
+    'Promotes the new version once all canaries are stable. Default: false.',
     optional(boolean()),
   ),
   autoRevert: described(
-    'Whether the job goes back to the last healthy version when a new one has failed. If it is left out, it does.',
+    'Rolls back to the last healthy version if the new one fails. Default: true.',
     optional(boolean()),
   ),
   rebalance: described(
-    'Whether `starling rebalance` may move instances of the job. If it is left out, it may. A drain moves them anyway.',
+    'Lets `starling rebalance` move the instances. A drain moves them regardless. Default: true.',
     optional(boolean()),
     false,
   ),
   keepsTrying: described(
-    'Whether a new version is tried until it works, as a first one is. It then never counts as failed, and no ' +
-      'earlier version is started again. With `canary` this has no effect.',
+    'Retries a new version indefinitely, instead of failing it or rolling back. It is ignored with `canary`.',
     optional(boolean()),
   ),
 })

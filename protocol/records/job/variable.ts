@@ -8,7 +8,7 @@ export type SecretReference = {
 }
 
 export const secretReference: Schema<SecretReference> = object({
-  secret: described('The name of the secret.', jobIdSchema, 'shop/key'),
+  secret: described('The secret name.', jobIdSchema, 'shop/key'),
 })
 
 /**

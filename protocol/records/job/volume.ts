@@ -22,80 +22,69 @@ export const copiedEveryDefault = '10m'
 
 export const volumeSchema = part({
   name: described(
-    'The name of the volume, which no other volume of the job has. The volume `data` is `$VOLUME_DATA` in the ' +
-      'environment and `{starling.volume.data}` in an argument: the path of a directory.',
+    'The volume name, unique in the job. The path of the volume `data` is available as `{starling.volume.data}` ' +
+      'and `$VOLUME_DATA`.',
     shortName,
     'data',
   ),
   size: described(
-    'How much of the disk of its node is kept for it, in MiB. The tasks may write more as long as the disk has room. ' +
-      'When that is nearly full, they are stopped.',
+    'The reserved disk space in MiB. Tasks may exceed it, but are then stopped when the disk is nearly full.',
     integer(0, 1_073_741_824),
     10_240,
   ),
   path: described(
-    'Where containers find it. If it is left out, it is `/volumes/` and the name. A process finds it on its node by ' +
-      '`$VOLUME_DATA`.',
+    'The mount path in containers. Default: `/volumes/NAME`. Processes use `$VOLUME_DATA` instead.',
     optional(text({ min: 1, max: 4096, pattern: /^\//, hint: 'must be an absolute path' })),
     '/var/lib/data',
   ),
   keep: described(
-    'How long it stays. If it is left out, it is `slot`.',
+    "The volume's lifetime. Default: `slot`.",
     optional(
       choice({
-        slot: 'each slot has its own, which outlives its instances and also the job, until somebody deletes it',
+        slot: 'one volume per instance index, which outlives the job until you delete it',
         node:
-          'each node has one, for whichever slot of the job runs there, so two slots never run on one node. It stays ' +
-          'like that of a slot, but a slot may go on elsewhere without it. That suits caches',
-        none: 'it is deleted with the instance',
+          'one persistent volume per node, as for a cache. Instances never share a node, and can move without the ' +
+          'volume',
+        none: 'deleted with the instance',
         memory:
-          'the same, and it is in the memory of the node. `size` is its limit, what is in it counts as memory of the ' +
-          'tasks that have written it, and the agent of the node has to be root',
+          'like `none`, but in memory and limited to `size`. It counts as memory of the tasks that write it, and ' +
+          'needs a root agent',
       }),
     ),
   ),
   onLost: described(
-    'What happens when the node that has the volume of a slot is gone for 45 s, or for `lostAfter` if that is ' +
-      'longer. If it is left out, it is `wait`.',
+    "What happens when the volume's node is down for 45 s, or for `lostAfter` if longer. With `copy` or `new`, the " +
+      'job needs a quorum, like a `singleton`. Default: `wait`.',
     optional(
       choice({
-        wait: 'the slot waits for its node',
-        copy:
-          'the slot goes on elsewhere with the newest copy, and what was written since is missing; like a ' +
-          '`singleton` it runs only where more than half of all nodes can be reached',
-        new:
-          'the slot begins elsewhere with an empty volume, so its program has to fetch its data from others; like a ' +
-          '`singleton` it runs only where more than half of all nodes can be reached',
+        wait: 'the instance waits for its node',
+        copy: 'the instance fails over to the latest snapshot, and later writes are lost',
+        new: 'the instance starts elsewhere with an empty volume',
       }),
     ),
     'copy',
   ),
   copies: described(
-    'On so many other nodes there is a copy of what is in it, with which its slot can go on if its node is lost. If ' +
-      'it is left out, there is one with `onLost: copy`, and otherwise none.',
+    'How many other nodes store a snapshot. Default: 1 with `onLost: copy`, otherwise none.',
     optional(integer(1, volumeCopiesMax)),
     2,
   ),
   every: described(
-    'How often it is copied: once a minute at most. Only files that have changed are copied. If it is left out, it ' +
-      'is `10m`.',
+    'The interval between incremental snapshots, at least `1m`. Default: `10m`.',
     optional(duration),
     '10m',
   ),
   snapshot: described(
-    'A command that runs beside the first main task before each copy, such as one that writes a dump of a database ' +
-      'into the volume. If it fails, nothing is copied. Without it, files that are written meanwhile may be half old ' +
-      'and half new. It is killed after ten times `every`, or after an hour if that is less.',
+    'A command, such as a database dump, that runs beside the first main task before each snapshot. If it fails, ' +
+      'no snapshot is taken. Without it, files being written may be inconsistent. It is killed after ten times ' +
+      '`every`, or an hour at most.',
     optional(list(text({ min: 1, max: 4096 }), 256)),
     ['sh', '-c', 'pg_dumpall > "$VOLUME_DATA/dump.sql"'],
   ),
-  isReserved: described(
-    'Its `size` is part of the disk that the job takes from a reservation with `reserved`.',
-    optional(boolean()),
-  ),
+  isReserved: described('Takes `size` from the disk space in `reserved`.', optional(boolean())),
   from: described(
-    'The volume is that of a job in `reserved`, which has one of this name. One instance uses it at a time, and ' +
-      '`size` means nothing.',
+    'Uses the volume of the same name from this job in `reserved`. One instance uses it at a time, and `size` is ' +
+      'ignored.',
     optional(jobIdSchema),
     'shop/room',
   ),
