@@ -7,6 +7,7 @@
  * If it learned of the first loss only after the second instance began, and other machines failed too, it cannot tell
  * the two losses from one outage. They count as one then (docs/guides/rolling-updates.md, "Unrelated outages").
  */
+import { isPresent } from '../../protocol/base/member-state.ts'
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
 import { type Condition, conditions } from '../base/condition.ts'
 import type { HarmfulStart, HarmListener } from '../machine/harm.ts'
@@ -26,6 +27,8 @@ interface Asked {
   readonly askedUs: number
   /** For each earlier outage of the version, the machines that knew of it by then. */
   readonly informed: ReadonlyMap<Outage, ReadonlySet<Machine>>
+  /** The machines that had not noticed an earlier failure by then. To them it happens later. */
+  readonly unaware: ReadonlySet<Machine>
 }
 
 interface Outage extends Asked {
@@ -61,7 +64,7 @@ export class BlastRadius implements HarmListener {
     const version = versionOf(start, machine)
     const outages = (version === undefined ? undefined : this.#outages.get(version)) ?? []
     const informed = new Map(outages.map((outage) => [outage, this.#whoKnows(outage)]))
-    this.#asked.set(start.allocation, { askedUs: nowUs, informed })
+    this.#asked.set(start.allocation, { askedUs: nowUs, informed, unaware: this.#whoIsUnaware() })
     if (version === undefined || this.#excused.has(version)) return
     const known = outages.filter((each) => isKnown(each, machine))
     for (const second of known.filter(({ downUs }) => nowUs - downUs < quietUs)) {
@@ -78,7 +81,11 @@ export class BlastRadius implements HarmListener {
   onOutage(machine: Machine, start: HarmfulStart, isLate: boolean): void {
     const { allocation } = start
     const version = versionOf(start, machine) ?? released
-    const asked = this.#asked.get(allocation) ?? { askedUs: machine.nowUs, informed: new Map() }
+    const asked = this.#asked.get(allocation) ?? {
+      askedUs: machine.nowUs,
+      informed: new Map(),
+      unaware: new Set<Machine>(),
+    }
     this.#asked.delete(allocation)
     if (isLate) this.#excused.add(version)
     const lossesBefore = machine.core.view().allocation(allocation)?.body.nodeLosses?.length ?? 0
@@ -87,14 +94,25 @@ export class BlastRadius implements HarmListener {
   }
 
   #whoKnows(outage: Outage): Set<Machine> {
-    const running = this.#simulator.machines.filter(({ isUp, isLazy }) => isUp && !isLazy)
-    return new Set(running.filter((machine) => isKnown(outage, machine)))
+    return new Set(this.#running().filter((machine) => isKnown(outage, machine)))
+  }
+
+  #whoIsUnaware(): Set<Machine> {
+    const failed = this.#simulator.machines.filter(({ isUp }) => !isUp)
+    const isUnaware = ({ core }: Machine) =>
+      failed.some(({ id }) => isPresent(core.view().memberState(id)))
+    return new Set(this.#running().filter(isUnaware))
+  }
+
+  #running(): Machine[] {
+    return this.#simulator.machines.filter(({ isUp, isLazy }) => isUp && !isLazy)
   }
 
   /** Whether the machine can tell that the second instance began after the first was lost. */
   #isEarlier(first: Outage, second: Outage, machine: Machine): boolean {
     if (first.downUs >= second.askedUs) return false
     if (first.machine === second.machine || second.informed.get(first)?.has(machine)) return true
+    if (first.unaware.has(machine)) return false
     const victims = [first.machine.index, second.machine.index]
     return !this.#simulator.metrics.marks.some(
       ([atUs, index, condition]) =>
