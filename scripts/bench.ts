@@ -1,4 +1,4 @@
-/** `scripts/bench`: measures what the README promises, prints a table, and writes a JSON file. */
+/** `scripts/bench`: measures the figures in docs/benchmarks.md, prints a table, and writes a JSON file. */
 import { writeFileSync } from 'node:fs'
 import { cpus, loadavg, totalmem } from 'node:os'
 import { sparseMesh } from '../protocol/membership/gossip-mesh.ts'
@@ -15,6 +15,8 @@ import { benchFalseDeaths } from './benchmark/false-deaths.ts'
 import { type Figure, table } from './benchmark/figure.ts'
 import { benchIdle } from './benchmark/idle.ts'
 import { benchLogs } from './benchmark/logs.ts'
+import { benchNomad, nomadObstacle } from './benchmark/nomad/part.ts'
+import { sideBySide } from './benchmark/nomad/side-by-side.ts'
 import { benchPlacement } from './benchmark/placement.ts'
 import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
@@ -27,7 +29,7 @@ import { benchSubmit } from './benchmark/submit.ts'
 import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
-const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR]
+const usage = `usage: scripts/bench [parts] [--json FILE] [--quick] [--trace DIR] [--nomad PATH]
 parts with real agents: submit start short-jobs dependent-jobs logs idle death false-deaths
 parts in the simulator: placement trace high-load detection dissemination anti-entropy
 the console:            console
@@ -36,10 +38,12 @@ calls of services:      services
 requests from outside:  ingress
 files of five machines: downloads
 the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
+side by side:           nomad
   --json FILE  where the figures go (bench.json)
   --quick      measure less, in minutes
   --trace DIR  the directory of Alibaba's GPU trace, for the part trace
   --traces DIR a directory with one for each trace, named as for \`starling sim --trace\`, for the part high-load
+  --nomad PATH the Nomad program, for the part nomad, which also needs root, busybox and 13 GiB of free memory
 Without parts it measures all of them, which takes about an hour.
 `
 
@@ -50,6 +54,7 @@ const { values, positionals } = commandLine(usage, {
     quick: { type: 'boolean', default: false },
     trace: { type: 'string' },
     traces: { type: 'string' },
+    nomad: { type: 'string' },
   },
 })
 const quick = values.quick
@@ -88,6 +93,7 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
     ...(quick ? [] : benchDissemination(100_000, 300, 3)),
   ],
   'anti-entropy': () => benchAntiEntropy(100_000),
+  nomad: () => (values.nomad === undefined ? [] : benchNomad(values.nomad, quick)),
 }
 for (const [name, target] of Object.entries(simTargets))
   parts[name] = () => benchSim(target, quick ? 1 : target.runs)
@@ -108,11 +114,17 @@ if (positionals.includes('trace') && values.trace === undefined)
   wrongUsage(usage, 'the part trace needs --trace DIR')
 if (positionals.includes('high-load') && values.traces === undefined)
   wrongUsage(usage, 'the part high-load needs --traces DIR')
+const names = positionals.length > 0 ? positionals : Object.keys(parts)
+if (positionals.includes('nomad') || (names.includes('nomad') && values.nomad !== undefined)) {
+  const obstacle = nomadObstacle(values.nomad)
+  if (obstacle !== undefined) wrongUsage(usage, obstacle)
+}
 const figures: Figure[] = []
-for (const name of positionals.length > 0 ? positionals : Object.keys(parts)) {
+for (const name of names) {
   const measured = await measure(name)
   figures.push(...measured)
-  process.stdout.write(`${table(measured)}\n`)
+  if (measured.length === 0) continue
+  process.stdout.write(`${name === 'nomad' ? sideBySide(measured) : table(measured)}\n`)
 }
 const machine = { cores: cpus().length, memoryGiB: totalmem() / 2 ** 30, load: loadavg()[0] }
 const file = values.json ?? 'bench.json'

@@ -8,6 +8,8 @@ export interface Figure {
   readonly target?: string
   readonly isMet?: boolean
   readonly note?: string
+  /** Nomad's value for the same work, in the part `nomad`. */
+  readonly nomad?: number
 }
 
 /** The p-th percentile by the nearest rank. */
@@ -33,7 +35,11 @@ export function table(figures: readonly Figure[]): string {
     const verdict = isMet === undefined ? '' : isMet ? 'met' : 'MISSED'
     return [name, `${round(value)} ${unit}`, target, verdict, note]
   })
-  const all = [['what', 'measured', 'target', '', 'note'], ...rows]
+  return columns([['what', 'measured', 'target', '', 'note'], ...rows])
+}
+
+/** Aligns the cells of the rows. */
+export function columns(all: readonly string[][]): string {
   const widths = all[0]!.map((_, i) => Math.max(...all.map((row) => row[i]!.length)))
   const line = (row: string[]) =>
     row
@@ -43,6 +49,6 @@ export function table(figures: readonly Figure[]): string {
   return `${all.map(line).join('\n')}\n`
 }
 
-function round(value: number): string {
+export function round(value: number): string {
   return value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2)
 }
