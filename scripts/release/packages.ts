@@ -32,7 +32,7 @@ const relations = {
   },
 }
 
-const description = `data center as one computer, with no master in it
+const description = `masterless cluster orchestrator
 Every machine runs the same agent. The agents find each other, share the list
 of jobs, and agree on who runs what, as processes or in containers.`
 

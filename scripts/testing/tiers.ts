@@ -29,6 +29,7 @@ const long = [
   'e2e/names/hosts',
   'e2e/operations',
   'e2e/partition',
+  'e2e/readme',
   'e2e/releases',
   'e2e/requests',
   'e2e/secrets',
@@ -122,7 +123,7 @@ const long = [
   'sim/what-if/forecast',
 ]
 
-/** The files that must stay in `npm test`, with the features of the README for which each is the end-to-end path. */
+/** The files that must stay in `npm test`, with the features for which each is the end-to-end path. */
 export const essential: { readonly [name: string]: string } = {
   'static-checks': 'the linter and the type checker',
   'sim/fuzz/mixed-slice': 'the guarantees under faults',

@@ -12,15 +12,15 @@ export function commandsIn(script: string): string[][] {
   return script
     .replaceAll('\\\n', ' ')
     .split('\n')
-    .filter((line) => !line.trimStart().startsWith('#'))
+    .map((line) => line.replace(/(^|\s)#.*/, ''))
     .flatMap((line) => [...line.matchAll(start)])
     .flatMap(([, rest]) => [wordsIn(rest!), ...commandsIn(rest!)])
 }
 
-/** Splits like a shell, up to the first operator or comment. */
+/** Splits like a shell, up to the first operator. */
 function wordsIn(line: string): string[] {
   const words = line.match(/(?:\$\([^)]*\)|'[^']*'|"[^"]*"|[^\s|&;<>)'"])+|[|&;<>)]/g) ?? []
-  const end = words.findIndex((word) => /^[|&;<>)#]/.test(word))
+  const end = words.findIndex((word) => /^[|&;<>)]/.test(word))
   const before = end < 0 ? words : words.slice(0, end)
   // The 2 of `2>file` is no argument.
   if (words[end] === '>' && /\s2>/.test(line) && before.at(-1) === '2') before.pop()
