@@ -1,4 +1,4 @@
-/** Measures a cluster that holds many jobs without tasks: its cost at rest, its reads, and how fast a node catches up. */
+/** Measures a cluster with many jobs and no tasks: its cost at rest, its reads, and how fast a node catches up. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { median } from '../figure.ts'
 import type { Cluster } from './cluster.ts'

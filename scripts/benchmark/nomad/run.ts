@@ -3,7 +3,7 @@
  * mounts, and receives its readings. It removes what it has created when it exits for any reason but SIGKILL.
  */
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isSealed } from '../../testbed/sealed.ts'
@@ -43,6 +43,11 @@ setTimeout(() => {
 
 // Named network namespaces live in /run. With a private one they end with this process.
 execFileSync('mount', ['--no-mtab', '-t', 'tmpfs', 'tmpfs', '/run'])
+// Other processes that run the same file, such as this one, would lower an agent's PSS. So agents run private copies.
+for (const [name, program] of Object.entries({ node: process.execPath, nomad })) {
+  copyFileSync(program, `/run/${name}`)
+  execFileSync('mount', ['--no-mtab', '--bind', `/run/${name}`, program])
+}
 const workspace = mkdtempSync(join(tmpdir(), 'starling-nomad-'))
 process.on('exit', () => {
   current?.remove()

@@ -1,6 +1,9 @@
 /** Starling in the comparison. Agents encrypt their traffic, and the API checks a token. */
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { program } from '../../cluster/checkout.ts'
 import type { Api, Headers } from './api.ts'
 import { controlGroups } from './control-groups.ts'
@@ -103,13 +106,20 @@ export class Starling implements System {
     return (await api.get<ClusterView>('/v1/cluster')).jobs >= count
   }
 
-  /** An agent names its groups after the end of its node ID, which is in its log. */
+  /** An agent names its groups after the end of its node ID. */
   controlGroups(machines: readonly Machine[]): string[] {
-    const logs = machines.map((machine) => machine.log()).join('\n')
-    return controlGroups('starling-*').filter((group) => {
-      const id = /\/starling-([A-Za-z0-9]{12})(\/|$)/.exec(group)?.[1]
-      return id !== undefined && logs.includes(id)
-    })
+    const ids = machines.flatMap(({ place }) => nodeIdOf(place) ?? [])
+    return ids.flatMap((id) => controlGroups(`starling-${id.slice(-12)}`))
+  }
+}
+
+/** The agent writes its key before it creates a control group. Its log has the ID only later. */
+function nodeIdOf({ directory }: Place): string | undefined {
+  try {
+    const key = privateKeyFromProtobuf(readFileSync(join(directory, 'data/identity.key')))
+    return peerIdFromPrivateKey(key).toString()
+  } catch {
+    return undefined
   }
 }
 
