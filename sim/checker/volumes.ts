@@ -54,6 +54,8 @@ interface Tracked {
   deletionStamp?: Stamp
   isDeleted?: boolean
   isRecovered?: boolean
+  /** The slot's volumes that had begun anew, and that were not proven for the agent that recovered this one. */
+  overlooked?: readonly Tracked[]
   /** Somebody has put data into it. */
   isRestored?: boolean
   /** What its host knew when it admitted the last instance. */
@@ -177,9 +179,10 @@ export class VolumeChecker implements VolumeWatcher {
     const volume = this.#track(...kinds.volumeDeletion.idsOf(record.key))
     if (record.stamp > (volume.deletionStamp ?? 0)) {
       volume.deletionStamp = record.stamp
-      const fault =
-        record.author === at && faultOfDeletion(this.#simulator.byId.get(at)!, record, batch)
+      const author = record.author === at ? this.#simulator.byId.get(at) : undefined
+      const fault = author && faultOfDeletion(author, record, batch)
       if (fault) this.#complain(fault)
+      if (author && deletion.goesOn) volume.overlooked = overlookedBy(author, volume)
     }
     if (deletion.goesOn || deletion.isKept) volume.isRecovered = true
     else volume.isDeleted = true
@@ -294,7 +297,8 @@ export class VolumeChecker implements VolumeWatcher {
     const followed = this.#track(body.follows.member, body.follows.volume)
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
     const isDisplaced = (followed.body && isTrial(followed.body)) || this.#hasLeft(followed, slot)
-    if (followed.isRecovered && isItsCopy && isDisplaced) return 'recovered'
+    const isOverlooked = holders.some((each) => followed.overlooked?.includes(each))
+    if (followed.isRecovered && isItsCopy && (isDisplaced || isOverlooked)) return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
     if (isNewestCopy && isRecovered) return 'recovered'
@@ -439,4 +443,10 @@ function unseenTrialsOf(volume: Tracked, { volumes }: Slot): Set<Dataset> {
   const isUnseen = (each: Tracked): boolean =>
     each !== volume && isTrial(each.body!) && volume.knew?.get(each)?.hasRecord !== true
   return new Set([...volumes].filter(isUnseen).flatMap(({ directory }) => directory?.dataset ?? []))
+}
+
+function overlookedBy(author: Machine, { slot }: Tracked): Tracked[] {
+  return [...(slot?.volumes ?? [])].filter(
+    (each) => each.body?.follows === undefined && !volumeAt(author, each)?.isUsed,
+  )
 }

@@ -34,6 +34,7 @@ import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { Leases } from '../strict/leases.ts'
 import type { RunStep } from '../tasks/step.ts'
+import { notDurableRetryMs } from '../tasks/task-answers.ts'
 import { OwnVolumes } from '../volumes/own-volumes.ts'
 import { BeginRequests, type BeginRequestsInit, bodyBefore } from '../witness/begin-requests.ts'
 import { type NewSlot, newAllocation } from './admission.ts'
@@ -301,6 +302,7 @@ export class OwnAllocations {
     const isIsolated = this.#holdIfIsolated(runner, now)
     const lease = reviewLease(this.#init.leases, runner, now)
     this.#holdIfQuarantined(runner, now)
+    this.#holdIfNotDurable(runner, now)
     runner.advance({ ...this.#step(id, now, out), lease })
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
@@ -332,6 +334,17 @@ export class OwnAllocations {
     const job = runner.mayRun ? undefined : inventory.job(runner.body.job)
     const reason = job && reasonToHold(job, runner.body, quarantines, now)
     if (reason !== undefined) runner.holdAtLeast(now + reviewMs, reason)
+  }
+
+  /**
+   * Once the disk has refused a write, steps have no persist that their effects wait for. A power failure would then
+   * lose the fact that a batch has used an attempt, or that a volume has data.
+   */
+  #holdIfNotDurable(runner: AllocationRunner, now: Millis): void {
+    if (runner.mayRun || this.#init.context.canPersist()) return
+    const { volumes, runningSince } = runner.body
+    if (runner.spec?.type === 'batch' || (volumes !== undefined && runningSince === null))
+      runner.holdAtLeast(now + notDurableRetryMs, 'its node cannot write to its disk')
   }
 
   /** To be called once the record says that the work has begun. */
