@@ -52,6 +52,20 @@ export function faultOfStop(
   return `${allocation} is to stop in favour of ${winner}, whose volume was given up`
 }
 
+/** Returns what is wrong with starting a task on the volume now, while the disk of the node is full. */
+export function faultOfStart(machine: Machine, place: Place): string | undefined {
+  if (!machine.disk.isFull || !machine.isUp || !volumeAt(machine, place)?.isPrepared)
+    return undefined
+  const key = `record/${kinds.volume.key(place.member, place.id)}`
+  const isStored = machine.disk.journal().some((write) => {
+    const record = write.key.startsWith(key) ? (write.value as unknown as ReplicaRecord) : undefined
+    return kinds.volume.read(record?.body ?? null)?.isPrepared === true
+  })
+  return isStored
+    ? undefined
+    : `a task uses ${place.id}, which is still empty according to the disk`
+}
+
 /** A later volume of the same slot with which an instance was healthy. */
 function newerThan(machine: Machine, body: VolumeBody): Place | undefined {
   const all = machine.core.view().volumes()

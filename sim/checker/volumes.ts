@@ -18,7 +18,7 @@ import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Dataset, Directory, VolumeWatcher } from '../machine/volume-disk.ts'
 import type { Simulator } from '../simulator/simulator.ts'
-import { faultOfDeletion, faultOfStop } from './volume-decisions.ts'
+import { faultOfDeletion, faultOfStart, faultOfStop } from './volume-decisions.ts'
 import {
   canAct,
   goesOn,
@@ -129,6 +129,8 @@ export class VolumeChecker implements VolumeWatcher {
     volume.directory = directory
     const { slot, body } = volume
     if (slot === undefined || body === undefined) return
+    const fault = faultOfStart(this.#machineOf(volume), volume)
+    if (fault !== undefined) this.#complain(fault)
     const { dataset } = directory
     if (!this.#unseen.has(dataset)) this.#unseen.set(dataset, unseenTrialsOf(volume, slot))
     // A crash on a full disk brings the record of a deleted volume back, until the deletion arrives again.
