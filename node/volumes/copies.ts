@@ -35,7 +35,7 @@ import { packInto } from './archive.ts'
 import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
 
 const lookMs = 15_000
-/** After a failure, the next copy is tried this much later. */
+/** After a failure, the next copy is tried this much later, unless the instance stops or its health changes. */
 const retryMs = 60_000
 /** So often other nodes are asked whether they still have the newest copy. */
 const auditMs = 300_000
@@ -74,8 +74,8 @@ type Copying = Pick<VolumeSpec, 'copies' | 'every' | 'onLost' | 'snapshot'>
 
 export class VolumeCopies extends Chore {
   readonly #init: VolumeCopiesInit
-  /** Maps each volume to the time when a copy of it last failed. */
-  readonly #failedAt = new Map<string, number>()
+  /** Maps each volume to the time when a copy of it last failed, and to its use when that copy began. */
+  readonly #failures = new Map<string, { readonly at: number; readonly use: string }>()
   /** Maps each volume to the time when it was last known that other nodes have its copy. */
   #auditedAt = new Map<string, number>()
   readonly #underWay = new Map<string, Attempt>()
@@ -101,7 +101,7 @@ export class VolumeCopies extends Chore {
     this.#auditedAt = new Map(idle.map(({ id }) => [id, this.#auditedAt.get(id) ?? now]))
     for (const volume of idle) {
       const settings = this.#settingsOf(volume)
-      if (settings === undefined || now < (this.#failedAt.get(volume.id) ?? 0) + retryMs) continue
+      if (settings === undefined || this.#isBackingOff(volume, now)) continue
       if (now >= this.#auditedAt.get(volume.id)! + auditMs) await this.#audit(volume, now)
       // Without a chain the content has come from elsewhere, as by a restore, so the newest copy may not have it.
       const copiedAt = (await exists(this.#place(volume, chainFile))) ? volume.copiedAt : null
@@ -113,6 +113,17 @@ export class VolumeCopies extends Chore {
           step: 'its snapshot command still runs',
         })
     }
+  }
+
+  #isBackingOff(volume: VolumeView, now: number): boolean {
+    const failure = this.#failures.get(volume.id)
+    return failure?.use === this.#useOf(volume) && now < failure.at + retryMs
+  }
+
+  /** Names the instance that uses the volume, with its health. */
+  #useOf({ allocation }: VolumeView): string {
+    if (allocation === null) return 'unused'
+    return `${allocation} ${this.#init.view().allocation(allocation)?.body.healthy}`
   }
 
   /** If no other node has a part of the copy any more, a new one with all files is due at once. */
@@ -179,7 +190,8 @@ export class VolumeCopies extends Chore {
     const draft = this.#place(volume, copying)
     let isDrafted = false
     this.#underWay.set(volume.id, attempt)
-    this.#failedAt.delete(volume.id)
+    this.#failures.delete(volume.id)
+    const use = this.#useOf(volume)
     try {
       await rm(draft, { recursive: true, force: true })
       await mkdir(draft)
@@ -189,8 +201,7 @@ export class VolumeCopies extends Chore {
     } catch (error) {
       // Nothing is wrong if the volume was restored or deleted meanwhile.
       if (isDrafted && !(await exists(draft))) return
-      // A start or a stop disturbs a copy only once, so the next one need not wait.
-      if (this.#isAsBefore(volume)) this.#failedAt.set(volume.id, this.#init.view().time())
+      this.#failures.set(volume.id, { at: this.#init.view().time(), use })
       this.#tellFailure(volume, (error as Error).message)
     } finally {
       await rm(draft, { recursive: true, force: true }).catch(() => undefined)

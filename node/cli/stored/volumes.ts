@@ -268,10 +268,11 @@ function showVolumes(volumes: readonly Volume[]): string {
 }
 
 function notesOn(volume: Volume, all: readonly Volume[]): string {
-  const { id, size, used, moveFailure, copyFailure } = volume
+  const { id, state, size, used, moveFailure, copyFailure } = volume
+  const isCopied = state !== 'left-behind' && state !== 'deleted'
   return [
     moveFailure === null ? '' : `${id} was not moved: ${moveFailure}\n`,
-    copyFailure === null ? '' : `${id} was not copied: ${copyFailure}\n`,
+    copyFailure === null || !isCopied ? '' : `${id} was not copied: ${copyFailure}\n`,
     lossText(volume, all),
     used > size ? `${id} has more in it than its size, and takes room that others count on\n` : '',
   ].join('')

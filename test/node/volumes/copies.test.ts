@@ -31,6 +31,7 @@ class Bed {
   settings: VolumeSpec = { name: 'data', size: 1, copies: 1, every: '10m' }
   now = 100 * minute
   state = 'running'
+  isHealthy = true
   volume = { id: 'a.data', member: 'm1', job: 'db', name: 'data' } as VolumeView
 
   constructor(folder: string) {
@@ -46,7 +47,7 @@ class Bed {
       job: () => (this.job === 'there' ? { activeSpec: spec() } : undefined),
       stoppedJob: () => (this.job === 'stopped' ? { spec: spec() } : undefined),
       time: () => this.now,
-      allocation: () => ({ body: { state: this.state } }),
+      allocation: () => ({ body: { state: this.state, healthy: this.isHealthy } }),
     }
     this.copies = new VolumeCopies({
       self: 'm1',
@@ -169,6 +170,24 @@ suiteOfCopies('nothing is copied before the tasks run', async () => {
   await bed.look()
   assert.equal(bed.told, [])
 })
+
+suiteOfCopies(
+  'a failed copy is retried at once when its instance is healthy or has stopped',
+  async () => {
+    bed.settings = { ...bed.settings, snapshot: ['dump'] }
+    bed.snapshot = { exitCode: 1, output: 'the database is starting up' }
+    bed.isHealthy = false
+    await bed.look()
+    await bed.look()
+    assert.is(bed.ran.length, 1, 'the same failure is not repeated at once')
+    bed.isHealthy = true
+    await bed.look()
+    assert.is(bed.ran.length, 2)
+    bed.use(null)
+    await bed.look()
+    assert.is(bed.volume.copiedAt, bed.now)
+  },
+)
 
 suiteOfCopies('nothing is copied if the snapshot command of the job fails', async () => {
   bed.settings = { ...bed.settings, snapshot: ['dump', 'all'] }
