@@ -8,7 +8,7 @@ export function showAutoscale(autoscale: Autoscale, now: number): string {
   const { job, count, min, max, scheduled, last, wanted, readings } = autoscale
   const lines = [
     ...readings.map(({ text }) => text),
-    ...(wanted === undefined ? ['its steward has not told its load'] : outlook(autoscale, wanted)),
+    ...(wanted === undefined ? ['there are no metrics yet'] : outlook(autoscale, wanted)),
     ...(last ? [`scaled ${duration(Math.max(0, now - last.at))} ago: ${last.reason}`] : []),
   ]
   const head = `${job} scales from ${min} to ${max}${scheduled ? ' by its schedule' : ''}, and is at ${count}`

@@ -61,8 +61,9 @@ export const updateSchema = object({
   ),
   minHealthy: described(
     'The number or percentage of instances that stay healthy during updates, moves and preemption. Default: all, ' +
-      'or `parallel` fewer with `order: stop-first` or a fixed host port. An update waits if there is no capacity ' +
-      'for an extra instance. A batch job without it can be preempted entirely.',
+      'or `parallel` fewer with `order: stop-first`, a fixed or stable host port, a volume or `singleton`. An ' +
+      'update waits if there is no capacity for an extra instance. A batch job without it can be preempted ' +
+      'entirely.',
     optional(countOrShare),
     '80%',
   ),
