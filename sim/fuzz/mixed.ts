@@ -9,6 +9,7 @@ import type { SeededScenario } from '../scenario/draw.ts'
 import type { FaultName } from '../scenario/fault-shape.ts'
 import { promises, scenarioSchema } from '../scenario/shape.ts'
 import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
+import { drawFocus } from './focus.ts'
 
 export interface MixedLimits {
   readonly membersMin: number
@@ -92,7 +93,12 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
     promises: [...promises],
     encode: random.chance(1, 8),
   }
-  const checked = check(scenarioSchema, drawn)
+  const focus = drawFocus(dice, names)
+  const focused = focus && {
+    faults: focus.faults,
+    workload: [...drawn.workload, ...focus.workload],
+  }
+  const checked = check(scenarioSchema, { ...drawn, ...focused })
   if (!checked.ok)
     throw new Error(`seed ${seed} draws no scenario: ${JSON.stringify(checked.issues)}`)
   return { ...checked.value, seed }
