@@ -25,6 +25,8 @@ export interface Knowledge {
   readonly isRecoveryEnded: boolean
   /** It took the node of the volume for gone. */
   readonly isAway: boolean
+  /** The id of the volume whose place this one has taken. */
+  readonly follows: string | undefined
   /** The last archive of the newest copy. */
   readonly copy: string | undefined
 }
@@ -62,6 +64,7 @@ export function knowledgeAt(machine: Machine, place: Place, job: string): Knowle
     isRecovered: isOfSlot && deletion?.goesOn === true,
     isRecoveryEnded: deletion?.isKept === true && deletion.stopsInstance === true,
     isAway: !isPresent(view.memberState(holder)),
+    follows: body?.follows?.volume,
     copy: copies.sort((a, b) => b.at - a.at)[0]?.archives.at(-1),
   }
 }

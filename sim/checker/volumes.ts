@@ -239,8 +239,8 @@ export class VolumeChecker implements VolumeWatcher {
 
   /** A lost volume is replaced once. A second successor would drop all that was written to the first. */
   #checkSuccession(volume: Tracked, slot: Slot): void {
-    for (const [other, { isProven }] of volume.knew ?? [])
-      if (isProven && !volume.body!.isUsed && this.#followedBy(other) === this.#followedBy(volume))
+    for (const [other, { isProven, follows }] of volume.knew ?? [])
+      if (isProven && !volume.body!.isUsed && follows === volume.body!.follows?.volume)
         this.#complain(
           `${slot.name} starts again in ${this.#nameOf(volume)}, and had ${this.#nameOf(other)}`,
         )

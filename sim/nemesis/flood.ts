@@ -16,6 +16,8 @@ const forgedSequence = 2 ** 45
 export function floodMachine(scene: Scene, machine: Machine, perSecond: number): () => number {
   let isOver = false
   let sent = 0
+  /** An agent counts nothing until its first write to the disk has succeeded. */
+  let countable = 0
   const { life } = machine
   const before = rejectedBy(machine)
   const perWave = Math.max(1, Math.floor(perSecond / wavesPerSecond))
@@ -25,6 +27,7 @@ export function floodMachine(scene: Scene, machine: Machine, perSecond: number):
       const isForged = scene.simulator.machines.length > 1 && scene.random.chance(1, 2)
       machine.receive(isForged ? forgery(scene, machine) : garbage(scene, machine))
       sent++
+      if (hasBegun(machine)) countable++
     }
     scene.after(Math.floor(1_000_000 / wavesPerSecond), wave)
   }
@@ -36,8 +39,8 @@ export function floodMachine(scene: Scene, machine: Machine, perSecond: number):
     if (machine.isUp && (machine.isFrozen || !hasBegun(machine))) return sent
     const dropped = Math.max(0, rejectedBy(machine) - before)
     // If the agent has restarted, it counts from zero.
-    if (machine.isUp && machine.life === life && dropped < sent)
-      scene.complain(`S6: ${machine.name} counted ${dropped} of ${sent} nonsensical messages`)
+    if (machine.isUp && machine.life === life && dropped < countable)
+      scene.complain(`S6: ${machine.name} counted ${dropped} of ${countable} nonsensical messages`)
     return dropped
   }
 }
