@@ -84,7 +84,7 @@ test.after(() => rmSync(folder, { recursive: true, force: true }))
 
 testPackage('holds what runs, and no tests', () => {
   const listed = installed.run(['find', home, '-type', 'f']).stdout
-  assert.not.match(listed, /\.ts$|\.test\.|\/test\/|\/bench/m)
+  assert.not.match(listed, /\.ts$|\.test\.|\/test\/|scripts\/bench/m)
   assert.match(listed, /dist\/sim\/scenario\/library\/quiet\.yaml/)
   assert.match(readFileSync(join(home, 'CHANGELOG.md'), 'utf8'), `\n## ${version}\n`)
   assert.match(installed.said(['run', '--example', 'service']), /^id: web/m)
