@@ -45,6 +45,7 @@ import type { DataDirectory } from './identity/data-directory.ts'
 import { IngressMount } from './ingress/mount.ts'
 import { ingressRoutes } from './ingress/routes.ts'
 import { addressesOf } from './ingress/settings.ts'
+import type { RouteSource } from './ingress/table/read.ts'
 import { joinTokenRoutes } from './join/routes.ts'
 import type { MachineAddresses } from './machine/addresses.ts'
 import type { Metrics } from './metrics/metrics.ts'
@@ -101,7 +102,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const { settings, directory: held, trust } = parts
   const { keyring } = held
   const localToken = isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url')
-  const [outlets, ingress] = [new OutletMount(), new IngressMount()]
+  const [outlets, ingress] = [new OutletMount(), new IngressMount(loadRouteSource)]
   const backend = createBackend(parts, localToken, outlets, ingress)
   const audit = new AuditLog(settings.data, (err) =>
     logger.warn({ err }, 'the audit log cannot be written, so requests are not noted'),
@@ -110,7 +111,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
   const routes = [
     ...autoscale.routes,
     ...adviceRoutes(backend),
-    ...doctorRoutes({ backend, settings, roster: held.roster }),
+    ...doctorRoutes({ backend, settings, roster: held.roster, loadRouteSource }),
     ...whatIfRoutes(backend),
     ...rebalanceRoutes(backend),
     ...artifactRoutes(parts.artifacts.artifacts),
@@ -121,7 +122,7 @@ export function createAgentApi(parts: BackendParts, logger: Logger): Api {
     neededFilesRoute(parts.artifacts),
     ...packageRoutes(backend),
     ...metricsRoutes(backend),
-    ...ingressRoutes(backend, settings.ingress),
+    ...ingressRoutes(backend, settings.ingress, loadRouteSource),
     ...variableRoutes(backend),
     ...quotaRoutes(backend),
     ...backupRoutes(backend),
@@ -279,6 +280,10 @@ async function collectProviders(
     // Providers are hints, so those that were found are enough.
   }
   return [...found]
+}
+
+async function loadRouteSource(backend: Backend): Promise<RouteSource> {
+  return (await import('./doors/kubernetes/translate/ingress/offers.ts')).ingressObjects(backend)
 }
 
 function troublesOf(parts: BackendParts, ingress: IngressMount): string[] {

@@ -4,6 +4,7 @@ import { type Config, defaultConfig } from '../protocol/base/config.ts'
 import { check } from '../protocol/base/schema.ts'
 import { duration } from '../protocol/records/job/duration.ts'
 import { AgentError } from './base/errors.ts'
+import type { Given } from './base/given.ts'
 import {
   authorityOf,
   checkIngress,
@@ -18,12 +19,6 @@ import { dialable, type HostPort, parseHostPort, toDial } from './network/wire/a
 
 /** The port on which agents listen for each other. */
 export const defaultPort = 4601
-
-export interface Given {
-  readonly text: string
-  /** Where it was given: `--cpu`, `STARLING_CPU` or `cpu in starling.yaml`. */
-  readonly from: string
-}
 
 export function address(given: Given | undefined, fallback: HostPort): HostPort {
   if (given === undefined) return fallback

@@ -11,6 +11,7 @@ import type { Config } from '../protocol/base/config.ts'
 import { cidrs, usualRange } from '../protocol/discovery/address-range.ts'
 import { isIsolating } from '../protocol/placement/fit/policy/rules.ts'
 import type { Policy } from '../protocol/records/policy.ts'
+import type { Given } from './base/given.ts'
 import { isInstalled } from './base/version.ts'
 import { type CloudName, cloudNames } from './cloud/cloud.ts'
 import { readYamlFile } from './config/yaml-file.ts'
@@ -30,7 +31,6 @@ import {
   address,
   amount,
   defaultPort,
-  type Given,
   invalid,
   joinAddresses,
   joinToken,

@@ -11,7 +11,6 @@ import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
 import type { TokenSources } from '../access/identify.ts'
 import type { FilesReport } from '../files/task.ts'
-import type { ServicePath } from '../names/names.ts'
 import type { CopyFrom, CopyTo } from '../runtime/files.ts'
 import type {
   ContainerEngine,
@@ -23,6 +22,7 @@ import type {
 } from '../runtime/runtime.ts'
 import type { Session } from '../runtime/session.ts'
 import type { Sealer } from '../secrets/sealer.ts'
+import type { ServicePath } from '../services/service-path.ts'
 import type { Course, Peak, Sample } from '../usage/history.ts'
 
 export interface Backend extends TokenSources {

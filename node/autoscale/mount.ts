@@ -5,7 +5,6 @@ import type { Logger } from '../base/logger.ts'
 import type { Driver } from '../driver.ts'
 import type { Route } from '../http/route.ts'
 import type { Secrets } from '../secrets/secrets.ts'
-import type { Settings } from '../settings.ts'
 import { LoadReporter } from './load-reporter.ts'
 import { readPoolsFile } from './pools/config.ts'
 import { NodeScaler } from './pools/node-scaler.ts'
@@ -14,7 +13,7 @@ import { autoscaleRoute } from './routes.ts'
 import type { Traffic } from './traffic/meters.ts'
 
 export interface AutoscaleParts {
-  readonly settings: Pick<Settings, 'pools'>
+  readonly settings: { readonly pools: string | undefined }
   readonly driver: Pick<Driver, 'tell'>
   readonly secrets: Pick<Secrets, 'valueOf'>
   readonly names: { onTraffic: ((traffic: Traffic) => void) | undefined }

@@ -8,13 +8,18 @@ import { AddressRange } from '../../protocol/discovery/address-range.ts'
 import { type Condition, conditionOf } from '../../protocol/records/condition.ts'
 import type { Backend } from '../api/backend.ts'
 import { isLoopback } from '../http/auth.ts'
+import type { IngressSettings } from '../ingress/settings.ts'
 import { knock, knockAtAgent } from '../network/knock.ts'
 import { usualPorts } from '../runtime/ports.ts'
-import type { Settings } from '../settings.ts'
 import { runningTasks } from '../usage/own-usage.ts'
 import { type Checkup, examinedMax, type Knock, tasksToldMax } from './rules/facts.ts'
 
-export type OwnSettings = Pick<Settings, 'ports' | 'names' | 'serviceCidr' | 'ingress'>
+export interface OwnSettings {
+  readonly ports: readonly [number, number] | undefined
+  readonly names: 'auto' | 'off'
+  readonly serviceCidr: string
+  readonly ingress: IngressSettings | undefined
+}
 
 /** The kernel asks again after a second, so one lost packet does not look like a firewall. */
 const knockMs = 2500

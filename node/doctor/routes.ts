@@ -8,6 +8,7 @@ import { ask } from '../api/proxy.ts'
 import { named } from '../base/named.ts'
 import { type Route, route } from '../http/route.ts'
 import { signalOf } from '../http/stream.ts'
+import type { LoadRouteSource } from '../ingress/table/read.ts'
 import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
 import { diagnose } from './diagnose.ts'
 import {
@@ -24,6 +25,7 @@ const checkupPath = '/v1/doctor/checkup'
 const answerMs = 10_000
 
 interface Sources {
+  readonly loadRouteSource: LoadRouteSource
   readonly backend: Backend
   readonly settings: OwnSettings
   readonly roster: { readonly isLocked: boolean }
@@ -52,7 +54,7 @@ export function doctorRoutes(sources: Sources): Route[] {
 }
 
 async function examine(
-  { backend, settings, roster }: Sources,
+  { backend, settings, roster, loadRouteSource }: Sources,
   signal: AbortSignal,
 ): Promise<Report> {
   const view = backend.view()
@@ -66,6 +68,7 @@ async function examine(
   ])
   const told = new Map(answers)
   const { Overview } = await import('../ingress/overview.ts')
+  const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
   const findings = diagnose({
     nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
     ...trustFacts((key) => view.record(key), view.time()),
@@ -74,7 +77,7 @@ async function examine(
     volumes: view.volumes(),
     pending: view.allocations().filter(({ state }) => state === 'pending'),
     now: view.time(),
-    certificates: new Overview(backend, settings.ingress).certificateProblems(),
+    certificates: overview.certificateProblems(),
   })
   const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
   const living = others.length + 1

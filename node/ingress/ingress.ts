@@ -2,19 +2,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../api/backend.ts'
 import type { Logger } from '../base/logger.ts'
-import { Documents } from '../doors/kubernetes/store/documents.ts'
 import { localView } from '../machine/local-view.ts'
 import { cpuMs, knowsHosts } from '../names/names.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
-import { readRoutingTable } from './table/read.ts'
+import { type RouteSource, readRoutingTable } from './table/read.ts'
 import type { RoutingTable } from './table/table.ts'
 import { Workers, type WorkersInit } from './workers.ts'
 
 export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
   readonly backend: Backend
   readonly settings: IngressSettings
+  readonly routeSource: RouteSource
   readonly logger: Logger
   /** Tasks go on when the agent stops, and so does the ingress for a while. */
   readonly keepsTasks: boolean
@@ -33,7 +33,6 @@ const acquaintanceMs = 10_000
 export class Ingress {
   readonly #init: IngressInit
   readonly #workers: Workers
-  readonly #documents: Documents
   readonly #certificates: StoredCertificates
   readonly #orders: Orders | undefined
   readonly #closed = new AbortController()
@@ -48,7 +47,6 @@ export class Ingress {
     const { backend, settings, logger, onTraffic } = init
     this.#init = init
     this.#workers = new Workers({ settings, logger, onTraffic, data: backend.directory })
-    this.#documents = new Documents(backend.sealer)
     this.#certificates = new StoredCertificates(backend)
     const hosts = () => this.#table?.secureHosts
     this.#orders =
@@ -110,7 +108,9 @@ export class Ingress {
     if (performance.now() < this.#knowsOthersBy && !knowsHosts(view)) return void this.#follow()
     const before = cpuMs()
     this.#digest = view.digest()
-    const table = this.#withOpenPorts(readRoutingTable(localView(view), this.#documents.read(view)))
+    const table = this.#withOpenPorts(
+      readRoutingTable(localView(view), this.#init.routeSource(view)),
+    )
     this.#table = table
     this.#workers.tell({
       table,

@@ -1,7 +1,6 @@
 /** The routes as people and other proxies get them. It is loaded with the first request. */
 import { takenText, wildcardOver } from '../../protocol/routing/claims.ts'
 import type { Backend } from '../api/backend.ts'
-import { Documents } from '../doors/kubernetes/store/documents.ts'
 import { compareKeys, type SortKey } from '../http/page.ts'
 import { failureOf } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
@@ -11,20 +10,20 @@ import type { ShownRoute } from './routes.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
 import { type Built, buildTable } from './table/build.ts'
 import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
-import { readOffers, readRoutingTable } from './table/read.ts'
+import { type RouteSource, readOffers, readRoutingTable } from './table/read.ts'
 import type { SecureHost } from './table/table.ts'
 
 type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
 
 export class Overview {
   readonly #backend: Backend
-  readonly #documents: Documents
+  readonly #routeSource: RouteSource
   readonly #settings: IngressSettings | undefined
 
-  constructor(backend: Backend, settings: IngressSettings | undefined) {
+  constructor(backend: Backend, settings: IngressSettings | undefined, routeSource: RouteSource) {
     this.#settings = settings
     this.#backend = backend
-    this.#documents = new Documents(backend.sealer)
+    this.#routeSource = routeSource
   }
 
   /** They are in the order of their keys. */
@@ -47,7 +46,7 @@ export class Overview {
 
   #read(): { offers: (Offer | Refused)[]; built: Built } {
     const view = this.#backend.view()
-    const offers = readOffers(view, this.#documents.read(view))
+    const offers = readOffers(view, this.#routeSource(view))
     return { offers, built: buildTable(offers.filter(isOffer), view.reservations()) }
   }
 
@@ -59,7 +58,7 @@ export class Overview {
 
   config(proxy: ProxyName, place: Place): string {
     const view = this.#backend.view()
-    return configs[proxy](readRoutingTable(view, this.#documents.read(view)), place)
+    return configs[proxy](readRoutingTable(view, this.#routeSource(view)), place)
   }
 
   /** An agent knows only the settings of its own ingress. */

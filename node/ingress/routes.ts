@@ -1,4 +1,5 @@
 /** What the API tells of routes. Every agent can answer, with an ingress or without. */
+
 import { type Infer, list, literal, object, optional } from '../../protocol/base/schema.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { routeSchema } from '../../protocol/records/job/service.ts'
@@ -11,6 +12,7 @@ import { oneOf, type Parameter, paging } from '../http/parameter.ts'
 import { type Route, route } from '../http/route.ts'
 import { type HostPort, parseHostPort } from '../network/wire/address.ts'
 import type { IngressSettings } from './settings.ts'
+import type { LoadRouteSource } from './table/read.ts'
 
 const shownSchema = object({
   /** These name the job or the Ingress that asks for the route, and the field that has it. */
@@ -45,8 +47,15 @@ const certificates: Parameter<string> = {
   read: (text) => (/^(\/[\w.-]+)+$/.test(text) ? text : undefined),
 }
 
-export function ingressRoutes(backend: Backend, settings: IngressSettings | undefined): Route[] {
-  const load = async () => new (await import('./overview.ts')).Overview(backend, settings)
+export function ingressRoutes(
+  backend: Backend,
+  settings: IngressSettings | undefined,
+  loadRouteSource: LoadRouteSource,
+): Route[] {
+  const load = async () => {
+    const { Overview } = await import('./overview.ts')
+    return new Overview(backend, settings, await loadRouteSource(backend))
+  }
   let overview: ReturnType<typeof load> | undefined
   const open = () => (overview ??= load())
   return [

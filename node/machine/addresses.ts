@@ -10,7 +10,7 @@ import type { Condition } from '../../protocol/records/condition.ts'
 import { Chore } from '../base/chore.ts'
 import { within } from '../base/within.ts'
 import { isLoopback } from '../http/auth.ts'
-import type { Settings } from '../settings.ts'
+import type { HostPort } from '../network/wire/address.ts'
 import {
   canonical,
   type InterfaceAddress,
@@ -21,7 +21,10 @@ import {
   readInterfaces,
 } from './interfaces.ts'
 
-export type Place = Pick<Settings, 'advertise' | 'listen'>
+export interface Place {
+  readonly listen: HostPort
+  readonly advertise: string | undefined
+}
 
 const lookMs = 1000
 /** An interface that has lost its address often gets it back, as when a DHCP lease is renewed late. */

@@ -21,6 +21,7 @@ import { version } from '../base/version.ts'
 import { within } from '../base/within.ts'
 import { withoutOurFiles } from '../runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../runtime/command.ts'
+import type { ServicePath } from '../services/service-path.ts'
 import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
 import { footprintOf } from './ranges/footprint.ts'
 import { otherRanges } from './ranges/other-ranges.ts'
@@ -45,8 +46,6 @@ export interface NamesInit {
 
 /** The connections that it passes on are outside of the heap. */
 const heap = ['--max-semi-space-size=2', '--max-old-space-size=256']
-/** `nftables` means that the kernel passes on what it can, and the proxy the rest. */
-export type ServicePath = 'nftables' | 'proxy' | 'host-ports'
 
 const program = fileURLToPath(new URL('./process.ts', import.meta.url))
 /** The process starts within half a second, but not on a busy machine. */

@@ -82,7 +82,7 @@ for (const fields of uncallable)
     const allocation = world.runWeb()
     const counts = () => [
       world.names.services[0]!.ports[80]!.length,
-      readRoutingTable(world.view, new Map()).rules[0]!.targets.length,
+      readRoutingTable(world.view, () => []).rules[0]!.targets.length,
     ]
     assert.equal(counts(), [1, 1])
     world.lie('host' in fields ? kinds.node.key('b') : allocation, fields)

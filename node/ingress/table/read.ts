@@ -7,10 +7,9 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { claimsOfJob, placeOfWish } from '../../../protocol/routing/job-claims.ts'
 import { isWish } from '../../../protocol/routing/wish.ts'
 import { askedBy } from '../../../protocol/routing/wishes.ts'
-import type { Stored } from '../../doors/kubernetes/store/documents.ts'
+import type { Backend } from '../../api/backend.ts'
 import { readNodes } from '../../names/read-table.ts'
 import { buildTable } from './build.ts'
-import { offersOfIngresses } from './ingresses.ts'
 import { isOffer, type Offer, type Refused } from './offer.ts'
 import type { RoutingTable } from './table.ts'
 
@@ -18,23 +17,25 @@ type View = Pick<
   ClusterView,
   'self' | 'time' | 'nodes' | 'services' | 'jobIds' | 'job' | 'record' | 'reservations'
 >
-type Services = ReadonlyMap<string, ServiceView>
+export type Services = ReadonlyMap<string, ServiceView>
 
-/** `documents` are those of the Kubernetes API, by name. */
-export function readOffers(
-  view: View,
-  documents: ReadonlyMap<string, Stored>,
-): (Offer | Refused)[] {
+/** Returns the routes that do not come from jobs, such as those of Kubernetes Ingress objects. */
+export type OtherOffers = (services: Services) => (Offer | Refused)[]
+export type RouteSource = (view: ClusterView) => OtherOffers
+/** The code of a source is loaded only when routes are needed. */
+export type LoadRouteSource = (backend: Backend) => Promise<RouteSource>
+
+export function readOffers(view: View, otherOffers: OtherOffers): (Offer | Refused)[] {
   const services: Services = new Map(view.services().map((each) => [each.name, each]))
   const ofJobs = view
     .jobIds()
     .filter((id) => mayAsk(view, id))
     .flatMap((id) => offersOfJob(view, id, services))
-  return [...ofJobs, ...offersOfIngresses(documents, services)]
+  return [...ofJobs, ...otherOffers(services)]
 }
 
-export function readRoutingTable(view: View, documents: ReadonlyMap<string, Stored>): RoutingTable {
-  const offers = readOffers(view, documents).filter(isOffer)
+export function readRoutingTable(view: View, otherOffers: OtherOffers): RoutingTable {
+  const offers = readOffers(view, otherOffers).filter(isOffer)
   const { shares: _, ...table } = buildTable(offers, view.reservations())
   return { self: view.self, nodes: readNodes(view), ...table }
 }

@@ -4,14 +4,13 @@ import { isEnded } from '../../../protocol/records/allocation.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { Chore } from '../../base/chore.ts'
 import type { Logger } from '../../base/logger.ts'
-import type { Settings } from '../../settings.ts'
 import { bytesPerMib } from '../runtime.ts'
 import type { Runtimes } from '../runtimes.ts'
 
 const lookMs = 30_000
 
 interface EngineCareInit {
-  readonly settings: Pick<Settings, 'keepImages' | 'engineFree'>
+  readonly settings: { readonly keepImages: string; readonly engineFree: number }
   readonly logger: Logger
   readonly runtimes: Pick<Runtimes, 'engine' | 'kinds'>
   view(): ClusterView

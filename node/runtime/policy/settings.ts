@@ -1,4 +1,5 @@
 /** The settings of an agent that make up its policy: what they are called, and which entries each may have. */
+
 import {
   all,
   entriesOf,
@@ -8,6 +9,7 @@ import {
   usual,
 } from '../../../protocol/records/policy.ts'
 import { AgentError } from '../../base/errors.ts'
+import type { Given } from '../../base/given.ts'
 
 interface Setting {
   readonly value: string
@@ -113,11 +115,6 @@ const settings = Object.entries(policySettings) as [PolicySetting, Setting][]
 
 export function isOfPolicy(name: string): name is PolicySetting {
   return Object.hasOwn(policySettings, name)
-}
-
-interface Given {
-  readonly text: string
-  readonly from: string
 }
 
 /** Throws an AgentError `setting-invalid` that names what is wrong. */

@@ -9,7 +9,7 @@ import {
 } from '../../../protocol/records/devices/amounts.ts'
 import { millicoresPerCore } from '../../../protocol/records/job/resources.ts'
 import { AgentError } from '../../base/errors.ts'
-import type { Given } from '../../setting-values.ts'
+import type { Given } from '../../base/given.ts'
 import { coresIn, machineCores, type Offer, parseCores, type Unit } from './offer.ts'
 
 export const resourceSettings = {

@@ -4,6 +4,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Documents, documentOf } from '../../../node/doors/kubernetes/store/documents.ts'
 import { readIngress } from '../../../node/doors/kubernetes/translate/ingress/ingress.ts'
+import { ingressesIn } from '../../../node/doors/kubernetes/translate/ingress/offers.ts'
 import { buildTable } from '../../../node/ingress/table/build.ts'
 import { findRule } from '../../../node/ingress/table/match.ts'
 import type { Offer } from '../../../node/ingress/table/offer.ts'
@@ -53,7 +54,7 @@ class World extends Agents {
 
   rules(at = 'a') {
     const view = this.core(at).view()
-    return readRoutingTable(view, this.#documents.read(view)).rules
+    return readRoutingTable(view, ingressesIn(this.#documents.read(view))).rules
   }
 
   /** The jobs that get requests for the URL. */

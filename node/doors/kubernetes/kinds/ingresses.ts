@@ -9,6 +9,7 @@ import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import { type Plan, sentenceOf } from '../store/submit.ts'
 import { readIngress } from '../translate/ingress/ingress.ts'
+import { ingressesIn } from '../translate/ingress/offers.ts'
 import { folderOf } from '../translate/names.ts'
 import { age, listed } from './columns.ts'
 import { type Resource, storedKind } from './resource.ts'
@@ -31,7 +32,7 @@ function write(state: State, object: KubeObject): Plan {
   const [document, folder] = [documentOf('ingresses', named), folderOf(named.namespace)]
   const { routes, refusals, leftOut, ignored } = readIngress(object)
   const owners = ownersOf(
-    readOffers(state.view, state.documents).filter(isOffer),
+    readOffers(state.view, ingressesIn(state.documents)).filter(isOffer),
     state.view.reservations(),
   )
   const wanted = routes.map(({ field, route }) => ({ field, place: placeOf(route) }))

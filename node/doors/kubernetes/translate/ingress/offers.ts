@@ -1,24 +1,30 @@
 /** The routes of the stored Ingress objects of Kubernetes. A backend is a Service, whichever jobs offer that. */
-import type { EndpointView, ServiceView } from '../../../protocol/contract/service.ts'
-import { folderOf } from '../../../protocol/records/job/job-id.ts'
-import { placeOf, stampIn } from '../../../protocol/routing/claims.ts'
-import { type Fields, namedBy } from '../../doors/kubernetes/objects/object.ts'
-import {
-  documentOf,
-  parseDocumentName,
-  type Stored,
-} from '../../doors/kubernetes/store/documents.ts'
-import { readIngress } from '../../doors/kubernetes/translate/ingress/ingress.ts'
-import { nativeNameOf } from '../../doors/kubernetes/translate/names.ts'
-import { isOffer, type Offer, type Refused } from './offer.ts'
+import type { EndpointView } from '../../../../../protocol/contract/service.ts'
+import { folderOf } from '../../../../../protocol/records/job/job-id.ts'
+import { placeOf, stampIn } from '../../../../../protocol/routing/claims.ts'
+import type { Backend } from '../../../../api/backend.ts'
+import { isOffer, type Offer, type Refused } from '../../../../ingress/table/offer.ts'
+import type { OtherOffers, RouteSource, Services } from '../../../../ingress/table/read.ts'
+import { type Fields, namedBy } from '../../objects/object.ts'
+import { Documents, documentOf, parseDocumentName, type Stored } from '../../store/documents.ts'
+import { nativeNameOf } from '../names.ts'
+import { readIngress } from './ingress.ts'
 
-type Documents = ReadonlyMap<string, Stored>
-type Services = ReadonlyMap<string, ServiceView>
+type ByName = ReadonlyMap<string, Stored>
 
 const guarded =
   'another Ingress restricts access to this host in a way that the ingress cannot: change or delete that one'
 
-export function offersOfIngresses(documents: Documents, services: Services): (Offer | Refused)[] {
+export function ingressObjects({ sealer }: Backend): RouteSource {
+  const documents = new Documents(sealer)
+  return (view) => ingressesIn(documents.read(view))
+}
+
+export function ingressesIn(documents: ByName): OtherOffers {
+  return (services) => offersOfIngresses(documents, services)
+}
+
+function offersOfIngresses(documents: ByName, services: Services): (Offer | Refused)[] {
   const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
   const damaged = new Set<Stored>()
   // Another member may have stored fields of any type, and this runs where an error would end the agent.
@@ -68,7 +74,7 @@ function securedBy(stored: Stored): string[] {
 
 function offersOf(
   stored: Stored,
-  documents: Documents,
+  documents: ByName,
   services: Services,
   secure: ReadonlySet<string>,
 ): (Offer | Refused)[] {
