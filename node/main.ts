@@ -1,6 +1,7 @@
 /** The entry of the program: the commands that run and set up an agent, and those that ask one over HTTP. */
-import { agentVerbFile } from './agent-verb-file.ts'
+
 import { AgentError } from './base/errors.ts'
+import { agentVerbFile } from './cli/agent-verb-file.ts'
 import { createCli, runCli } from './cli/program.ts'
 
 const words = process.argv.slice(2)

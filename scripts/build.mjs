@@ -11,19 +11,19 @@ import { build } from 'rolldown'
 const entries = [
   ...[
     'node/main',
-    'node/ingress/worker/process',
-    'node/names/process',
-    'node/names/socket-maker',
-    'node/runtime/docker/connector',
-    'node/upgrade/watchdog',
+    'node/features/ingress/worker/process',
+    'node/features/discovery/process',
+    'node/features/discovery/socket-maker',
+    'node/tasks/runtime/docker/connector',
+    'node/features/upgrade/watchdog',
   ],
   ...['sim/main', 'sim/cli/seed-worker'],
 ]
 const assets = [
   '{node,sim}/**/*.{js,css,yaml}',
-  'node/catalog/packages/*/*.{json,html,sh,py,java}',
-  'node/doors/kubernetes/schema/*.json',
-  'node/doors/mesos/wire/schema.json',
+  'node/features/packages/catalog/*/*.{json,html,sh,py,java}',
+  'node/compat/kubernetes/schema/*.json',
+  'node/compat/mesos/wire/schema.json',
 ]
 /** Native code stays in its packages. The client of Docker's engine works without its two. */
 const native = [/^classic-level$/, /^cpu-features$/, /\.node$/]
@@ -68,7 +68,11 @@ const output = { dir: 'dist', format: 'esm', chunkFileNames: '[name]-[hash].js' 
 const inputOf = (entry) => [entry, `${entry}.ts`]
 await build({ ...common, input: Object.fromEntries(entries.map(inputOf)), output })
 // Agents keep a copy of this one, so it shares no file with the others.
-await build({ ...common, input: Object.fromEntries([inputOf('node/files/process')]), output })
+await build({
+  ...common,
+  input: Object.fromEntries([inputOf('node/base/archive/process')]),
+  output,
+})
 for (const path of globSync(assets, { exclude: ['node/console/**'] })) cpSync(path, `dist/${path}`)
 await import('./build-console.mjs')
 const { name, version, type } = JSON.parse(await readFile('package.json', 'utf8'))

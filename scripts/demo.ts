@@ -2,10 +2,11 @@
  * A large cluster to look at, behind the real HTTP API: one agent's core, and a thousand nodes without machines.
  * Nothing that runs on them is real, but whatever is submitted, scaled or drained is decided as in a real cluster.
  */
-import { adviceRoutes } from '../node/advice/routes.ts'
+
 import { createApi } from '../node/api/server.ts'
-import { kubernetesDoor, type OnError } from '../node/doors/kubernetes/mount.ts'
-import { whatIfRoutes } from '../node/what-if/routes.ts'
+import { kubernetesDoor, type OnError } from '../node/compat/kubernetes/mount.ts'
+import { adviceRoutes } from '../node/features/advice/routes.ts'
+import { whatIfRoutes } from '../node/features/what-if/routes.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
 import { DemoBackend } from './demo/backend.ts'
 import { keepPace, makeCluster } from './demo/cluster.ts'

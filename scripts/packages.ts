@@ -5,9 +5,9 @@
  */
 import { spawnSync } from 'node:child_process'
 import { chmodSync } from 'node:fs'
-import type { Package } from '../node/catalog/package.ts'
-import { render } from '../node/catalog/render.ts'
-import { listPackages } from '../node/catalog/sources.ts'
+import type { Package } from '../node/features/packages/package.ts'
+import { render } from '../node/features/packages/render.ts'
+import { listPackages } from '../node/features/packages/sources.ts'
 import { program } from './cluster/checkout.ts'
 import { LocalCluster } from './cluster/cluster.ts'
 import { frugalJava } from './cluster/frugal-java.ts'

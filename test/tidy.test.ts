@@ -97,6 +97,38 @@ tidy(
   },
 )
 
+/** In the order of node/README.md and of docs/internals/architecture.md. */
+const layers = 'base http cluster tasks data api client features compat agent cli console'.split(
+  ' ',
+)
+
+tidy('a layer of node/ imports only the layers before it, types included', () => {
+  const rankOf = (path: string) => [...layers, 'main.ts'].indexOf(path.split('/')[1]!)
+  none(
+    complaints(
+      ({ path, text }) => {
+        if (rankOf(path) < 0) return ['is in no layer']
+        return [...text.matchAll(/(?:from |import\(|^import )'(\.[^']+)'/gm)]
+          .map((match) => normalize(join(dirname(path), match[1]!)))
+          .filter((target) => target.startsWith('node/') && rankOf(target) > rankOf(path))
+          .map((target) => `imports ${target}`)
+      },
+      product.filter(({ path }) => path.startsWith('node/')),
+    ),
+  )
+})
+
+tidy('the map and the architecture page list the layers of node/ in their order', () => {
+  for (const page of ['node/README.md', 'docs/internals/architecture.md']) {
+    const listed = readFileSync(page, 'utf8').matchAll(/^\| `(?:node\/)?(\w+)\/` \|/gm)
+    assert.equal(
+      [...listed].map((match) => match[1]),
+      layers,
+      page,
+    )
+  }
+})
+
 tidy('only the simulator and tests import protocol/quiet/', () => {
   none(
     complaints(

@@ -9,9 +9,8 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { VolumeView } from '../../protocol/contract/volume-view.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { DockerSpec } from '../../protocol/records/job/docker.ts'
-import type { TokenSources } from '../access/identify.ts'
-import type { FilesReport } from '../files/task.ts'
-import type { CopyFrom, CopyTo } from '../runtime/files.ts'
+import type { FilesReport } from '../base/archive/task.ts'
+import type { CopyFrom, CopyTo } from '../tasks/runtime/files.ts'
 import type {
   ContainerEngine,
   LogLine,
@@ -19,11 +18,12 @@ import type {
   Runtime,
   TaskRef,
   TaskStats,
-} from '../runtime/runtime.ts'
-import type { Session } from '../runtime/session.ts'
-import type { Sealer } from '../secrets/sealer.ts'
-import type { ServicePath } from '../services/service-path.ts'
-import type { Course, Peak, Sample } from '../usage/history.ts'
+} from '../tasks/runtime/runtime.ts'
+import type { Session } from '../tasks/runtime/session.ts'
+import type { Sealer } from '../tasks/secrets/sealer.ts'
+import type { ServicePath } from '../tasks/services/service-path.ts'
+import type { Course, Peak, Sample } from '../tasks/usage/history.ts'
+import type { TokenSources } from './auth/identify.ts'
 
 export interface Backend extends TokenSources {
   readonly self: MemberId

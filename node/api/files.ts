@@ -1,14 +1,14 @@
 /** Copies of files, from and to running tasks. They are tar archives, and come from the node that runs the task. */
 
 import { list, object } from '../../protocol/base/schema.ts'
+import type { FilesReport } from '../base/archive/task.ts'
 import { httpLimits } from '../base/limits.ts'
-import type { FilesReport } from '../files/task.ts'
 import { archiveType, uploadIn } from '../http/archive.ts'
 import { filePath, name, oneOf } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { sendChunks } from '../http/stream.ts'
-import { RuntimeFailure } from '../runtime/runtime.ts'
+import { RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
 import { findAllocation, findTask } from './find.ts'
 import { elsewhere, explain } from './logs.ts'

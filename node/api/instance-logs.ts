@@ -1,7 +1,7 @@
 /** What an instance of this node has written: the lines of all its tasks, or of one. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AllocationView } from '../../protocol/contract/view.ts'
-import type { LogLine, LogOptions } from '../runtime/runtime.ts'
+import type { LogLine, LogOptions } from '../tasks/runtime/runtime.ts'
 import type { Backend } from './backend.ts'
 import { nodeName } from './find.ts'
 import { hasEnded } from './lines/instances.ts'

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../protocol/contract/view.ts'
 import { unfilledVariables } from '../../protocol/placement/job/arguments.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
 import { placeholderNames } from '../../protocol/records/job/placeholder.ts'
-import { isOfFormat1 } from '../formats/format-1-tasks.ts'
+import { isOfFormat1 } from '../data/formats/format-1-tasks.ts'
 
 const warningsMax = 8
 

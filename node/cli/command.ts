@@ -1,7 +1,7 @@
 /** What all commands that talk to an agent have in common: its address, the token, and the form of the output. */
 import { type Command, InvalidArgumentError } from 'commander'
-import { localAccessTo } from '../access/local-token.ts'
-import { Client, defaultApi } from './client.ts'
+import { localAccessTo } from '../api/auth/local-token.ts'
+import { Client, defaultApi } from '../client/client.ts'
 
 export interface CommonOptions {
   api?: string

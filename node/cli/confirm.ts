@@ -1,6 +1,6 @@
 /** Asks a person before a command does what cannot be undone. */
 import { createInterface } from 'node:readline/promises'
-import { CommandFailure } from './failure.ts'
+import { CommandFailure } from '../client/failure.ts'
 
 interface Terminal {
   readonly input: NodeJS.ReadableStream & { readonly isTTY?: boolean }

@@ -1,9 +1,9 @@
 /** Says what the nodes of a job are still fetching for it, how far that is, how fast it comes, and from whom. */
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
-import type { Arriving, Holding, Holdings, NodePull } from '../artifacts/holdings.ts'
-import type { Client } from './client.ts'
-import { Unreachable } from './failure.ts'
+import type { Client } from '../client/client.ts'
+import { Unreachable } from '../client/failure.ts'
+import type { Arriving, Holding, Holdings, NodePull } from '../features/artifacts/holdings.ts'
 
 const askEveryMs = 1000
 

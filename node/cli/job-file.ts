@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import { text } from 'node:stream/consumers'
 import { decodeText } from '../base/decode-text.ts'
+import { CommandFailure, describeIssue, Refusal } from '../client/failure.ts'
+import { positionsIn, splitDocuments, type YamlDocument } from '../http/job-file/documents.ts'
+import { parseJsonJob, parseYamlJob } from '../http/job-file/text.ts'
 import { RequestProblem } from '../http/problem.ts'
-import { positionsIn, splitDocuments, type YamlDocument } from '../job-file/documents.ts'
-import { parseJsonJob, parseYamlJob } from '../job-file/text.ts'
-import { CommandFailure, describeIssue, Refusal } from './failure.ts'
 
 /** A job as its user has written it, not checked yet. */
 export interface WrittenJob {

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { BriefJob, Job } from '../api/jobs.ts'
 import type { Change } from '../api/past-jobs.ts'
-import type { Client } from './client.ts'
+import type { Client } from '../client/client.ts'
 import {
   type CommonOptions,
   clientOf,

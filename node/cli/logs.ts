@@ -6,9 +6,10 @@ import { linesIn } from '../api/lines/answer.ts'
 import { jsonReader, jsonWriter } from '../api/lines/json.ts'
 import { keepReading } from '../api/lines/keep-reading.ts'
 import { type Line, type Mark, marksHeader, readMarks, toText } from '../api/lines/line.ts'
+import type { Client, Query } from '../client/client.ts'
+import { CommandFailure, Unauthorized } from '../client/failure.ts'
 import { jsonLinesType } from '../http/stream.ts'
 import { isoTime, readDuration, time } from '../http/time-parameter.ts'
-import type { Client, Query } from './client.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -17,7 +18,6 @@ import {
   reading,
   readNumber,
 } from './command.ts'
-import { CommandFailure, Unauthorized } from './failure.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
 import { paint } from './text/colour.ts'
 

@@ -5,9 +5,9 @@
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander'
 import { version } from '../base/version.ts'
-import { defaultApi } from './client.ts'
+import { defaultApi } from '../client/client.ts'
+import { CommandFailure, Ended } from '../client/failure.ts'
 import { addCompletion } from './completion.ts'
-import { CommandFailure, Ended } from './failure.ts'
 import { addHelp } from './help/help.ts'
 import { filesFor, type VerbFile, verbFiles } from './verbs.ts'
 

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { Allocation } from '../api/allocations.ts'
 import type { BriefJob } from '../api/jobs.ts'
-import type { Client } from './client.ts'
+import type { Client } from '../client/client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
 import { stateCell } from './text/colour.ts'

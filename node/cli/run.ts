@@ -10,10 +10,11 @@ import { idProblem } from '../../protocol/records/job/job-id.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Plan } from '../api/plan.ts'
 import type { Written } from '../api/shapes.ts'
-import { exampleNamed, exampleNames } from '../job-file/examples.ts'
-import { formatOfText } from '../job-file/other-formats.ts'
-import { type QuickOptions, quickJob, quickOptions } from '../job-file/quick-job.ts'
-import type { Client } from './client.ts'
+import type { Client } from '../client/client.ts'
+import { CommandFailure, Refusal } from '../client/failure.ts'
+import { exampleNamed, exampleNames } from '../http/job-file/examples.ts'
+import { formatOfText } from '../http/job-file/other-formats.ts'
+import { type QuickOptions, quickJob, quickOptions } from '../http/job-file/quick-job.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -24,7 +25,6 @@ import {
   readNumber,
 } from './command.ts'
 import { isConfirmed } from './confirm.ts'
-import { CommandFailure, Refusal } from './failure.ts'
 import { askAbout, jobsIn, readInput, type WrittenJob } from './job-file.ts'
 import { jobPath } from './names.ts'
 import { pauseEnds, reasonsToWait, showPlan } from './text/plan.ts'

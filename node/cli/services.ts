@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { Cluster } from '../api/cluster.ts'
 import type { Service } from '../api/services.ts'
-import type { Client } from './client.ts'
+import type { Client } from '../client/client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { pathOf, readFolder } from './names.ts'
 import { showServicePath } from './text/cluster.ts'

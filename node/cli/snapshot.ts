@@ -2,8 +2,8 @@
 import { pipeline } from 'node:stream/promises'
 import { type Command, InvalidArgumentError } from 'commander'
 import { writeWholeFile } from '../base/whole-file.ts'
+import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, clientOf, talking } from './command.ts'
-import { CommandFailure } from './failure.ts'
 
 interface SnapshotOptions extends CommonOptions {
   output?: string

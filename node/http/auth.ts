@@ -1,5 +1,5 @@
 /**
- * Reads from a request where it comes from and which token it has. What follows from that is decided in node/access/.
+ * Reads from a request where it comes from and which token it has. What follows from that is decided in node/api/auth/.
  *
  * Web pages in a browser must not use an API that asks for no token. On a loopback address a foreign Host header means
  * DNS rebinding, and a write with a foreign Origin is a cross-site request. A WebSocket counts as a write, because

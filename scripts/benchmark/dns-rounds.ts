@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { version } from '../../node/base/version.ts'
-import { toLine } from '../../node/names/messages.ts'
-import { footprintOf } from '../../node/names/ranges/footprint.ts'
+import { toLine } from '../../node/features/discovery/messages.ts'
+import { footprintOf } from '../../node/features/discovery/ranges/footprint.ts'
 import { usualRange } from '../../protocol/discovery/address-range.ts'
 import type { Round } from './dns.ts'
 import { percentile } from './figure.ts'
@@ -37,7 +37,7 @@ function run(command: string, ...args: string[]): string {
 }
 
 async function startNames(): Promise<number> {
-  const program = new URL('../../node/names/process.ts', import.meta.url).pathname
+  const program = new URL('../../node/features/discovery/process.ts', import.meta.url).pathname
   const child = spawn(process.execPath, ['--no-warnings', '--max-semi-space-size=2', program], {
     stdio: ['ignore', 'ignore', 'inherit'],
   })

@@ -4,11 +4,11 @@
  * say little, and only the counts can be compared with the model.
  */
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
-import { serviceKey } from '../../node/network/dht.ts'
-import { createNode, type Node } from '../../node/network/libp2p.ts'
-import { protocolIds } from '../../node/network/wire/cluster.ts'
-import { Counters } from '../../node/network/wire/counters.ts'
-import { timing } from '../../node/network/wire/timing.ts'
+import { serviceKey } from '../../node/cluster/network/dht.ts'
+import { createNode, type Node } from '../../node/cluster/network/libp2p.ts'
+import { protocolIds } from '../../node/cluster/network/wire/cluster.ts'
+import { Counters } from '../../node/cluster/network/wire/counters.ts'
+import { timing } from '../../node/cluster/network/wire/timing.ts'
 import { median, percentile } from '../benchmark/figure.ts'
 import { machine } from './recording.ts'
 

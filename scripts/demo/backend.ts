@@ -8,20 +8,20 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { tmpdir } from 'node:os'
 import { type Duplex, duplexPair } from 'node:stream'
+import { Notifications } from '../../node/agent/notifications.ts'
 import type { AgentEvent, Backend } from '../../node/api/backend.ts'
 import type { Api } from '../../node/api/server.ts'
 import { version } from '../../node/base/version.ts'
-import { newKeyring } from '../../node/identity/keyring.ts'
-import { Notifications } from '../../node/notifications.ts'
+import { newKeyring } from '../../node/cluster/identity/keyring.ts'
 import {
   type LogLine,
   type LogOptions,
   RuntimeFailure,
   type TaskRef,
   taskKey,
-} from '../../node/runtime/runtime.ts'
-import { Sealer } from '../../node/secrets/sealer.ts'
-import type { Course, Peak } from '../../node/usage/history.ts'
+} from '../../node/tasks/runtime/runtime.ts'
+import { Sealer } from '../../node/tasks/secrets/sealer.ts'
+import type { Course, Peak } from '../../node/tasks/usage/history.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'

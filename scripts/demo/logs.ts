@@ -1,6 +1,6 @@
 /** What tasks write: invented lines, always the same for the same task and time. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type LogLine, type LogOptions, RuntimeFailure } from '../../node/runtime/runtime.ts'
+import { type LogLine, type LogOptions, RuntimeFailure } from '../../node/tasks/runtime/runtime.ts'
 import { hashText } from '../../protocol/base/hash.ts'
 import type { JobId, Millis } from '../../protocol/base/id.ts'
 

@@ -1,5 +1,5 @@
 /** How much CPU and memory a task uses: invented, but always the same for the same task and time. */
-import type { Sample } from '../../node/usage/history.ts'
+import type { Sample } from '../../node/tasks/usage/history.ts'
 import { hashText } from '../../protocol/base/hash.ts'
 import type { JobId, Millis } from '../../protocol/base/id.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'

@@ -1,14 +1,15 @@
 /** Readers of what other programs answer: registries, clouds, queues, Docker's engine, providers of logins, tasks. */
-import { inStandardWords, whyOf } from '../../node/access/login/answers.ts'
-import { grantFor, loginSchema } from '../../node/access/login/rules.ts'
-import { ArtifactFailure } from '../../node/artifacts/sources/failure.ts'
-import { fileIn } from '../../node/artifacts/sources/pypi.ts'
-import { listLengthIn, numberIn, queryResultIn } from '../../node/autoscale/sources.ts'
-import { readInstances } from '../../node/cloud/aws.ts'
-import { readDroplets } from '../../node/cloud/digitalocean.ts'
-import { readZones } from '../../node/cloud/gce.ts'
+import { inStandardWords, whyOf } from '../../node/api/auth/login/answers.ts'
+import { grantFor, loginSchema } from '../../node/api/auth/login/rules.ts'
+import { JoinFailure } from '../../node/cluster/network/join/problem.ts'
+import { ArtifactFailure } from '../../node/features/artifacts/sources/failure.ts'
+import { fileIn } from '../../node/features/artifacts/sources/pypi.ts'
+import { listLengthIn, numberIn, queryResultIn } from '../../node/features/autoscale/sources.ts'
+import { readInstances } from '../../node/features/cloud/aws.ts'
+import { readDroplets } from '../../node/features/cloud/digitalocean.ts'
+import { readZones } from '../../node/features/cloud/gce.ts'
+import { filesIn } from '../../node/features/upgrade/release.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
-import { JoinFailure } from '../../node/network/join/problem.ts'
 import {
   readContainer,
   readContainers,
@@ -19,28 +20,27 @@ import {
   readInfo,
   readVersion,
   readVolume,
-} from '../../node/runtime/docker/engine/answers.ts'
-import { exitOf } from '../../node/runtime/docker/engine/engine.ts'
-import { readEvent } from '../../node/runtime/docker/engine/events.ts'
-import { engineFailure } from '../../node/runtime/docker/engine/failure.ts'
+} from '../../node/tasks/runtime/docker/engine/answers.ts'
+import { exitOf } from '../../node/tasks/runtime/docker/engine/engine.ts'
+import { readEvent } from '../../node/tasks/runtime/docker/engine/events.ts'
+import { engineFailure } from '../../node/tasks/runtime/docker/engine/failure.ts'
 import {
   allocationOf,
   isHolder,
   readLabels,
   tasksAmong,
-} from '../../node/runtime/docker/engine/labels.ts'
-import { tagsOf } from '../../node/runtime/docker/images/brought.ts'
-import { signsImage } from '../../node/runtime/docker/images/cosign.ts'
-import { factsIn } from '../../node/runtime/docker/images/facts.ts'
-import { idleProgram } from '../../node/runtime/docker/images/idle-program.ts'
-import { parseConfig, writtenAuth } from '../../node/runtime/docker/images/login.ts'
-import { namesAnImage } from '../../node/runtime/docker/images/nameless.ts'
-import { wishesBehind, wishesOfFound } from '../../node/runtime/docker/permission.ts'
-import { describeAnswer } from '../../node/runtime/grpc-check.ts'
-import { firstLineOf } from '../../node/runtime/http-check.ts'
-import { RuntimeFailure } from '../../node/runtime/runtime.ts'
-import { variablesOf } from '../../node/runtime/secret-variables.ts'
-import { filesIn } from '../../node/upgrade/release.ts'
+} from '../../node/tasks/runtime/docker/engine/labels.ts'
+import { tagsOf } from '../../node/tasks/runtime/docker/images/brought.ts'
+import { signsImage } from '../../node/tasks/runtime/docker/images/cosign.ts'
+import { factsIn } from '../../node/tasks/runtime/docker/images/facts.ts'
+import { idleProgram } from '../../node/tasks/runtime/docker/images/idle-program.ts'
+import { parseConfig, writtenAuth } from '../../node/tasks/runtime/docker/images/login.ts'
+import { namesAnImage } from '../../node/tasks/runtime/docker/images/nameless.ts'
+import { wishesBehind, wishesOfFound } from '../../node/tasks/runtime/docker/permission.ts'
+import { describeAnswer } from '../../node/tasks/runtime/grpc-check.ts'
+import { firstLineOf } from '../../node/tasks/runtime/http-check.ts'
+import { RuntimeFailure } from '../../node/tasks/runtime/runtime.ts'
+import { variablesOf } from '../../node/tasks/runtime/secret-variables.ts'
 import { isPlainObject } from '../../protocol/base/schema.ts'
 import { ofAnswer, ofJson, ofText, oneOf, type Target } from './target.ts'
 

@@ -1,29 +1,29 @@
 /** Parsers of the formats of DC/OS and Mesos, each with the translation into jobs that follows it. */
-import { fillTemplate } from '../../node/doors/dcos/cosmos/mustache.ts'
-import { PackageRefusal } from '../../node/doors/dcos/cosmos/refusal.ts'
-import { read } from '../../node/doors/dcos/http/call.ts'
-import { Refusal as DcosRefusal } from '../../node/doors/dcos/http/refusal.ts'
-import { readApp } from '../../node/doors/dcos/marathon/app-wishes.ts'
-import { readGroups } from '../../node/doors/dcos/marathon/group-tree.ts'
-import { selectorOf } from '../../node/doors/dcos/marathon/label-selector.ts'
-import { updatedApp } from '../../node/doors/dcos/schema/app-update.ts'
-import { chronosSchema, metronomeSchema } from '../../node/doors/dcos/schema/cron.ts'
-import { podSchema } from '../../node/doors/dcos/schema/pod.ts'
-import { appDialect } from '../../node/doors/dcos/translate/app.ts'
-import { chronosDialect } from '../../node/doors/dcos/translate/chronos.ts'
-import { type Dialect, Notes } from '../../node/doors/dcos/translate/dialect.ts'
-import { metronomeDialect } from '../../node/doors/dcos/translate/metronome.ts'
-import { patternsOf } from '../../node/doors/dcos/translate/pattern.ts'
-import { podDialect } from '../../node/doors/dcos/translate/pod.ts'
+import { fillTemplate } from '../../node/compat/dcos/cosmos/mustache.ts'
+import { PackageRefusal } from '../../node/compat/dcos/cosmos/refusal.ts'
+import { read } from '../../node/compat/dcos/http/call.ts'
+import { Refusal as DcosRefusal } from '../../node/compat/dcos/http/refusal.ts'
+import { readApp } from '../../node/compat/dcos/marathon/app-wishes.ts'
+import { readGroups } from '../../node/compat/dcos/marathon/group-tree.ts'
+import { selectorOf } from '../../node/compat/dcos/marathon/label-selector.ts'
+import { updatedApp } from '../../node/compat/dcos/schema/app-update.ts'
+import { chronosSchema, metronomeSchema } from '../../node/compat/dcos/schema/cron.ts'
+import { podSchema } from '../../node/compat/dcos/schema/pod.ts'
+import { appDialect } from '../../node/compat/dcos/translate/app.ts'
+import { chronosDialect } from '../../node/compat/dcos/translate/chronos.ts'
+import { type Dialect, Notes } from '../../node/compat/dcos/translate/dialect.ts'
+import { metronomeDialect } from '../../node/compat/dcos/translate/metronome.ts'
+import { patternsOf } from '../../node/compat/dcos/translate/pattern.ts'
+import { podDialect } from '../../node/compat/dcos/translate/pod.ts'
 import {
   codecOf,
   executorCalls,
   jsonType,
   protobufType,
   schedulerCalls,
-} from '../../node/doors/mesos/wire/codec.ts'
-import { recordOf, recordsIn } from '../../node/doors/mesos/wire/recordio.ts'
-import { Refusal as MesosRefusal } from '../../node/doors/mesos/wire/refusal.ts'
+} from '../../node/compat/mesos/wire/codec.ts'
+import { recordOf, recordsIn } from '../../node/compat/mesos/wire/recordio.ts'
+import { Refusal as MesosRefusal } from '../../node/compat/mesos/wire/refusal.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import {
   app,

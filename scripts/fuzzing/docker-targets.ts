@@ -1,11 +1,11 @@
 /** Readers of what Docker's engine answers. */
-import { labelsOf, readLabels } from '../../node/runtime/docker/engine/labels.ts'
-import { Pull } from '../../node/runtime/docker/images/pull.ts'
-import { LineAssembler } from '../../node/runtime/docker/lines.ts'
-import { FrameReader, isFramed, TerminalReader } from '../../node/runtime/docker/output.ts'
-import { type EngineUsage, groupsIn, readUsage } from '../../node/runtime/docker/usage.ts'
-import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
-import { RuntimeFailure } from '../../node/runtime/runtime.ts'
+import { labelsOf, readLabels } from '../../node/tasks/runtime/docker/engine/labels.ts'
+import { Pull } from '../../node/tasks/runtime/docker/images/pull.ts'
+import { LineAssembler } from '../../node/tasks/runtime/docker/lines.ts'
+import { FrameReader, isFramed, TerminalReader } from '../../node/tasks/runtime/docker/output.ts'
+import { type EngineUsage, groupsIn, readUsage } from '../../node/tasks/runtime/docker/usage.ts'
+import { parseMounts } from '../../node/tasks/runtime/limits/cgroups.ts'
+import { RuntimeFailure } from '../../node/tasks/runtime/runtime.ts'
 import { asJson, type Format, halvesOf, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 function readEngineFrames(bytes: Buffer): unknown {

@@ -2,32 +2,32 @@
 import { Duplex } from 'node:stream'
 import { deflateSync, constants as zlib } from 'node:zlib'
 import { parse, parseAllDocuments } from 'yaml'
-import { readEnvFile } from '../../node/doors/compose/project/env-file.ts'
-import { interpolate } from '../../node/doors/compose/project/interpolate.ts'
-import { loadProject, projectIn } from '../../node/doors/compose/project/project.ts'
-import { shellWords } from '../../node/doors/compose/shell-words.ts'
-import { translateStack } from '../../node/doors/compose/translate.ts'
-import { type Conversion, UnreadableFile } from '../../node/doors/conversion.ts'
-import { Field } from '../../node/doors/field.ts'
-import type { KubeObject } from '../../node/doors/kubernetes/objects/object.ts'
+import { readEnvFile } from '../../node/compat/compose/project/env-file.ts'
+import { interpolate } from '../../node/compat/compose/project/interpolate.ts'
+import { loadProject, projectIn } from '../../node/compat/compose/project/project.ts'
+import { shellWords } from '../../node/compat/compose/shell-words.ts'
+import { translateStack } from '../../node/compat/compose/translate.ts'
+import { type Conversion, UnreadableFile } from '../../node/compat/conversion.ts'
+import { Field } from '../../node/compat/field.ts'
+import type { KubeObject } from '../../node/compat/kubernetes/objects/object.ts'
 import {
   parseFieldSelector,
   parseLabelSelector,
-} from '../../node/doors/kubernetes/objects/selectors.ts'
-import { applyObject } from '../../node/doors/kubernetes/patch/apply.ts'
-import { managedFieldsOf, readOwners } from '../../node/doors/kubernetes/patch/owners.ts'
-import { patchObject } from '../../node/doors/kubernetes/patch/patch.ts'
-import { recordUpdate } from '../../node/doors/kubernetes/patch/update.ts'
-import { decodeBody } from '../../node/doors/kubernetes/schema/body.ts'
-import { checkFields } from '../../node/doors/kubernetes/schema/check.ts'
-import type { Json, JsonObject } from '../../node/doors/kubernetes/schema/json.ts'
-import { canonicalQuantity } from '../../node/doors/kubernetes/schema/quantity.ts'
-import { StatusError } from '../../node/doors/kubernetes/schema/status-error.ts'
-import { SpdyServer } from '../../node/doors/kubernetes/streams/spdy.ts'
-import { dictionary, headerReader } from '../../node/doors/kubernetes/streams/spdy-headers.ts'
-import { convertManifest } from '../../node/doors/kubernetes/translate/convert.ts'
-import { readIngress } from '../../node/doors/kubernetes/translate/ingress/ingress.ts'
-import { convertNomad } from '../../node/doors/nomad/convert.ts'
+} from '../../node/compat/kubernetes/objects/selectors.ts'
+import { applyObject } from '../../node/compat/kubernetes/patch/apply.ts'
+import { managedFieldsOf, readOwners } from '../../node/compat/kubernetes/patch/owners.ts'
+import { patchObject } from '../../node/compat/kubernetes/patch/patch.ts'
+import { recordUpdate } from '../../node/compat/kubernetes/patch/update.ts'
+import { decodeBody } from '../../node/compat/kubernetes/schema/body.ts'
+import { checkFields } from '../../node/compat/kubernetes/schema/check.ts'
+import type { Json, JsonObject } from '../../node/compat/kubernetes/schema/json.ts'
+import { canonicalQuantity } from '../../node/compat/kubernetes/schema/quantity.ts'
+import { StatusError } from '../../node/compat/kubernetes/schema/status-error.ts'
+import { SpdyServer } from '../../node/compat/kubernetes/streams/spdy.ts'
+import { dictionary, headerReader } from '../../node/compat/kubernetes/streams/spdy-headers.ts'
+import { convertManifest } from '../../node/compat/kubernetes/translate/convert.ts'
+import { readIngress } from '../../node/compat/kubernetes/translate/ingress/ingress.ts'
+import { convertNomad } from '../../node/compat/nomad/convert.ts'
 import { compose, deployment, ingress, patches, service } from './door-samples.ts'
 import { asJson, files, halvesOf, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 
@@ -38,7 +38,7 @@ const ofFile = { isRefusal: oneOf(UnreadableFile) }
 const ofKubernetes = { isRefusal: oneOf(StatusError) }
 
 const manifests = () =>
-  files('test/node/doors/kubernetes/translate/manifests/*.yaml')
+  files('test/node/compat/kubernetes/translate/manifests/*.yaml')
     .filter(({ length }) => length < 6000)
     .map((text) => JSON.stringify(parseAllDocuments(text).flatMap((each) => each.toJS() ?? [])))
 
@@ -235,7 +235,7 @@ export const doorTargets: readonly Target[] = [
   ofText('compose-words', ['sh -c "echo \\"a\\" b" \'c d\' e\\ f'], shellWords),
   ofText(
     'nomad',
-    () => files('test/node/doors/nomad/*.hcl'),
+    () => files('test/node/compat/nomad/*.hcl'),
     (text) => withJobs(convertNomad({ file: 'fuzzed.hcl', text, directory })),
     ofFile,
   ),

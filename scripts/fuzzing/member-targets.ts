@@ -1,8 +1,8 @@
 /** Readers of what agents tell each other by their APIs, in documents and by multicast. */
 import { encode } from '@dnsquery/dns-packet'
-import { everything } from '../../node/access/caller.ts'
-import { readGrant } from '../../node/access/gate.ts'
-import { visibleMetrics } from '../../node/access/visible.ts'
+import { everything } from '../../node/api/auth/caller.ts'
+import { readGrant } from '../../node/api/auth/gate.ts'
+import { visibleMetrics } from '../../node/api/auth/visible.ts'
 import {
   apiIn,
   auditAnswer,
@@ -12,16 +12,16 @@ import {
   removalAnswer,
   usageAnswer,
 } from '../../node/api/cluster/answers.ts'
-import { detailIn } from '../../node/artifacts/peers.ts'
-import { autoscaleAnswer } from '../../node/autoscale/routes.ts'
 import { readJson } from '../../node/base/json/shapes.ts'
-import { checkupSchema } from '../../node/doctor/rules/facts.ts'
-import { locksIn } from '../../node/doors/dcos/marathon/deploy.ts'
-import { contentSchema } from '../../node/doors/kubernetes/store/documents.ts'
-import { writtenIn } from '../../node/doors/steward.ts'
+import { locksIn } from '../../node/compat/dcos/marathon/deploy.ts'
+import { contentSchema } from '../../node/compat/kubernetes/store/documents.ts'
+import { writtenIn } from '../../node/compat/steward.ts'
+import { detailIn } from '../../node/features/artifacts/peers.ts'
+import { autoscaleAnswer } from '../../node/features/autoscale/routes.ts'
+import { checkupSchema } from '../../node/features/doctor/rules/facts.ts'
+import { offerShape, settledShape } from '../../node/features/exporters/webhooks/offer.ts'
+import { portsIn } from '../../node/features/join/lan.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
-import { portsIn } from '../../node/join/lan.ts'
-import { offerShape, settledShape } from '../../node/outlets/webhooks/offer.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import { contentOf } from '../../protocol/frameworks/shapes.ts'
 import { samplesOf } from './schema-samples.ts'

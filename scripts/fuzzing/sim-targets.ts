@@ -1,6 +1,6 @@
 /** Parsers of the simulator's files: scenarios, traces, snapshots and jobs. */
 import { parse } from 'yaml'
-import { examineSnapshot } from '../../node/doctor/snapshot.ts'
+import { examineSnapshot } from '../../node/features/doctor/snapshot.ts'
 import { snapshotFormat } from '../../protocol/contract/snapshot.ts'
 import { FileProblem } from '../../sim/base/file-problem.ts'
 import { parseExpectation } from '../../sim/scenario/expectation.ts'

@@ -1,20 +1,20 @@
 /** Parsers of Starling's own texts: job files, the small languages in their fields, and keys. */
 import { parse } from 'yaml'
-import { parseXml } from '../../node/artifacts/sources/xml.ts'
-import { checkPackage, PackageFailure } from '../../node/catalog/package.ts'
-import { render } from '../../node/catalog/render.ts'
+import { formatKeyring, parseKeyring } from '../../node/cluster/identity/keyring.ts'
+import { parseHostPort } from '../../node/cluster/network/wire/address.ts'
+import { parseXml } from '../../node/features/artifacts/sources/xml.ts'
+import { parseJoinToken } from '../../node/features/join/token.ts'
+import { checkPackage, PackageFailure } from '../../node/features/packages/package.ts'
+import { render } from '../../node/features/packages/render.ts'
 import { readOutcome, readSize, writeOutcome } from '../../node/http/channels.ts'
+import { splitDocuments } from '../../node/http/job-file/documents.ts'
+import { parseJsonJob } from '../../node/http/job-file/text.ts'
 import { parseJson } from '../../node/http/json.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
 import { isoTime, readDuration } from '../../node/http/time-parameter.ts'
-import { formatKeyring, parseKeyring } from '../../node/identity/keyring.ts'
-import { splitDocuments } from '../../node/job-file/documents.ts'
-import { parseJsonJob } from '../../node/job-file/text.ts'
-import { parseJoinToken } from '../../node/join/token.ts'
-import { parseHostPort } from '../../node/network/wire/address.ts'
-import { parseMounts } from '../../node/runtime/limits/cgroups.ts'
-import { parseStat } from '../../node/runtime/process-identity.ts'
-import { parseCores } from '../../node/runtime/resources/offer.ts'
+import { parseMounts } from '../../node/tasks/runtime/limits/cgroups.ts'
+import { parseStat } from '../../node/tasks/runtime/process-identity.ts'
+import { parseCores } from '../../node/tasks/runtime/resources/offer.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { parseChange, WrongWords } from '../../protocol/contract/change-words.ts'
 import { cronTimes } from '../../protocol/placement/timetable/cron.ts'
@@ -24,7 +24,7 @@ import { readRule } from '../../protocol/routing/traefik-rule.ts'
 import { asJson, files, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 
 export const jobFiles = () =>
-  files('node/job-file/examples/*.yaml').flatMap((file) =>
+  files('node/http/job-file/examples/*.yaml').flatMap((file) =>
     splitDocuments(file).map(({ text }) => text),
   )
 /** The examples of the guides have the fields that those of the command line lack. */
@@ -75,7 +75,7 @@ export const textTargets: readonly Target[] = [
     ...ofRequest,
     format: json,
   }),
-  ofText('job-documents', () => files('node/job-file/examples/*.yaml'), splitDocuments),
+  ofText('job-documents', () => files('node/http/job-file/examples/*.yaml'), splitDocuments),
   ofText(
     'cron',
     [

@@ -1,9 +1,9 @@
 /** Decoders of what members send each other, and of what else comes from sockets before anybody is known. */
 import { encode as encodeDns } from '@dnsquery/dns-packet'
-import { answerSchema, parseLine, requestSchema } from '../../node/join/exchange.ts'
-import { readQuery } from '../../node/names/dns/query.ts'
-import { decodeNotice, encodeNotice } from '../../node/network/duplicate-notice.ts'
-import { encodeFrames, FrameDecoder } from '../../node/network/wire/frame.ts'
+import { decodeNotice, encodeNotice } from '../../node/cluster/network/duplicate-notice.ts'
+import { encodeFrames, FrameDecoder } from '../../node/cluster/network/wire/frame.ts'
+import { readQuery } from '../../node/features/discovery/dns/query.ts'
+import { answerSchema, parseLine, requestSchema } from '../../node/features/join/exchange.ts'
 import { decodeCanonical } from '../../protocol/base/bytes.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { decodeBroadcast, decodeMessage } from '../../protocol/contract/codec.ts'

@@ -3,7 +3,8 @@
  * short texts with all of its syntax, and what reads the values has targets that take JSON. The targets whose names
  * begin with `whole-` run both steps on real files.
  */
-import { PackageFailure, readPackage } from '../../node/catalog/package.ts'
+
+import { parseSettings } from '../../node/base/yaml-file.ts'
 import {
   entriesIn,
   mavenListsIn,
@@ -11,11 +12,11 @@ import {
   withPackages,
 } from '../../node/cli/artifacts/lock-text.ts'
 import { objectsIn } from '../../node/cli/doors/manifest-file.ts'
-import { parseSettings } from '../../node/config/yaml-file.ts'
-import { UnreadableFile } from '../../node/doors/conversion.ts'
-import { readFields } from '../../node/doors/yaml-fields.ts'
+import { UnreadableFile } from '../../node/compat/conversion.ts'
+import { readFields } from '../../node/compat/yaml-fields.ts'
+import { PackageFailure, readPackage } from '../../node/features/packages/package.ts'
+import { parseYamlOf, withPositions } from '../../node/http/job-file/positions.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
-import { parseYamlOf, withPositions } from '../../node/job-file/positions.ts'
 import { FileProblem, problemOf } from '../../sim/base/file-problem.ts'
 import { parseYamlFile } from '../../sim/base/yaml-file.ts'
 import { parseScenario } from '../../sim/scenario/file.ts'
@@ -83,7 +84,7 @@ export const yamlTargets: readonly Target[] = [
   ),
   ofText(
     'whole-package',
-    () => files('node/catalog/packages/*.yaml'),
+    () => files('node/features/packages/catalog/*.yaml'),
     (text) => readPackage(file, text),
     { isRefusal: oneOf(PackageFailure) },
   ),

@@ -1,5 +1,5 @@
 /** Generates the reference of the agent's settings from their table. */
-import { type SettingName, settingTable, spellingsOf } from '../../node/settings.ts'
+import { type SettingName, settingTable, spellingsOf } from '../../node/agent/settings.ts'
 import { defaultConfig } from '../../protocol/base/config.ts'
 import { code, page, table } from './markdown.ts'
 
@@ -26,7 +26,7 @@ export function agentReference(): string {
     return [code(`--${standard} ${value}`), `${help}${oldNames}`, fallback]
   })
   const protocol = Object.entries(defaultConfig).map(([name, value]) => [code(name), String(value)])
-  return page('Agent settings', 'node/settings.ts', [
+  return page('Agent settings', 'node/agent/settings.ts', [
     introduction,
     '## Settings',
     table(['Setting', 'Description', 'Default'], settings),

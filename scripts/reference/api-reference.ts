@@ -1,5 +1,5 @@
 /** Generates the reference of the HTTP API from the OpenAPI document of a real agent. */
-import { allRights, needOf } from '../../node/access/needs.ts'
+import { allRights, needOf } from '../../node/api/auth/needs.ts'
 import { problems } from '../../node/http/problem.ts'
 import { LocalCluster } from '../cluster/cluster.ts'
 import { code, page, table } from './markdown.ts'

@@ -1,6 +1,6 @@
 /** Generates the reference of the command line from the commands themselves. */
 import type { Command, Option } from 'commander'
-import { agentVerbFile } from '../../node/agent-verb-file.ts'
+import { agentVerbFile } from '../../node/cli/agent-verb-file.ts'
 import { type CommandGroup, commandGroups } from '../../node/cli/help/groups.ts'
 import { entriesOf, exampleOf } from '../../node/cli/help/help.ts'
 import { createCli } from '../../node/cli/program.ts'

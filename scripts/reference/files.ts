@@ -1,5 +1,5 @@
 /** The generated files, by their paths in the checkout. A test checks that they are up to date. */
-import { jobFileSchema } from '../../node/job-file/schema.ts'
+import { jobFileSchema } from '../../node/http/job-file/schema.ts'
 import { agentReference } from './agent-reference.ts'
 import { apiReference } from './api-reference.ts'
 import { cliReference } from './cli-reference.ts'

@@ -3,7 +3,7 @@
  * and each field an entry with its type, its default, what it does, and an example.
  */
 import { stringify } from 'yaml'
-import { exampleNamed } from '../../node/job-file/examples.ts'
+import { exampleNamed } from '../../node/http/job-file/examples.ts'
 import type { JsonSchema } from '../../protocol/base/schema.ts'
 import { fenced, page } from './markdown.ts'
 

@@ -1,12 +1,12 @@
 /**
- * Makes `types.json` and `descriptions.json` in `node/doors/kubernetes/schema/` from the sources of Kubernetes
+ * Makes `types.json` and `descriptions.json` in `node/compat/kubernetes/schema/` from the sources of Kubernetes
  * (Apache-2.0, by The Kubernetes Authors), which the `go` command downloads. The OpenAPI documents tell the types and
  * how lists merge. Only the Go structs tell the numbers of protobuf, what is embedded, and whose zero counts.
  */
 import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import type { Field, StoredType } from '../../node/doors/kubernetes/schema/types.ts'
+import type { Field, StoredType } from '../../node/compat/kubernetes/schema/types.ts'
 
 const release = '35.0'
 
@@ -181,7 +181,7 @@ function lines(entries: Iterable<[string, unknown]>): string {
 }
 
 const source = `"source":"Kubernetes 1.${release}, Copyright The Kubernetes Authors, Apache-2.0"`
-const directory = new URL('../../node/doors/kubernetes/schema/', import.meta.url)
+const directory = new URL('../../node/compat/kubernetes/schema/', import.meta.url)
 writeFileSync(
   new URL('types.json', directory),
   `{${source},\n"kinds":${lines(roots)},\n"types":${lines(types)}}\n`,

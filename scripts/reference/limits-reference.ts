@@ -7,7 +7,7 @@ import {
   networkLimits,
   whatIfLimits,
 } from '../../node/base/limits.ts'
-import { ingressLimits } from '../../node/ingress/table/limits.ts'
+import { ingressLimits } from '../../node/features/ingress/table/limits.ts'
 import { limits } from '../../protocol/base/limits.ts'
 import { page, table } from './markdown.ts'
 

@@ -1,5 +1,5 @@
 /**
- * Writes node/doors/mesos/wire/schema.json from the directory `include` of a release of Apache Mesos:
+ * Writes node/compat/mesos/wire/schema.json from the directory `include` of a release of Apache Mesos:
  *
  *   node scripts/reference/mesos-schema.ts mesos-1.11.0/include
  */
@@ -16,7 +16,7 @@ root.loadSync(apis, { keepCase: true }).resolveAll()
 const notice =
   'Made from the protocol files of Apache Mesos. Copyright The Apache Software Foundation (http://www.apache.org/). ' +
   'Licensed under the Apache License, Version 2.0.'
-const target = new URL('../../node/doors/mesos/wire/schema.json', import.meta.url)
+const target = new URL('../../node/compat/mesos/wire/schema.json', import.meta.url)
 // Each message begins a line, so that a new release makes a difference that can be read.
 const text = JSON.stringify({ notice, ...root.toJSON() }).replace(/"[A-Z]\w*":\{/g, '\n$&')
 writeFileSync(target, `${text}\n`)

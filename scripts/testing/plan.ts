@@ -2,10 +2,10 @@
 
 /** Files with real agents, engines or networks. What else the machine does can make them fail. */
 const real =
-  /^test\/(e2e|compatibility|scripts\/testbed|node\/(agent\.|api|artifacts\/artifacts|cli|cloud|ingress\/proxy|join|network|runtime))/
+  /^test\/(e2e|compatibility|scripts\/testbed|node\/(agent\/agent\.|api\/(?!auth\/)|cli|cluster\/network|tasks\/runtime|features\/(artifacts\/artifacts|cloud|ingress\/proxy|join)))/
 /** Files that leave nothing behind in their process that another file could notice. */
 const shared =
-  /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map)|node\/(advice|console|doors|upgrade))\//
+  /^test\/(protocol|sim(?!\/cli|\/quiet\/shared-map)|node\/(console|compat|features\/(advice|upgrade)))\//
 /** The longest first, so that nothing long is left for the end. Whatever else there is follows by name. */
 const longest = [
   'e2e/duplicate-agents',

@@ -1,7 +1,8 @@
 /**
  * Plays the clients of a service with `autoscale`, and the agents that measure them. Requests arrive at random at a few
  * machines with an ingress. Each of those passes them on to the instances that its own core knows as healthy, as fast
- * as these can answer, and lets the rest wait. Times and limits are those of node/ingress/ and node/autoscale/.
+ * as these can answer, and lets the rest wait. Times and limits are those of node/features/ingress/ and
+ * node/features/autoscale/.
  *
  * It is a flow, and no request is an event. One that goes to an instance that has ended fails, as a POST may. A cut of
  * the network stops no request, and an instance answers as soon as it runs.

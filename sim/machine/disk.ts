@@ -1,6 +1,6 @@
 /**
- * The disk of one machine, with the agent's store on it (node/storage/journal.ts). Writes that come during an fsync go
- * into the next batch together. Batches become durable one after the other, each as a whole or not at all.
+ * The disk of one machine, with the agent's store on it (node/cluster/storage/journal.ts). Writes that come during an
+ * fsync go into the next batch together. Batches become durable one after the other, each as a whole or not at all.
  *
  * When the machine loses its power, the current batch is either lost or durable, and the agent was not told which. When
  * only the agent is killed, the batch mostly gets to the disk, since the kernel has it. Later batches are lost. On a
@@ -14,7 +14,7 @@ import type { StoreWrite } from '../../protocol/contract/effect.ts'
 import { fsync } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
 
-/** As in node/storage/journal.ts. */
+/** As in node/cluster/storage/journal.ts. */
 const batchOperationsMax = 4096
 const reopenUs = 500_000
 /** The chance in percent that the current batch is durable after a power cut, a kill, or a failed write. */

@@ -1,6 +1,6 @@
 /**
- * Records the lives of a simulated member, as node/recorder.ts records those of an agent. If a life began warm, with
- * what another core knew, there is no journal at its beginning. Such a record can be read, but not run again.
+ * Records the lives of a simulated member, as node/cluster/recorder.ts records those of an agent. If a life began warm,
+ * with what another core knew, there is no journal at its beginning. Such a record can be read, but not run again.
  */
 import { closeSync, openSync, writeSync } from 'node:fs'
 import type { Millis } from '../../protocol/base/id.ts'

@@ -1,6 +1,6 @@
 /**
  * One machine: an agent's core with its disk, its tasks and its clock. `perform` is the simulator's side of the
- * contract in protocol/contract/effect.ts, as node/perform.ts is the agent's.
+ * contract in protocol/contract/effect.ts, as node/agent/perform.ts is the agent's.
  */
 import type { MemberId, Millis, RequestId } from '../../protocol/base/id.ts'
 import { invariant } from '../../protocol/base/invariant.ts'

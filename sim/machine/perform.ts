@@ -1,7 +1,7 @@
 /**
- * Performs the effects of a core on a simulated machine, as node/perform.ts does on a real one. The same tests check
- * both (test/contract.ts). The effects of a step are performed in order up to its `persist`. The rest waits for the
- * disk, while the effects of later steps go on.
+ * Performs the effects of a core on a simulated machine, as node/agent/perform.ts does on a real one. The same tests
+ * check both (test/contract.ts). The effects of a step are performed in order up to its `persist`. The rest waits for
+ * the disk, while the effects of later steps go on.
  */
 import type { MemberId, Millis, RequestId } from '../../protocol/base/id.ts'
 import { unreachable } from '../../protocol/base/invariant.ts'

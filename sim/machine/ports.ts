@@ -1,7 +1,7 @@
 /**
- * The host ports of one machine, by the rules of node/runtime/ports.ts. No port is given twice, and an allocation that
- * asks again gets the same ones. The search for a free port goes on after the last one given. Not modelled: ports that
- * other programs use.
+ * The host ports of one machine, by the rules of node/tasks/runtime/ports.ts. No port is given twice, and an allocation
+ * that asks again gets the same ones. The search for a free port goes on after the last one given. Not modelled: ports
+ * that other programs use.
  */
 import type { AllocationId } from '../../protocol/base/id.ts'
 

@@ -70,7 +70,7 @@ const delays = {
   process: { start: new Delay(processStart), stop: new Delay(processStop) },
   container: { start: new Delay(containerStart), stop: new Delay(containerStop) },
 }
-/** The first health check runs so long after the agent asks for it, as in node/runtime/health.ts. */
+/** The first health check runs so long after the agent asks for it, as in node/tasks/runtime/health.ts. */
 const firstCheckUs = 50_000
 const killed = 137
 const terminated = 143

@@ -1,4 +1,4 @@
-/** Copies the volumes of running tasks to other machines, as node/volumes/copies.ts does. */
+/** Copies the volumes of running tasks to other machines, as node/features/volumes/copies.ts does. */
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { StartTask } from '../../protocol/contract/effect.ts'
 import type { TaskMachine } from './runtime.ts'

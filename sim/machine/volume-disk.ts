@@ -1,6 +1,6 @@
 /**
- * What is in the volumes of one machine, as node/volumes/ keeps it. Contents are opaque: each write makes a new value,
- * and copies and moves carry that value to other machines. They survive the agent and a power failure.
+ * What is in the volumes of one machine, as node/features/volumes/ keeps it. Contents are opaque: each write makes a
+ * new value, and copies and moves carry that value to other machines. They survive the agent and a power failure.
  *
  * Not modelled: the loss of a copy, and the time that it takes to unpack one.
  */

@@ -144,7 +144,7 @@ export function restart(simulator: Simulator, machine: Machine, random: Random):
 
 /**
  * A real agent tries each join address until it has answered, also while it is linked to others
- * (node/network/join/join.ts). A simulated one dials them only at its start.
+ * (node/cluster/network/join/join.ts). A simulated one dials them only at its start.
  */
 export function retryJoin(simulator: Simulator, machine: Machine): void {
   if (!machine.isUp || machine.isLazy || !machine.node.joins) return

@@ -4,8 +4,9 @@
  * so what is found is only a hint. Questions go over links. A member without a link is dialled first; one that is gone
  * costs a refusal or a time-out.
  *
- * The settings are those of the agent (node/network/dht.ts, timing.ts). The walk is in dht-walk.ts, the routing tables
- * in dht-table.ts. Not modelled: bytes, the work at the members that are asked, and the limit on concurrent walks.
+ * The settings are those of the agent (node/cluster/network/dht.ts, timing.ts). The walk is in dht-walk.ts, the routing
+ * tables in dht-table.ts. Not modelled: bytes, the work at the members that are asked, and the limit on concurrent
+ * walks.
  */
 import { hashText } from '../../protocol/base/hash.ts'
 import { dialRoundTrips, dialWork, gossipHop } from '../base/measured.ts'

@@ -1,7 +1,8 @@
 /**
- * Dials other agents by the rules of node/network/dialler.ts. There is one attempt at a time for each pair. After a
- * failure the next one waits 250 ms, then twice as long each time, up to 8 s. When two members both want a link, one of
- * them waits a little, so that only one is opened. Messages wait for the attempt, and are lost if it fails.
+ * Dials other agents by the rules of node/cluster/network/dialler.ts. There is one attempt at a time for each pair.
+ * After a failure the next one waits 250 ms, then twice as long each time, up to 8 s. When two members both want a
+ * link, one of them waits a little, so that only one is opened. Messages wait for the attempt, and are lost if it
+ * fails.
  *
  * An attempt takes some round trips, in which packets may be lost, and work at both ends. A machine without an agent
  * refuses at once. One that is off or cut off does not answer: the packet is sent again after 1 s and 3 s, and the

@@ -23,7 +23,7 @@ export interface GossipKnobs extends MeshKnobs {
   readonly inner: QuantileTable
 }
 
-/** What the agent sets (node/network/gossip.ts, timing.ts), and gossipsub's own defaults for the rest. */
+/** What the agent sets (node/cluster/network/gossip.ts, timing.ts), and gossipsub's own defaults for the rest. */
 export const agentGossip: GossipKnobs = {
   dScore: 3,
   dOut: 1,

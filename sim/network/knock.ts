@@ -1,6 +1,6 @@
 /**
- * Asks whether a member's machine still takes connections for its agent (node/network/knock.ts). Its kernel does so
- * while the agent itself is blocked.
+ * Asks whether a member's machine still takes connections for its agent (node/cluster/network/knock.ts). Its kernel
+ * does so while the agent itself is blocked.
  */
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Machine } from '../machine/machine.ts'

@@ -1,7 +1,8 @@
 /**
  * What TCP makes of the messages on an open connection. They arrive once and in order. When nothing gets through, they
  * wait and are sent again after 200 ms, 400 ms and so on. If the network recovers in time, they arrive late. If not,
- * the sender gives the connection up after some fourteen seconds (node/network/direct.ts), and the messages are lost.
+ * the sender gives the connection up after some fourteen seconds (node/cluster/network/direct.ts), and the messages are
+ * lost.
  *
  * When only the opposite direction is cut, messages still arrive but nothing is acknowledged. The sender then goes on
  * until its window is full.

@@ -150,7 +150,7 @@ export class VolumeOperator {
     }
   }
 
-  /** The agent that has the volume does it, as in node/volumes/routes.ts. */
+  /** The agent that has the volume does it, as in node/features/volumes/routes.ts. */
   #restore(volume: VolumeView, tries: number): void {
     const { member, id } = volume
     const host = this.#simulator.byId.get(member)

@@ -1,7 +1,7 @@
 /** Holds the current code to the records and messages of each release: it has to read every field that they had. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { decodeValue } from '../../node/storage/database.ts'
+import { decodeValue } from '../../node/cluster/storage/database.ts'
 import { check } from '../../protocol/base/schema.ts'
 import {
   decodeBroadcast,

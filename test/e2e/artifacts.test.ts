@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert'
 import { stringify } from 'yaml'
 import type { Volume } from '../../node/api/volumes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { type Source, startSource } from '../node/artifacts/nodes.ts'
+import { type Source, startSource } from '../node/features/artifacts/nodes.ts'
 import { said, says, starling } from './command-line.ts'
 
 const artifacts = suite('e2e/artifacts')

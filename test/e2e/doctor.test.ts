@@ -1,7 +1,7 @@
 /** What the doctor says when nodes are absent. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Report } from '../../node/doctor/rules/facts.ts'
+import type { Report } from '../../node/features/doctor/rules/facts.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 
 const doctor = suite('e2e/doctor')

@@ -2,7 +2,7 @@
 import { createServer, type Server } from 'node:net'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { NewJoinToken } from '../../node/join/routes.ts'
+import type { NewJoinToken } from '../../node/features/join/routes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../scripts/cluster/ports.ts'
 import { said } from './command-line.ts'

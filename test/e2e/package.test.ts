@@ -97,7 +97,7 @@ testPackage('an agent runs a job and serves the console, and its record is repla
     await installed.checkConsole(at.STARLING_API)
     await installed.checkJob(job, at)
     // An upgrade replaces the programs of an agent that runs.
-    rmSync(join(home, 'dist/node/files/process.js'))
+    rmSync(join(home, 'dist/node/base/archive/process.js'))
     installed.said(['cp', job, 'hello:'], at)
     assert.is(installed.said(['cp', 'hello:hello.yaml', 'back'], at), '')
     assert.is(readFileSync(join(folder, 'back'), 'utf8'), readFileSync(job, 'utf8'))

@@ -8,11 +8,11 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../node/api/jobs.ts'
 import { networkLimits } from '../../node/base/limits.ts'
-import { keyName } from '../../node/identity/cluster-key.ts'
-import { createSeal } from '../../node/identity/identity.ts'
-import { readKeyring } from '../../node/identity/keyring.ts'
-import { hello, protocolIds } from '../../node/network/wire/cluster.ts'
-import { encodeFrames } from '../../node/network/wire/frame.ts'
+import { keyName } from '../../node/cluster/identity/cluster-key.ts'
+import { createSeal } from '../../node/cluster/identity/identity.ts'
+import { readKeyring } from '../../node/cluster/identity/keyring.ts'
+import { hello, protocolIds } from '../../node/cluster/network/wire/cluster.ts'
+import { encodeFrames } from '../../node/cluster/network/wire/frame.ts'
 import { encodeCanonical } from '../../protocol/base/bytes.ts'
 import { encodeBroadcast, encodeMessage } from '../../protocol/contract/codec.ts'
 import type { Broadcast } from '../../protocol/contract/message.ts'
@@ -23,7 +23,7 @@ import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/clus
 import { Attacker } from '../../scripts/trials/peers/attacker.ts'
 import { attacks } from '../../scripts/trials/peers/attacks.ts'
 import { documentAttacks } from '../../scripts/trials/peers/documents.ts'
-import { keyOf, member, type TestMember } from '../node/network/members.ts'
+import { keyOf, member, type TestMember } from '../node/cluster/network/members.ts'
 import {
   getsThrough,
   libp2pStranger,
@@ -31,7 +31,7 @@ import {
   rawSocket,
   type StrangerInit,
   speak,
-} from '../node/network/stranger.ts'
+} from '../node/cluster/network/stranger.ts'
 import { agree, type ClusterShape, digest, isRunning, nodes, settles, sleeper } from './shapes.ts'
 
 const strangers = suite('e2e/strangers')

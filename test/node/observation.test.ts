@@ -1,8 +1,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { Notifications } from '../../node/agent/notifications.ts'
 import type { AgentEvent } from '../../node/api/backend.ts'
 import { prettyLine } from '../../node/base/logger.ts'
-import { Notifications } from '../../node/notifications.ts'
 
 const observation = suite('observation')
 

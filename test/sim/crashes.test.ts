@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { salvaged } from '../../node/storage/salvage.ts'
+import { salvaged } from '../../node/cluster/storage/salvage.ts'
 import { Random } from '../../protocol/base/random.ts'
 import { check } from '../../protocol/base/schema.ts'
 import type { StoreWrite } from '../../protocol/contract/effect.ts'

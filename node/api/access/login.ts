@@ -11,17 +11,17 @@ import {
   text,
 } from '../../../protocol/base/schema.ts'
 import { type AccessRole, accessRoles } from '../../../protocol/records/access-token.ts'
-import { allAccessTokens } from '../../access/access-tokens.ts'
-import type { AuditLog } from '../../access/audit-log.ts'
-import { headOf } from '../../access/gate.ts'
-import type { Provider } from '../../access/login/provider.ts'
-import { type Claims, grantFor, type LoginSettings } from '../../access/login/rules.ts'
-import { Buckets } from '../../access/rates.ts'
 import { accessLimits } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
 import { checkBody } from '../../http/body.ts'
 import { problemShape, RequestProblem } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
+import { allAccessTokens } from '../auth/access-tokens.ts'
+import type { AuditLog } from '../auth/audit-log.ts'
+import { headOf } from '../auth/gate.ts'
+import type { Provider } from '../auth/login/provider.ts'
+import { type Claims, grantFor, type LoginSettings } from '../auth/login/rules.ts'
+import { Buckets } from '../auth/rates.ts'
 import type { Backend } from '../backend.ts'
 import { anyText, whole } from '../shapes.ts'
 import { issueToken, type NewToken, newTokenShape } from './tokens.ts'
@@ -73,7 +73,7 @@ class Logins {
         'not-found',
         'this agent has no login: its operator can add one with --oidc',
       )
-    this.#provider ??= import('../../access/login/provider.ts').then(
+    this.#provider ??= import('../auth/login/provider.ts').then(
       ({ Provider }) => new Provider(settings),
     )
     return this.#provider

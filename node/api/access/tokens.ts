@@ -19,6 +19,11 @@ import {
   subjectName,
 } from '../../../protocol/records/access-token.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
+import { checkBody } from '../../http/body.ts'
+import { listOf, page } from '../../http/page.ts'
+import { copies, paging } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
 import {
   allAccessTokens,
   findAccessToken,
@@ -26,7 +31,7 @@ import {
   type KnownToken,
   newAccessToken,
   ttlSchema,
-} from '../../access/access-tokens.ts'
+} from '../auth/access-tokens.ts'
 import {
   type Caller,
   callerOf,
@@ -37,13 +42,8 @@ import {
   isReserved,
   requireCovered,
   requireWholeCluster,
-} from '../../access/caller.ts'
-import { noteSubjects } from '../../access/gate.ts'
-import { checkBody } from '../../http/body.ts'
-import { listOf, page } from '../../http/page.ts'
-import { copies, paging } from '../../http/parameter.ts'
-import { problemShape, RequestProblem } from '../../http/problem.ts'
-import { type Route, route } from '../../http/route.ts'
+} from '../auth/caller.ts'
+import { noteSubjects } from '../auth/gate.ts'
 import type { Backend } from '../backend.ts'
 import { anyText, toWritten, whole, writtenShape } from '../shapes.ts'
 

@@ -4,9 +4,9 @@
  */
 import { boolean, type Infer, literal, optional } from '../../../protocol/base/schema.ts'
 import type { WatchFinding } from '../../../protocol/contract/watch.ts'
-import { auditFields } from '../../access/audit-log.ts'
 import { anyNumber, having, many, readJson, unlimitedText } from '../../base/json/shapes.ts'
-import type { FoundEndpoint } from '../../services/lookup.ts'
+import type { FoundEndpoint } from '../../tasks/services/lookup.ts'
+import { auditFields } from '../auth/audit-log.ts'
 
 const [text, number, texts] = [unlimitedText, anyNumber, many(unlimitedText)]
 const missing = many(having({ node: text, reason: text }))

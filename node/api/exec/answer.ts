@@ -4,7 +4,7 @@ import { channelProtocol } from '../../http/channels.ts'
 import type { ParametersOf } from '../../http/parameter.ts'
 import type { Call } from '../../http/route.ts'
 import { acceptWebSocket, requireWebSocket } from '../../http/upgrade.ts'
-import type { TaskRef } from '../../runtime/runtime.ts'
+import type { TaskRef } from '../../tasks/runtime/runtime.ts'
 import type { Backend } from '../backend.ts'
 import { admitSession, serve, talkOver } from './talk.ts'
 

@@ -1,8 +1,8 @@
 /** Connects to a TCP port of an instance of this node, for `starling forward` and for `port-forward` of Kubernetes. */
 import type { Socket } from 'node:net'
 import { connectTo, firstConnection } from '../../base/connect.ts'
-import { localView } from '../../machine/local-view.ts'
-import type { TaskRef } from '../../runtime/runtime.ts'
+import { localView } from '../../cluster/machine/local-view.ts'
+import type { TaskRef } from '../../tasks/runtime/runtime.ts'
 import type { Backend } from '../backend.ts'
 
 export function isPort(port: number): boolean {

@@ -6,7 +6,7 @@ import type { WebSocket } from 'ws'
 import { httpLimits } from '../../base/limits.ts'
 import { channels, type Outcome, readSize, send, writeOutcome } from '../../http/channels.ts'
 import { RequestProblem } from '../../http/problem.ts'
-import { type Client, Terminal } from '../../runtime/session.ts'
+import { type Client, Terminal } from '../../tasks/runtime/session.ts'
 
 export interface Talk extends Client {
   /** Tells the client how the program has ended. Never rejects. */

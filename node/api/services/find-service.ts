@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../protocol/records/job/service.ts'
 import { RequestProblem } from '../../http/problem.ts'
-import { labelsOf } from '../../names/dns/full-names.ts'
+import { labelsOf } from '../../tasks/services/full-names.ts'
 
 const namedMax = 5
 const endings = /(\.service(\.starling)?|\.svc(\.cluster\.local)?)\.?$/

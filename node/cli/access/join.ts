@@ -1,9 +1,9 @@
 /** `join-command` prints the line that adds a machine, and `join-tokens` lists and revokes the tokens of such lines. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import type { Written } from '../../api/shapes.ts'
-import { isOnlyLocal, joinLine } from '../../join/line.ts'
-import type { ListedJoinToken, NewJoinToken } from '../../join/routes.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { isOnlyLocal, joinLine } from '../../features/join/line.ts'
+import type { ListedJoinToken, NewJoinToken } from '../../features/join/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { clockTime, table, zonedTime } from '../text/table.ts'
 

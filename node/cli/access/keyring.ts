@@ -2,12 +2,12 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import type { Volume } from '../../api/volumes.ts'
 import { named } from '../../base/named.ts'
-import type { Rotated } from '../../trust/routes.ts'
-import type { Certificate, KeyStatus } from '../../trust/status.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Rotated } from '../../features/trust/routes.ts'
+import type { Certificate, KeyStatus } from '../../features/trust/status.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
-import { CommandFailure } from '../failure.ts'
 import { clockTime, table, zonedTime } from '../text/table.ts'
 
 interface Options extends CommonOptions {

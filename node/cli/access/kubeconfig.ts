@@ -3,15 +3,15 @@
 import { lookup } from 'node:dns/promises'
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
-import { localAccessTo } from '../../access/local-token.ts'
 import type { ShownCaller } from '../../api/access/tokens.ts'
+import { localAccessTo } from '../../api/auth/local-token.ts'
 import type { ApiAccess } from '../../api/cluster/access.ts'
+import { Client } from '../../client/client.ts'
+import { CommandFailure, Unauthorized } from '../../client/failure.ts'
+import { apiToken } from '../../cluster/identity/cluster-key.ts'
+import { readKeyring } from '../../cluster/identity/keyring.ts'
 import { hostName, isLoopback } from '../../http/auth.ts'
-import { apiToken } from '../../identity/cluster-key.ts'
-import { readKeyring } from '../../identity/keyring.ts'
-import { Client } from '../client.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
-import { CommandFailure, Unauthorized } from '../failure.ts'
 
 interface Options extends CommonOptions {
   readonly hosts?: boolean

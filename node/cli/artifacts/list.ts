@@ -1,10 +1,10 @@
 /** `artifacts` and `artifact`: the files that nodes keep for tasks, who needs them, and how one is removed. */
 import { Argument, type Command } from 'commander'
-import type { Holding, Holdings, RemovedArtifact } from '../../artifacts/holdings.ts'
 import { named } from '../../base/named.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Holding, Holdings, RemovedArtifact } from '../../features/artifacts/holdings.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { sentenceOnPulls } from '../downloads.ts'
-import { CommandFailure } from '../failure.ts'
 import { table } from '../text/table.ts'
 
 export function addArtifacts(program: Command): void {

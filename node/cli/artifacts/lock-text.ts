@@ -4,7 +4,7 @@
  */
 import { isMap, isScalar, isSeq, type Node, type Range, visit, type YAMLMap } from 'yaml'
 import { parseYamlDocument, withPosition } from '../../base/yaml.ts'
-import { splitDocuments } from '../../job-file/documents.ts'
+import { splitDocuments } from '../../http/job-file/documents.ts'
 
 /** An artifact in the text, which has a source. */
 export interface LockedEntry {

@@ -8,10 +8,10 @@ import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { Command } from 'commander'
 import { isArchiveName } from '../../../protocol/records/job/artifact.ts'
-import type { KeptArtifact } from '../../artifacts/routes.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { KeptArtifact } from '../../features/artifacts/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 
 interface PushOptions extends CommonOptions {
   readonly copies?: number
@@ -72,7 +72,7 @@ export async function upload(
 
 /** Its checksum has to be known first, so it is kept on the disk for a moment. */
 export async function pushImage(client: Client, name: string, options: PushOptions) {
-  const { saveImage } = await import('../../runtime/docker/images/save.ts')
+  const { saveImage } = await import('../../tasks/runtime/docker/images/save.ts')
   const directory = await mkdtemp(join(tmpdir(), 'starling-image-'))
   const file = join(directory, 'image.tar')
   try {

@@ -1,13 +1,13 @@
 /** `convert` prints the jobs that a Kubernetes manifest, a Compose file or a Nomad job stands for. It asks no agent. */
 import { dirname, resolve } from 'node:path'
 import type { Command } from 'commander'
-import { translateStack } from '../../doors/compose/translate.ts'
-import { allNotes, type Conversion } from '../../doors/conversion.ts'
-import { nativeFile } from '../../doors/native-file.ts'
-import { convertNomad } from '../../doors/nomad/convert.ts'
-import { formatOfText } from '../../job-file/other-formats.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import { translateStack } from '../../compat/compose/translate.ts'
+import { allNotes, type Conversion } from '../../compat/conversion.ts'
+import { nativeFile } from '../../compat/native-file.ts'
+import { convertNomad } from '../../compat/nomad/convert.ts'
+import { formatOfText } from '../../http/job-file/other-formats.ts'
 import { collect, print } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 import { readInput } from '../job-file.ts'
 import { localImages } from './images.ts'
 import { objectsIn } from './manifest-file.ts'
@@ -59,6 +59,6 @@ async function convertCompose(flags: ProjectFlags): Promise<Conversion> {
 }
 
 async function convertKubernetes(file: string, text: string): Promise<Conversion> {
-  const { convertManifest } = await import('../../doors/kubernetes/translate/convert.ts')
+  const { convertManifest } = await import('../../compat/kubernetes/translate/convert.ts')
   return convertManifest(readable(() => objectsIn(file, text)))
 }

@@ -6,11 +6,11 @@ import { mkdirSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import type { Cluster } from '../../api/cluster.ts'
 import type { Node } from '../../api/nodes.ts'
-import type { Variable } from '../../documents/routes.ts'
-import type { Project } from '../../doors/compose/project/project.ts'
-import { ownFolder } from '../../doors/compose/stack.ts'
-import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Project } from '../../compat/compose/project/project.ts'
+import { ownFolder } from '../../compat/compose/stack.ts'
+import type { Variable } from '../../features/variables/routes.ts'
 
 type Named = Pick<Project, 'name'>
 

@@ -1,7 +1,7 @@
 /** Reads a file of manifests as kubectl does: with any number of documents, and with merge keys. */
 import { nestedTooDeeply, parseYamlDocument } from '../../base/yaml.ts'
-import { UnreadableFile } from '../../doors/conversion.ts'
-import { splitDocuments } from '../../job-file/documents.ts'
+import { UnreadableFile } from '../../compat/conversion.ts'
+import { splitDocuments } from '../../http/job-file/documents.ts'
 
 /** Returns the value of each document. Throws an UnreadableFile that names the line of the first fault. */
 export function objectsIn(file: string, content: string): unknown[] {

@@ -2,16 +2,16 @@
 import type { Cluster } from '../../api/cluster.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
-import type { Project } from '../../doors/compose/project/project.ts'
-import { folderOfProject, serviceLabel, stackLabel } from '../../doors/compose/stack.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Project } from '../../compat/compose/project/project.ts'
+import { folderOfProject, serviceLabel, stackLabel } from '../../compat/compose/stack.ts'
 import {
   type StackJob,
   type TranslatedStack,
   translateStack,
-} from '../../doors/compose/translate.ts'
-import { allNotes } from '../../doors/conversion.ts'
-import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
+} from '../../compat/compose/translate.ts'
+import { allNotes } from '../../compat/conversion.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
 import { localImages, prepareImages } from './images.ts'

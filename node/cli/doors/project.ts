@@ -1,10 +1,10 @@
 /** The options by which `up`, `down` and `convert` find a Compose project, and how they show notes. */
 import { text } from 'node:stream/consumers'
 import type { Command } from 'commander'
-import { loadProject, type Project } from '../../doors/compose/project/project.ts'
-import { type Note, showNote, UnreadableFile } from '../../doors/conversion.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import { loadProject, type Project } from '../../compat/compose/project/project.ts'
+import { type Note, showNote, UnreadableFile } from '../../compat/conversion.ts'
 import { collect } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 
 export interface ProjectFlags {
   readonly file?: readonly string[]

@@ -1,9 +1,9 @@
 /** `exec`: a command or a shell in a running task, wherever that runs. */
 import type { Command } from 'commander'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure, Ended } from '../../client/failure.ts'
 import { channelProtocol } from '../../http/channels.ts'
-import type { Client } from '../client.ts'
 import { type CommonOptions, clientOf, talking } from '../command.ts'
-import { CommandFailure, Ended } from '../failure.ts'
 import { pathOf } from '../names.ts'
 import { findInstance } from './instance.ts'
 import { talk } from './talk.ts'

@@ -2,9 +2,9 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { type Command, InvalidArgumentError } from 'commander'
+import { CommandFailure } from '../../client/failure.ts'
 import { tunnel } from '../../http/tunnel.ts'
 import { type CommonOptions, clientOf, print, readNumber, talking } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 import { Destination, isPassing } from './destination.ts'
 
 interface ForwardOptions extends CommonOptions {

@@ -1,8 +1,8 @@
 /** Finds the instance that a command is about, by its id or by its job and slot. */
 import { InvalidArgumentError } from 'commander'
 import type { Allocation } from '../../api/allocations.ts'
-import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import { jobPath } from '../names.ts'
 
 /** An id of an allocation ends with a slot and eight digits. */

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { PassThrough, type Readable } from 'node:stream'
 import { createWebSocketStream, type WebSocket } from 'ws'
+import { CommandFailure } from '../../client/failure.ts'
 import { channels, type Outcome, readOutcome, send, writeSize } from '../../http/channels.ts'
-import { CommandFailure } from '../failure.ts'
 
 export interface Talk {
   readonly stdin: boolean

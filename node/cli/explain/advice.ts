@@ -1,7 +1,7 @@
 /** `advice`: what people could change, so that the cluster holds more or survives more. */
 import { type Command, InvalidArgumentError } from 'commander'
-import type { Advice } from '../../advice/advice.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import type { Advice } from '../../features/advice/advice.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { jobPath } from '../names.ts'
 

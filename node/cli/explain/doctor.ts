@@ -2,11 +2,11 @@
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { printable } from '../../base/printable.ts'
-import type { Finding, Report } from '../../doctor/rules/facts.ts'
-import { hungDisk } from '../../storage/disk-watch.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure, Ended } from '../../client/failure.ts'
+import { hungDisk } from '../../cluster/storage/disk-watch.ts'
+import type { Finding, Report } from '../../features/doctor/rules/facts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
-import { CommandFailure, Ended } from '../failure.ts'
 import { paint } from '../text/colour.ts'
 
 /** An agent that is well answers /readyz at once. It gives each of the others 20 s at most. */
@@ -25,7 +25,7 @@ export function addDoctor(program: Command): void {
 }
 
 async function read(file: string): Promise<Report> {
-  const { examineSnapshot } = await import('../../doctor/snapshot.ts')
+  const { examineSnapshot } = await import('../../features/doctor/snapshot.ts')
   const content: unknown = await readFile(file, 'utf8')
     .then(JSON.parse)
     .catch((error: Error) => {
@@ -50,7 +50,7 @@ async function ask(client: Client): Promise<Report> {
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
     if (troubles !== undefined) return await onlyTroubles(troubles, error)
-    const { judgeAbsence, lookForAgent } = await import('../../doctor/no-agent.ts')
+    const { judgeAbsence, lookForAgent } = await import('./no-agent.ts')
     // The client's own remedy is left out, because the doctor knows a better one.
     const reason = error.message.replace(/^no agent at \S+ (.*?)\. [A-Z].*/s, '$1')
     const absence = await lookForAgent(client.api, signal.aborted ? undefined : reason)
@@ -67,7 +67,7 @@ function troublesIn(readiness: unknown): string[] {
 
 /** An agent tells its own troubles to everybody, also if it is older or the token is not an admin's. */
 async function onlyTroubles(troubles: string[], refusal?: CommandFailure): Promise<Report> {
-  const { judgeTrouble } = await import('../../doctor/rules/troubles.ts')
+  const { judgeTrouble } = await import('../../features/doctor/rules/troubles.ts')
   const unexamined: Finding | undefined = refusal && {
     cause: 'not-examined',
     severity: 'problem',

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander'
 import type { Cluster } from '../../api/cluster.ts'
 import { printable } from '../../base/printable.ts'
-import type { ShownRoute } from '../../ingress/routes.ts'
+import type { ShownRoute } from '../../features/ingress/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { readFolder } from '../names.ts'
 import { table } from '../text/table.ts'

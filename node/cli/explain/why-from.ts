@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import type { SnapshotWhy } from '../../../protocol/contract/snapshot.ts'
 import { toWhy, type Why } from '../../api/jobs.ts'
-import { Ended } from '../failure.ts'
+import { Ended } from '../../client/failure.ts'
 
 const simulator = fileURLToPath(new URL('../../../sim/main.ts', import.meta.url))
 

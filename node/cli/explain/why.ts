@@ -4,7 +4,8 @@
  */
 import type { Command } from 'commander'
 import type { Job, Why } from '../../api/jobs.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -13,7 +14,6 @@ import {
   readArgument,
   reading,
 } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 import { jobPath, readFolder } from '../names.ts'
 import { stateCell } from '../text/colour.ts'
 import { asDot, asMermaid, asTrees, edgesOf, relatedTo } from '../text/graph.ts'

@@ -1,10 +1,10 @@
 /** What is installed: the jobs whose labels name a package. */
 import type { Job } from '../../api/jobs.ts'
 import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
-import { type Installation, installationOf } from '../../catalog/labels.ts'
-import { PackageFailure } from '../../catalog/package.ts'
-import type { Client } from '../client.ts'
-import { CommandFailure, Refusal } from '../failure.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { type Installation, installationOf } from '../../features/packages/labels.ts'
+import { PackageFailure } from '../../features/packages/package.ts'
 import { pathOf } from '../names.ts'
 
 export interface InstalledJob extends Installation {

@@ -1,8 +1,8 @@
 /** `packages` lists the packages that come with Starling, and `describe` shows the options of one. */
 import type { Command } from 'commander'
-import { optionsIn } from '../../catalog/labels.ts'
-import type { Package } from '../../catalog/package.ts'
-import { findPackage, listPackages } from '../../catalog/sources.ts'
+import { optionsIn } from '../../features/packages/labels.ts'
+import type { Package } from '../../features/packages/package.ts'
+import { findPackage, listPackages } from '../../features/packages/sources.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { table } from '../text/table.ts'
 import { explained, type InstalledJob, installedJobs } from './installed.ts'

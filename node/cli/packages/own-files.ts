@@ -5,9 +5,9 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import { copyAs } from '../exec/cp.ts'
-import { CommandFailure } from '../failure.ts'
 
 interface Target {
   readonly allocation: string

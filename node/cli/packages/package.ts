@@ -2,14 +2,14 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { Argument, type Command } from 'commander'
 import { nearest } from '../../../protocol/base/nearest.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { runIn } from '../exec/exec.ts'
 import { findInstance } from '../exec/instance.ts'
-import { CommandFailure } from '../failure.ts'
 import { type InstalledJob, installedJobs, notInstalled } from './installed.ts'
 import { withOwnFiles } from './own-files.ts'
 
-const template = new URL('../../catalog/template.yaml', import.meta.url)
+const template = new URL('../../features/packages/template.yaml', import.meta.url)
 
 const examples = `
 More examples:

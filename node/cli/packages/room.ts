@@ -1,7 +1,7 @@
 /** Whether a package has room, and the jobs that it needs. Nobody should have to wait to find that out. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { askPlans } from '../run.ts'
 

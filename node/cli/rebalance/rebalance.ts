@@ -1,11 +1,11 @@
 /** `rebalance` moves instances so that nodes are about equally full, and jobs are spread as they ask. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import type { Plan, RebalanceStatus } from '../../rebalance/shapes.ts'
-import { automaticSentence } from '../../rebalance/words.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure, Unreachable } from '../../client/failure.ts'
+import type { Plan, RebalanceStatus } from '../../features/rebalance/shapes.ts'
+import { automaticSentence } from '../../features/rebalance/words.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
-import { CommandFailure, Unreachable } from '../failure.ts'
 import { waitFor } from '../wait.ts'
 import { movesTable, planText, rowsAsked, statusText } from './text.ts'
 

@@ -1,13 +1,13 @@
 /** Shows the plan and the progress of a rebalance. */
 import { printable } from '../../base/printable.ts'
-import type { Plan, Rebalance, RebalanceStatus } from '../../rebalance/shapes.ts'
+import type { Plan, Rebalance, RebalanceStatus } from '../../features/rebalance/shapes.ts'
 import {
   aimWords,
   automaticSentence,
   partialSentence,
   planSentence,
   stayingSentence,
-} from '../../rebalance/words.ts'
+} from '../../features/rebalance/words.ts'
 import { stateCell } from '../text/colour.ts'
 import { clockTime, table } from '../text/table.ts'
 

@@ -2,10 +2,10 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { defaultQuota } from '../../../protocol/records/quota.ts'
 import type { Written } from '../../api/shapes.ts'
-import type { Quotas, ShownQuota } from '../../quotas/routes.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Quotas, ShownQuota } from '../../features/quotas/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 import { readFolder } from '../names.ts'
 import { memory, table } from '../text/table.ts'
 

@@ -1,10 +1,10 @@
 /** `vars`: texts that jobs name, such as `{starling.var.shop/limits/requests}`. */
 import { Argument, type Command } from 'commander'
 import type { Written } from '../../api/shapes.ts'
-import type { Variable } from '../../documents/routes.ts'
-import type { Client } from '../client.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Variable } from '../../features/variables/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
-import { CommandFailure } from '../failure.ts'
 import { readFolder, variablePath } from '../names.ts'
 import { clockTime, table } from '../text/table.ts'
 

@@ -1,6 +1,6 @@
 /** How people name a volume: by its id, which changes when it moves, or as `JOB[/SLOT][:NAME]`, which does not. */
 import type { Volume } from '../../api/volumes.ts'
-import { CommandFailure } from '../failure.ts'
+import { CommandFailure } from '../../client/failure.ts'
 
 /** The name of a job never means an old copy. */
 export function volumesNamed(word: string, all: readonly Volume[]): Volume[] {

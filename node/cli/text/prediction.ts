@@ -1,5 +1,5 @@
 /** Shows what would happen: first in a sentence, then what moves, what would wait, what is left and what is at risk. */
-import type { Prediction } from '../../what-if/shapes.ts'
+import type { Prediction } from '../../features/what-if/shapes.ts'
 import { type Cell, cores, memory, rowsOf, table } from './table.ts'
 
 type Move = Prediction['moves'][number]

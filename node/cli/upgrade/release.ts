@@ -1,10 +1,15 @@
 /** Reads a release in a directory of this machine, and gives its files to the cluster. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { filesIn, type ReleaseFile, releaseDirectory, sumsName } from '../../upgrade/release.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import {
+  filesIn,
+  type ReleaseFile,
+  releaseDirectory,
+  sumsName,
+} from '../../features/upgrade/release.ts'
 import { digestOf, pushFile } from '../artifacts/push.ts'
-import type { Client } from '../client.ts'
-import { CommandFailure } from '../failure.ts'
 
 export type LocalFile = ReleaseFile & { readonly path: string }
 

@@ -1,5 +1,5 @@
 /** The files that nodes keep for tasks: how large they are, where they are, and who needs them. */
-import type { Arriving, Holding, Holdings } from '../../artifacts/holdings.ts'
+import type { Arriving, Holding, Holdings } from '../../features/artifacts/holdings.ts'
 import { linkTo } from '../data/address.ts'
 import { bytes, counted, percent } from '../data/amounts.ts'
 import { ask, pathOf } from '../data/client.ts'

@@ -1,5 +1,5 @@
 /** What could be better, as the agent says. It costs a question to all agents, so it is asked seldom. */
-import type { Advice } from '../../advice/advice.ts'
+import type { Advice } from '../../features/advice/advice.ts'
 import { ask } from '../data/client.ts'
 import { live } from '../data/live.ts'
 

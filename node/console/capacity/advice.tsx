@@ -1,6 +1,6 @@
 /** What could be better, with its evidence, and a way to do it. */
 import { useSignal } from '@preact/signals'
-import type { Advice } from '../../advice/advice.ts'
+import type { Advice } from '../../features/advice/advice.ts'
 import { linkTo } from '../data/address.ts'
 import { amount } from '../data/amounts.ts'
 import { useLive } from '../data/live.ts'

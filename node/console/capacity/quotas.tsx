@@ -1,6 +1,6 @@
 /** Who gets the room when it is scarce: the quotas of folders, and the switch for preemption. */
 import { useState } from 'preact/hooks'
-import type { Quotas, ShownQuota } from '../../quotas/routes.ts'
+import type { Quotas, ShownQuota } from '../../features/quotas/routes.ts'
 import { amount, counted, dimensions } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { ask, pathOf } from '../data/client.ts'

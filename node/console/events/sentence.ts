@@ -1,7 +1,7 @@
 /** An event as people read it: whom it is about, what happened, and how good or bad that is. */
 import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
-import { eventWords } from '../../rebalance/words.ts'
+import { eventWords } from '../../features/rebalance/words.ts'
 import { linkTo } from '../data/address.ts'
 import { duration } from '../data/amounts.ts'
 import type { State } from '../parts/state.tsx'

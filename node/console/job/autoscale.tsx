@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { autoscalerLabel } from '../../../protocol/contract/autoscale.ts'
 import type { Job } from '../../api/jobs.ts'
-import type { Autoscale } from '../../autoscale/routes.ts'
+import type { Autoscale } from '../../features/autoscale/routes.ts'
 import { linkTo } from '../data/address.ts'
 import { fromNow, whole } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'

@@ -1,6 +1,6 @@
 /** What the tasks of a node have used in the last day. Only the node itself knows. */
 import { useMemo } from 'preact/hooks'
-import type { Course as Noted } from '../../usage/history.ts'
+import type { Course as Noted } from '../../tasks/usage/history.ts'
 import { bytes, cores } from '../data/amounts.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -1,6 +1,6 @@
 /** What is to be known of a node besides its load: where it is, what it runs, its clock and its labels. */
 import type { Node } from '../../api/nodes.ts'
-import { describePolicy } from '../../runtime/policy/settings.ts'
+import { describePolicy } from '../../tasks/runtime/policy/settings.ts'
 import { clockInWords } from '../nodes/clock.ts'
 import { versionInWords } from '../nodes/version.ts'
 import { Section } from '../parts/section.tsx'

@@ -1,6 +1,6 @@
 /** What is installed: jobs whose labels name the same installation of a package. */
 import type { BriefJob } from '../../api/jobs.ts'
-import { type Installation, installationOf, optionsIn } from '../../catalog/labels.ts'
+import { type Installation, installationOf, optionsIn } from '../../features/packages/labels.ts'
 import { conditionOf } from '../jobs/condition.ts'
 import { compareStates, type State } from '../parts/states.ts'
 

@@ -1,6 +1,6 @@
 /** What is installed: whether it is up, how it is used, and a way to change it or to take it away. */
 import { useEffect, useState } from 'preact/hooks'
-import type { ListedPackage, PackagePlan } from '../../catalog/routes.ts'
+import type { ListedPackage, PackagePlan } from '../../features/packages/routes.ts'
 import { goTo, linkTo } from '../data/address.ts'
 import { ask, pathOf } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'

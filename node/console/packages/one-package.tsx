@@ -1,6 +1,6 @@
 /** One package: a form with its options, and what installing it, or changing it, would do. */
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import type { ListedPackage } from '../../catalog/routes.ts'
+import type { ListedPackage } from '../../features/packages/routes.ts'
 import { goTo, linkTo } from '../data/address.ts'
 import { jobs } from '../data/cluster.ts'
 import { Action } from '../parts/action.tsx'

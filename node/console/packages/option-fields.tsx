@@ -1,5 +1,5 @@
 /** The fields of a form that is made from the options of a package. */
-import type { PackageOption } from '../../catalog/package.ts'
+import type { PackageOption } from '../../features/packages/package.ts'
 import type { Options } from './order.ts'
 
 interface OptionFieldsProps {

@@ -2,9 +2,9 @@
 import { signal } from '@preact/signals'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Plan } from '../../api/plan.ts'
-import { asIfSet, randomSecret } from '../../catalog/new-secrets.ts'
-import type { PackagePlan } from '../../catalog/routes.ts'
-import { filesNeededBy } from '../../job-file/needed-files.ts'
+import { asIfSet, randomSecret } from '../../features/packages/new-secrets.ts'
+import type { PackagePlan } from '../../features/packages/routes.ts'
+import { filesNeededBy } from '../../http/job-file/needed-files.ts'
 import { ApiError, ask, pathOf } from '../data/client.ts'
 
 /** So long after the last key the agent is asked. */

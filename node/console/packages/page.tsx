@@ -1,5 +1,5 @@
 /** The packages: what is installed, and what can be. */
-import type { ListedPackage } from '../../catalog/routes.ts'
+import type { ListedPackage } from '../../features/packages/routes.ts'
 import { address, linkTo } from '../data/address.ts'
 import { counted } from '../data/amounts.ts'
 import { list } from '../data/client.ts'

@@ -1,7 +1,7 @@
 /** The variables: texts that jobs name and everybody may read. A new value replaces the old one. */
 
 import { useState } from 'preact/hooks'
-import type { Variable } from '../../documents/routes.ts'
+import type { Variable } from '../../features/variables/routes.ts'
 import { counted } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'

@@ -1,7 +1,7 @@
 /** Makes the line that adds machines, and lists the tokens of such lines that still work. */
 import { useState } from 'preact/hooks'
-import { isOnlyLocal, joinLine } from '../../join/line.ts'
-import type { ListedJoinToken, NewJoinToken } from '../../join/routes.ts'
+import { isOnlyLocal, joinLine } from '../../features/join/line.ts'
+import type { ListedJoinToken, NewJoinToken } from '../../features/join/routes.ts'
 import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'

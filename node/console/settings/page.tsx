@@ -1,6 +1,6 @@
 /** What this agent runs with, and what this browser remembers of the console. */
 
-import type { ShownSetting } from '../../settings-route.ts'
+import type { ShownSetting } from '../../agent/settings-route.ts'
 import { linkTo } from '../data/address.ts'
 import { may } from '../data/caller.ts'
 import { ask, forgetToken, token } from '../data/client.ts'

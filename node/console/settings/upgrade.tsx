@@ -1,6 +1,6 @@
 /** Shows how far an upgrade of the agents is, and begins or cancels one. */
 import { useState } from 'preact/hooks'
-import type { UpgradeStatus } from '../../upgrade/status.ts'
+import type { UpgradeStatus } from '../../features/upgrade/status.ts'
 import { linkTo } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -1,7 +1,7 @@
 /** The nodes, and a line from where instances run to where they would. Thick lines are many instances. */
 import { useMemo, useRef } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
-import type { Prediction } from '../../what-if/shapes.ts'
+import type { Prediction } from '../../features/what-if/shapes.ts'
 import { groupingOf } from '../nodes/grouping.ts'
 import { type MapPlan, type Place, planMap } from '../nodes/map-plan.ts'
 import { Section } from '../parts/section.tsx'

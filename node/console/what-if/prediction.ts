@@ -1,7 +1,7 @@
 /** The changes that somebody has put together, and what the agent predicts of them. One prediction runs at a time. */
 import { signal } from '@preact/signals'
 import type { Change } from '../../../protocol/contract/what-if.ts'
-import type { Prediction, PredictionLine } from '../../what-if/shapes.ts'
+import type { Prediction, PredictionLine } from '../../features/what-if/shapes.ts'
 import { ApiError, parseAnswer, send } from '../data/client.ts'
 import { piecesOf } from '../data/pieces.ts'
 

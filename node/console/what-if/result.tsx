@@ -1,6 +1,6 @@
 /** The prediction as lists: what would have no place, what is at risk then, how full it would be, and each move. */
 import { useState } from 'preact/hooks'
-import type { Prediction } from '../../what-if/shapes.ts'
+import type { Prediction } from '../../features/what-if/shapes.ts'
 import { counted, dimensionNames, dimensions, share } from '../data/amounts.ts'
 import { jobs } from '../data/cluster.ts'
 import { quantityOf, type Totals } from '../nodes/totals.ts'

@@ -1,6 +1,6 @@
 /** Changes and predictions in sentences. */
 import type { Change } from '../../../protocol/contract/what-if.ts'
-import type { Prediction } from '../../what-if/shapes.ts'
+import type { Prediction } from '../../features/what-if/shapes.ts'
 import { counted } from '../data/amounts.ts'
 
 export function sayChange(change: Change): string {

@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { version } from '../../../node/base/version.ts'
-import { readMessages, type ToAgent, toLine } from '../../../node/names/messages.ts'
-import type { NameTable } from '../../../node/names/table.ts'
+import { readMessages, type ToAgent, toLine } from '../../../node/features/discovery/messages.ts'
+import type { NameTable } from '../../../node/features/discovery/table.ts'
 import { atLeast, type Figure, median } from '../figure.ts'
 import { cpuSeconds, hasPrograms, nginxSettings, requestsIn, written } from './programs.ts'
 
 const bed = 'bench'
 const netbed = new URL('../../testbed/netbed.sh', import.meta.url).pathname
-const names = new URL('../../../node/names/process.ts', import.meta.url).pathname
+const names = new URL('../../../node/features/discovery/process.ts', import.meta.url).pathname
 const programs = ['chrt', 'nginx', 'haproxy', 'wrk', 'iperf3', 'nft']
 const front = '10.66.0.1'
 const back = '10.66.0.2'

@@ -7,7 +7,7 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { decodeValue } from '../../../node/storage/database.ts'
+import { decodeValue } from '../../../node/cluster/storage/database.ts'
 import type { StoreWrite } from '../../../protocol/contract/effect.ts'
 import type { Layout } from './layout.ts'
 import { describeWrite, readSamples, type Sample, SampleSet } from './samples.ts'

@@ -1,5 +1,6 @@
 /** Describes the settings of an agent by trying values: as a flag, as a variable, and in the settings file. */
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Command, Option } from 'commander'
 import type { CheckoutProgram } from './checkout-program.ts'
 import { type Entry, entry, named, sortedSet } from './entry.ts'
@@ -22,9 +23,12 @@ const numbers = [0, 1, 2, 10, 20, 100, 256, 1e3, 1e4, 1e5, 1e6, 2 ** 24, 2 ** 30
 /** Which numbers are cores depends on the machine. */
 const ofMachine = ['cores']
 const file = 'settings.yaml'
+/** The releases before 0.2.0 have the second path. */
+const modules = ['node/agent/settings.ts', 'node/settings.ts']
 
 export async function describeSettings(program: CheckoutProgram, root: Command): Promise<Entry> {
-  const { readSettings } = await program.load<SettingsModule>('node/settings.ts')
+  const module = modules.find((each) => existsSync(join(program.checkout, each)))!
+  const { readSettings } = await program.load<SettingsModule>(module)
   const read: Read = (flags, env = {}, content) => {
     if (content !== undefined) writeFileSync(file, JSON.stringify(content))
     try {

@@ -10,7 +10,7 @@ import {
   startEngine,
   type TestEngine,
   whyNoEngine,
-} from '../../../test/node/runtime/docker/engine.ts'
+} from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type ClusterOptions, LocalCluster } from '../../cluster/cluster.ts'
 

@@ -6,7 +6,7 @@ import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_pro
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Report } from '../../../node/doctor/rules/facts.ts'
+import type { Report } from '../../../node/features/doctor/rules/facts.ts'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'

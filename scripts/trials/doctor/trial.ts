@@ -2,7 +2,7 @@
  * One cluster is broken and mended in turn. The doctor has to name each cause with its cure, and has to find nothing
  * in between.
  */
-import type { Finding, Report } from '../../../node/doctor/rules/facts.ts'
+import type { Finding, Report } from '../../../node/features/doctor/rules/facts.ts'
 import { until } from '../../cluster/cluster.ts'
 import { passed } from '../join/bed.ts'
 import { DoctorBed } from './bed.ts'

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { realpathSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { image } from '../../../test/node/runtime/docker/engine.ts'
+import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import type { LocalAgent } from '../../cluster/cluster.ts'
 
 export const patienceMs = 120_000

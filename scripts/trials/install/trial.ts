@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { startEngine } from '../../../test/node/runtime/docker/engine.ts'
+import { startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { root } from '../../cluster/checkout.ts'
 import {
   files,

@@ -2,7 +2,7 @@
 
 import { said, says } from '../../../test/e2e/command-line.ts'
 import { runningOf, sleeper } from '../../../test/e2e/shapes.ts'
-import { FakeClouds } from '../../../test/node/cloud/fake-clouds.ts'
+import { FakeClouds } from '../../../test/node/features/cloud/fake-clouds.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
 import { passed } from './bed.ts'
 

@@ -3,7 +3,7 @@
  * holds their streams is killed.
  */
 import assert from 'node:assert/strict'
-import { image } from '../../../test/node/runtime/docker/engine.ts'
+import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
 import { type StackBed, step } from '../compose/bed.ts'

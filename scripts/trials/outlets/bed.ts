@@ -1,7 +1,7 @@
 /** What the parts of the trial of outlets share. */
 import { submit } from '../../../test/e2e/allocations.ts'
 import { isRunning } from '../../../test/e2e/shapes.ts'
-import { image } from '../../../test/node/runtime/docker/engine.ts'
+import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { until } from '../../cluster/cluster.ts'
 import type { StackBed } from '../compose/bed.ts'
 import type { Receivers } from './receivers.ts'

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Stream } from '@libp2p/interface'
 import { networkLimits } from '../../../node/base/limits.ts'
-import { serviceKey } from '../../../node/network/dht.ts'
+import { serviceKey } from '../../../node/cluster/network/dht.ts'
 import { type Attack, type Attacker, gossipProtocol, times, write } from './attacker.ts'
 
 function varint(value: number): Buffer {

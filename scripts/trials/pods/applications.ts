@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { eventually, type Kubectl, patience } from './bed.ts'
 
 const manifests = new URL(
-  '../../../test/node/doors/kubernetes/translate/manifests/',
+  '../../../test/node/compat/kubernetes/translate/manifests/',
   import.meta.url,
 )
 

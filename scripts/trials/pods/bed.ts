@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { NetBed } from '../../../test/e2e/beds/network.ts'
-import { image, startEngine, type TestEngine } from '../../../test/node/runtime/docker/engine.ts'
+import {
+  image,
+  startEngine,
+  type TestEngine,
+} from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
 
 const run = promisify(execFile)

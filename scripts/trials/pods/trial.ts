@@ -1,6 +1,6 @@
 /** Pods in real containers on three machines, through a real kubectl. */
 import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
-import { whyNoEngine } from '../../../test/node/runtime/docker/engine.ts'
+import { whyNoEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { guestbook, shop } from './applications.ts'
 import { Bed } from './bed.ts'
 import { batch, ownInit, probes, security, services } from './containers.ts'

@@ -1,10 +1,10 @@
 /** Processes and containers of a real agent try to open device files, and say on which cores they may run. */
 import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
-import { machineCores, parseCores } from '../../../node/runtime/resources/offer.ts'
+import { machineCores, parseCores } from '../../../node/tasks/runtime/resources/offer.ts'
 import { said, says } from '../../../test/e2e/command-line.ts'
-import { image, startEngine } from '../../../test/node/runtime/docker/engine.ts'
-import { makeDevices, opening } from '../../../test/node/runtime/resources/device-files.ts'
+import { image, startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
+import { makeDevices, opening } from '../../../test/node/tasks/runtime/resources/device-files.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { healthy, patienceMs, remove, report, submit } from './bed.ts'
 

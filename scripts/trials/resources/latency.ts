@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { machineCores } from '../../../node/runtime/resources/offer.ts'
+import { machineCores } from '../../../node/tasks/runtime/resources/offer.ts'
 import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
 import { healthy, remove, report, submit } from './bed.ts'
 

@@ -3,7 +3,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { image, startEngine } from '../../../test/node/runtime/docker/engine.ts'
+import { image, startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { until } from '../../cluster/cluster.ts'
 import { fromConda } from '../clients/bed.ts'
 

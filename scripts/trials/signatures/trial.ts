@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { said, says } from '../../../test/e2e/command-line.ts'
-import { whyNoEngine } from '../../../test/node/runtime/docker/engine.ts'
+import { whyNoEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { freePorts } from '../../cluster/ports.ts'
 import { enterSealedNetwork } from '../../testbed/sealed.ts'

@@ -23,7 +23,7 @@ const changes: readonly (readonly [file: string, text: string, added: string])[]
     ', { key: kinds.echo.key(name), body }',
   ],
   ['protocol/commands/variable.ts', 'body: VariableBody = { value,', "colour: 'red',"],
-  ['node/node-description.ts', 'name: settings.name,', "mood: 'calm',"],
+  ['node/agent/node-description.ts', 'name: settings.name,', "mood: 'calm',"],
   [
     'protocol/records/job/job.ts',
     "{ team: 'checkout' },\n    ),",

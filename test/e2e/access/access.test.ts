@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { needOf, needs } from '../../../node/access/needs.ts'
+import { needOf, needs } from '../../../node/api/auth/needs.ts'
 import { httpLimits } from '../../../node/base/limits.ts'
 import { tunnelProtocol } from '../../../node/http/tunnel.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { whyNoIsolation } from '../../node/runtime/fixture.ts'
+import { whyNoIsolation } from '../../node/tasks/runtime/fixture.ts'
 import { skipIf } from '../../skip.ts'
 import { run } from '../command-line.ts'
 import { attacks, shell, type Tokens } from './attacks.ts'
@@ -56,7 +56,7 @@ access.before(async () => {
 access.after(() => teams.cluster.stop())
 
 access(
-  'every route says in node/access/needs.ts what it needs, and no line there is left over',
+  'every route says in node/api/auth/needs.ts what it needs, and no line there is left over',
   () => {
     assert.equal(
       routes.filter((route) => needFor(route) === undefined),

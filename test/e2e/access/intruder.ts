@@ -1,13 +1,13 @@
 /** A machine tries to get into a cluster with the key and the identity that it has. */
-import type { Identity } from '../../../node/identity/identity.ts'
-import type { Keyring } from '../../../node/identity/keyring.ts'
-import { askAsMember, askForKey } from '../../../node/join/ask.ts'
-import type { JoinAnswer } from '../../../node/join/exchange.ts'
-import { parseJoinToken } from '../../../node/join/token.ts'
-import { dialable, parseHostPort, toDial } from '../../../node/network/wire/address.ts'
-import { protocolIds } from '../../../node/network/wire/cluster.ts'
+import type { Identity } from '../../../node/cluster/identity/identity.ts'
+import type { Keyring } from '../../../node/cluster/identity/keyring.ts'
+import { dialable, parseHostPort, toDial } from '../../../node/cluster/network/wire/address.ts'
+import { protocolIds } from '../../../node/cluster/network/wire/cluster.ts'
+import { askAsMember, askForKey } from '../../../node/features/join/ask.ts'
+import type { JoinAnswer } from '../../../node/features/join/exchange.ts'
+import { parseJoinToken } from '../../../node/features/join/token.ts'
 import type { LocalAgent } from '../../../scripts/cluster/cluster.ts'
-import { getsThrough, libp2pStranger } from '../../node/network/stranger.ts'
+import { getsThrough, libp2pStranger } from '../../node/cluster/network/stranger.ts'
 
 export class Intruder {
   readonly #peer: string

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { apiToken } from '../../../node/identity/cluster-key.ts'
-import { parseKeyring } from '../../../node/identity/keyring.ts'
+import { apiToken } from '../../../node/cluster/identity/cluster-key.ts'
+import { parseKeyring } from '../../../node/cluster/identity/keyring.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 
 export interface Sent {

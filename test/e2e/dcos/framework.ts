@@ -1,5 +1,5 @@
 /** A scheduler of Mesos that does only what its test says, and acknowledges the updates of tasks. */
-import { recordsIn } from '../../../node/doors/mesos/wire/recordio.ts'
+import { recordsIn } from '../../../node/compat/mesos/wire/recordio.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { type Any, patienceMs } from './bed.ts'
 

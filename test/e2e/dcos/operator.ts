@@ -9,8 +9,8 @@ import {
   jsonType,
   type MediaType,
   protobufType,
-} from '../../../node/doors/mesos/wire/codec.ts'
-import { recordsIn } from '../../../node/doors/mesos/wire/recordio.ts'
+} from '../../../node/compat/mesos/wire/codec.ts'
+import { recordsIn } from '../../../node/compat/mesos/wire/recordio.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
 import { type Any, type Bed, patienceMs, sleeping } from './bed.ts'
 

@@ -1,6 +1,6 @@
 /** A small client of the Kubernetes API, with a cache that follows a watch as an informer does. */
 import * as assert from 'uvu/assert'
-import type { Fields } from '../../../node/doors/kubernetes/objects/object.ts'
+import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
 
 export const boundMs = 60_000

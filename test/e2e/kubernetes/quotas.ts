@@ -1,6 +1,6 @@
 /** Priorities and quotas on real agents, by Kubernetes and by the native API. */
 import * as assert from 'uvu/assert'
-import type { Fields } from '../../../node/doors/kubernetes/objects/object.ts'
+import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
 import { workload } from '../../../scripts/trials/kubectl/story.ts'
 import { submit } from '../allocations.ts'

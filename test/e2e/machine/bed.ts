@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import * as assert from 'uvu/assert'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { image, startEngine, type TestEngine } from '../../node/runtime/docker/engine.ts'
+import { image, startEngine, type TestEngine } from '../../node/tasks/runtime/docker/engine.ts'
 import { NetBed } from '../beds/network.ts'
 
 export const boundMs = 120_000

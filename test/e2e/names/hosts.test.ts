@@ -146,7 +146,7 @@ names('a connection outlives the agent, and the process that serves it an upgrad
   await until(() => held.flat().length === 2, 'the connections are open', boundMs)
   await agent(1).kill()
   assert.is(get(1, `http://${address}`), 'n2')
-  const names = new URL('../../../node/names/process.ts', import.meta.url).pathname
+  const names = new URL('../../../node/features/discovery/process.ts', import.meta.url).pathname
   const [, id] = /"cluster":"(\w+)"/.exec(agent(1).log())!
   assert.is(onHost(1, call('upgrade', names, id!)), 'ok')
   assert.is(get(1, `http://${address}`), 'n2')

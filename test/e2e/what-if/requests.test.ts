@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Prediction, PredictionLine } from '../../../node/what-if/shapes.ts'
+import type { Prediction, PredictionLine } from '../../../node/features/what-if/shapes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { Described } from '../../node/api/described.ts'
 import { said, says, starling } from '../command-line.ts'

@@ -3,7 +3,7 @@ import { Ajv } from 'ajv'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parse } from 'yaml'
-import { exampleNamed, exampleNames } from '../../../node/job-file/examples.ts'
+import { exampleNamed, exampleNames } from '../../../node/http/job-file/examples.ts'
 import { type Running, startApi } from './fixture.ts'
 
 const jobs = suite('jobs as written')

@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import { tmpdir } from 'node:os'
 import type { Duplex } from 'node:stream'
 import type { AgentEvent, Backend } from '../../../node/api/backend.ts'
-import type { FilesReport } from '../../../node/files/task.ts'
-import { newKeyring } from '../../../node/identity/keyring.ts'
-import { Cgroup } from '../../../node/runtime/cgroup.ts'
-import type { CopyFrom, CopyTo } from '../../../node/runtime/files.ts'
-import { copyFrom, copyTo } from '../../../node/runtime/process/files.ts'
-import { converse } from '../../../node/runtime/process/session.ts'
+import type { FilesReport } from '../../../node/base/archive/task.ts'
+import { newKeyring } from '../../../node/cluster/identity/keyring.ts'
+import { Cgroup } from '../../../node/tasks/runtime/cgroup.ts'
+import type { CopyFrom, CopyTo } from '../../../node/tasks/runtime/files.ts'
+import { copyFrom, copyTo } from '../../../node/tasks/runtime/process/files.ts'
+import { converse } from '../../../node/tasks/runtime/process/session.ts'
 import {
   type LogLine,
   type LogOptions,
@@ -16,10 +16,10 @@ import {
   type TaskRef,
   type TaskStats,
   taskKey,
-} from '../../../node/runtime/runtime.ts'
-import type { Session } from '../../../node/runtime/session.ts'
-import { Sealer } from '../../../node/secrets/sealer.ts'
-import type { Course, Peak, Sample } from '../../../node/usage/history.ts'
+} from '../../../node/tasks/runtime/runtime.ts'
+import type { Session } from '../../../node/tasks/runtime/session.ts'
+import { Sealer } from '../../../node/tasks/secrets/sealer.ts'
+import type { Course, Peak, Sample } from '../../../node/tasks/usage/history.ts'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'

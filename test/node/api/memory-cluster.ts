@@ -3,7 +3,7 @@
 import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
 import type { AgentEvent } from '../../../node/api/backend.ts'
-import type { LogLine, TaskRef } from '../../../node/runtime/runtime.ts'
+import type { LogLine, TaskRef } from '../../../node/tasks/runtime/runtime.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { MemberState } from '../../../protocol/base/member-state.ts'
 import { check, type Issue } from '../../../protocol/base/schema.ts'

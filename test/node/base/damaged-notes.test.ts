@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { ArtifactStore } from '../../../node/artifacts/store.ts'
-import { GivenSettings } from '../../../node/documents/given-settings.ts'
-import { detectCopy } from '../../../node/identity/copied-directory.ts'
-import { readContainers } from '../../../node/runtime/docker/engine/answers.ts'
-import { hideSecrets } from '../../../node/runtime/secret-variables.ts'
-import { readRecords } from '../../../node/runtime/task-directory.ts'
+import { detectCopy } from '../../../node/data/copied-directory.ts'
+import { ArtifactStore } from '../../../node/features/artifacts/store.ts'
+import { GivenSettings } from '../../../node/features/variables/given-settings.ts'
+import { readContainers } from '../../../node/tasks/runtime/docker/engine/answers.ts'
+import { hideSecrets } from '../../../node/tasks/runtime/secret-variables.ts'
+import { readRecords } from '../../../node/tasks/runtime/task-directory.ts'
 
 const test = suite('damaged notes')
 const data = mkdtempSync(join(tmpdir(), 'starling-notes-'))

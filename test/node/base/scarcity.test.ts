@@ -22,12 +22,12 @@ test('without descriptors a program fails to start, but the journal and what run
   const data = mkdtempSync(join(tmpdir(), 'starling-scarce-'))
   const script = `
     import { openSync } from 'node:fs'
-    import { run } from '${source('names/run.ts')}'
-    import { failed } from '${source('runtime/effect-failure.ts')}'
-    import { launch } from '${source('runtime/process/launch.ts')}'
-    import { sizeOf } from '${source('volumes/sizes.ts')}'
-    import { isRunning, readProcess } from '${source('runtime/process-identity.ts')}'
-    import { openJournal } from '${source('storage/journal.ts')}'
+    import { run } from '${source('base/run.ts')}'
+    import { failed } from '${source('tasks/runtime/effect-failure.ts')}'
+    import { launch } from '${source('tasks/runtime/process/launch.ts')}'
+    import { sizeOf } from '${source('features/volumes/sizes.ts')}'
+    import { isRunning, readProcess } from '${source('tasks/runtime/process-identity.ts')}'
+    import { openJournal } from '${source('cluster/storage/journal.ts')}'
     const journal = await openJournal('${data}')
     const { stdout } = process
     const self = readProcess(process.pid)
@@ -49,9 +49,9 @@ test('without descriptors no process counts as ended, and its kill waits for the
   const script = `
     import { spawn } from 'node:child_process'
     import { closeSync, openSync } from 'node:fs'
-    import { Cgroup } from '${source('runtime/cgroup.ts')}'
-    import { isRunning, readProcess } from '${source('runtime/process-identity.ts')}'
-    import { killProcesses } from '${source('runtime/task-processes.ts')}'
+    import { Cgroup } from '${source('tasks/runtime/cgroup.ts')}'
+    import { isRunning, readProcess } from '${source('tasks/runtime/process-identity.ts')}'
+    import { killProcesses } from '${source('tasks/runtime/task-processes.ts')}'
     const wrapper = readProcess(spawn('sleep', ['30'], { detached: true, stdio: 'ignore' }).pid)
     const [{ stdout }, taken] = [process, []]
     try { for (;;) taken.push(openSync('/dev/null', 'r')) } catch {}

@@ -1,7 +1,7 @@
 /** The help lists every command in a group, and each command has an example that its parser accepts. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { agentVerbFile } from '../../../node/agent-verb-file.ts'
+import { agentVerbFile } from '../../../node/cli/agent-verb-file.ts'
 import { commandGroups } from '../../../node/cli/help/groups.ts'
 import { exampleOf } from '../../../node/cli/help/help.ts'
 import { createCli } from '../../../node/cli/program.ts'

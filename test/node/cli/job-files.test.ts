@@ -1,7 +1,7 @@
 /** Job files: several jobs in one, where a refusal points to, and the examples. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { positionsIn, splitDocuments } from '../../../node/job-file/documents.ts'
+import { positionsIn, splitDocuments } from '../../../node/http/job-file/documents.ts'
 import { type Running, startApi } from '../api/fixture.ts'
 import { runStarling } from './process.ts'
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type FieldSchema, optionsAt } from '../../../node/console/submit/editor/fields.ts'
 import { placeOf } from '../../../node/console/submit/editor/place.ts'
-import { jobFileSchema } from '../../../node/job-file/schema.ts'
+import { jobFileSchema } from '../../../node/http/job-file/schema.ts'
 
 const completion = suite('console/completion')
 

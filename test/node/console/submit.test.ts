@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import type { Change } from '../../../node/api/past-jobs.ts'
 import { withFreeName } from '../../../node/console/submit/free-name.ts'
 import { othersChange } from '../../../node/console/submit/others-change.ts'
-import { exampleNamed, exampleNames } from '../../../node/job-file/examples.ts'
+import { exampleNamed, exampleNames } from '../../../node/http/job-file/examples.ts'
 
 const submit = suite('console/submit')
 

@@ -1,8 +1,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Gate } from '../../../node/access/gate.ts'
+import { Gate } from '../../../node/api/auth/gate.ts'
 import { hostName, isForeign, isLoopback, isSameToken } from '../../../node/http/auth.ts'
-import { statusAt } from '../access/asking.ts'
+import { statusAt } from '../api/auth/asking.ts'
 import { MemoryBackend } from '../api/memory-backend.ts'
 import { MemoryCluster } from '../api/memory-cluster.ts'
 

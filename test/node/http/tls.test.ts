@@ -10,11 +10,14 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import {
+  authorityCertificate,
+  serverCredentials,
+} from '../../../node/cluster/identity/authority.ts'
+import { newClusterKey } from '../../../node/cluster/identity/cluster-key.ts'
+import type { Keyring } from '../../../node/cluster/identity/keyring.ts'
 import { type CertificateFiles, GivenCertificate } from '../../../node/http/given-certificate.ts'
 import { acceptTls } from '../../../node/http/tls.ts'
-import { authorityCertificate, serverCredentials } from '../../../node/identity/authority.ts'
-import { newClusterKey } from '../../../node/identity/cluster-key.ts'
-import type { Keyring } from '../../../node/identity/keyring.ts'
 import { skipIf } from '../../skip.ts'
 
 const tls = suite('TLS of the API')

@@ -1,9 +1,9 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { decodeBody } from '../../../node/doors/kubernetes/schema/body.ts'
+import { decodeBody } from '../../../node/compat/kubernetes/schema/body.ts'
+import { parseYamlOf } from '../../../node/http/job-file/positions.ts'
 import { RequestProblem } from '../../../node/http/problem.ts'
 import { parseYaml, readYaml } from '../../../node/http/yaml.ts'
-import { parseYamlOf } from '../../../node/job-file/positions.ts'
 
 const yaml = suite('yaml')
 

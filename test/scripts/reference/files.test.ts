@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { jobFileSchema } from '../../../node/job-file/schema.ts'
+import { jobFileSchema } from '../../../node/http/job-file/schema.ts'
 import type { JsonSchema } from '../../../protocol/base/schema.ts'
 import { generatedFiles } from '../../../scripts/reference/files.ts'
 

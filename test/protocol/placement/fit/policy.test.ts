@@ -1,4 +1,7 @@
-/** Placement and the policies of nodes. What each rule allows is tried in test/node/runtime/policy/attacks.test.ts. */
+/**
+ * Placement and the policies of nodes. What each rule allows is tried in
+ * test/node/tasks/runtime/policy/attacks.test.ts.
+ */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Policy } from '../../../../protocol/records/policy.ts'

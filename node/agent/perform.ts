@@ -1,0 +1,378 @@
+/**
+ * Performs the effects that the core asks for. The effects of one step are performed in order up to its `persist`.
+ * The rest of that list waits until the writes are durable, while the lists of later steps go on. Every effect with
+ * an id is answered by exactly one event, whatever happens. The contract is in protocol/contract/effect.ts.
+ */
+import type {
+  AllocationId,
+  EffectId,
+  JobId,
+  MemberId,
+  Millis,
+  RequestId,
+} from '../../protocol/base/id.ts'
+import { InvariantError, unreachable } from '../../protocol/base/invariant.ts'
+import { encodeBroadcast, encodeMessage } from '../../protocol/contract/codec.ts'
+import {
+  afterFailedPersist,
+  type Effect,
+  type Notification,
+  notDurable,
+  type Persist,
+  type StartTask,
+  type StopTask,
+  type TaskVolume,
+  type WatchChecks,
+} from '../../protocol/contract/effect.ts'
+import type { Event } from '../../protocol/contract/event.ts'
+import type { Reply } from '../../protocol/contract/request.ts'
+import { namedServices } from '../../protocol/records/job/placeholder.ts'
+import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import type { TaskAccess } from '../api/auth/task-access.ts'
+import { after } from '../base/timer.ts'
+import type { MachineAddresses } from '../cluster/machine/addresses.ts'
+import type { Network } from '../cluster/network/network.ts'
+import { formatHostPort } from '../cluster/network/wire/address.ts'
+import { type Store, StoreFailure } from '../cluster/storage/store.ts'
+import type { Format1Tasks } from '../data/formats/format-1-tasks.ts'
+import type { TaskArtifacts } from '../features/artifacts/task-artifacts.ts'
+import { variablesFrom } from '../features/variables/bundles.ts'
+import { secretsIn, type TaskFiles } from '../features/variables/task-files.ts'
+import type { VolumeDirectories } from '../features/volumes/directories.ts'
+import type { VolumeTransfers } from '../features/volumes/transfers.ts'
+import { failed, withoutValues } from '../tasks/runtime/effect-failure.ts'
+import {
+  hasHostNetwork,
+  type PlacedTask,
+  runnableTask,
+  taskStart,
+  withVariables,
+} from '../tasks/runtime/environment.ts'
+import type { Guards } from '../tasks/runtime/guard/guards.ts'
+import type { CheckMonitor } from '../tasks/runtime/health.ts'
+import { startTask, stopTask } from '../tasks/runtime/hooks/run.ts'
+import type { PortTable } from '../tasks/runtime/ports.ts'
+import { type Runtime, RuntimeFailure } from '../tasks/runtime/runtime.ts'
+import type { Runtimes } from '../tasks/runtime/runtimes.ts'
+import type { Secrets } from '../tasks/secrets/secrets.ts'
+import { asksForPeers } from '../tasks/services/peers.ts'
+import { type ServicePlaces, serviceVariables } from '../tasks/services/service-variables.ts'
+
+/** Everything that the effects act on. */
+export interface World {
+  readonly store: Pick<Store, 'write'>
+  readonly network: Pick<
+    Network,
+    'send' | 'publish' | 'keepLinks' | 'knock' | 'provide' | 'withdraw'
+  >
+  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec'> &
+    Partial<Pick<Runtimes, 'engine'>>
+  readonly ports: Pick<PortTable, 'reserve' | 'release'>
+  readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
+  /** Tasks are told this about their node. */
+  readonly node: {
+    readonly name: string
+    readonly machine: Pick<MachineAddresses, 'bind' | 'advertised'>
+  }
+  readonly secrets: Pick<Secrets, 'variablesOf' | 'loginOf'>
+  /** Its variables let a task ask the API about the cluster. */
+  readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
+  /** Returns the variables by which a task finds the services of its folder. */
+  servicesNear(job: JobId): ServicePlaces
+  readonly format1Tasks: Pick<Format1Tasks, 'has'>
+  slotAddress(job: JobId, slot: number): string | undefined
+  /** Is called when the delay begins. Resolves when the clients of the allocation have left, or had their time. */
+  awaitClients(stop: StopTask): Promise<void>
+  peersOf(job: JobId, task: TaskSpec): NonNullable<PlacedTask['peers']>
+  /** Returns where the instances of the services are reached that the task asks for. */
+  endpointsFor(job: JobId, task: TaskSpec): NonNullable<PlacedTask['endpoints']>
+  readonly artifacts: Pick<TaskArtifacts, 'prepare' | 'cancel' | 'fetchFor'>
+  readonly volumes: VolumeDirectories
+  readonly guards: Pick<Guards, 'extend' | 'guardFor' | 'remove'>
+  readonly taskFiles: Omit<TaskFiles, 'keepOnly' | 'secretsOf' | 'look' | 'stop'>
+  readonly transfers: Pick<VolumeTransfers, 'send'>
+  /** Where the tasks of a job find their DNS resolver, if they have one of their own. */
+  resolverFor(job: JobId): Promise<string | undefined>
+  tell(event: Event): void
+  reply(request: RequestId, reply: Reply): void
+  notify(notification: Notification): void
+  stopAgent(afterMs: Millis): void
+  /** An adapter failed with an unexpected error. The core has its answer, and a person should see the error. */
+  onUnexpected(error: unknown): void
+  onBug(error: unknown): void
+}
+
+export class Performer {
+  readonly #world: World
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  performAll(effects: readonly Effect[]): void {
+    for (const [i, effect] of effects.entries()) {
+      if (effect.type !== 'persist') this.#perform(effect)
+      else if (effect.canWait) void this.#persist(effect, [])
+      else return void this.#persist(effect, effects.slice(i + 1))
+    }
+  }
+
+  /** The rest of the list, and the answer, wait for the disk. Only processes come up meanwhile. */
+  async #persist(persist: Persist, rest: readonly Effect[]): Promise<void> {
+    const writing = this.#write(persist)
+    const others = rest.filter((effect) => !this.#startAhead(effect, writing))
+    try {
+      const failure = await writing
+      if (failure === undefined) {
+        this.performAll(others)
+        this.#world.tell({ type: 'persisted', id: persist.id })
+      } else this.#giveUp(persist, failure, others)
+    } catch (error) {
+      this.#world.onBug(error)
+    }
+  }
+
+  /**
+   * To start a process takes as long as to write its record, so both are done at once. The command begins only when the
+   * record is on the disk. Returns false for a task that needs more than its own directory, because the rest would stay
+   * behind if the agent ended now.
+   */
+  #startAhead(effect: Effect, writing: Promise<StoreFailure | undefined>): boolean {
+    if (effect.type !== 'start-task' || !needsOnlyDirectory(effect)) return false
+    const isWritten = writing.then((failure) => {
+      if (failure) throw new RuntimeFailure(notDurable.code, notDurable.detail, true)
+    })
+    this.#answer(effect.id, async () => {
+      const starting = this.#startTask(effect, isWritten)
+      await Promise.allSettled([starting, isWritten])
+      await isWritten
+      return await starting
+    })
+    return true
+  }
+
+  async #write({ writes, canWait }: Persist): Promise<StoreFailure | undefined> {
+    try {
+      await this.#world.store.write(writes, canWait)
+      return undefined
+    } catch (error) {
+      if (error instanceof StoreFailure) return error
+      throw error
+    }
+  }
+
+  #giveUp(persist: Persist, { code, message }: StoreFailure, rest: readonly Effect[]): void {
+    for (const each of afterFailedPersist(persist, { code, detail: message }, rest))
+      if (each.type === 'effect-failed') this.#world.tell(each)
+      else this.#perform(each)
+  }
+
+  #perform(effect: Exclude<Effect, Persist>): void {
+    const { network, ports, checks, volumes, taskFiles, runtimes } = this.#world
+    switch (effect.type) {
+      case 'send':
+        return network.send(effect.to, encodeMessage(effect.message))
+      case 'publish':
+        return network.publish(encodeBroadcast(effect.broadcast))
+      case 'keep-links':
+        return network.keepLinks(effect.members, effect.mesh)
+      case 'knock':
+        void this.#knock(effect.member)
+        return
+      case 'reserve-ports':
+        return this.#answer(effect.id, async () => ({
+          type: 'ports-reserved',
+          id: effect.id,
+          ports: await ports.reserve(effect.allocation, effect.ports),
+        }))
+      case 'release-ports':
+        return ports.release(effect.allocation, runtimes.engine?.closeNetwork(effect.allocation))
+      case 'start-task':
+        return this.#answer(effect.id, () => this.#startTask(effect))
+      case 'stop-task':
+        return this.#answer(effect.id, () => this.#stopTask(effect))
+      case 'extend-lease':
+        return this.#try(this.#world.guards.extend(effect.allocation, effect.until))
+      case 'watch-checks':
+        return this.#watch(effect)
+      case 'unwatch-checks':
+        taskFiles.unwatch(effect)
+        return checks.unwatch(effect.allocation, effect.task)
+      case 'remove-allocation':
+        return this.#try(this.#remove(effect.allocation))
+      case 'send-volumes':
+        return this.#answer(effect.id, async () => {
+          await this.#world.transfers.send(effect)
+          return { type: 'volumes-sent', id: effect.id }
+        })
+      case 'fetch-files':
+        return this.#answer(effect.id, async () => {
+          await this.#world.artifacts.fetchFor(effect)
+          return { type: 'files-fetched', id: effect.id }
+        })
+      case 'remove-volume':
+        return this.#try(volumes.remove(effect.volume))
+      case 'provide':
+        return network.provide(effect.service)
+      case 'withdraw':
+        return network.withdraw(effect.service)
+      case 'reply':
+        return this.#world.reply(effect.request, effect.reply)
+      case 'notify':
+        return this.#world.notify(effect.notification)
+      case 'stop-agent':
+        return this.#world.stopAgent(effect.afterMs)
+      default:
+        unreachable(effect)
+    }
+  }
+
+  #try(action: Promise<void>): void {
+    action.catch((error) => this.#world.onUnexpected(error))
+  }
+
+  /**
+   * The runtimes come last. If the agent is killed before, the next one finds the tasks that they still have, and
+   * removes all of it again.
+   */
+  async #remove(allocation: AllocationId): Promise<void> {
+    const { guards, taskFiles, volumes, runtimes, onUnexpected } = this.#world
+    const others = [
+      guards.remove(allocation),
+      taskFiles.remove(allocation),
+      volumes.removeOf(allocation),
+    ]
+    await Promise.all(others.map((each) => each.catch(onUnexpected)))
+    await runtimes.remove(allocation)
+  }
+
+  #watch(effect: WatchChecks): void {
+    const task = runnableTask(this.#placed(effect))
+    this.#world.taskFiles.watch(() => this.#placed(effect))
+    this.#world.checks.watch(effect.allocation, task, effect.ports, effect.isUp)
+  }
+
+  async #knock(member: MemberId): Promise<void> {
+    if (await this.#world.network.knock(member))
+      this.#world.tell({ type: 'knock-answered', member })
+  }
+
+  #answer(id: EffectId, act: () => Promise<Event>): void {
+    act().then(
+      (event) => this.#world.tell(event),
+      (error) => {
+        if (error instanceof InvariantError) return this.#world.onBug(error)
+        if (!(error instanceof RuntimeFailure)) this.#world.onUnexpected(error)
+        this.#world.tell(failed(id, error))
+      },
+    )
+  }
+
+  /** After a failure no end of the task comes to remove its secrets. If it may run after all, its stop does that. */
+  #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
+    return this.#launch(effect, mayBegin).catch((error) => {
+      const ref = { allocation: effect.allocation, task: effect.task.name }
+      if (error instanceof RuntimeFailure && error.definite) this.#world.taskFiles.forget(ref)
+      throw error
+    })
+  }
+
+  async #launch(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
+    const { id, allocation, groupPorts, sharedGpu } = effect
+    const placed = this.#world.taskFiles.complete(this.#placed(effect))
+    const start = taskStart(placed)
+    const access = this.#world.taskAccess.variablesOf(start)
+    const cluster = this.#world.taskAccess.clusterVariablesOf(start)
+    const secrets = this.#world.secrets.variablesOf(effect.task, placed.documents)
+    const login = this.#world.secrets.loginOf(effect.task)
+    const services = serviceVariables(this.#world.servicesNear(start.job))
+    const bundles = variablesFrom(effect.task.docker?.envFrom ?? [], placed.bundles ?? {})
+    const whole = withVariables(start, { services, access, cluster, bundles, secrets })
+    const directories = this.#world.taskFiles.mountsOf(placed)
+    const logins = this.#world.taskFiles.loginsOf(placed)
+    // The runtime has to hear of the start at once, because a stop may follow.
+    const resolver = this.#world.resolverFor(start.job)
+    const files = this.#world.artifacts.prepare(start)
+    const volumes = this.#world.volumes.prepare(effect).then((own) => [...own, ...directories])
+    const links = this.#world.taskFiles.prepare(placed)
+    for (const each of [volumes, links]) each.catch(() => undefined)
+    const { guardedUntil } = effect
+    const guard = guardedUntil !== undefined && {
+      guard: this.#world.guards.guardFor(start, guardedUntil),
+    }
+    const more = { ...files, ...guard, ...login, logins, groupPorts, sharedGpu }
+    const { pid, containerId, image } = await startTask(this.#world.runtimes, {
+      ...whole,
+      imageDigest: effect.imageDigest,
+      resolver,
+      volumes,
+      links,
+      mayBegin,
+      ...more,
+    }).catch(async (error) => {
+      // The files may still be on their way, and would come after their removal.
+      await links.catch(() => undefined)
+      throw withoutValues(error, { ...access, ...secrets, ...login, ...secretsIn(placed) })
+    })
+    return {
+      type: 'task-started',
+      id,
+      allocation,
+      task: start.task,
+      pid,
+      containerId,
+      ...(image !== undefined && { image }),
+    }
+  }
+
+  #placed(effect: StartTask | WatchChecks): PlacedTask {
+    const { name: node, machine } = this.#world.node
+    const { advertised } = machine
+    const host = hasHostNetwork(effect.task) ? machine.bind : advertised
+    const address = this.#world.slotAddress(effect.job, effect.slot)
+    const { allocation, task, volumes = [] } = effect
+    const pathOf = (volume: TaskVolume) =>
+      task.docker
+        ? (task.docker.volumes?.find(({ name }) => name === volume.name)?.target ?? volume.path)
+        : this.#world.volumes.pathOf(volume, allocation)
+    const volumePaths = Object.fromEntries(volumes.map((each) => [each.name, pathOf(each)]))
+    const peers = asksForPeers(task) ? this.#world.peersOf(effect.job, task) : {}
+    const endpoints = this.#world.endpointsFor(effect.job, task)
+    const near =
+      namedServices(task, 'service').length > 0 ? this.#world.servicesNear(effect.job) : {}
+    const services = Object.fromEntries(
+      Object.entries(near).map(([name, place]) => [name, formatHostPort(place)]),
+    )
+    const isOfFormat1 = this.#world.format1Tasks.has(effect.job, task)
+    return {
+      ...effect,
+      isOfFormat1,
+      node,
+      host,
+      advertised,
+      address,
+      volumePaths,
+      peers,
+      endpoints,
+      services,
+    }
+  }
+
+  async #stopTask(stop: StopTask): Promise<Event> {
+    const { id, allocation, task, delayMs, graceMs, command, drains } = stop
+    this.#world.artifacts.cancel({ allocation, task })
+    if (delayMs > 0 || drains) {
+      const delay = new Promise<void>((resolve) => after(delayMs, resolve))
+      await Promise.all([delay, this.#world.awaitClients(stop)])
+    }
+    const ref = { allocation, task }
+    const { exitCode } = await stopTask(this.#world.runtimes, ref, graceMs, command)
+    this.#world.taskFiles.forget(ref)
+    return { type: 'task-stopped', id, allocation, task, exitCode }
+  }
+}
+
+function needsOnlyDirectory({ task, volumes = [] }: StartTask): boolean {
+  const { process, artifacts = [], files = [] } = task
+  return process !== undefined && volumes.length + artifacts.length + files.length === 0
+}

@@ -1,0 +1,189 @@
+/** Runs an agent as a process: gets what it needs to start, handles signals and bugs, and sets the exit code. */
+
+import { execFile } from 'node:child_process'
+import { flushCompileCache } from 'node:module'
+import { suspectsOf } from '../../protocol/replication/set-aside.ts'
+import { AgentError, bugExitCode } from '../base/errors.ts'
+import { collectWhenCalm } from '../base/garbage.ts'
+import { onUnreadableFile } from '../base/json/note-file.ts'
+import { createLogger, type Logger } from '../base/logger.ts'
+import { after } from '../base/timer.ts'
+import { MachineAddresses } from '../cluster/machine/addresses.ts'
+import { listenedOn } from '../cluster/network/wire/address.ts'
+import { type FetchKey, openDataDirectory } from '../data/data-directory.ts'
+import { withInheritedPolicy } from '../data/formats/open-format.ts'
+import type { InCloud } from '../features/cloud/this-machine.ts'
+import { noteEnd } from '../features/doctor/last-end.ts'
+import type { Seeker } from '../features/join/find.ts'
+import { loadRuntimes } from '../tasks/runtime/factories.ts'
+import { evictSquatters } from '../tasks/runtime/isolation/squatters.ts'
+import { Agent, type AgentInit } from './agent.ts'
+import { becomeChildOfInit } from './init-process.ts'
+import { listenFailure } from './listen-failure.ts'
+import { seekerOf } from './node-description.ts'
+import { type Flags, isApiOpen, readSettings, type Settings } from './settings.ts'
+
+/** Time to tell the other members and to remove what tasks have left, after the tasks have had their grace. */
+const leaveMarginMs = 30_000
+const forcedExitCode = 1
+
+export async function runAgent(flags: Flags): Promise<void> {
+  becomeChildOfInit()
+  const settings = readSettings(flags, process.env)
+  const logger = createLogger(settings)
+  onUnreadableFile((file) =>
+    logger.warn(
+      { code: 'unreadable-file', file },
+      'a stored file cannot be read, and counts as absent',
+    ),
+  )
+  const onBug = (error: unknown, record?: string) => {
+    const keys = suspectsOf(error).map(({ key }) => key)
+    logger.fatal(
+      { err: error, record, ...(keys.length > 0 && { keys }) },
+      'a bug in Starling: the agent ends',
+    )
+    const message = `it has met a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
+    noteEnd(settings.data, { code: 'bug', message })
+    process.exit(bugExitCode)
+  }
+  let agent: Agent | undefined
+  const crash = (error: unknown) => (agent === undefined ? onBug(error) : agent.crash(error))
+  process.on('uncaughtException', crash)
+  process.on('unhandledRejection', crash)
+  const signals = waitForSignals(logger, () => agent)
+  const machine = new MachineAddresses(settings)
+  await machine.look()
+  agent = await startAgent({ settings, logger, machine, onBug }, signals.asked).catch((error) => {
+    if (error instanceof AgentError) noteEnd(settings.data, error)
+    throw error
+  })
+  noteEnd(settings.data, undefined)
+  if (signals.isAsked()) signals.leave(agent)
+  tellSystemd(logger)
+  // Writes the compile cache now, if there is one. At the end it would be too late for an agent that is killed.
+  flushCompileCache()
+  collectWhenCalm()
+  await agent.stopped
+  if (agent.failure !== undefined) {
+    logger.error(agent.failure.message)
+    noteEnd(settings.data, agent.failure)
+    process.exit(agent.failure.exitCode)
+  }
+  logger.info('agent has stopped')
+  process.exit(0)
+}
+
+async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<Agent> {
+  const { logger } = init
+  const { labels, spot } = await askCloud(init.settings)
+  const settings = { ...init.settings, labels: { ...labels, ...init.settings.labels } }
+  const directory = await openDataDirectory(settings, keyFetcher(init, askedToEnd))
+  const { damage } = directory.journal
+  if (damage !== undefined)
+    logger.error(
+      { damage, kept: directory.entries.length },
+      'the journal was damaged: what is sound was kept, and other nodes bring the rest',
+    )
+  directory.formats.unreadable.log(logger)
+  const { api, listen, ingress } = settings
+  const ports = [api, listen, ingress?.http, ingress?.https].flatMap((each) => each?.port || [])
+  for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)
+  const given = { policy: settings.policy, isApiOpen: isApiOpen(settings) }
+  const allowing = { ...settings, policy: withInheritedPolicy(given, directory.inherited, logger) }
+  const agent = new Agent({ ...init, settings: allowing }, directory, await loadRuntimes(settings))
+  try {
+    await agent.start()
+  } catch (error) {
+    await agent.close()
+    throw error
+  }
+  if (settings.join.includes('lan')) await answerOnLan(agent, init)
+  if (spot !== undefined) {
+    const { SpotWatch } = await import('../features/cloud/spot-watch.ts')
+    new SpotWatch({ spot, agent, logger, data: settings.data }).start()
+  }
+  return agent
+}
+
+async function askCloud({ cloud }: Settings): Promise<InCloud> {
+  if (cloud === 'none') return { labels: {} }
+  const { describeMachine } = await import('../features/cloud/this-machine.ts')
+  return await describeMachine(cloud)
+}
+
+/** The wait for the key has no limit, so a signal ends it. Nothing runs yet that would have to be stopped. */
+function keyFetcher(
+  { settings, logger, machine }: AgentInit,
+  askedToEnd: Promise<void>,
+): FetchKey | undefined {
+  const { joinToken: token, join, listen, name } = settings
+  if (token === undefined) return undefined
+  // The machine may get its address only while it waits for the key.
+  const seeker = (): Seeker => {
+    machine.refresh()
+    return seekerOf(settings, machine.advertised, token.cluster)
+  }
+  return async (identity) => {
+    const { fetchKey } = await import('../features/join/fetch-key.ts')
+    const fetched = fetchKey({ token, identity, name, join, listen, seeker, logger })
+    const handover = await Promise.race([fetched, askedToEnd]).catch((error) => {
+      throw listenFailure(error, '--listen', `${listen.host}:${listen.port}`)
+    })
+    return handover ?? process.exit(0)
+  }
+}
+
+async function answerOnLan(agent: Agent, { settings, logger, machine }: AgentInit): Promise<void> {
+  const lan = await import('../features/join/lan.ts')
+  const port = listenedOn(agent.peerAddresses)[0]?.port ?? settings.listen.port
+  const answer = () =>
+    lan
+      .answerOnLan({ cluster: agent.cluster, host: machine.bind, port })
+      .catch(
+        (error) => void logger.warn(`others cannot find this agent with lan: ${error.message}`),
+      )
+  let socket = answer()
+  machine.follow(() => {
+    socket = socket.then((previous) => previous?.close()).then(answer)
+  })
+  await socket
+}
+
+/** Tells systemd that the agent is up, if it waits for that. Node.js has no sockets of the kind that it listens on. */
+function tellSystemd(logger: Logger): void {
+  if (process.env.NOTIFY_SOCKET === undefined) return
+  execFile('systemd-notify', ['--ready'], (error) => {
+    if (error) logger.warn(`systemd was not told that the agent is up: ${error.message}`)
+  })
+}
+
+/** After the first signal the agent leaves. A second signal, or too long a wait, ends the process at once. */
+function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
+  let isAsked = false
+  const asked = Promise.withResolvers<void>()
+  const end = (reason: string) => {
+    logger.warn(`the agent ends at once: ${reason}`)
+    process.exit(forcedExitCode)
+  }
+  const leave = (started: Agent) => {
+    const leaveMs = started.leave() + leaveMarginMs
+    after(leaveMs, () => end(`not done after ${leaveMs / 1000} s`))
+  }
+  const onSignal = (signal: NodeJS.Signals) => {
+    if (isAsked) return end('asked twice')
+    isAsked = true
+    asked.resolve()
+    logger.info({ signal }, 'the agent leaves the cluster')
+    const started = agent()
+    if (started !== undefined) leave(started)
+  }
+  process.on('SIGTERM', onSignal)
+  process.on('SIGINT', onSignal)
+  // People send this to have settings read again. systemd would take the end for a clean one, and leave it at that.
+  if (process.env.INVOCATION_ID !== undefined && process.ppid === 1)
+    process.on('SIGHUP', () =>
+      logger.warn('SIGHUP does nothing: restart the agent to have its settings read again'),
+    )
+  return { isAsked: () => isAsked, asked: asked.promise, leave }
+}

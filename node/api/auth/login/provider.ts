@@ -1,0 +1,130 @@
+/**
+ * Talks with the provider of OpenID Connect. A browser logs in with a code and PKCE, and a command line as a device
+ * (RFC 8628). The agent keeps nothing between the two steps of a login, so any agent can take the second.
+ */
+import * as oidc from 'openid-client'
+import { RequestProblem } from '../../../http/problem.ts'
+import { inStandardWords, whyOf } from './answers.ts'
+import type { Claims, LoginSettings } from './rules.ts'
+
+/** The page keeps these while its user is at the provider. */
+export interface Checks {
+  readonly state: string
+  readonly nonce: string
+  readonly verifier: string
+}
+
+const timeoutSeconds = 10
+const deviceGrant = 'urn:ietf:params:oauth:grant-type:device_code'
+
+/** Each method rejects with a RequestProblem. */
+export class Provider {
+  readonly #settings: LoginSettings
+  readonly #scope: string
+  #found: Promise<oidc.Configuration> | undefined
+
+  constructor(settings: LoginSettings) {
+    this.#settings = settings
+    this.#scope = [...new Set(['openid', ...settings.scopes])].join(' ')
+  }
+
+  /** `page` is where the provider sends the browser back to. It takes only addresses that are registered with it. */
+  beginInBrowser(page: string): Promise<Checks & { url: string }> {
+    return this.#ask(async (found) => {
+      const [state, nonce] = [oidc.randomState(), oidc.randomNonce()]
+      const verifier = oidc.randomPKCECodeVerifier()
+      const { href: url } = oidc.buildAuthorizationUrl(found, {
+        ...{ redirect_uri: page, scope: this.#scope, state, nonce, code_challenge_method: 'S256' },
+        code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
+      })
+      return { url, state, nonce, verifier }
+    })
+  }
+
+  /** `url` is that with which the browser has come back. */
+  finishInBrowser(url: string, { state, nonce, verifier }: Checks): Promise<Claims> {
+    const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
+    return this.#ask(async (found) =>
+      claimsIn(await oidc.authorizationCodeGrant(found, new URL(url), checks)),
+    )
+  }
+
+  beginAsDevice(): Promise<{ url: string; userCode: string; deviceCode: string; everyMs: number }> {
+    return this.#ask(async (found) => {
+      if (found.serverMetadata().device_authorization_endpoint === undefined)
+        throw new RequestProblem(
+          'not-found',
+          'the provider logs in no command lines: use the console',
+        )
+      const begun = await oidc.initiateDeviceAuthorization(found, { scope: this.#scope })
+      const { user_code: userCode, device_code: deviceCode, interval = 5 } = begun
+      const url = begun.verification_uri_complete ?? begun.verification_uri
+      return { url, userCode, deviceCode, everyMs: Math.ceil(1000 * interval) }
+    })
+  }
+
+  /** Resolves with a word of RFC 8628 while the person has not answered. */
+  finishAsDevice(deviceCode: string): Promise<Claims | 'authorization_pending' | 'slow_down'> {
+    return this.#ask(async (found) => {
+      try {
+        const asked = { device_code: deviceCode }
+        return claimsIn(await oidc.genericGrantRequest(found, deviceGrant, asked))
+      } catch (error) {
+        const word = error instanceof oidc.ResponseBodyError ? error.error : undefined
+        if (word === 'authorization_pending' || word === 'slow_down') return word
+        // The person may be confirming the code just now, so a provider that is busy is asked again.
+        const { cause } = error as Error
+        if (cause instanceof Response && cause.status === 503) return 'slow_down'
+        throw error
+      }
+    })
+  }
+
+  async #ask<T>(question: (found: oidc.Configuration) => Promise<T>): Promise<T> {
+    this.#found ??= this.#discover()
+    const found = await this.#found.catch((error: Error) => {
+      this.#found = undefined
+      const detail = `the provider ${this.#settings.issuer} cannot be used: ${whyOf(error)}`
+      throw new RequestProblem('unreachable', detail)
+    })
+    return await question(found).catch((error: Error) => {
+      if (error instanceof RequestProblem) throw error
+      // The library fetches the provider's keys at most once a minute.
+      const when = /no applicable keys/.test(whyOf(error)) ? ' in a minute' : ''
+      throw new RequestProblem(
+        'forbidden',
+        `the login has failed: ${whyOf(error)}. Begin it again${when}`,
+      )
+    })
+  }
+
+  #discover(): Promise<oidc.Configuration> {
+    const { issuer, clientId, clientSecret } = this.#settings
+    const url = new URL(issuer)
+    const proof = clientSecret === undefined ? oidc.None() : oidc.ClientSecretBasic(clientSecret)
+    // The settings allow plain HTTP only on loopback.
+    const plain = url.protocol === 'http:' ? [oidc.allowInsecureRequests] : []
+    const execute = [oidc.enableNonRepudiationChecks, ...plain]
+    return oidc.discovery(url, clientId, undefined, proof, {
+      execute,
+      timeout: timeoutSeconds,
+      [oidc.customFetch]: fetchTolerantly,
+    })
+  }
+}
+
+const fetchTolerantly: oidc.CustomFetch = async (url, options) => {
+  const answer = await fetch(url, options as RequestInit)
+  if (!answer.ok) return answer
+  const standard = await answer
+    .clone()
+    .json()
+    .then(inStandardWords, () => undefined)
+  return standard === undefined ? answer : Response.json(standard)
+}
+
+function claimsIn(answer: oidc.TokenEndpointResponseHelpers): Claims {
+  const claims = answer.claims()
+  if (claims === undefined) throw new Error('the provider has given no ID token')
+  return claims
+}

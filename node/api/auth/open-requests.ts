@@ -1,0 +1,51 @@
+/**
+ * The requests of tokens that are under way. Logs, events and shells can go on for days, so they are cut off when
+ * their token is revoked, expires, or ends with a rotation of the key.
+ */
+import type { ServerResponse } from 'node:http'
+import { accessLimits } from '../../base/limits.ts'
+import { RequestProblem } from '../../http/problem.ts'
+import type { Caller } from './caller.ts'
+
+const lookMs = 1000
+
+export class OpenRequests {
+  readonly #isValid: (caller: Caller) => boolean
+  readonly #byToken = new Map<string, Map<ServerResponse, Caller>>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(isValid: (caller: Caller) => boolean) {
+    this.#isValid = isValid
+  }
+
+  /** Throws a problem if the token has too many already. The cluster's token has no such limit. */
+  add(caller: Caller, response: ServerResponse): void {
+    const key = caller.id ?? caller.mark!
+    const open = this.#byToken.get(key) ?? new Map()
+    if (caller.kind !== 'owner' && open.size >= accessLimits.openRequests)
+      throw new RequestProblem(
+        'too-many-requests',
+        `this token has ${open.size} requests under way at this agent: end some, or ask another agent`,
+      )
+    this.#byToken.set(key, open.set(response, caller))
+    response.once('close', () => open.delete(response))
+    this.#timer ??= setInterval(() => this.#look(), lookMs).unref()
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+    this.#timer = undefined
+  }
+
+  #look(): void {
+    for (const [id, open] of this.#byToken) {
+      for (const [response, caller] of open) {
+        if (!this.#isValid(caller)) response.req.socket.destroy()
+        // A response that waits behind another one on its connection never hears that this has closed.
+        if (response.req.socket.destroyed) open.delete(response)
+      }
+      if (open.size === 0) this.#byToken.delete(id)
+    }
+    if (this.#byToken.size === 0) this.close()
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The token of a service account of Kubernetes. It is a JSON Web Token (RFC 7519), since clients read its claims. A
+ * node has signed it. So every member can check it, none has to remember it, and it outlasts a rotation of the key.
+ */
+import type { AllocationId, MemberId, Millis } from '../../../protocol/base/id.ts'
+import type { Seal } from '../../../protocol/base/seal.ts'
+
+export interface Account {
+  readonly namespace: string
+  readonly name: string
+}
+
+/** A token ends with the first of the things that it has here. */
+export interface AccountClaims extends Account {
+  /** The uid of the ServiceAccount. A pod's token has none, because its node does not read objects. */
+  readonly uid?: string | undefined
+  readonly allocation?: AllocationId | undefined
+  /** The id of the access token with which it was made. */
+  readonly parent?: string | undefined
+  /** The mark of the cluster's token, if it was made with that. */
+  readonly mark?: string | undefined
+  readonly expiresAt?: Millis | undefined
+  /** The folders of whoever has made it. No binding leads beyond them. */
+  readonly folders?: string[] | undefined
+}
+
+export const accountAudience = 'https://kubernetes.default.svc.cluster.local'
+
+const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
+const head = `${encoded({ alg: 'EdDSA', kid: 'starling' })}.`
+const form = /^([\w-]+\.([\w-]+))\.([\w-]{86})$/
+
+export function userOfAccount({ namespace, name }: Account): string {
+  return `system:serviceaccount:${namespace}:${name}`
+}
+
+/** Returns undefined for a user who is no service account. */
+export function accountOfUser(user = ''): Account | undefined {
+  const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? []
+  return namespace === undefined ? undefined : { namespace, name: name! }
+}
+
+export interface AccountTokensInit {
+  readonly self: MemberId
+  readonly seal: Seal
+  /** Whether this is a node of the cluster that has not been revoked. Anybody can make up a node and sign with it. */
+  readonly isTrusted: (member: MemberId) => boolean
+}
+
+export class AccountTokens {
+  readonly #init: AccountTokensInit
+
+  constructor(init: AccountTokensInit) {
+    this.#init = init
+  }
+
+  sign(claims: AccountClaims): string {
+    const { namespace, name, uid, expiresAt } = claims
+    const signed = `${head}${encoded({
+      ...{ iss: accountAudience, aud: [accountAudience], sub: userOfAccount(claims) },
+      ...(expiresAt !== undefined && { exp: Math.floor(expiresAt / 1000) }),
+      'kubernetes.io': { namespace, serviceaccount: { name, uid } },
+      signer: this.#init.self,
+      starling: claims,
+    })}`
+    const signature = this.#init.seal.sign(Buffer.from(signed))
+    return `${signed}.${Buffer.from(signature).toString('base64url')}`
+  }
+
+  /** Returns undefined unless a trusted node has signed the token. It may have ended since. */
+  claimsIn(token: string): AccountClaims | undefined {
+    const [, signed = '', payload = '', signature = ''] = form.exec(token) ?? []
+    const { signer, starling } = isMeantAsAccountToken(token) ? decoded(payload) : {}
+    if (typeof signer !== 'string' || !this.#init.isTrusted(signer)) return undefined
+    const proof = Buffer.from(signature, 'base64url')
+    return this.#init.seal.verify(signer, Buffer.from(signed), proof) ? starling : undefined
+  }
+}
+
+export function isMeantAsAccountToken(token: string): boolean {
+  return token.startsWith(head)
+}
+
+function decoded(payload: string): { signer?: unknown; starling?: AccountClaims } {
+  try {
+    return JSON.parse(Buffer.from(payload, 'base64url').toString()) ?? {}
+  } catch {
+    return {}
+  }
+}

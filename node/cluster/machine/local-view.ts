@@ -1,0 +1,34 @@
+/**
+ * The cluster as programs of this machine have to connect to it. Records list a node at its advertised address.
+ * Behind a NAT without hairpinning the node itself does not reach that, so its own instances are listed at the bind
+ * address here.
+ */
+import type { ServiceView } from '../../../protocol/contract/service.ts'
+import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+
+export function localView(view: ClusterView): ClusterView {
+  const host = view.node(view.self)?.body?.bindHost
+  if (host === undefined) return view
+  const ofNode = (node: NodeView): NodeView =>
+    node.id === view.self && node.body ? { ...node, body: { ...node.body, host } } : node
+  const ofService = <T extends Pick<ServiceView, 'endpoints'>>(service: T): T => ({
+    ...service,
+    endpoints: service.endpoints.map((each) =>
+      each.member === view.self ? { ...each, host } : each,
+    ),
+  })
+  return {
+    ...view,
+    node: (member) => {
+      const node = view.node(member)
+      return node && ofNode(node)
+    },
+    nodes: () => view.nodes().map(ofNode),
+    service: (name) => {
+      const service = view.service(name)
+      return service && ofService(service)
+    },
+    services: () => view.services().map(ofService),
+    slots: () => view.slots().map(ofService),
+  }
+}

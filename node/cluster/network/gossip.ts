@@ -1,0 +1,141 @@
+/** Sends and receives broadcasts with gossipsub, on one topic. */
+import { type GossipsubOpts, type Message, TopicValidatorResult } from '@chainsafe/libp2p-gossipsub'
+import type { PeerId, Stream } from '@libp2p/interface'
+import { limits } from '../../../protocol/base/limits.ts'
+import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
+import { meshOptions } from './gossip-options.ts'
+import type { Node } from './libp2p.ts'
+import type { Peers } from './peers/peers.ts'
+import type { Counters } from './wire/counters.ts'
+import { reduceWindowUpdates } from './wire/window-updates.ts'
+
+/** Parts of gossipsub that are missing in its type. */
+interface GossipsubInternals {
+  readonly opts: Partial<GossipsubOpts>
+  readonly status?: { heartbeatTimeout?: NodeJS.Timeout }
+  publish(topic: string, bytes: Uint8Array): Promise<{ readonly recipients: readonly unknown[] }>
+  createInboundStream(peer: PeerId, stream: Stream): void
+  pipePeerReadStream(peer: PeerId, frames: AsyncIterable<Frame>): Promise<void>
+  handleReceivedRpc(peer: PeerId, rpc: { readonly messages: readonly unknown[] }): Promise<void>
+}
+
+interface Frame {
+  readonly byteLength: number
+}
+
+export class Gossip {
+  readonly #node: Node
+  readonly #topic: string
+  readonly #counters: Counters
+  readonly #peers: Peers
+  /** The stream that each member has opened last. */
+  readonly #streams = new WeakMap<PeerId, Stream>()
+  #turnAt: number | undefined
+
+  constructor(init: {
+    node: Node
+    topic: string
+    counters: Counters
+    peers: Peers
+    onGossip: (bytes: Uint8Array) => void
+  }) {
+    this.#node = init.node
+    this.#topic = init.topic
+    this.#counters = init.counters
+    this.#peers = init.peers
+    const { pubsub } = init.node.services
+    this.#guardStreams()
+    pubsub.topicValidators.set(init.topic, (_, message) => this.#validate(message))
+    pubsub.addEventListener('message', ({ detail }) => {
+      this.#counters.gossipReceived++
+      init.onGossip(detail.data)
+    })
+  }
+
+  start(): void {
+    this.#node.services.pubsub.subscribe(this.#topic)
+  }
+
+  /** Gossipsub does not clear the timer of its next heartbeat, which would keep the process from ending. */
+  stop(): void {
+    this.#internals.status?.heartbeatTimeout?.unref?.()
+  }
+
+  /** Gossipsub reads these options at each heartbeat, so they can be changed at any time. */
+  setMesh(mesh: GossipMesh): void {
+    Object.assign(this.#internals.opts, meshOptions(mesh))
+  }
+
+  publish(bytes: Uint8Array): void {
+    if (bytes.length > limits.broadcastBytes) {
+      this.#counters.drop('too-large')
+      return
+    }
+    this.#counters.published++
+    this.#internals.publish(this.#topic, bytes).then(
+      ({ recipients }) => {
+        this.#counters.publishedCopies += recipients.length
+      },
+      () => this.#counters.drop('publish-failed'),
+    )
+  }
+
+  #guardStreams(): void {
+    const internals = this.#internals
+    const create = internals.createInboundStream
+    internals.createInboundStream = (peer, stream) => {
+      // Otherwise each copy of a broadcast would be answered by a frame of its own.
+      reduceWindowUpdates(stream)
+      this.#streams.set(peer, stream)
+      create.call(internals, peer, stream)
+    }
+    const read = internals.pipePeerReadStream
+    internals.pipePeerReadStream = (peer, frames) =>
+      read.call(internals, peer, this.#allowed(peer, this.#streams.get(peer)!, frames))
+    const handle = internals.handleReceivedRpc
+    internals.handleReceivedRpc = (peer, rpc) => {
+      // A frame has up to 256 broadcasts. The next frames pay for those that were too many.
+      this.#peers.of(peer.toString()).gossipItems.charge(rpc.messages.length, this.#now())
+      return handle.call(internals, peer, rpc)
+    }
+  }
+
+  /** Leaves out the frames that are beyond the member's allowance, before they are decoded. */
+  async *#allowed(peer: PeerId, stream: Stream, frames: AsyncIterable<Frame>) {
+    const { gossipItems, gossipBytes } = this.#peers.of(peer.toString())
+    try {
+      for await (const frame of frames) {
+        const now = this.#now()
+        if (gossipItems.take(1, now) && gossipBytes.take(frame.byteLength, now)) yield frame
+        else this.#counters.drop('over-allowance')
+      }
+    } catch (error) {
+      // Gossipsub would only close its own half, and the member could go on sending.
+      stream.abort(error as Error)
+      throw error
+    }
+  }
+
+  /**
+   * Gossipsub handles all that has come without letting anything else run. So the time stands still for a turn of the
+   * event loop, or a slow machine would refill an allowance as fast as it is used, and the turn would never end.
+   */
+  #now(): number {
+    if (this.#turnAt === undefined)
+      setImmediate(() => {
+        this.#turnAt = undefined
+      })
+    this.#turnAt ??= performance.now()
+    return this.#turnAt
+  }
+
+  get #internals(): GossipsubInternals {
+    return this.#node.services.pubsub as unknown as GossipsubInternals
+  }
+
+  #validate(message: Message): TopicValidatorResult {
+    if (message.data.length <= limits.broadcastBytes) return TopicValidatorResult.Accept
+    this.#counters.drop('too-large')
+    return TopicValidatorResult.Reject
+  }
+}

@@ -1,0 +1,336 @@
+/** The agent's network on libp2p: creates its parts, and starts and stops them in order. */
+import type { Duplex } from 'node:stream'
+import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
+import type { Connection, MultiaddrConnection, PrivateKey, Stream } from '@libp2p/interface'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import { type GossipMesh, sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
+import { networkLimits, peerLimits } from '../../base/limits.ts'
+import { ServiceIndex } from './dht.ts'
+import { DuplicateAgents } from './duplicate-agents.ts'
+import { Gossip } from './gossip.ts'
+import { JoinLoop } from './join/join.ts'
+import { JoinReport } from './join/report.ts'
+import { StrangerReport } from './join/strangers.ts'
+import { isListening } from './knock.ts'
+import { createNode, type Node } from './libp2p.ts'
+import { Links } from './links.ts'
+import type { Network, NetworkHandlers, NetworkInit } from './network.ts'
+import { guardDht } from './peers/dht-guard.ts'
+import { Peers } from './peers/peers.ts'
+import { Sweep } from './sweep.ts'
+import { toMultiaddr } from './wire/address.ts'
+import { networkKey, type ProtocolIds, protocolIds } from './wire/cluster.ts'
+import { Counters, type NetworkCounters } from './wire/counters.ts'
+import { OwnLife } from './wire/life.ts'
+import { openLimit, toDuplex } from './wire/stream.ts'
+import { timing } from './wire/timing.ts'
+
+interface Parts {
+  node: Node
+  links: Links
+  gossip: Gossip
+  index: ServiceIndex
+  join: JoinLoop
+  sweep: Sweep
+}
+
+/** Only one of them is asked for the reason. */
+const rejectionsMax = 8
+const cutOff = new Error('it is no member any more')
+
+export function createNetwork(init: NetworkInit): Network {
+  return new Libp2pNetwork(init)
+}
+
+class Libp2pNetwork implements Network {
+  readonly self: MemberId
+  readonly #init: NetworkInit
+  readonly #privateKey: PrivateKey
+  readonly #protocols: ProtocolIds
+  readonly #counters = new Counters()
+  readonly #peers = new Peers((member) => this.#shutOut(member))
+  readonly #joins: JoinReport
+  readonly #strangers: StrangerReport
+  readonly #duplicates: DuplicateAgents
+  /** Undefined before the start and after the stop. Messages are dropped then, as on any network. */
+  #parts: Parts | undefined
+  /** The links, mesh and services that were last asked for. The start needs them if they came before it. */
+  #kept: readonly MemberId[] = []
+  #mesh: GossipMesh = sparseMesh
+  readonly #provided = new Set<string>()
+  #keys: readonly Uint8Array[]
+  /** The addresses of the last agents that have turned this one away, the latest last. */
+  #rejections: string[] = []
+
+  constructor(init: NetworkInit) {
+    const { privateKey } = init
+    this.#init = init
+    this.#privateKey =
+      privateKey instanceof Uint8Array ? privateKeyFromProtobuf(privateKey) : privateKey
+    if (this.#privateKey.type !== 'Ed25519') throw new TypeError('the key must be an Ed25519 key')
+    if (init.clusterKey.length !== 32) throw new TypeError('the cluster key must have 32 bytes')
+    this.self = peerIdFromPrivateKey(this.#privateKey).toString()
+    this.#keys = [init.clusterKey, ...(init.otherKeys ?? [])]
+    this.#protocols = protocolIds(init.cluster, init.cell)
+    const report = (level: 'info' | 'warn', text: string) => init.handlers.onReport?.(level, text)
+    this.#joins = new JoinReport(report)
+    this.#strangers = new StrangerReport(report)
+    this.#duplicates = this.#createDuplicates()
+  }
+
+  addresses(): string[] {
+    const addresses = this.#parts?.node.getMultiaddrs() ?? []
+    return addresses.map((address) => address.toString().replace(/\/p2p\/[^/]+$/, ''))
+  }
+
+  async start(): Promise<void> {
+    const node = await createNode({
+      privateKey: this.#privateKey,
+      keys: () => this.#keys,
+      admits: (member, connection) => this.#admits(member, connection),
+      protocols: this.#protocols,
+      listen: toMultiaddr(this.#init.listen),
+      announce: this.#init.announce ?? [],
+      counters: this.#counters,
+      duplicates: this.#duplicates,
+      onHandshake: (address, stranger, direction) => {
+        if (stranger === 'another-key' && direction === 'outbound') this.#noteRejection(address)
+        if (stranger === undefined) this.#strangers.onMember(address)
+        // While this agent is alone, the other one may be right. The report of the join says so.
+        else if (direction === 'inbound' || this.#parts?.links.count !== 0)
+          this.#strangers.onStranger(address, stranger)
+      },
+      onNewcomer: async (connection, signal) => {
+        const refusal = await this.#init.handlers.onNewcomer?.(connection, signal)
+        if (refusal !== undefined) this.#strangers.onRefused(connection.remoteAddr, refusal)
+      },
+    })
+    const parts = this.#build(node)
+    // A member may be revoked between the check of its identity and the end of its handshake.
+    node.addEventListener('connection:open', ({ detail }) => {
+      const member = detail.remotePeer.toString()
+      if (this.#init.handlers.refusalOf?.(member) !== undefined) detail.abort(cutOff)
+    })
+    await parts.links.start()
+    await node.handle(this.#protocols.http, this.#onStream, {
+      maxInboundStreams: networkLimits.httpStreamsPerLink,
+      maxOutboundStreams: networkLimits.httpStreamsPerLink,
+    })
+    this.#parts = parts
+    try {
+      await node.start()
+    } catch (error) {
+      this.#parts = undefined
+      throw error
+    }
+    parts.gossip.start()
+    parts.sweep.start()
+    parts.join.start()
+    parts.links.dialler.keep(this.#kept)
+    parts.gossip.setMesh(this.#mesh)
+    for (const name of this.#provided) parts.index.provide(name)
+  }
+
+  async stop(): Promise<void> {
+    const parts = this.#parts
+    this.#parts = undefined
+    if (parts === undefined) return
+    parts.join.stop()
+    parts.sweep.stop()
+    parts.index.stop()
+    parts.links.dialler.stop()
+    await parts.links.end(timing.endMs)
+    parts.links.stop()
+    parts.gossip.stop()
+    await parts.node.stop()
+  }
+
+  send(to: MemberId, bytes: Uint8Array): void {
+    if (this.#parts === undefined) this.#counters.drop('unreachable')
+    else this.#parts.links.send(to, bytes)
+  }
+
+  publish(bytes: Uint8Array): void {
+    if (this.#parts === undefined) this.#counters.drop('publish-failed')
+    else this.#parts.gossip.publish(bytes)
+  }
+
+  keepLinks(members: readonly MemberId[], mesh: GossipMesh = sparseMesh): void {
+    this.#kept = members
+    this.#mesh = mesh
+    this.#parts?.links.dialler.keep(members)
+    this.#parts?.gossip.setMesh(mesh)
+  }
+
+  isLinked(member: MemberId): boolean {
+    return this.#parts?.links.isLinked(member) ?? false
+  }
+
+  setKeys(keys: readonly Uint8Array[]): void {
+    this.#keys = keys
+    this.#duplicates.life.setKeys(keys.map(networkKey))
+    if (this.#parts?.links.count === 0) this.#parts.join.onAlone()
+  }
+
+  cut(member: MemberId): void {
+    for (const connection of this.#parts?.node.getConnections() ?? [])
+      if (connection.remotePeer.toString() === member) connection.abort(cutOff)
+  }
+
+  penalize(member: MemberId, bytes: number): void {
+    this.#peers.penalize(member, bytes, performance.now())
+  }
+
+  takeRejections(): string[] {
+    return this.#rejections.splice(0)
+  }
+
+  async joinAttempted(): Promise<void> {
+    await this.#parts?.join.firstRound
+  }
+
+  troubles(): readonly string[] {
+    if (this.#parts?.links.count !== 0) return []
+    return this.#joins.troubles(this.#init.handlers.stoppedAddresses?.())
+  }
+
+  refused(): readonly string[] {
+    return this.#strangers.refused()
+  }
+
+  async knock(member: MemberId): Promise<boolean> {
+    return await isListening(this.#init.handlers.addressesOf(member), timing.knockMs)
+  }
+
+  provide(name: string): void {
+    this.#provided.add(name)
+    this.#parts?.index.provide(name)
+  }
+
+  withdraw(name: string): void {
+    this.#provided.delete(name)
+    this.#parts?.index.withdraw(name)
+  }
+
+  async *findProviders(name: string, signal: AbortSignal): AsyncGenerator<MemberId> {
+    if (this.#parts !== undefined) yield* this.#parts.index.find(name, signal)
+  }
+
+  async openStream(to: MemberId, signal?: AbortSignal): Promise<Duplex> {
+    if (this.#parts === undefined) throw new Error('the network is not running')
+    const limit = openLimit(signal)
+    const connection = await this.#parts.links.connect(to, limit)
+    return toDuplex(await connection.newStream(this.#protocols.http, { signal: limit }))
+  }
+
+  counters(): NetworkCounters {
+    return this.#counters.snapshot(this.#parts?.links.count ?? 0)
+  }
+
+  #admits(member: MemberId, { remoteAddr, direction }: MultiaddrConnection): boolean {
+    if (this.#peers.isShutOut(member, performance.now())) return false
+    const refusal = this.#init.handlers.refusalOf?.(member)
+    if (refusal === undefined) return true
+    if (direction === 'inbound') this.#strangers.onRefused(remoteAddr, refusal)
+    else this.#noteRejection(remoteAddr)
+    return false
+  }
+
+  #shutOut(member: MemberId): void {
+    this.#counters.drop('shut-out')
+    this.cut(member)
+    const refused = `is refused for ${peerLimits.shutOutMs / 1000} s`
+    const text = `member ${member} keeps sending what is no message, and ${refused}: restart or revoke it`
+    this.#init.handlers.onReport?.('warn', text)
+  }
+
+  #noteRejection(address: Multiaddr): void {
+    this.#rejections = [...this.#rejections, address.toString()].slice(-rejectionsMax)
+  }
+
+  #createDuplicates(): DuplicateAgents {
+    const { clusterKey, otherKeys = [], handlers } = this.#init
+    return new DuplicateAgents({
+      life: new OwnLife(networkKey(clusterKey), this.self, otherKeys.map(networkKey)),
+      addressesOf: (member) => handlers.addressesOf(member),
+      onDuplicate: (duplicate) => handlers.onDuplicate?.(duplicate),
+      onPair: (member, [senior, junior]) => {
+        if (!this.#strangers.isDue(`${member} ${junior}`)) return
+        const pair = `two agents have the identity ${member}: at ${senior} and at ${junior}`
+        handlers.onReport?.(
+          'warn',
+          `${pair}. The later one is refused, and its log says what to do`,
+        )
+      },
+    })
+  }
+
+  #build(node: Node): Parts {
+    const counters = this.#counters
+    const { join, find, remembered = [], former = [] } = this.#init
+    const handlers = this.#whileRunning(this.#init.handlers)
+    guardDht(node.services.dht, this.#peers, counters)
+    const links: Links = new Links({
+      node,
+      self: this.self,
+      keys: () => this.#keys,
+      onHungUp: (address) => links.count === 0 && this.#noteRejection(address),
+      protocols: this.#protocols,
+      counters,
+      handlers,
+      peers: this.#peers,
+      duplicates: this.#duplicates,
+    })
+    return {
+      node,
+      links,
+      gossip: new Gossip({
+        node,
+        topic: this.#protocols.gossip,
+        counters,
+        peers: this.#peers,
+        onGossip: (bytes) => handlers.onGossip(bytes),
+      }),
+      index: new ServiceIndex(node, counters),
+      join: new JoinLoop({ links, given: join, find, remembered, former, report: this.#joins }),
+      sweep: new Sweep({ node, links, http: this.#protocols.http, counters }),
+    }
+  }
+
+  /** Tells our own parts of links too. After the stop, nobody is told anything. */
+  #whileRunning(handlers: NetworkHandlers): NetworkHandlers {
+    return {
+      addressesOf: (member) => handlers.addressesOf(member),
+      onMessage: (from, bytes) => {
+        if (this.#parts !== undefined) handlers.onMessage(from, bytes)
+      },
+      onGossip: (bytes) => {
+        if (this.#parts !== undefined) handlers.onGossip(bytes)
+      },
+      onStream: (from, stream) => handlers.onStream(from, stream),
+      onLinkOpened: (member) => {
+        this.#parts?.index.onLinkOpened()
+        if (this.#parts !== undefined) handlers.onLinkOpened(member)
+      },
+      onLinkClosed: (member) => {
+        if (this.#parts?.links.count === 0) this.#parts.join.onAlone()
+        if (this.#parts !== undefined) handlers.onLinkClosed(member)
+      },
+    }
+  }
+
+  #onStream = (stream: Stream, connection: Connection): void => {
+    const { remotePeer } = connection
+    const all = this.#parts?.node.getConnections(remotePeer).flatMap(({ streams }) => streams) ?? []
+    const alike = all.filter(
+      (each) => each.protocol === stream.protocol && each.direction === 'inbound',
+    )
+    const isProven = this.#parts?.links.isProven(connection)
+    if (isProven && alike.length <= peerLimits.httpStreams)
+      return this.#init.handlers.onStream(remotePeer.toString(), toDuplex(stream))
+    this.#counters.drop(isProven ? 'stream-limit' : 'not-linked')
+    stream.abort(new Error(isProven ? 'too many streams' : 'members only'))
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * What the agent needs of a network. Member ids are libp2p PeerIds in text form. Messages may be lost, and the
+ * protocol repairs that.
+ */
+import type { Duplex } from 'node:stream'
+import type { MultiaddrConnection, PrivateKey } from '@libp2p/interface'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
+import type { NetworkCounters } from './wire/counters.ts'
+
+export interface NetworkInit {
+  /** An Ed25519 key: the key object of libp2p, or its protobuf encoding. */
+  privateKey: PrivateKey | Uint8Array
+  /** 32 bytes that only members know. */
+  clusterKey: Uint8Array
+  /** Members may prove instead that they know one of these, while the key is replaced. */
+  otherKeys?: readonly Uint8Array[]
+  /** The cluster's short name, which is part of the protocol ids. */
+  cluster: string
+  cell: 'main'
+  /** Port 0 stands for any free one. */
+  listen: { host: string; port: number }
+  /** Multiaddrs that other members are told instead of those that the agent listens on. */
+  announce?: string[]
+  /** The operator has named these addresses and searches with `--join`. */
+  join: string[]
+  /** Turns one of `join` into multiaddrs. By default it has to be an address, and only the DNS is asked. */
+  find?: (address: string) => Promise<string[]>
+  /** Multiaddrs at which other members were when the agent last ran. */
+  remembered?: string[]
+  /** Multiaddrs at which this agent itself was then. */
+  former?: string[]
+  handlers: NetworkHandlers
+}
+
+export interface Network {
+  readonly self: MemberId
+  /** Multiaddrs that others can dial, without the peer id. */
+  addresses(): string[]
+  /** Starts to listen, and then tries the join addresses until somebody is linked. */
+  start(): Promise<void>
+  stop(): Promise<void>
+  /**
+   * Sends without an answer or an error. If there is no link, it opens one, and queues a limited number of
+   * messages.
+   */
+  send(to: MemberId, bytes: Uint8Array): void
+  /** Sends to all members by gossip. */
+  publish(bytes: Uint8Array): void
+  /** From now on, keeps links to these members, and dials again when one closes. Gossip uses some of them. */
+  keepLinks(members: readonly MemberId[], mesh?: GossipMesh): void
+  isLinked(member: MemberId): boolean
+  /** New connections use these keys of the cluster, and prove the first. Links stay as they are. */
+  setKeys(keys: readonly Uint8Array[]): void
+  /** The member has sent so many bytes that are no message. After too many of those it is refused for a while. */
+  penalize(member: MemberId, bytes: number): void
+  /** Closes all connections to the member. */
+  cut(member: MemberId): void
+  /** Returns multiaddrs at which agents have turned this one away since the last call. */
+  takeRejections(): string[]
+  /** Resolves when somebody is linked, or nobody has answered. A reachable duplicate has been reported by then. */
+  joinAttempted(): Promise<void>
+  /** Which addresses cannot be joined while this agent is linked to nobody, for a person. */
+  troubles(): readonly string[]
+  /**
+   * Which agents are refused now, for a person. It must not become part of a record, or strangers could cause writes.
+   */
+  refused(): readonly string[]
+  /** Whether the member's machine accepts connections where its agent listens. Never rejects. */
+  knock(member: MemberId): Promise<boolean>
+  /** Announces this node in the DHT as a provider of the service, until `withdraw`. */
+  provide(name: string): void
+  withdraw(name: string): void
+  /** Providers by the DHT, which may be out of date. Ends when the signal aborts or the DHT has no more. */
+  findProviders(name: string, signal: AbortSignal): AsyncIterable<MemberId>
+  /** Opens a byte stream, which the member's `onStream` gets. Rejects if the member cannot be reached. */
+  openStream(to: MemberId, signal?: AbortSignal): Promise<Duplex>
+  counters(): NetworkCounters
+}
+
+export interface NetworkHandlers {
+  /** The sender is an authenticated member. There are at most `limits.messageBytes`. */
+  onMessage(from: MemberId, bytes: Uint8Array): void
+  onGossip(bytes: Uint8Array): void
+  /** The first connection to the member has opened. */
+  onLinkOpened(member: MemberId): void
+  /** The last connection to the member has closed. */
+  onLinkClosed(member: MemberId): void
+  onStream(from: MemberId, stream: Duplex): void
+  /** Another agent has our identity. This is called again and again while both run. */
+  onDuplicate?(duplicate: DuplicateAgent): void
+  /** Answers a machine that asks for the cluster's key. Resolves with the reason if it was refused. */
+  onNewcomer?(connection: MultiaddrConnection, signal?: AbortSignal): Promise<string | undefined>
+  /** Returns why a machine that has the cluster's key must not be linked, or undefined if it may. */
+  refusalOf?(member: MemberId): string | undefined
+  /** Something that the operator should know. */
+  onReport?(level: 'info' | 'warn', text: string): void
+  /** The multiaddrs of a member, or none if they are unknown. */
+  addressesOf(member: MemberId): readonly string[]
+  /** The multiaddrs of the members that were stopped cleanly. Nobody is expected to answer there. */
+  stoppedAddresses?(): readonly string[]
+}
+
+/** Another running agent with our identity. */
+export interface DuplicateAgent {
+  /** HOST:PORT, or only the host if the port is not known. */
+  readonly address: string
+  /** It has run longer, so it goes on, and this agent must end. */
+  readonly isSenior: boolean
+}

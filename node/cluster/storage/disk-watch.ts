@@ -1,0 +1,86 @@
+/**
+ * Notices a disk that hangs: one that neither writes nor refuses. The agent would go on answering probes, and so keep
+ * its slots and its stewardships, though it can do nothing for them. So the core is paused until the disk answers, and
+ * the others take the node for down, as they do with a frozen process.
+ */
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { Chore } from '../../base/chore.ts'
+import type { Logger } from '../../base/logger.ts'
+import type { Journal } from './journal.ts'
+import type { SetAside } from './set-aside.ts'
+
+const lookMs = 5000
+/** Others declare a node down that is silent for so long. */
+const standstillMs = 10_000
+
+export interface DiskWatchInit {
+  readonly journal: Journal
+  readonly driver: { pause(): void; resume(): void }
+  readonly logger: Pick<Logger, 'error' | 'warn' | 'info'>
+}
+
+export class DiskWatch extends Chore {
+  readonly #journal: Journal
+  readonly #logger: DiskWatchInit['logger']
+  #lookedAt: number | undefined
+
+  constructor({ journal, driver, logger }: DiskWatchInit) {
+    super(lookMs)
+    this.#journal = journal
+    this.#logger = logger
+    journal.listener = {
+      // The log comes last, because it may be on the same disk.
+      onHung() {
+        driver.pause()
+        logger.error(hungDisk)
+      },
+      onAnswer(afterMs) {
+        driver.resume()
+        logger.info({ seconds: Math.round(afterMs / 1000) }, 'the disk answers again')
+      },
+      onRewritten: (loss) =>
+        logger.error({ loss }, 'the journal was damaged, and has been written anew from memory'),
+    }
+  }
+
+  async look(): Promise<void> {
+    const now = performance.now()
+    const lateMs = now - (this.#lookedAt ?? now) - lookMs
+    this.#lookedAt = now
+    if (lateMs > standstillMs)
+      this.#logger.warn(
+        { seconds: Math.round(lateMs / 1000) },
+        'the agent has stood still: it was frozen, it waited for a disk, or its machine was overloaded',
+      )
+    this.#journal.look()
+    if (!this.#journal.isHung) void this.#journal.reserve.fill()
+  }
+}
+
+/** The command `doctor` knows a hung disk by this text. */
+export const hungDisk =
+  'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
+
+const unwrittenDisk =
+  'the disk refuses writes, since it is full or read-only. This agent watches its tasks and answers reads, and joins ' +
+  'its cluster once it can write'
+
+const spentReserve =
+  'the disk is full: this agent has used its reserve to start, and will soon refuse changes'
+
+/** What the node's record and `/readyz` both say of the disk. */
+export function storageTroubles(
+  { journal, setAside }: { readonly journal: Journal; readonly setAside: SetAside },
+  view: ClusterView | undefined,
+): string[] {
+  // To look for a damaged journal might block the agent.
+  if (journal.isHung) return [hungDisk]
+  if (journal.isUnwritten) return [unwrittenDisk]
+  const refusal = view?.counts().storageFailed
+    ? [
+        'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only',
+      ]
+    : []
+  if (refusal.length === 0 && journal.reserve.isSpent) refusal.push(spentReserve)
+  return [...refusal, ...journal.troubles(), ...setAside.troubles(view)]
+}

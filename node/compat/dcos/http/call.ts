@@ -1,0 +1,99 @@
+/** A request at this door, and how its path, its query and its body are read. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { check, type Schema } from '../../../../protocol/base/schema.ts'
+import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Caller } from '../../../api/auth/caller.ts'
+import type { Backend } from '../../../api/backend.ts'
+import type { Note } from '../../conversion.ts'
+import { unknownIn } from '../schema/parts.ts'
+import { invalid, notesOf, pathText, Refusal, within } from './refusal.ts'
+
+/** What the door needs of its agent. */
+export interface Agent {
+  readonly backend: Backend
+  /** The name of the cluster. */
+  readonly cluster: string
+  /** Returns the certificate that clients trust for TLS. */
+  authority(): string
+  /** Rejects unless Kubernetes lets the caller have the service accounts and the ports that the job names. */
+  admitJob(caller: Caller, job: JobSpec): Promise<void>
+  /** Gives a small file to the cluster, so that no node has to ask its source. */
+  keepFile(sha256: string, bytes: Buffer): Promise<void>
+  onError(error: unknown, request: string): void
+}
+
+export interface Call extends Agent {
+  readonly request: FastifyRequest
+  readonly reply: FastifyReply
+  readonly query: URLSearchParams
+  /** What the groups of the route's pattern have matched. */
+  readonly params: readonly string[]
+}
+
+/** Returns the body of the answer, or `reply` if it has answered by itself. */
+export type Handler = (call: Call) => unknown
+
+/** The first pattern that matches the whole path counts. */
+export type Routes = readonly (readonly [RegExp, { readonly [method: string]: Handler }])[]
+
+/** Python writes `True`. */
+export function flag({ query }: Call, name: string, usual = false): boolean {
+  const given = query.get(name)?.toLowerCase()
+  if (given === undefined) return usual
+  if (given === 'true' || given === 'false') return given === 'true'
+  throw new Refusal(400, `The parameter ${name} must be true or false.`)
+}
+
+export function bodyOf({ request }: Call): unknown {
+  try {
+    return JSON.parse(String(request.body ?? '').replace(/^\uFEFF/, ''))
+  } catch (error) {
+    const details = [{ path: '/', errors: [(error as Error).message] }]
+    throw new Refusal(400, 'Invalid JSON', { details })
+  }
+}
+
+/** `place` is the path of the value within the body. The notes name the fields that are not known. */
+export function read<T>(
+  schema: Schema<T>,
+  given: unknown,
+  place = '',
+): { value: T; notes: Note[] } {
+  const checked = check(schema, given)
+  if (!checked.ok) throw invalid(within(place, notesOf(checked.issues)))
+  const text = 'Starling has nothing like this field, so it is left out.'
+  const unknown = unknownIn(given, checked.value).slice(0, warningsMax)
+  return {
+    value: checked.value,
+    notes: unknown.map((path) => ({ path: path.slice(0, 128), text })),
+  }
+}
+
+/** Clients take 8 KiB of headers at least: 20 × 350 B. */
+const warningsMax = 20
+
+/** The bodies of these APIs have no place for warnings, and strict clients refuse fields that they do not know. */
+export function warn({ reply }: Pick<Call, 'reply'>, notes: readonly Note[]): void {
+  const lines = notes.map(({ path, text }) => `${pathText(path)}: ${text}`)
+  const earlier = [reply.getHeader('warning') ?? []].flat().map(String)
+  const room = warningsMax - earlier.length
+  if (room < 0) return
+  const rest = lines.length - room
+  if (rest > 0) lines.splice(room, rest, `There are ${rest} more warnings.`)
+  const plain = (line: string) => line.slice(0, 340).replace(/[^ !#-[\]-~]/g, '?')
+  if (lines.length > 0)
+    reply.header('warning', [...earlier, ...lines.map((line) => `299 - "${plain(line)}"`)])
+}
+
+export function withStatus<T>({ reply }: Call, status: number, body?: T): T | '' {
+  reply.code(status)
+  return body ?? ''
+}
+
+export function plainText({ reply }: Call, text: string): FastifyReply {
+  return reply.type('text/plain; charset=utf-8').send(text)
+}
+
+export function timeText(ms: number): string {
+  return new Date(ms).toISOString()
+}

@@ -1,0 +1,65 @@
+/** Ingress objects. They are only stored here, and each agent with an ingress reads its routes from them. */
+import { placeOf, stampIn, takenText } from '../../../../protocol/routing/claims.ts'
+import { ownersOf } from '../../../features/ingress/table/build.ts'
+import { isOffer } from '../../../features/ingress/table/offer.ts'
+import { readOffers } from '../../../features/ingress/table/read.ts'
+import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
+import { invalid } from '../objects/refusals.ts'
+import { documentOf } from '../store/documents.ts'
+import type { State } from '../store/state.ts'
+import { type Plan, sentenceOf } from '../store/submit.ts'
+import { readIngress } from '../translate/ingress/ingress.ts'
+import { ingressesIn } from '../translate/ingress/offers.ts'
+import { folderOf } from '../translate/names.ts'
+import { age, listed } from './columns.ts'
+import { type Resource, storedKind } from './resource.ts'
+
+export const ingresses: Resource = {
+  ...storedKind('networking.k8s.io/v1', 'Ingress', 'ingresses'),
+  shortNames: ['ing'],
+  columns: [
+    ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],
+    ['Hosts', ({ spec }) => spec?.rules?.map(({ host = '*' }: Fields) => host).join(',') ?? '*'],
+    ['Address', () => ''],
+    ['Ports', ({ spec }) => listed(spec?.tls ? [80, 443] : [80])],
+    age,
+  ],
+  write,
+}
+
+function write(state: State, object: KubeObject): Plan {
+  const named = namedBy(object)
+  const [document, folder] = [documentOf('ingresses', named), folderOf(named.namespace)]
+  const { routes, refusals, leftOut, ignored } = readIngress(object)
+  const owners = ownersOf(
+    readOffers(state.view, ingressesIn(state.documents)).filter(isOffer),
+    state.view.reservations(),
+  )
+  const wanted = routes.map(({ field, route }) => ({ field, place: placeOf(route) }))
+  const taken = wanted
+    .filter(({ place }) => !owners.allows(folder, place))
+    .map(({ field, place }) => ({ path: field, message: takenText(place) }))
+  if (refusals.length + taken.length > 0)
+    throw invalid(ingresses, named.name, [...refusals, ...taken])
+  const held = state.documents.get(document)?.content().claims
+  const sinceOf = (place: string) =>
+    owners.since(folder, place) ?? stampIn(held, place) ?? state.stamp
+  const claims = Object.fromEntries(wanted.map(({ place }) => [place, sinceOf(place)]))
+  return {
+    documents: state.put(document, { object, claims }),
+    warnings: [...leftOut, ...ignored].map(sentenceOf),
+  }
+}
+
+/** `extensions/v1beta1` has other names for a backend and its parts. */
+export function toFirstIngress({ spec = {}, ...rest }: KubeObject): KubeObject {
+  const backendOf = ({ service, ...other }: Fields) =>
+    service
+      ? { serviceName: service.name, servicePort: service.port?.name ?? service.port?.number }
+      : other
+  const { defaultBackend, ...others } = spec
+  const renamed = JSON.stringify({ ...others, backend: defaultBackend }, (key, value) =>
+    key === 'backend' && value ? backendOf(value) : value,
+  )
+  return { ...rest, spec: JSON.parse(renamed) }
+}

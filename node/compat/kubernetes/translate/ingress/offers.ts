@@ -1,0 +1,119 @@
+/** The routes of the stored Ingress objects of Kubernetes. A backend is a Service, whichever jobs offer that. */
+import type { EndpointView } from '../../../../../protocol/contract/service.ts'
+import { folderOf } from '../../../../../protocol/records/job/job-id.ts'
+import { placeOf, stampIn } from '../../../../../protocol/routing/claims.ts'
+import type { Backend } from '../../../../api/backend.ts'
+import { isOffer, type Offer, type Refused } from '../../../../features/ingress/table/offer.ts'
+import type { OtherOffers, RouteSource, Services } from '../../../../features/ingress/table/read.ts'
+import { type Fields, namedBy } from '../../objects/object.ts'
+import { Documents, documentOf, parseDocumentName, type Stored } from '../../store/documents.ts'
+import { nativeNameOf } from '../names.ts'
+import { readIngress } from './ingress.ts'
+
+type ByName = ReadonlyMap<string, Stored>
+
+const guarded =
+  'another Ingress restricts access to this host in a way that the ingress cannot: change or delete that one'
+
+export function ingressObjects({ sealer }: Backend): RouteSource {
+  const documents = new Documents(sealer)
+  return (view) => ingressesIn(documents.read(view))
+}
+
+export function ingressesIn(documents: ByName): OtherOffers {
+  return (services) => offersOfIngresses(documents, services)
+}
+
+function offersOfIngresses(documents: ByName, services: Services): (Offer | Refused)[] {
+  const stored = [...documents.values()].filter(({ name }) => name.startsWith('k8s:ingresses:'))
+  const damaged = new Set<Stored>()
+  // Another member may have stored fields of any type, and this runs where an error would end the agent.
+  const ofAll = <T>(read: (each: Stored) => readonly T[]) =>
+    stored.flatMap((each) => {
+      try {
+        return damaged.has(each) ? [] : read(each)
+      } catch {
+        damaged.add(each)
+        return []
+      }
+    })
+  // An earlier release has stored what is refused now. Its paths must not be served by the other objects of its host.
+  const closed = new Set(ofAll(closedBy))
+  const secure = new Set(ofAll(securedBy))
+  const offers = ofAll((each) => offersOf(each, documents, services, secure)).map((each) => {
+    const { kind, name, field } = each
+    const isClosed = isOffer(each) && closed.has(`${folderOf(name)} ${each.place}`)
+    return isClosed ? { kind, name, field, problem: guarded } : each
+  })
+  return [...offers, ...[...damaged].map(refusalOfDamaged)]
+}
+
+function refusalOfDamaged(stored: Stored): Refused {
+  const name = nativeNameOf(
+    parseDocumentName(stored.name) ?? { namespace: 'default', name: stored.name },
+  )
+  const problem = 'the stored object or its Service cannot be read: write both again'
+  return { kind: 'ingress', name, field: 'spec', problem }
+}
+
+function closedBy(stored: Stored): string[] {
+  const { object } = stored.content()
+  if (readIngress(object).refusals.length === 0) return []
+  const folder = folderOf(nativeNameOf(namedBy(object)))
+  return (object.spec?.rules ?? [{}]).map(({ host }: Fields) => `${folder} ${host || '*'}`)
+}
+
+/** The certificate of one object holds for the paths that others add to its host, as it does in ingress-nginx. */
+function securedBy(stored: Stored): string[] {
+  const { object } = stored.content()
+  const secure = readIngress(object).routes.filter(
+    ({ route }) => route.tls?.secret ?? route.tls?.acme,
+  )
+  return secure.map(({ route }) => `${object.metadata.namespace} ${placeOf(route)}`)
+}
+
+function offersOf(
+  stored: Stored,
+  documents: ByName,
+  services: Services,
+  secure: ReadonlySet<string>,
+): (Offer | Refused)[] {
+  const { object, claims } = stored.content()
+  const { namespace } = namedBy(object)
+  const origin = { kind: 'ingress', name: nativeNameOf(namedBy(object)) } as const
+  const { routes, refusals, leftOut, allowsHttp } = readIngress(object)
+  const refused = [...refusals, ...leftOut].map(({ path, message }) => ({
+    ...origin,
+    field: path,
+    problem: message,
+  }))
+  const offers = routes.map(({ field, route: own, service: name, port }) => {
+    const service = nativeNameOf({ namespace, name })
+    const { endpoints = [], isSticky = false, scaled } = services.get(service) ?? {}
+    const written = documents.get(documentOf('services', { namespace, name }))?.content().object
+    const place = placeOf(own)
+    const inherits = own.tls === undefined && !allowsHttp && secure.has(`${namespace} ${place}`)
+    const route = inherits ? { ...own, tls: {} } : own
+    return {
+      ...{ ...origin, field, route, place, service, isSticky },
+      ...(scaled && { scaled }),
+      since: stampIn(claims, place) ?? stored.stamp,
+      endpoints: endpoints.filter((each) => !each.isUdp && isAt(each, port, written?.spec)),
+    }
+  })
+  return [...offers, ...refused]
+}
+
+/** `spec` is that of the Service. A native job has none, and gives the names of the ports itself. */
+function isAt(
+  { listen, portName }: EndpointView,
+  port: number | string,
+  spec: Fields | undefined,
+): boolean {
+  if (spec === undefined) return port === listen || port === portName
+  const found = spec.ports?.find((each: Fields) => port === each.name || port === each.port)
+  if (found === undefined) return false
+  if (spec.clusterIP !== 'None') return listen === found.port
+  // A headless Service has the ports of its pods.
+  return [listen, portName].includes(found.targetPort || found.port)
+}

@@ -1,0 +1,77 @@
+/** The volumes whose files come from config maps, secrets and the pod itself. */
+import type { FileSource } from '../../../../protocol/records/job/mount.ts'
+import { accountAudience } from '../../../cluster/identity/account-token.ts'
+import { accountBundle } from './account.ts'
+import { downwardValue } from './downward.ts'
+import type { Draft } from './draft.ts'
+import type { Fields } from './fields.ts'
+import type { Pod } from './pod.ts'
+import { bundleNamed } from './settings.ts'
+
+type File = Draft<FileSource>
+
+const usualMode = 0o644
+
+/** Returns undefined for a volume of another kind. */
+export function projectedFiles(volume: Fields, pod: Pod): File[] | undefined {
+  const kind = ['configMap', 'secret', 'downwardAPI', 'projected'].find(
+    (each) => volume.child(each).isThere,
+  )
+  if (kind === undefined) return undefined
+  const source = volume.child(kind)
+  const mode = source.integer('defaultMode')
+  const files =
+    kind === 'projected'
+      ? source.list('sources').flatMap((each) => filesOf(each, 'name', pod))
+      : filesOf(volume, 'secretName', pod)
+  return files.map((file) => {
+    const wanted = (file.mode ?? mode ?? usualMode) & 0o777
+    return { ...file, mode: wanted === usualMode ? undefined : wanted }
+  })
+}
+
+/** `secretField` is where a secret has its name. */
+function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
+  const { namespace, spec } = pod
+  if (source.child('serviceAccountToken').isThere)
+    return tokenFile(source.child('serviceAccountToken'), pod)
+  if (source.child('downwardAPI').isThere)
+    return source
+      .child('downwardAPI')
+      .list('items')
+      .flatMap((item) => {
+        const [as, mode] = [item.required('path'), item.integer('mode')]
+        const text = downwardValue(item, spec.list('containers')[0] ?? item, pod)
+        return text === undefined ? [] : [{ text, as, mode }]
+      })
+  const isSecret = source.child('secret').isThere
+  const reference = source.child(isSecret ? 'secret' : 'configMap')
+  if (!reference.isThere) return []
+  const named = bundleNamed(reference, {
+    isSecret,
+    namespace,
+    field: isSecret ? secretField : 'name',
+  })
+  // Kubernetes keeps this ConfigMap in each namespace.
+  const isAuthority = !isSecret && reference.text('name') === 'kube-root-ca.crt'
+  const bundle = isAuthority ? { ...accountBundle(pod), key: 'ca.crt' } : named
+  const items = reference.list('items').map((item) => ({
+    ...bundle,
+    ...{ key: item.required('key'), as: item.required('path'), mode: item.integer('mode') },
+  }))
+  return items.length > 0 ? items : [bundle]
+}
+
+/** A token for another audience would be handed to that party, and ours opens the API to whoever has it. */
+function tokenFile(source: Fields, pod: Pod): File[] {
+  const as = source.required('path')
+  // The token ends with its pod.
+  source.accept('expirationSeconds')
+  if ((source.text('audience') || accountAudience) === accountAudience)
+    return [{ ...accountBundle(pod), key: 'token', as }]
+  source.warn(
+    'audience',
+    'is not possible: only this API can check a token, so the file is missing',
+  )
+  return []
+}

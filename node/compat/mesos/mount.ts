@@ -1,0 +1,183 @@
+/**
+ * Puts the APIs of Mesos on the port of the agent's own, behind the same guards. Every agent loads this file and
+ * that of the refusals. Each API is loaded with its first request.
+ */
+import { Socket } from 'node:net'
+import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { isUsed } from '../../../protocol/frameworks/records.ts'
+import type { Access } from '../../api/auth/gate.ts'
+import { headersOf, RequestProblem } from '../../http/problem.ts'
+import type { Agent } from '../dcos/http/call.ts'
+import { Refusal } from './wire/refusal.ts'
+
+/** One of the APIs. The body of a request is a Buffer. */
+export interface Api {
+  /** Returns the body of the answer, or `reply` if it has answered by itself. Throws refusals. */
+  answer(request: FastifyRequest, reply: FastifyReply): unknown
+  close?(): unknown
+}
+
+interface Mounted {
+  readonly method: 'GET' | 'POST'
+  readonly paths: readonly string[]
+  readonly access: Access
+  readonly bodyLimit?: number
+  load(agent: Agent): Promise<Api>
+}
+
+/** A master has each path also under its own name, and DC/OS has the master under `/mesos`. */
+export function ofMaster(...paths: string[]): string[] {
+  return ['', '/master', '/mesos', '/mesos/master'].flatMap((at) => paths.map((path) => at + path))
+}
+
+/** The gate asks for the role. Each answer has only what is in the folders of the token. */
+const reads: Access = { need: { role: 'read', subject: 'own' }, isAudited: false }
+
+const credentialHint =
+  'A framework takes a token of `starling token --role submit --host-access` as the secret of its credential.'
+
+const apis: readonly Mounted[] = [
+  {
+    method: 'POST',
+    paths: ofMaster('/api/v1/scheduler'),
+    // A reconciliation names up to 10,000 tasks, with some 400 bytes for each.
+    bodyLimit: 8 * 1024 ** 2,
+    access: { need: { role: 'submit', subject: 'own' }, isAudited: false, auditsNamed: true },
+    load: async (agent) => new (await import('./scheduler/scheduler.ts')).Scheduler(agent),
+  },
+  {
+    method: 'POST',
+    paths: ['/api/v1/executor', '/slave(1)/api/v1/executor'],
+    // Most executors send no token, so executor/authentication.ts takes the place of the gate.
+    access: { open: true },
+    load: async (agent) =>
+      new (await import('./executor/api.ts')).ExecutorApi(agent, await driverFor(agent)),
+  },
+  {
+    method: 'POST',
+    paths: ['/api/v1/executor/messages'],
+    access: { isAudited: false },
+    load: async (agent) =>
+      (await import('./executor/messages.ts')).receiver(await driverFor(agent)),
+  },
+  {
+    method: 'POST',
+    paths: ofMaster('/api/v1', '/api/v1/operator', '/teardown'),
+    access: { ...reads, auditsNamed: true },
+    load: async (agent) => new (await import('./operator/operator.ts')).Operator(agent),
+  },
+  {
+    method: 'GET',
+    paths: [
+      ...['/master/*', '/mesos/*', '/slave/*', '/agent/*', '/files/*', '/maintenance/*'],
+      ...['/state', '/state.json', '/state-summary', '/slaves', '/frameworks', '/tasks'],
+      ...['/tasks.json', '/roles', '/weights', '/quota', '/flags', '/metrics/snapshot'],
+    ],
+    access: reads,
+    load: async (agent) => new (await import('./operator/endpoints.ts')).Endpoints(agent),
+  },
+  {
+    method: 'GET',
+    paths: ['/api/v1/scheduler', '/api/v1/executor'],
+    access: reads,
+    load: async () => ({ answer: expectPost }),
+  },
+  {
+    method: 'GET',
+    paths: ofMaster('/health', '/redirect'),
+    access: { open: true },
+    load: async () => ({ answer: answerAsLeader }),
+  },
+]
+
+function expectPost(_: FastifyRequest, reply: FastifyReply): never {
+  reply.header('allow', 'POST')
+  throw new Refusal(405, "Expecting one of { 'POST' }, but received 'GET'")
+}
+
+/** Every agent is the leader, so a client is led to the very address that it has asked. */
+function answerAsLeader({ routeOptions, host }: FastifyRequest, reply: FastifyReply) {
+  if (routeOptions.url!.endsWith('/redirect')) reply.code(307).header('location', `//${host}`)
+  return reply.send()
+}
+
+/**
+ * Mesos keeps an idle connection for good, and pymesos ends when it finds its own closed. Only a call that was accepted
+ * earns this, and the kernel notices a client that has died.
+ */
+function keepConnection({ raw: { socket } }: FastifyRequest, { raw }: FastifyReply): void {
+  // What another agent passes on comes by a stream of the cluster's network.
+  if (!(socket instanceof Socket)) return
+  raw.once('finish', () => {
+    if (raw.statusCode === 202) socket.setTimeout(0).setKeepAlive(true, 60_000)
+  })
+}
+
+export function mesosDoor(agent: Agent) {
+  return async (app: FastifyInstance): Promise<void> => {
+    driveOnceUsed(app, agent)
+    app.removeAllContentTypeParsers()
+    app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
+    app.setErrorHandler((error: FastifyError, request, reply) => {
+      const refusal = refusalOf(error)
+      if (refusal === undefined) agent.onError(error, `${request.method} ${request.url}`)
+      if (reply.sent) return
+      const { status, message } = refusal ?? new Refusal(500, 'The agent failed. Its log says why.')
+      if (error instanceof RequestProblem) reply.headers(headersOf(error))
+      if (status === 401) reply.header('www-authenticate', 'Basic realm="starling"')
+      const needsHint = status === 401 && error instanceof RequestProblem
+      reply
+        .code(status)
+        .type('text/plain; charset=utf-8')
+        .send(needsHint ? `${message}. ${credentialHint}` : message)
+    })
+    for (const { method, paths, access, load, bodyLimit } of apis) {
+      let api: Promise<Api> | undefined
+      const handler = async (request: FastifyRequest, reply: FastifyReply) => {
+        // An agent that has not read its journal would say that everything is gone.
+        if (!agent.backend.ready())
+          throw new Refusal(
+            503,
+            'This agent is starting or leaving. Try again, or ask another one.',
+          )
+        keepConnection(request, reply)
+        api ??= load(agent)
+        return (await api).answer(request, reply)
+      }
+      for (const url of paths)
+        app.route({
+          method,
+          url,
+          handler,
+          ...(bodyLimit && { bodyLimit }),
+          config: { ...access, endless: true },
+        })
+      app.addHook('onClose', async () => (await api)?.close?.())
+    }
+  }
+}
+
+async function driverFor(agent: Agent) {
+  return (await import('./scheduler/driver.ts')).driverOf(agent)
+}
+
+/** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
+function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
+  let driver: Promise<{ close(): void }> | undefined
+  const timer = setInterval(() => {
+    if (!agent.backend.ready() || !isUsed(agent.backend.view())) return
+    clearInterval(timer)
+    driver = driverFor(agent)
+  }, 1000).unref()
+  app.addHook('onClose', async () => {
+    clearInterval(timer)
+    ;(await driver)?.close()
+  })
+}
+
+/** Returns undefined for a bug of ours. */
+function refusalOf(error: FastifyError): Refusal | undefined {
+  if (error instanceof Refusal) return error
+  const status = error instanceof RequestProblem ? error.status : error.statusCode
+  return status === undefined || status === 500 ? undefined : new Refusal(status, error.message)
+}

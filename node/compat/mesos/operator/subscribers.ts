@@ -1,0 +1,95 @@
+/** Operators who follow the cluster. Each gets the state, and then what changes in it. */
+import type { Grant } from '../../../../protocol/records/access-token.ts'
+import { callerOf } from '../../../api/auth/caller.ts'
+import { httpLimits } from '../../../base/limits.ts'
+import type { Agent } from '../../dcos/http/call.ts'
+import { Site } from '../../dcos/store/site.ts'
+import { codecOf } from '../wire/codec.ts'
+import { EventStream } from '../wire/event-stream.ts'
+import { Refusal } from '../wire/refusal.ts'
+import type { Call } from './call.ts'
+import { changesBetween } from './changes.ts'
+import type { OperatorEvent } from './messages.ts'
+import { type Picture, pictureOf } from './picture.ts'
+
+const events = codecOf<OperatorEvent>('master.Event')
+const heartbeatMs = 15_000
+const lookEveryMs = 250
+/** A large cluster is looked at less often, so that this takes a twentieth of the agent's time at most. */
+const pauseFactor = 19
+
+/** Those who see the same folders share their pictures. */
+interface Audience {
+  readonly caller: Grant
+  readonly streams: Set<EventStream<OperatorEvent>>
+  picture: Picture
+  /** It changes whenever the picture may have. */
+  mark: string
+}
+
+export class Subscribers {
+  readonly #agent: Agent
+  readonly #audiences = new Map<string, Audience>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+  }
+
+  add({ request, reply }: Call, stateOf: (picture: Picture) => object): void {
+    const count = [...this.#audiences.values()].reduce((sum, { streams }) => sum + streams.size, 0)
+    if (count >= httpLimits.eventClients)
+      throw new Refusal(503, 'Too many clients follow the events of this agent. Ask another one.')
+    const stream = new EventStream(reply, events)
+    const caller = callerOf(request)
+    const key = JSON.stringify(caller.folders)
+    const nothing = { agents: [], frameworks: [], tasks: [], executors: [] }
+    const audience = this.#audiences.get(key) ?? {
+      caller,
+      streams: new Set(),
+      picture: nothing,
+      mark: '',
+    }
+    this.#tell(audience)
+    audience.streams.add(stream)
+    this.#audiences.set(key, audience)
+    const heart = setInterval(() => stream.send({ type: 'HEARTBEAT' }), heartbeatMs)
+    stream.onClose(() => {
+      clearInterval(heart)
+      audience.streams.delete(stream)
+      if (audience.streams.size === 0) this.#audiences.delete(key)
+    })
+    const subscribed = {
+      get_state: stateOf(audience.picture),
+      heartbeat_interval_seconds: heartbeatMs / 1000,
+    }
+    stream.send({ type: 'SUBSCRIBED', subscribed })
+    stream.send({ type: 'HEARTBEAT' })
+    this.#timer ??= setTimeout(() => this.#look(), lookEveryMs)
+  }
+
+  close(): void {
+    clearTimeout(this.#timer)
+  }
+
+  #look(): void {
+    const began = performance.now()
+    try {
+      for (const audience of this.#audiences.values()) this.#tell(audience)
+    } catch (error) {
+      this.#agent.onError(error, 'the events for operators of Mesos')
+    }
+    const pauseMs = Math.max(lookEveryMs, pauseFactor * (performance.now() - began))
+    this.#timer = this.#audiences.size > 0 ? setTimeout(() => this.#look(), pauseMs) : undefined
+  }
+
+  #tell(audience: Audience): void {
+    const view = this.#agent.backend.view()
+    const mark = view.digest() + view.nodes().map(({ id, state }) => id + state)
+    if (mark === audience.mark) return
+    const picture = pictureOf(new Site(view, audience.caller))
+    const changes = changesBetween(audience.picture, picture, view.time())
+    for (const stream of audience.streams) for (const event of changes) stream.send(event)
+    Object.assign(audience, { picture, mark })
+  }
+}

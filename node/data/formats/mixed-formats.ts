@@ -1,0 +1,29 @@
+/** Names the live nodes that still have format 1. They and this node cannot place work on each other. */
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { named } from '../../base/named.ts'
+import { hasFormat1 } from './format-1.ts'
+
+/** The search looks at all nodes, so it is made at most this often. */
+const freshMs = 2000
+
+export class MixedFormats {
+  #found: { readonly at: number; readonly names: readonly string[] } | undefined
+
+  troubles(view: ClusterView | undefined): string[] {
+    if (view === undefined) return []
+    const at = performance.now()
+    if (this.#found === undefined || at - this.#found.at >= freshMs) {
+      const names = view
+        .nodes()
+        .flatMap(({ state, body }) =>
+          state === 'alive' && body && hasFormat1(body) ? body.name : [],
+        )
+      this.#found = { at, names: names.sort() }
+    }
+    if (this.#found.names.length === 0) return []
+    return [
+      `the cluster mixes formats: format 1 still runs on ${named([...this.#found.names])}. Tasks go on, but old and ` +
+        'new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now',
+    ]
+  }
+}

@@ -1,0 +1,88 @@
+/** Nodes that are a risk for what runs there: in trouble, too busy, with a wrong clock, or gone again and again. */
+import type { Node } from '../../api/nodes.ts'
+import type { Use } from '../../api/usage.ts'
+import { clockTrouble } from '../../base/clock-trouble.ts'
+import type { Advice, Observed } from './advice.ts'
+
+/** A machine that is fuller slows down, or ends tasks to get memory. */
+const hotPercent = 90
+const flappingFrom = 3
+
+export function adviseOnNodes({ nodes, uses, lapses }: Observed): Advice[] {
+  const usesOf = Map.groupBy(uses, ({ node }) => node)
+  return nodes
+    .filter(({ state }) => state === 'alive' || state === 'suspect')
+    .flatMap((node) => [
+      ...adviseOnTroubles(node),
+      ...adviseOnHeat(node, usesOf.get(node.name) ?? []),
+      ...adviseOnClock(node),
+      ...adviseOnLapses(node, lapses.get(node.name) ?? 0),
+    ])
+}
+
+/** What its agent complains of, such as a full disk or an engine that does not answer. */
+function adviseOnTroubles({ name, troubles, clockAheadMs }: Node): Advice[] {
+  const others = troubles.filter((trouble) => trouble !== clockTrouble(clockAheadMs ?? 0))
+  return others.map((trouble) => ({
+    kind: 'limited-node',
+    node: name,
+    say: `${name} can do only a part of its work.`,
+    evidence: `Its agent says: ${trouble}.`,
+    todo: 'Mend that, or drain the node if it takes long.',
+  }))
+}
+
+/** Its own tasks count, not other programs, since the node may offer only a part of its machine. */
+function adviseOnHeat(node: Node, uses: readonly Use[]): Advice[] {
+  const { name, used } = node
+  const capacity = { ...node.capacity, cpu: node.realCpu ?? node.capacity.cpu }
+  const inUse = {
+    cpu: uses.reduce((sum, { cpu }) => sum + cpu, 0),
+    memory: uses.reduce((sum, { memory }) => sum + memory, 0),
+    disk: used.disk,
+  }
+  const hot = (['cpu', 'memory', 'disk'] as const).filter(
+    (each) => capacity[each] > 0 && (100 * inUse[each]) / capacity[each] >= hotPercent,
+  )
+  if (hot.length === 0) return []
+  const nameOf = (each: (typeof hot)[number]) => (each === 'cpu' ? 'CPU' : each)
+  const shares = hot.map(
+    (each) => `${Math.round((100 * inUse[each]) / capacity[each])} % of ${nameOf(each)}`,
+  )
+  return [
+    {
+      kind: 'hot-node',
+      node: name,
+      say: `${name} is short of ${hot.map(nameOf).join(' and ')}.`,
+      evidence: `${shares.join(' and ')} is in use there now.`,
+      todo: 'See what uses it, or cordon the node, so that it gets nothing more.',
+    },
+  ]
+}
+
+function adviseOnClock({ name, clockAheadMs = 0 }: Node): Advice[] {
+  if (clockAheadMs === 0) return []
+  const seconds = (Math.abs(clockAheadMs) / 1000).toFixed(1)
+  return [
+    {
+      kind: 'clock-off',
+      node: name,
+      say: `${name} has a wrong clock.`,
+      evidence: `It is ${seconds} s ${clockAheadMs > 0 ? 'ahead of' : 'behind'} most others.`,
+      todo: 'See whether its time service runs, such as chrony or systemd-timesyncd.',
+    },
+  ]
+}
+
+function adviseOnLapses({ name }: Node, count: number): Advice[] {
+  if (count < flappingFrom) return []
+  return [
+    {
+      kind: 'flapping-node',
+      node: name,
+      say: `${name} comes and goes.`,
+      evidence: `Others had no answer from it ${count} times in the last hour.`,
+      todo: 'See whether its network or its disk stalls. Until then, drain it.',
+    },
+  ]
+}

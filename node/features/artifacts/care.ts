@@ -1,0 +1,90 @@
+/**
+ * Sees to it that three nodes have each file that a job names, also after one of them is lost, and that other files
+ * leave the disk when it is short. Nodes need not talk about it: who cares for a file follows from its SHA-256.
+ */
+import { statfs } from 'node:fs/promises'
+import type { JobView } from '../../../protocol/contract/view.ts'
+import { freeBytes } from '../../base/archive/room.ts'
+import { Chore } from '../../base/chore.ts'
+import { artifactLimits } from '../../base/limits.ts'
+import { filesNeededBy } from '../../http/job-file/needed-files.ts'
+import type { Artifacts } from './artifacts.ts'
+import { type Cluster, isCarer, type Wanted } from './peers.ts'
+import type { ArtifactStore, KeptFile } from './store.ts'
+
+export interface Cared {
+  readonly store: ArtifactStore
+  readonly artifacts: Artifacts
+  readonly cluster: Cluster
+  /** All jobs, whether they run or wait. */
+  jobs(): readonly Naming[]
+  /** The SHA-256 of files that make up copies of volumes, and of those that an upgrade needs. */
+  archives?(): readonly string[]
+}
+
+/** While a new version takes its place, a job also runs the one before. */
+type Naming = Pick<JobView, 'spec' | 'activeSpec'>
+
+/** A node that restarts is back by then, so nothing is copied because of it. */
+const lookMs = 60_000
+
+export class ArtifactCare extends Chore {
+  readonly #cared: Cared
+
+  constructor(cared: Cared) {
+    super(lookMs)
+    this.#cared = cared
+  }
+
+  /** Never rejects. What cannot be had now is looked for again the next time. */
+  async look(): Promise<void> {
+    const { artifacts, cluster } = this.#cared
+    const members = cluster.members()
+    const named = this.#named()
+    await this.tidy(named).catch(() => undefined)
+    for (const wanted of named.values())
+      if (isCarer(cluster.self, wanted.sha256, members, artifactLimits.copies))
+        await artifacts.obtain(wanted).catch(() => undefined)
+  }
+
+  #named(): Map<string, Wanted> {
+    const { jobs, archives = () => [] } = this.#cared
+    const copies = archives().map((sha256) => [sha256, { sha256 }] as const)
+    return new Map([...namedIn(jobs()), ...copies])
+  }
+
+  /** Removes what no job names, if the disk is short. */
+  async tidy(named: ReadonlyMap<string, Wanted> = this.#named()): Promise<void> {
+    const { store } = this.#cared
+    const files = await store.list()
+    if (files.length === 0) return
+    const { bavail, bsize, blocks } = await statfs(store.directory)
+    const room = { free: bavail * bsize, total: blocks * bsize }
+    const others = files.filter(({ sha256 }) => !named.has(sha256))
+    for (const { sha256 } of surplus(others, room)) await store.remove(sha256)
+  }
+}
+
+/** The files that jobs name, by SHA-256. */
+export function namedIn(jobs: readonly Naming[]): Map<string, Wanted> {
+  const named = jobs.flatMap(({ spec, activeSpec }) => [activeSpec, spec]).flatMap(filesNeededBy)
+  return new Map(named.map(({ sha256, source }) => [sha256, { sha256, source }]))
+}
+
+/** Which of the files that no job names have to go. Those that were used last stay. */
+export function surplus(
+  files: readonly KeptFile[],
+  { free, total }: { readonly free: number; readonly total: number },
+): KeptFile[] {
+  const oldest = [...files].sort((a, b) => a.usedAt - b.usedAt)
+  const kept = files.reduce((sum, { bytes }) => sum + bytes, 0)
+  let excess = Math.max(
+    kept - total * artifactLimits.cacheShare,
+    artifactLimits.freeFactor * freeBytes - free,
+  )
+  return oldest.filter(({ bytes }) => {
+    const isSurplus = excess > 0
+    excess -= bytes
+    return isSurplus
+  })
+}

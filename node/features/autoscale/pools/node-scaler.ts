@@ -1,0 +1,130 @@
+/** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
+import { execFile } from 'node:child_process'
+import { PoolKeeper, type PoolStep } from '../../../../protocol/placement/pools/keeper.ts'
+import { type PoolsPlan, planPools } from '../../../../protocol/placement/pools/plan.ts'
+import { timeOf } from '../../../../protocol/placement/pools/pool.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { Chore } from '../../../base/chore.ts'
+import type { Logger } from '../../../base/logger.ts'
+import { withoutOurFiles } from '../../../tasks/runtime/clean-start.ts'
+import type { PoolsFile } from './config.ts'
+
+export interface TakenStep {
+  readonly at: number
+  /** It is a sentence. */
+  readonly text: string
+  readonly failure?: string
+}
+
+export const stepsKept = 20
+const hookMs = 120_000
+const failureShownMs = 600_000
+const lookMaxMs = 5000
+
+export class NodeScaler extends Chore {
+  readonly config: PoolsFile
+  /** The newest comes last. */
+  readonly steps: TakenStep[] = []
+  readonly #backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready'>
+  readonly #logger: Pick<Logger, 'info' | 'warn'>
+  readonly #keeper: PoolKeeper
+  #planned: { readonly state: string; readonly plan: PoolsPlan } | undefined
+
+  constructor(config: PoolsFile, backend: Backend, logger: Logger) {
+    super(Math.max(200, Math.min(lookMaxMs, timeOf(config, 'addAfter') / 3)))
+    this.config = config
+    this.#backend = backend
+    this.#logger = logger
+    this.#keeper = new PoolKeeper(config, backend.self)
+  }
+
+  async look(): Promise<void> {
+    if (!this.#backend.ready()) return
+    for (const step of this.#keeper.look(this.#plan(), performance.now())) await this.#take(step)
+  }
+
+  /** A step that is still needed is tried again long before its failure is out of date. */
+  troubles(): string[] {
+    const last = this.steps.at(-1)
+    const isFailing = last?.failure && this.#backend.view().time() - last.at < failureShownMs
+    return isFailing ? ['the hook of --pools fails: `starling pools` at this agent says why'] : []
+  }
+
+  /** A plan looks at all jobs, so that of a quiet cluster is kept. */
+  #plan(): PoolsPlan {
+    const view = this.#backend.view()
+    const state = JSON.stringify([
+      view.digest(),
+      view.counts().members,
+      Math.floor(view.time() / 60_000),
+    ])
+    if (this.#planned?.state !== state)
+      this.#planned = { state, plan: planPools(view, this.config.pools) }
+    return this.#planned.plan
+  }
+
+  async #take(step: PoolStep): Promise<void> {
+    const { dryRun } = this.config
+    const failure = dryRun ? undefined : await this.#perform(step)
+    if (failure !== undefined || step.type === 'grow' || step.type === 'remove') {
+      const text = `${dryRun ? 'dry run: ' : ''}${describe(step)}`
+      const at = Math.floor(this.#backend.view().time())
+      if (this.steps.push({ at, text, ...(failure && { failure }) }) > stepsKept) this.steps.shift()
+      if (failure === undefined) this.#logger.info(text)
+      else this.#logger.warn(`${text}, and that has failed: ${failure}`)
+    }
+    if (failure === undefined) return
+    for (const back of this.#keeper.onFailed(step, performance.now())) await this.#perform(back)
+  }
+
+  /** Resolves with why it has failed. */
+  async #perform(step: PoolStep): Promise<string | undefined> {
+    const hook = this.config.hook!
+    if (step.type === 'grow') return run([...hook, 'grow', step.pool, `${step.size}`])
+    const { id: member, body } = step.node
+    if (step.type === 'remove') return run([...hook, 'remove', step.pool, body!.name, body!.host])
+    const cordoned = step.type === 'cordon'
+    const reply = await this.#backend.request({
+      type: 'cordon-node',
+      member,
+      cordoned,
+      copies: null,
+    })
+    return reply.ok ? undefined : reply.problem.detail
+  }
+}
+
+function describe(step: PoolStep): string {
+  if (step.type !== 'grow') {
+    const done = { cordon: 'cordoned', uncordon: 'used again', remove: 'given back' }[step.type]
+    return `the empty node ${step.node.body!.name} of the pool ${step.pool} is ${done}`
+  }
+  const why = step.jobs.length === 0 ? 'its min' : step.jobs.slice(0, 5).join(', ')
+  return `the pool ${step.pool} is asked to grow to ${step.size} for ${why}`
+}
+
+function run(command: readonly string[]): Promise<string | undefined> {
+  // The name and the host of a node are whatever its record says, and `execFile` throws for this.
+  if (command.some((word) => word.includes('\0')))
+    return Promise.resolve('the hook cannot be given a text with a null byte')
+  const [program, ...rest] = withoutOurFiles(command)
+  return new Promise((resolve) => {
+    const child = execFile(
+      program,
+      rest,
+      { timeout: hookMs, killSignal: 'SIGKILL' },
+      (error, printed, said) => {
+        if (error === null) return resolve(undefined)
+        const end = error.killed
+          ? `has not ended in ${hookMs / 1000} s`
+          : `has ended with ${error.code ?? error.signal}`
+        resolve(
+          [`the hook ${end}`, (said.trim() || printed.trim()).split('\n').at(-1)!.slice(0, 300)]
+            .filter(Boolean)
+            .join(': '),
+        )
+      },
+    )
+    child.stdin?.end()
+  })
+}

@@ -1,0 +1,96 @@
+/**
+ * A backup holds the quotas, variables, secrets, documents and jobs that people have asked for. Unlike a snapshot,
+ * it has the sealed values of secrets and nothing about nodes, so it can be restored on other machines.
+ */
+
+import { limits } from '../../../protocol/base/limits.ts'
+import {
+  anything,
+  boolean,
+  type Infer,
+  literal,
+  object,
+  optional,
+  text,
+  union,
+} from '../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { frameworkLabel } from '../../../protocol/frameworks/launch.ts'
+import { roleLabel } from '../../../protocol/frameworks/reservation-jobs.ts'
+import { belongsToJob, documentName, documentSchema } from '../../../protocol/records/document.ts'
+import { hasOnlyRuns } from '../../../protocol/records/job/job.ts'
+import { quotaSchema } from '../../../protocol/records/quota.ts'
+import { rebalancePolicySchema, theRebalance } from '../../../protocol/records/rebalance.ts'
+import { sealedSchema } from '../../../protocol/records/secret.ts'
+import { wholeCluster } from '../../../protocol/records/trust.ts'
+import { anyText } from '../../api/shapes.ts'
+
+export const itemSchema = union('kind', {
+  variable: object({
+    kind: literal('variable'),
+    name: anyText,
+    value: text({ max: limits.variableLength }),
+  }),
+  secret: object({ kind: literal('secret'), name: anyText, sealed: sealedSchema }),
+  quota: object({ kind: literal('quota'), name: anyText, quota: quotaSchema }),
+  /** Preemption is on. */
+  preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
+  /** The cluster rebalances by itself. */
+  rebalancePolicy: object({
+    kind: literal('rebalancePolicy'),
+    name: literal(theRebalance),
+    policy: rebalancePolicySchema,
+  }),
+  document: object({ kind: literal('document'), name: documentName, body: documentSchema }),
+  job: object({
+    kind: literal('job'),
+    name: anyText,
+    /** The core checks it when it is restored. */
+    spec: anything(),
+    /** It is a batch without a schedule or parameters, so a restore would do its work again. */
+    runsOnce: boolean(),
+    /** Its schedule is paused. */
+    isPaused: boolean(),
+    /** A door has made the job from this manifest. */
+    document: optional(documentSchema),
+  }),
+})
+
+export type Item = Infer<typeof itemSchema>
+
+/** Jobs come last, so that what they name is there when they are restored. The most urgent one gets room first. */
+export function itemsOf(view: ClusterView): Item[] {
+  // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
+  const documents = view.documents().filter(({ name }) => !name.startsWith('mesos:'))
+  const bodies = new Map(documents.map(({ name, body }) => [name, body]))
+  const jobs = view
+    .jobs()
+    .filter(({ spec }) => spec.run === undefined)
+    .filter(({ spec }) => (spec.labels[frameworkLabel] ?? spec.labels[roleLabel]) === undefined)
+    .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
+  const { quotas, isPreempting } = view.quotas()
+  const policy = view.rebalancePolicy()
+  return [
+    ...quotas.map(
+      ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
+    ),
+    ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
+    ...(policy ? [{ kind: 'rebalancePolicy', name: theRebalance, policy } as const] : []),
+    ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
+    ...view.secrets().map(({ name, sealed }): Item => ({ kind: 'secret', name, sealed })),
+    ...documents
+      .filter(({ name }) => !belongsToJob(name))
+      .map(({ name, body }): Item => ({ kind: 'document', name, body })),
+    ...jobs.map(
+      ({ id, activeSpec, count, state }): Item => ({
+        kind: 'job',
+        name: id,
+        // The count of a system job follows from the nodes.
+        spec: activeSpec.type === 'system' ? activeSpec : { ...activeSpec, count },
+        runsOnce: activeSpec.type === 'batch' && !hasOnlyRuns(activeSpec),
+        isPaused: state === 'paused',
+        ...(bodies.has(id) && { document: bodies.get(id)! }),
+      }),
+    ),
+  ]
+}

@@ -1,0 +1,65 @@
+/** Restores one item of a backup. What the cluster has already stays as it is, so a restore can be repeated. */
+import type { Command } from '../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
+import type { Backend } from '../../api/backend.ts'
+import { toWritten } from '../../api/shapes.ts'
+import { RequestProblem } from '../../http/problem.ts'
+import { sealedAs } from '../../tasks/secrets/sealer.ts'
+import type { Item } from './items.ts'
+
+type Target = Pick<Backend, 'view' | 'request' | 'sealer'>
+
+const usual = { ifMatch: null, copies: null }
+
+/** Resolves with false if there is something of that name already. Rejects with a RequestProblem. */
+export async function restore(item: Item, target: Target): Promise<boolean> {
+  if (isThere(item, target.view())) return false
+  toWritten(await target.request(commandFor(item, target)))
+  if (item.kind === 'job' && item.isPaused)
+    toWritten(await target.request({ type: 'pause-job', job: item.name, paused: true, ...usual }))
+  return true
+}
+
+function isThere({ kind, name }: Item, view: ClusterView): boolean {
+  const key = kinds[kind === 'job' ? 'spec' : kind].key(name)
+  return (view.record(key)?.body ?? null) !== null
+}
+
+function commandFor(item: Item, { sealer }: Target): Command {
+  const { name } = item
+  const together = { type: 'write-together', copies: null } as const
+  switch (item.kind) {
+    case 'variable':
+      return { type: 'set-variables', changes: { [name]: item.value }, copies: null }
+    case 'quota':
+      return { type: 'set-quota', folder: name, quota: item.quota, copies: null }
+    case 'preemption':
+      return { type: 'set-preemption', isOn: true, copies: null }
+    case 'rebalancePolicy':
+      return { type: 'automate-rebalance', policy: item.policy, copies: null }
+    case 'secret': {
+      const value = sealer.open(name, item.sealed) ?? lacks(item.sealed.key)
+      const [sealed, valueId] = [sealer.seal(name, value), sealer.nameOf(name, value, undefined)]
+      return { type: 'set-secret', name, sealed, valueId, mode: 'create', ...usual }
+    }
+    case 'document': {
+      const { key, text } = item.body
+      if (key !== undefined && sealer.open(sealedAs(name), { key, text }) === undefined) lacks(key)
+      return { ...together, documents: [{ name, body: item.body, ifStamp: 0 }], steps: [] }
+    }
+    case 'job': {
+      const documents = item.document === undefined ? [] : [{ name, body: item.document }]
+      const submit = { type: 'submit-job', spec: item.spec, mode: 'create', ...usual } as const
+      return { ...together, documents, steps: [submit] }
+    }
+  }
+}
+
+function lacks(key: string): never {
+  throw new RequestProblem(
+    'invalid',
+    `it is sealed with the key ${key}, and no key of this cluster opens it: ` +
+      'start the new cluster with the key file of the old one, or set the secret anew',
+  )
+}

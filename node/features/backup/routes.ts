@@ -1,0 +1,53 @@
+/** One request reads all items of a backup, and each item is restored by a request of its own. */
+import { limits } from '../../../protocol/base/limits.ts'
+import { boolean, list, literal, object } from '../../../protocol/base/schema.ts'
+import type { Backend } from '../../api/backend.ts'
+import { whole } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
+import { problemShape } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import { type Item, itemSchema, itemsOf } from './items.ts'
+import { restore } from './restore.ts'
+
+/** The number is raised when an older release would misread the file. */
+const format = 'starling-backup/1'
+
+export interface Backup {
+  readonly format: typeof format
+  /** The backup was made at this time, in Unix milliseconds. */
+  readonly at: number
+  readonly items: readonly Item[]
+}
+
+const backupSchema = object({
+  format: literal(format),
+  at: whole,
+  items: list(itemSchema, limits.records),
+})
+const problem = { shape: problemShape }
+
+export function backupRoutes(backend: Backend): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/backup',
+      summary: 'Export all jobs, variables, secrets and manifests. Secret values stay encrypted',
+      answers: { 200: { shape: { name: 'Backup', schema: backupSchema } } },
+      handle: (): Backup => ({ format, at: backend.view().time(), items: itemsOf(backend.view()) }),
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/restore',
+      summary: 'Restore one item of a backup, unless its name exists',
+      body: { name: 'BackupItem', schema: itemSchema },
+      answers: {
+        200: { shape: { name: 'Restored', schema: object({ restored: boolean() }) } },
+        ...{ 400: problem, 409: problem, 413: problem, 415: problem, 422: problem },
+        ...{ 503: problem, 507: problem },
+      },
+      handle: async ({ body }) => ({
+        restored: await restore(checkBody('item', itemSchema, body), backend),
+      }),
+    }),
+  ]
+}

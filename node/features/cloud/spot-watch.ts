@@ -1,0 +1,75 @@
+/**
+ * Drains a spot machine when its cloud announces the end. A machine that was only stopped may come back with its disk,
+ * and is then taken into use again. A file in the data directory remembers that no person has asked for the drain.
+ */
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Command, Reply } from '../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { Chore } from '../../base/chore.ts'
+import type { Logger } from '../../base/logger.ts'
+import type { Spot } from './cloud.ts'
+
+export interface SpotWatchInit {
+  readonly spot: Spot
+  readonly data: string
+  readonly agent: { view(): ClusterView; request(command: Command): Promise<Reply> }
+  readonly logger: Pick<Logger, 'info' | 'warn'>
+}
+
+/** The shortest notice is 30 s. The metadata service is on the machine's own host, so a look costs little. */
+const lookEveryMs = 2000
+/** What has not moved is stopped so long before the end, which leaves it the usual ten seconds of grace. */
+const marginMs = 15_000
+
+export class SpotWatch extends Chore {
+  readonly #init: SpotWatchInit
+  readonly #note: string
+  /** This agent has drained the node for the present notice. If a person ends that drain, it stays ended. */
+  #hasDrained = false
+  #isFailing = false
+
+  constructor(init: SpotWatchInit) {
+    super(lookEveryMs)
+    this.#init = init
+    this.#note = join(init.data, 'spot-drain')
+  }
+
+  async look(): Promise<void> {
+    try {
+      if (await this.#init.spot.isEnding()) await this.#drain()
+      else await this.#comeBack()
+      this.#isFailing = false
+    } catch (error) {
+      const warning = `this spot machine may end without a drain: ${(error as Error).message}`
+      if (!this.#isFailing) this.#init.logger.warn(warning)
+      this.#isFailing = true
+    }
+  }
+
+  async #drain(): Promise<void> {
+    if (this.#hasDrained) return
+    const { spot, agent, logger } = this.#init
+    const view = agent.view()
+    const { draining, cordoned } = view.node(view.self) ?? {}
+    await this.#setDrain({ draining: true, deadlineMs: spot.noticeMs - marginMs })
+    this.#hasDrained = true
+    logger.warn(`the cloud ends this spot machine within ${spot.noticeMs / 1000} s, so it drains`)
+    if (!draining && !cordoned) writeFileSync(this.#note, '')
+  }
+
+  async #comeBack(): Promise<void> {
+    this.#hasDrained = false
+    if (!existsSync(this.#note)) return
+    await this.#setDrain({ draining: false })
+    rmSync(this.#note)
+    this.#init.logger.info('this spot machine is back, and takes work again')
+  }
+
+  async #setDrain(drain: { draining: boolean; deadlineMs?: number }): Promise<void> {
+    const { agent } = this.#init
+    const member = agent.view().self
+    const reply = await agent.request({ type: 'drain-node', member, ...drain, copies: null })
+    if (!reply.ok) throw new Error(reply.problem.detail)
+  }
+}

@@ -1,0 +1,57 @@
+/** Tells whether the machine still has what the Docker engine has set up for the network of containers. */
+import { readFile } from 'node:fs/promises'
+import type { Condition } from '../../../protocol/records/condition.ts'
+import { run } from '../../base/run.ts'
+import type { EngineBridge } from '../../tasks/runtime/runtime.ts'
+
+export class EngineNetwork {
+  /** An engine in another network namespace has a bridge that this agent never sees. */
+  #hasSeenBridge = false
+
+  async conditions({ name, hasRules }: EngineBridge): Promise<Condition[]> {
+    const devices = await readFile('/proc/net/dev', 'latin1')
+    if (!devices.split('\n').some((line) => line.trim().startsWith(`${name}:`))) {
+      const message = `the bridge ${name} of the Docker engine is gone, so containers have no network`
+      return this.#hasSeenBridge ? [{ code: 'engine-bridge-missing', message }] : []
+    }
+    this.#hasSeenBridge = true
+    if (!hasRules) return []
+    const found: Condition[] = []
+    if (await areRulesMissing()) {
+      const message =
+        'the firewall rules of the Docker engine are gone, so containers cannot publish ports'
+      found.push({ code: 'engine-rules-missing', message })
+    }
+    if ((await readFile('/proc/sys/net/ipv4/ip_forward', 'latin1')).trim() === '0') {
+      const message = 'IP forwarding is off, so other machines do not reach its containers'
+      found.push({ code: 'forwarding-off', message })
+    }
+    return found
+  }
+}
+
+/** The rules may be in nftables or in the legacy tables. False unless every place could be read. */
+async function areRulesMissing(): Promise<boolean> {
+  const legacyTables = await readFile('/proc/net/ip_tables_names', 'latin1').catch(() => '')
+  try {
+    if (await areInNftables()) return false
+    if (!/^nat$/m.test(legacyTables)) return true
+    return !(await run(['iptables-legacy', '-w', '2', '-t', 'nat', '-S', 'PREROUTING'])).includes(
+      '-j DOCKER',
+    )
+  } catch {
+    return false
+  }
+}
+
+async function areInNftables(): Promise<boolean> {
+  const chains = await run(['nft', 'list', 'chains', 'ip']).catch(() => undefined)
+  if (chains === undefined)
+    return (await run(['iptables', '-w', '2', '-t', 'nat', '-S', 'PREROUTING'])).includes(
+      '-j DOCKER',
+    )
+  if (chains.includes('table ip docker-bridges')) return true
+  const nat = chains.split(/^table /m).find((table) => table.startsWith('ip nat '))
+  if (!nat?.includes('chain PREROUTING ')) return false
+  return (await run(['nft', 'list', 'chain', 'ip', 'nat', 'PREROUTING'])).includes('jump DOCKER')
+}

@@ -1,0 +1,152 @@
+/**
+ * Examines the running tasks of this node, and tells the core when their conditions differ from their records. It keeps
+ * no memory of what it has told, so it also finds what happened while no agent ran.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Event } from '../../../protocol/contract/event.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import {
+  areSameConditions,
+  type Condition,
+  conditionOf,
+} from '../../../protocol/records/condition.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { Chore } from '../../base/chore.ts'
+import { within } from '../../base/within.ts'
+import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
+import { readProcess } from '../../tasks/runtime/process-identity.ts'
+import type { Runtime, TaskFacts, TaskRef } from '../../tasks/runtime/runtime.ts'
+import { type RunningTask, runningTasks } from '../../tasks/usage/own-usage.ts'
+import { reachedFileLimit } from './file-limit.ts'
+import { staleAddressOf } from './stale-address.ts'
+
+export interface TaskWatchInit {
+  readonly machine: MachineAddresses
+  readonly runtimes: Pick<Runtime, 'examine'>
+  view(): ClusterView
+  tell(event: Event): void
+}
+
+const lookMs = 5000
+/** On a node with more tasks they take turns. */
+const tasksPerLook = 200
+const tasksAtOnce = 16
+const processesPerTask = 16
+/** A busy engine is not waited for. */
+const patienceMs = 2000
+/** Debuggers and `cpulimit` stop a process for a moment. */
+const stoppedMs = 1000
+
+export class TaskWatch extends Chore {
+  readonly #init: TaskWatchInit
+  #next = 0
+
+  constructor(init: TaskWatchInit) {
+    super(lookMs)
+    this.#init = init
+  }
+
+  async look(): Promise<void> {
+    const all = runningTasks(this.#init.view())
+    const first = this.#next < all.length ? this.#next : 0
+    this.#next = first + tasksPerLook
+    await this.#examineAll(all.slice(first, this.#next))
+  }
+
+  /** For the start of the agent, and for a change of the node's address. */
+  async lookAtAll(): Promise<void> {
+    await this.#examineAll(runningTasks(this.#init.view()))
+  }
+
+  async lookAt({ allocation: id, task: name }: TaskRef): Promise<void> {
+    const allocation = this.#init.view().allocation(id)?.body
+    const task = allocation?.tasks.find((each) => each.name === name && each.state === 'running')
+    if (allocation && task) await this.#examineAll([{ allocation, task }])
+  }
+
+  async #examineAll(tasks: readonly RunningTask[]): Promise<void> {
+    for (let i = 0; i < tasks.length; i += tasksAtOnce) {
+      // A task may end meanwhile, and its engine may be away.
+      await Promise.allSettled(tasks.slice(i, i + tasksAtOnce).map((each) => this.#examine(each)))
+      await nextTurn()
+    }
+  }
+
+  async #examine(running: RunningTask): Promise<void> {
+    const { runtimes, tell } = this.#init
+    const { allocation, task } = running
+    const ref = { allocation: allocation.id, task: task.name }
+    const facts = await within(runtimes.examine(ref), patienceMs, () => undefined)
+    if (facts === undefined) return
+    const found = [
+      await this.#address(running, facts),
+      await paused(facts),
+      counted(running, 'oom-kill', facts.cgroup.outOfMemoryKills()),
+      counted(running, 'process-limit', facts.cgroup.refusedProcesses()),
+      await fileLimit(facts),
+    ]
+    const conditions = found.filter((each) => each !== undefined)
+    if (!areSameConditions(conditions, task.conditions))
+      tell({ type: 'task-examined', ...ref, restarts: task.restarts, conditions })
+  }
+
+  /** A batch keeps its work. Its address matters only if a service leads to it. */
+  async #address(
+    { allocation, task }: RunningTask,
+    facts: TaskFacts,
+  ): Promise<Condition | undefined> {
+    const { view, machine } = this.#init
+    const jobOf = (): JobSpec | undefined => view().job(allocation.job)?.activeSpec
+    const specOf = (): TaskSpec | undefined => jobOf()?.tasks.find(({ name }) => name === task.name)
+    const stale = await staleAddressOf(specOf, allocation.ports, facts, machine)
+    if (stale === undefined) return undefined
+    const job = jobOf()
+    if (job?.type === 'batch' && job.services.length === 0) return undefined
+    return {
+      code: 'address-gone',
+      message: `it uses ${stale}, which is no longer the address of its node`,
+    }
+  }
+}
+
+async function paused({ isPaused, pid }: TaskFacts): Promise<Condition | undefined> {
+  if (isPaused) return { code: 'paused', message: 'it is paused' }
+  const isStopped = (): boolean => pid !== undefined && readProcess(pid)?.state === 'T'
+  if (!isStopped()) return undefined
+  await new Promise((resolve) => setTimeout(resolve, stoppedMs).unref())
+  return isStopped()
+    ? { code: 'paused', message: 'its main process is stopped by a signal' }
+    : undefined
+}
+
+const happenings = {
+  'oom-kill': 'the kernel has killed a process of it for lack of memory',
+  'process-limit': 'the kernel has refused it a new process or thread',
+} as const
+
+/** Every member gets a copy of each change of the record, so a count is written again only when it has doubled. */
+function counted(
+  { task }: RunningTask,
+  code: keyof typeof happenings,
+  count: number,
+): Condition | undefined {
+  if (count === 0) return undefined
+  const told = conditionOf(task, code)
+  if (told?.count !== undefined && count < 2 * told.count) return told
+  const often = count === 1 ? '' : `, at least ${count} times`
+  return { code, message: `${happenings[code]}${often}`, count }
+}
+
+async function fileLimit({ cgroup, pid }: TaskFacts): Promise<Condition | undefined> {
+  const pids = [...new Set([pid ?? [], cgroup.pids()].flat())].slice(0, processesPerTask)
+  for (const each of pids) {
+    const limit = await reachedFileLimit(each).catch(() => undefined)
+    if (limit !== undefined)
+      return {
+        code: 'file-limit',
+        message: `a process of it has reached its limit of ${limit} open files`,
+      }
+  }
+  return undefined
+}

@@ -1,0 +1,83 @@
+/**
+ * Ends connections that the kernel passes on. Their clients would otherwise wait for a node that is gone. The kernel
+ * remembers where it has sent each of them, and `ss` can end a connection of this machine as if the network had.
+ */
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFile } from 'node:fs/promises'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { run } from '../../base/run.ts'
+
+const memory = '/proc/net/nf_conntrack'
+/** A command line has room for a thousand times as much. */
+const endedAtOnce = 100
+/** A busy machine needs seconds to start a program. */
+const probeMs = 10_000
+
+interface PassedOn {
+  readonly host: string
+  /** What `ss` calls the connection. */
+  readonly name: string
+}
+
+/**
+ * Returns the connections that the kernel passes on from addresses of services. Those that nobody has answered are not
+ * among them, since they still find another instance.
+ */
+export function connectionsIn(remembered: string, range: AddressRange): PassedOn[] {
+  return remembered.split('\n').flatMap((line) => {
+    if (!line.includes(' tcp ') || line.includes(' SYN_SENT ')) return []
+    const fields = [...line.matchAll(/\b(src|dst|sport|dport)=(\S+)/g)].map(([, , value]) => value)
+    const [, called, port, calledPort, host] = fields
+    // People have connections of their own to that host.
+    if (host === undefined || !range.includes(called!)) return []
+    return [{ host, name: `( dst ${called}:${calledPort} and sport = :${port} )` }]
+  })
+}
+
+/** Returns the hosts to which the kernel passes connections on. */
+export async function connectedHosts(range: AddressRange): Promise<Set<string>> {
+  return new Set(connectionsIn(await readFile(memory, 'utf8'), range).map(({ host }) => host))
+}
+
+export async function endConnectionsTo(
+  hosts: ReadonlySet<string>,
+  range: AddressRange,
+): Promise<void> {
+  const found = connectionsIn(await readFile(memory, 'utf8'), range)
+  const names = found.flatMap(({ host, name }) => (hosts.has(host) ? [name] : []))
+  while (names.length > 0) await end(names.splice(0, endedAtOnce).join(' or '))
+}
+
+export function endAllConnections({ cidr }: AddressRange): void {
+  spawnSync('ss', commandFor(`dst ${cidr}`), { stdio: 'ignore' })
+}
+
+/** Not every kernel remembers where it has sent connections, and can end them. */
+export async function canEndConnections(): Promise<boolean> {
+  if ((await readFile(memory).catch(() => undefined)) === undefined) return false
+  const server = createServer((socket) => socket.on('error', () => undefined))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const client = connect(port, '127.0.0.1')
+  const ended = new Promise<boolean>((resolve) => {
+    client.once('error', () => resolve(true))
+    setTimeout(resolve, probeMs, false)
+  })
+  client.once('connect', () => void end(`dst 127.0.0.1:${port}`))
+  try {
+    return await ended
+  } finally {
+    client.destroy()
+    server.close()
+  }
+}
+
+async function end(which: string): Promise<void> {
+  await run(['ss', ...commandFor(which)])
+}
+
+function commandFor(which: string): string[] {
+  return ['--kill', '--tcp', '--all', '--numeric', '--no-header', which]
+}

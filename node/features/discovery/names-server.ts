@@ -1,0 +1,178 @@
+/** All that the names process does: it serves what the agents tell it, until the last of them says goodbye. */
+import { rmSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { lacksDescriptors } from '../../base/errors.ts'
+import { leadsToSquatter } from '../../tasks/runtime/isolation/squatters.ts'
+import { Meters } from '../autoscale/traffic/meters.ts'
+import { apiService } from './api-service.ts'
+import { Balancer } from './balancer.ts'
+import { DatagramProxy } from './datagram-proxy.ts'
+import { DnsServer } from './dns/server.ts'
+import { Feeders } from './feeders.ts'
+import { KernelPath } from './kernel-path.ts'
+import { Listeners, nodePortServices, type Served } from './listeners.ts'
+import { ServiceProxy } from './proxy.ts'
+import type { Footprint } from './ranges/footprint.ts'
+import { mendRoute } from './service-network.ts'
+import { SilenceWatch } from './silence.ts'
+import { socketsIn } from './sockets.ts'
+import { type Predecessor, startSuccessor } from './succession.ts'
+import type { NameTable } from './table.ts'
+
+/** Connections that are open after an upgrade have so much time. Clients of databases keep theirs for good. */
+const successionMs = 3_600_000
+const lookMs = 1000
+const mendMs = 2000
+
+/** Without a descriptor the check cannot be made, and then the connection is not used. */
+function mayBeSquatter(server: Socket): boolean {
+  try {
+    return leadsToSquatter(server)
+  } catch (error) {
+    if (lacksDescriptors(error)) return true
+    throw error
+  }
+}
+
+export class NamesServer {
+  readonly #footprint: Footprint
+  readonly #network: number
+  readonly #predecessor: Predecessor | undefined
+  readonly #balancer = new Balancer()
+  readonly #meters = new Meters((traffic) => this.#feeders.tellTraffic(traffic))
+  readonly #connections = new ServiceProxy(
+    this.#balancer,
+    this.#meters,
+    (server) =>
+      server.remotePort === this.#table?.api?.ports[80]?.[0]?.port && mayBeSquatter(server),
+  )
+  readonly #datagrams = new DatagramProxy(this.#balancer, this.#meters)
+  readonly #dns = new DnsServer()
+  readonly #listeners: Listeners
+  #kernel: KernelPath | undefined
+  /** What the agents have told last. Undefined once a successor serves. */
+  #table: NameTable | undefined
+  #served: Served | undefined
+  readonly #silence = new SilenceWatch({
+    connected: async () =>
+      new Set([...this.#connections.nodes(), ...((await this.#kernel?.nodes()) ?? [])]),
+    onSilent: (node) => {
+      this.#connections.endTo((each) => each === node)
+      this.#kernel?.endTo(node).catch(() => undefined)
+      this.#serveAgain()
+    },
+    onHeard: () => this.#serveAgain(),
+  })
+  readonly #feeders = new Feeders({
+    onTable: (table) => void this.#follow(table),
+    onSilence: () => this.#kernel?.pause(),
+    onEnd: () => this.end(),
+    onUpgrade: (command) => this.#giveWay(command),
+  })
+
+  constructor(footprint: Footprint, network: number, predecessor: Predecessor | undefined) {
+    this.#footprint = footprint
+    this.#network = network
+    this.#predecessor = predecessor
+    const make = socketsIn(network)
+    const servers = {
+      connections: this.#connections,
+      datagrams: this.#datagrams,
+      dns: this.#dns,
+    }
+    this.#listeners = new Listeners(predecessor?.before(make) ?? make, servers)
+  }
+
+  async open(): Promise<void> {
+    await this.#feeders.listen(this.#footprint.socket)
+    // The last agent may have said goodbye to the predecessor meanwhile.
+    if (this.#predecessor?.isThere === false) return this.end()
+    this.#predecessor?.say({ type: 'reachable' })
+    // Without the link nobody reaches this process. The agents start another one, or say why that cannot be.
+    const endUnlessOverloaded = (error: unknown) => lacksDescriptors(error) || this.end()
+    setInterval(() => mendRoute(this.#footprint).catch(endUnlessOverloaded), mendMs)
+  }
+
+  end(): void {
+    this.#feeders.close()
+    this.#kernel?.close()
+    rmSync(this.#footprint.socket, { force: true })
+    process.exit()
+  }
+
+  #serveAgain(): void {
+    if (this.#table !== undefined) void this.#follow(this.#table)
+  }
+
+  async #follow(table: NameTable): Promise<void> {
+    const before = this.#table?.nodes ?? {}
+    this.#table = table
+    // A connection to an address that its node has lost would hang.
+    this.#connections.endTo(
+      (node) => node in before && before[node]!.host !== table.nodes[node]?.host,
+    )
+    this.#silence.update(table)
+    const { services, slots } = table
+    const nodes = this.#silence.mark(table.nodes)
+    const called = { ...table, nodes, services: [...services, ...slots, ...apiService(table)] }
+    const outside = nodePortServices(table)
+    this.#balancer.update({ ...called, services: [...called.services, ...outside] })
+    this.#datagrams.endLost()
+    this.#endLost(Object.keys(table.nodes))
+    this.#dns.update(table)
+    this.#kernel ??= new KernelPath(this.#footprint)
+    this.#kernel.update(called)
+    await this.#listen({ ...called, outside })
+  }
+
+  /** A quiet cluster sends no new table, so what has failed is tried again without one. */
+  async #listen(served: Served): Promise<void> {
+    this.#served = served
+    const trouble = await this.#listeners.update(served).then(
+      () => undefined,
+      (error: Error) => error.message,
+    )
+    const again = () => this.#served === served && this.#table && this.#listen(served)
+    if (trouble !== undefined) setTimeout(again, mendMs)
+    this.#feeders.tell({ trouble, usesKernel: await this.#kernel!.isWorking })
+  }
+
+  #endLost(nodes: readonly string[]): void {
+    const present = new Set(nodes)
+    this.#connections.endTo((node) => !present.has(node))
+    this.#predecessor?.say({ type: 'nodes', nodes })
+  }
+
+  /** If the successor does not start, this process goes on. */
+  #giveWay(command: readonly string[]): void {
+    let isReached = false
+    startSuccessor(command, {
+      network: this.#network,
+      find: (wanted) => this.#listeners.find(wanted),
+      onReachable: () => {
+        isReached = true
+        this.#table = undefined
+        this.#kernel?.release()
+        this.#feeders.close()
+      },
+      onServed: () => {
+        this.#listeners.close()
+        this.#datagrams.close()
+        this.#endWithLastConnection()
+      },
+      onNodes: (nodes) => this.#endLost(nodes),
+      onEnd: () => {
+        if (isReached) process.exit()
+        const trouble = 'the new version of the process that serves names does not start'
+        this.#feeders.tell({ trouble })
+      },
+    })
+  }
+
+  #endWithLastConnection(): void {
+    setTimeout(() => process.exit(), successionMs)
+    setInterval(() => {
+      if (this.#connections.open === 0 && !this.#predecessor?.isThere) process.exit()
+    }, lookMs)
+  }
+}

@@ -1,0 +1,348 @@
+/**
+ * Serves the names and addresses of the cluster's services on this machine, if the agent may. The work is done by the
+ * names process (process.ts). The agent finds it or starts it, and tells it of every change.
+ */
+
+import { Resolver } from 'node:dns/promises'
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
+import type { JobId } from '../../../protocol/base/id.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import type { Logger } from '../../base/logger.ts'
+import { spawn } from '../../base/spawn.ts'
+import { version } from '../../base/version.ts'
+import { within } from '../../base/within.ts'
+import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
+import type { ServicePath } from '../../tasks/services/service-path.ts'
+import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
+import { footprintOf } from './ranges/footprint.ts'
+import { otherRanges } from './ranges/other-ranges.ts'
+import { readTable } from './read-table.ts'
+import type { NameTable } from './table.ts'
+import { changesBetween } from './table-changes.ts'
+
+export interface NamesInit {
+  readonly isWanted: boolean
+  /** The cluster is only on this machine. Then there may be others beside it, and it is no trouble to be the second. */
+  readonly isLocal: () => boolean
+  readonly cluster: string
+  readonly range: AddressRange
+  readonly view: () => ClusterView
+  /** The URL at which the agent's API listens. */
+  readonly api: () => string
+  readonly ingressPorts?: NameTable['ingressPorts']
+  readonly logger: Logger
+  /** Called when the troubles may have changed. */
+  readonly onChanged: () => void
+}
+
+/** The connections that it passes on are outside of the heap. */
+const heap = ['--max-semi-space-size=2', '--max-old-space-size=256']
+
+const program = fileURLToPath(new URL('./process.ts', import.meta.url))
+/** The process starts within half a second, but not on a busy machine. */
+const startMs = 5000
+const lookMs = 25
+const slowLookMs = 500
+const noAddresses = 'services have no addresses on this machine'
+const forbidden = /not permitted|permission denied|lets nobody/i
+/**
+ * Without a resolver of its own, a task is started with that of the machine, and never finds a service by its name. On
+ * a busy machine it takes seconds to open the socket of a new folder.
+ */
+const answerMs = 10_000
+/** If it cannot start, something has to change on the machine before it can. */
+const retryMs = 30_000
+/** Changes come in groups. To read all names takes at most a twentieth of the time. */
+const gatherMs = 50
+const restFactor = 20
+/** An agent meets the others within a second or two of its start. */
+const acquaintanceMs = 10_000
+
+export class Names {
+  /** It is told what the proxy counts. */
+  onTraffic: ((traffic: NonNullable<ToAgent['traffic']>) => void) | undefined
+  readonly #init: NamesInit
+  readonly #command: readonly string[]
+  #socket: Socket | undefined
+  #state: ToAgent = { isServing: false }
+  readonly #answered = Promise.withResolvers<void>()
+  #isStarted = false
+  #isClosed = false
+  #isForbidden = false
+  /** Why this machine will have no addresses, whatever the process says. */
+  #lack: string | undefined = 'the agent was started with `--service-discovery off`'
+  #timer: NodeJS.Timeout | undefined
+  #notBefore = 0
+  /** Another agent has told the process what to serve. */
+  #isTakenOver = false
+  #knowsOthersBy = 0
+  #told: NameTable | undefined
+  #otherRanges: readonly string[] = []
+  /** The resolvers that have answered. */
+  readonly #answering = new Set<string>()
+
+  constructor(init: NamesInit) {
+    this.#init = init
+    this.#command = [process.execPath, '--no-warnings', ...heap, program, init.range.cidr]
+  }
+
+  /** Resolves once it is known whether this machine serves names. */
+  async open(): Promise<void> {
+    if (!this.#init.isWanted) return
+    this.#lack = await whyNot()
+    if (this.#lack !== undefined) return this.#init.logger.info(`${noAddresses}: ${this.#lack}`)
+    void this.#keepConnected()
+    await within(this.#answered.promise, startMs, () => undefined)
+  }
+
+  /** The view must be there. */
+  start(): void {
+    this.#isStarted = true
+    if (this.#isTakenOver) this.#knowsOthersBy = performance.now() + acquaintanceMs
+    this.follow()
+  }
+
+  /** Whether the addresses on this machine are those of the agent's cluster. */
+  get isServing(): boolean {
+    return this.#state.isServing
+  }
+
+  /** Where tasks of this machine reach the API of the agent, if it serves names. */
+  get apiAddress(): string | undefined {
+    return this.isServing ? this.#init.range.api : undefined
+  }
+
+  /** How programs on this machine reach services. */
+  get path(): ServicePath {
+    const { isServing, usesKernel } = this.#state
+    if (!isServing) return 'host-ports'
+    return usesKernel ? 'nftables' : 'proxy'
+  }
+
+  /** Why services have no addresses on this machine, for a person. */
+  get lack(): string | undefined {
+    if (this.isServing) return undefined
+    const { trouble = 'the process that serves them is starting' } = this.#state
+    return this.#lack ?? trouble.replace(`${noAddresses}: `, '')
+  }
+
+  /** Must be called when something in the cluster has changed. */
+  follow(): void {
+    if (!this.#isStarted || this.#socket === undefined) return
+    const delayMs = Math.max(gatherMs, this.#notBefore - performance.now())
+    this.#timer ??= setTimeout(() => this.#tell(), delayMs)
+  }
+
+  /**
+   * Resolves with the address at which tasks of this job find their DNS resolver, once it answers. That takes a moment
+   * for the first job of a folder. Undefined if there is none on this machine.
+   */
+  async resolverFor(job: JobId): Promise<string | undefined> {
+    if (!this.#state.isServing) return undefined
+    const folder = folderOf(job)
+    const address = folder
+      ? this.#init.view().addresses().get(resolverOf(folder))
+      : this.#init.range.resolver
+    if (address === undefined || this.#answering.has(address)) return address
+    this.follow()
+    if (!(await answers(address))) return undefined
+    this.#answering.add(address)
+    return address
+  }
+
+  troubles(): readonly string[] {
+    const { trouble } = this.#state
+    const own = trouble === undefined || this.#init.isLocal() ? [] : [trouble]
+    return [...own, ...this.#otherRanges]
+  }
+
+  /** Whether services have other addresses on other nodes, for a person. */
+  get otherRanges(): readonly string[] {
+    return this.#otherRanges
+  }
+
+  /** With `keepsTasks` they still need the names until the next agent comes. */
+  close(keepsTasks: boolean): void {
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+    if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
+    this.#socket?.end()
+  }
+
+  #tell(): void {
+    this.#timer = undefined
+    if (!this.#knowsOthers()) return this.follow()
+    const before = cpuMs()
+    const { view, api, range, ingressPorts } = this.#init
+    const table = { ...readTable(view(), api(), range), ...(ingressPorts && { ingressPorts }) }
+    this.#compareRanges(table)
+    const message = this.#news(table)
+    if (message !== undefined) this.#socket?.write(toLine(message))
+    this.#told = table
+    this.#notBefore = performance.now() + restFactor * (cpuMs() - before)
+  }
+
+  #compareRanges({ nodes }: NameTable): void {
+    const found = otherRanges(nodes, this.#init.range)
+    if (isDeepStrictEqual(found, this.#otherRanges)) return
+    for (const trouble of found) this.#init.logger.warn(trouble)
+    this.#otherRanges = found
+    this.#init.onChanged()
+  }
+
+  /** Undefined if the process knows all of it. */
+  #news(table: NameTable): FromAgent | undefined {
+    if (this.#told === undefined) return { type: 'table', table }
+    const changes = changesBetween(this.#told, table)
+    if (changes === undefined) return undefined
+    return this.#state.takesChanges ? { type: 'changes', changes } : { type: 'table', table }
+  }
+
+  /**
+   * An agent that has just started has not met the others, and takes them for gone. Until it has, the process goes on
+   * with what the agent before has told it.
+   */
+  #knowsOthers(): boolean {
+    const view = this.#init.view()
+    if (view.memberState(view.self) === undefined) return false
+    if (performance.now() > this.#knowsOthersBy) return true
+    return knowsHosts(view)
+  }
+
+  async #keepConnected(): Promise<void> {
+    while (!this.#isClosed && !this.#isForbidden) {
+      const found = await reach(footprintOf(this.#init.range).socket)
+      this.#isTakenOver ||= found !== undefined && !this.#isStarted
+      const socket = found ?? (await this.#startProcess())
+      if (socket !== undefined) await this.#talk(socket)
+      else await pause(retryMs, undefined, { ref: false })
+    }
+  }
+
+  /** Resolves when the process has ended, or this agent. */
+  async #talk(socket: Socket): Promise<void> {
+    this.#socket = socket
+    this.#told = undefined
+    this.#answering.clear()
+    socket.on('error', () => socket.destroy())
+    const closed = new Promise((resolve) => socket.once('close', resolve))
+    readMessages<ToAgent>(socket, (state) => this.#note(state))
+    socket.write(
+      toLine({ type: 'hello', cluster: this.#init.cluster, version, command: this.#command }),
+    )
+    this.follow()
+    await closed
+    this.#socket = undefined
+    if (!this.#isClosed)
+      this.#init.logger.warn(
+        'the process that serves names has ended, and another one takes its place',
+      )
+  }
+
+  #note({ traffic, ...state }: ToAgent): void {
+    if (traffic !== undefined) this.onTraffic?.(traffic)
+    const isNews = state.trouble !== this.#state.trouble
+    this.#state = state
+    this.#answered.resolve()
+    if (!isNews) return
+    if (state.trouble !== undefined) this.#init.logger.warn(state.trouble)
+    this.#init.onChanged()
+  }
+
+  /** Resolves with a connection to it, or with undefined if it cannot serve. */
+  async #startProcess(): Promise<Socket | undefined> {
+    const [first, ...rest] = withoutOurFiles(this.#command)
+    const { PATH = defaultPath, NODE_COMPILE_CACHE } = process.env
+    const child = spawn(first, rest, {
+      cwd: '/',
+      detached: true,
+      env: { PATH, ...(NODE_COMPILE_CACHE && { NODE_COMPILE_CACHE }) },
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
+    const ended = Promise.all([text(child.stderr), once(child, 'exit')])
+    let complaint: string | undefined
+    ended.then(
+      ([said]) => {
+        complaint = said.trim()
+      },
+      (error: Error) => {
+        complaint = error.message
+      },
+    )
+    child.unref()
+    const until = performance.now() + startMs
+    // On a busy machine it may only need more time. If it has nothing to say, another one serves already.
+    const mayServe = () => complaint === undefined || (!complaint && performance.now() < until)
+    while (!this.#isClosed && mayServe()) {
+      const socket = await reach(footprintOf(this.#init.range).socket)
+      if (socket !== undefined) {
+        child.stderr.destroy()
+        return socket
+      }
+      await pause(performance.now() < until ? lookMs : slowLookMs, undefined, { ref: false })
+    }
+    if (this.#isClosed) return undefined
+    const trouble = `${noAddresses}: ${complaint || 'the process that serves them has ended at once'}`
+    // An agent of root in a container may not, and then that is how it is meant to be.
+    this.#isForbidden = forbidden.test(trouble)
+    if (this.#isForbidden) {
+      this.#lack = complaint
+      this.#init.logger.info(trouble)
+    }
+    this.#note({ isServing: false, ...(!this.#isForbidden && { trouble }) })
+    return undefined
+  }
+}
+
+/** Whether the agent has met all members that run something. */
+export function knowsHosts(view: ClusterView): boolean {
+  return view.allocations().every(({ member }) => view.memberState(member) !== undefined)
+}
+
+/** Unlike the time, it does not grow while others have the processor. */
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
+
+/** Resolves with undefined if nobody listens. */
+function reach(path: string): Promise<Socket | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect(path)
+    socket.once('connect', () => resolve(socket))
+    socket.once('error', () => resolve(undefined))
+  })
+}
+
+async function answers(address: string): Promise<boolean> {
+  const resolver = new Resolver({ timeout: 250, tries: 1 })
+  resolver.setServers([address])
+  const until = performance.now() + answerMs
+  while (performance.now() < until) {
+    const code = await resolver.resolve4('starling').catch((error) => error.code)
+    // The name is there, and has no address.
+    if (code === 'ENODATA') return true
+    await pause(lookMs)
+  }
+  return false
+}
+
+/** What this machine lacks, for a person. */
+async function whyNot(): Promise<string | undefined> {
+  if (process.platform !== 'linux') return 'they need Linux'
+  if (process.getuid?.() !== 0) return 'they need an agent of root'
+  const path = process.env.PATH ?? defaultPath
+  for (const name of ['ip', 'nsenter', 'unshare'])
+    if (await requireProgram(name, path, '/').catch(() => true))
+      return `there is no program ${name}`
+  return undefined
+}

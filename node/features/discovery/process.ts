@@ -1,0 +1,25 @@
+/**
+ * The names process: it serves the names and addresses of services on this machine. The first agent starts it, and it
+ * goes on if that agent crashes, so that tasks still reach each other. The next agent finds it by its socket. The
+ * argument is the range of the addresses.
+ */
+import { rangeOf } from '../../../protocol/discovery/address-range.ts'
+import { NamesServer } from './names-server.ts'
+import { footprintOf } from './ranges/footprint.ts'
+import { AlreadyServed, openServiceNetwork } from './service-network.ts'
+import { Predecessor } from './succession.ts'
+
+// A signal for the agent's whole group is not for this process, which outlives the agent.
+for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined)
+process.stderr.on('error', () => undefined)
+try {
+  const predecessor = Predecessor.find()
+  const footprint = footprintOf(rangeOf({ serviceCidr: process.argv[2] }))
+  const network = predecessor?.network ?? (await openServiceNetwork(footprint))
+  const server = new NamesServer(footprint, network, predecessor)
+  process.once('SIGTERM', () => server.end())
+  await server.open()
+} catch (error) {
+  if (!(error instanceof AlreadyServed)) process.stderr.write(`${(error as Error).message}\n`)
+  process.exit(error instanceof AlreadyServed ? 0 : 1)
+}

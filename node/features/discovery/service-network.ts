@@ -1,0 +1,158 @@
+/**
+ * The network in which the addresses of services are local: a network namespace with one link to the machine, and one
+ * route of the machine into it. So a service takes no port from the machine, and no firewall has to be told of it. The
+ * namespace has no name. It is there as long as this process is, and the link and the route go with it, even after a
+ * `kill -9`.
+ */
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, openSync, readFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { spawn } from '../../base/spawn.ts'
+import type { Footprint } from './ranges/footprint.ts'
+
+const resolverFile = '/etc/resolv.conf'
+
+/** Another process of this machine serves the addresses already. */
+export class AlreadyServed extends Error {}
+
+/**
+ * Returns a file that stands for the network, and keeps it. Only one process can make the link, so that also is the
+ * lock that keeps a second one from serving.
+ */
+export async function openServiceNetwork(footprint: Footprint): Promise<number> {
+  refuseConflict(footprint)
+  const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo; exec cat'], {
+    stdio: ['pipe', 'pipe', 'ignore'],
+  })
+  try {
+    await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit').then(refuse)])
+    const network = openSync(`/proc/${holder.pid}/ns/net`, 'r')
+    addLink(footprint, holder.pid!)
+    run(within(['ip', '-batch', '-']), { network, input: farSide(footprint) })
+    joinLink(footprint)
+    return network
+  } finally {
+    holder.stdin.end()
+  }
+}
+
+/**
+ * Other programs may take the link down, or the route away, as some do when the machine's network restarts. Rejects if
+ * the link itself is gone.
+ */
+export async function mendRoute(footprint: Footprint): Promise<void> {
+  const routes = await readFile('/proc/net/route', 'utf8')
+  if (routes.includes(ownRoute(footprint))) return
+  refuseConflict(footprint)
+  joinLink(footprint)
+}
+
+/** How `/proc/net/route` writes the route: the bytes of the address are in reverse, and in hexadecimal. */
+export function ownRoute({ link, range }: Pick<Footprint, 'link' | 'range'>): string {
+  const bytes = Buffer.alloc(4)
+  bytes.writeUInt32LE(range.first)
+  return `${link}\t${bytes.toString('hex').toUpperCase()}\t`
+}
+
+/** Throws if programs of the machine reach something else in the range. */
+function refuseConflict({ link, range }: Footprint): void {
+  const taken = conflictingRoute(run(['ip', '-4', 'route', 'show']), range.cidr)
+  if (taken?.includes(link)) return
+  const remedy = 'start all agents with another `--service-cidr`'
+  if (taken !== undefined)
+    throw new Error(
+      `this machine has a route into ${range.cidr} already: ${taken.trim()}; ${remedy}`,
+    )
+  const config = existsSync(resolverFile) ? readFileSync(resolverFile, 'utf8') : ''
+  const resolver = conflictingResolver(config, range)
+  if (resolver !== undefined)
+    throw new Error(
+      `this machine asks the DNS server ${resolver}, which is in ${range.cidr}; ${remedy}`,
+    )
+}
+
+function refuse(): never {
+  throw new Error('this machine lets nobody make a network namespace')
+}
+
+function addLink({ link: name }: Footprint, pid: number): void {
+  const link = `link add ${name} type veth peer name eth0 netns ${pid}`.split(' ')
+  try {
+    run(['ip', ...link])
+  } catch (error) {
+    throw (error as Error).message.includes('File exists') ? new AlreadyServed() : error
+  }
+}
+
+/** Connects the machine with the link. That does no harm if a part of it is done already. */
+function joinLink({ link, linkAddress, farAddress, range }: Footprint): void {
+  run(['ip', 'addr', 'replace', `${linkAddress}/30`, 'dev', link])
+  run(['ip', 'link', 'set', link, 'up'])
+  run(['ip', 'route', 'replace', range.cidr, 'via', farAddress])
+}
+
+const farSide = ({
+  linkAddress,
+  farAddress,
+  range,
+}: Footprint) => `addr add ${farAddress}/30 dev eth0
+link set eth0 up
+link set lo up
+route add default via ${linkAddress}
+route add local ${range.cidr} dev lo
+`
+
+/** The file of the network is the child's file `networkFile`. */
+export const networkFile = 4
+
+/** Returns the command that runs this one in the network. */
+export function within(command: readonly string[]): string[] {
+  return ['nsenter', `--net=/proc/self/fd/${networkFile}`, ...command]
+}
+
+function run(command: readonly string[], given: { network?: number; input?: string } = {}): string {
+  const { network = 'ignore', input = '' } = given
+  const [program, ...rest] = command
+  const { status, stdout, stderr, error } = spawnSync(program!, rest, {
+    input,
+    encoding: 'utf8',
+    stdio: ['pipe', 'pipe', 'pipe', 'ignore', network],
+  })
+  if (status === 0) return stdout
+  throw new Error(`${command.join(' ')}: ${error?.message ?? stderr.trim()}`)
+}
+
+/**
+ * Returns the route of the machine, other than the default one, that has addresses in common with the range. `routes`
+ * is what `ip route show` prints.
+ */
+export function conflictingRoute(routes: string, range: string): string | undefined {
+  return routes.split('\n').find((route) => {
+    const [first = '', second = ''] = route.trim().split(' ')
+    const destination = /^[a-z]/.test(first) ? second : first
+    return /^\d/.test(destination) && overlap(destination, range)
+  })
+}
+
+/**
+ * Returns the DNS server of the machine that the route to the services would cut off. `config` is what is in
+ * `resolv.conf`.
+ */
+export function conflictingResolver(config: string, range: AddressRange): string | undefined {
+  const servers = [...config.matchAll(/^[ \t]*nameserver\s+(\d+\.\S+)/gm)].map(([, at]) => at!)
+  return servers.find((each) => range.includes(each) && each !== range.resolver)
+}
+
+function overlap(a: string, b: string): boolean {
+  const [[first, bits], [second, otherBits]] = [parse(a), parse(b)]
+  const size = 2 ** (32 - Math.min(bits, otherBits))
+  return bits > 0 && Math.floor(first / size) === Math.floor(second / size)
+}
+
+function parse(network: string): [number, number] {
+  const [address = '', bits = '32'] = network.split('/')
+  const parts = [...address.split('.').map(Number), 0, 0, 0].slice(0, 4)
+  return [parts.reduce((sum, part) => sum * 256 + part, 0), Number(bits)]
+}

@@ -1,0 +1,82 @@
+/**
+ * What is different between two tables of names. With thousands of services the whole table has megabytes, and most
+ * changes are about one of them.
+ */
+import { isSameContent, type Value } from '../../../protocol/base/value.ts'
+import type { NamedService, NameTable } from './table.ts'
+
+interface Entries {
+  readonly [key: string]: Value
+}
+
+/** The parts of a table that change, each by the names of its entries. */
+interface Parts {
+  readonly services: Entries
+  readonly slots: Entries
+  readonly resolvers: Entries
+  readonly nodes: Entries
+  readonly jobs: Entries
+  readonly aliases: Entries
+}
+
+/** The entries that are new or different. Those that are gone are null. */
+export type TableChanges = { readonly [part in keyof Parts]: Entries }
+
+/** Undefined if the tables are equal. What an agent says of itself never changes. */
+export function changesBetween(before: NameTable, after: NameTable): TableChanges | undefined {
+  const [old, now] = [partsOf(before), partsOf(after)]
+  const changes = eachPart((part) => differences(old[part], now[part]))
+  return Object.values(changes).every((each) => Object.keys(each).length === 0)
+    ? undefined
+    : changes
+}
+
+/** Returns the table with the changes in it. */
+export function withChanges(table: NameTable, changes: TableChanges): NameTable {
+  const old = partsOf(table)
+  const now = eachPart((part) => merged(old[part], changes[part])) as unknown as TableParts
+  const [services, slots] = [Object.values(now.services), Object.values(now.slots)]
+  const { aliases = {}, ...whole } = { ...table, ...now, services, slots }
+  return Object.keys(aliases).length === 0 ? whole : { ...whole, aliases }
+}
+
+interface TableParts extends Pick<NameTable, 'resolvers' | 'nodes' | 'jobs' | 'aliases'> {
+  readonly services: { readonly [name: string]: NamedService }
+  readonly slots: { readonly [name: string]: NamedService }
+}
+
+function partsOf({ services, slots, resolvers, nodes, jobs, aliases = {} }: NameTable): Parts {
+  const parts: TableParts = {
+    ...{ services: byName(services), slots: byName(slots) },
+    ...{ resolvers, nodes, jobs, aliases },
+  }
+  return parts as unknown as Parts
+}
+
+function eachPart(make: (part: keyof Parts) => Entries): Parts {
+  const [services, slots] = [make('services'), make('slots')]
+  const [resolvers, nodes, jobs] = [make('resolvers'), make('nodes'), make('jobs')]
+  return { services, slots, resolvers, nodes, jobs, aliases: make('aliases') }
+}
+
+function byName(services: readonly NamedService[]): TableParts['services'] {
+  return Object.fromEntries(services.map((service) => [service.name, service]))
+}
+
+function differences(before: Entries, after: Entries): Entries {
+  const changed = Object.keys(after).filter(
+    (key) => before[key] === undefined || !isSameContent(before[key], after[key]!),
+  )
+  const gone = Object.keys(before).filter((key) => !(key in after))
+  return Object.fromEntries([
+    ...changed.map((key) => [key, after[key]!] as const),
+    ...gone.map((key) => [key, null] as const),
+  ])
+}
+
+/** An older agent does not tell of all parts. */
+function merged(entries: Entries, changes: Entries = {}): Entries {
+  const all = { ...entries, ...changes }
+  for (const [key, entry] of Object.entries(changes)) if (entry === null) delete all[key]
+  return all
+}

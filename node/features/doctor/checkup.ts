@@ -1,0 +1,125 @@
+/** An agent examines its own machine, and knocks at other nodes. It measures, and judges nothing. */
+import { Resolver } from 'node:dns/promises'
+import { readFile } from 'node:fs/promises'
+import { isIP } from 'node:net'
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+import { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import { type Condition, conditionOf } from '../../../protocol/records/condition.ts'
+import type { Backend } from '../../api/backend.ts'
+import { knock, knockAtAgent } from '../../cluster/network/knock.ts'
+import { isLoopback } from '../../http/auth.ts'
+import { usualPorts } from '../../tasks/runtime/ports.ts'
+import { runningTasks } from '../../tasks/usage/own-usage.ts'
+import type { IngressSettings } from '../ingress/settings.ts'
+import { type Checkup, examinedMax, type Knock, tasksToldMax } from './rules/facts.ts'
+
+export interface OwnSettings {
+  readonly ports: readonly [number, number] | undefined
+  readonly names: 'auto' | 'off'
+  readonly serviceCidr: string
+  readonly ingress: IngressSettings | undefined
+}
+
+/** The kernel asks again after a second, so one lost packet does not look like a firewall. */
+const knockMs = 2500
+
+export async function checkUp(backend: Backend, settings: OwnSettings): Promise<Checkup> {
+  const view = backend.view()
+  const taskPorts = settings.ports ?? usualPorts
+  const { servicePath = 'host-ports', servicePathReason } = backend.servicePath?.() ?? {}
+  const others = toKnockAt(view).filter(({ id }) => id !== view.self)
+  const [knocks, dns, outgoingPorts] = await Promise.all([
+    Promise.all(others.map((node) => knockAt(node, taskPorts[1]))),
+    servicePath === 'host-ports'
+      ? undefined
+      : askDns(new AddressRange(settings.serviceCidr).resolver),
+    readOutgoingPorts(taskPorts),
+  ])
+  const apartMs = view.apartMs()
+  return {
+    troubles: [...backend.troubles(), ...(backend.failingOutlets?.() ?? [])],
+    conditions: backend.conditions?.() ?? [],
+    tasks: tasksWithConditions(view),
+    digest: view.digest(),
+    apartMs: Number.isFinite(apartMs) ? Math.max(0, Math.round(apartMs)) : null,
+    upMs: Math.round(performance.now()),
+    config: { ...backend.config },
+    hasItsAddress: hasAddress(view.node(view.self)?.body, backend.conditions?.()),
+    taskPorts: [...taskPorts],
+    ...(outgoingPorts && { outgoingPorts }),
+    ...(settings.names === 'auto' && servicePathReason && { namesLack: servicePathReason }),
+    ...(dns && { dns }),
+    knocks,
+  }
+}
+
+/**
+ * Nodes that look ill come first. All agents choose the same ones while they agree on the members, so in a large
+ * cluster those that are examined knock at each other.
+ */
+export function byUrgency(view: ClusterView): NodeView[] {
+  const isWell = ({ state, body }: NodeView) => state === 'alive' && !body?.troubles
+  const members = view.nodes().filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
+  return members.sort((a, b) => Number(isWell(a)) - Number(isWell(b)))
+}
+
+/** Nodes that are down get half of the places at most, so that they do not hide a firewall among the others. */
+function toKnockAt(view: ClusterView): NodeView[] {
+  const known = byUrgency(view).filter(({ body }) => body !== undefined)
+  const down = known.filter(({ state }) => !isPresent(state)).slice(0, examinedMax / 2)
+  return [...down, ...known.filter(({ state }) => isPresent(state))].slice(0, examinedMax)
+}
+
+async function knockAt({ id, body }: NodeView, taskPort: number): Promise<Knock> {
+  const [agent, task] = await Promise.all([
+    knockAtAgent(body!.addresses, knockMs),
+    knock({ host: body!.host, port: taskPort }, knockMs),
+  ])
+  return { nodeId: id, agent, taskPort, task }
+}
+
+async function askDns(address: string): Promise<NonNullable<Checkup['dns']>> {
+  const [knocked, answers, upstream] = await Promise.all([
+    knock({ host: address, port: 53 }, knockMs),
+    isAnswered('starling', address),
+    isAnswered('starling.invalid'),
+  ])
+  return { address, isReached: knocked === 'open', answers, upstream }
+}
+
+/** Any answer counts, also that there is no such name. Without a server, those of the machine are asked. */
+async function isAnswered(name: string, server?: string): Promise<boolean> {
+  const resolver = new Resolver({ timeout: 1000, tries: 2 })
+  if (server !== undefined) resolver.setServers([server])
+  const timer = setTimeout(() => resolver.cancel(), 2 * knockMs)
+  const code = await resolver.resolve4(name).then(
+    () => '',
+    (error: NodeJS.ErrnoException) => error.code ?? '',
+  )
+  clearTimeout(timer)
+  return !['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'].includes(code)
+}
+
+function tasksWithConditions(view: ClusterView): NonNullable<Checkup['tasks']> {
+  const all = runningTasks(view).flatMap(
+    ({ allocation: { job, id }, task: { name, conditions } }) =>
+      conditions === undefined ? [] : [{ job, allocation: id, task: name, conditions }],
+  )
+  return all.slice(0, tasksToldMax)
+}
+
+/** A name is not looked for. */
+function hasAddress(node: NodeView['body'], conditions: readonly Condition[] | undefined): boolean {
+  if (node === undefined || !isIP(node.host) || isLoopback(node.host)) return true
+  return node.bindHost === undefined && conditionOf({ conditions }, 'address-gone') === undefined
+}
+
+async function readOutgoingPorts([first, last]: readonly [number, number]) {
+  const read = (name: string) => readFile(`/proc/sys/net/ipv4/${name}`, 'utf8').catch(() => '')
+  const numbers = (text: string) => (text.match(/\d+/g) ?? []).map(Number)
+  const reserved = (await read('ip_local_reserved_ports')).split(',').map(numbers)
+  if (reserved.some((range) => range[0]! <= first && last <= range.at(-1)!)) return undefined
+  const range = numbers(await read('ip_local_port_range'))
+  return range.length === 2 ? range : undefined
+}

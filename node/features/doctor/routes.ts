@@ -1,0 +1,106 @@
+/** `GET /v1/doctor` gathers the checkups of the agents, and judges them together with what this agent knows. */
+import { json as readJson } from 'node:stream/consumers'
+import { isPresent } from '../../../protocol/base/member-state.ts'
+import { check } from '../../../protocol/base/schema.ts'
+import type { Backend } from '../../api/backend.ts'
+import { nodeName } from '../../api/find.ts'
+import { ask } from '../../api/proxy.ts'
+import { named } from '../../base/named.ts'
+import { type Route, route } from '../../http/route.ts'
+import { signalOf } from '../../http/stream.ts'
+import type { LoadRouteSource } from '../ingress/table/read.ts'
+import { byUrgency, checkUp, type OwnSettings } from './checkup.ts'
+import { diagnose } from './diagnose.ts'
+import {
+  checkupSchema,
+  examinedMax,
+  type Patient,
+  type Report,
+  reportSchema,
+  trustFacts,
+} from './rules/facts.ts'
+
+const checkupPath = '/v1/doctor/checkup'
+/** A checkup takes 5 s where the DNS is silent, and a link may have to be opened first. */
+const answerMs = 10_000
+
+interface Sources {
+  readonly loadRouteSource: LoadRouteSource
+  readonly backend: Backend
+  readonly settings: OwnSettings
+  readonly roster: { readonly isLocked: boolean }
+}
+
+type Told = Pick<Patient, 'checkup' | 'silence'>
+
+export function doctorRoutes(sources: Sources): Route[] {
+  const { backend, settings } = sources
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/doctor',
+      summary: `Run diagnostics on up to ${examinedMax} nodes, and suggest fixes`,
+      answers: { 200: { shape: { name: 'DoctorReport', schema: reportSchema } } },
+      handle: ({ reply }) => examine(sources, signalOf(reply)),
+    }),
+    route({
+      method: 'GET',
+      path: checkupPath,
+      summary: 'Run diagnostics on this node, and test its connectivity to others',
+      answers: { 200: { shape: { name: 'Checkup', schema: checkupSchema } } },
+      handle: () => checkUp(backend, settings),
+    }),
+  ]
+}
+
+async function examine(
+  { backend, settings, roster, loadRouteSource }: Sources,
+  signal: AbortSignal,
+): Promise<Report> {
+  const view = backend.view()
+  const nodes = view.nodes()
+  const others = byUrgency(view).filter(({ id, state }) => id !== view.self && isPresent(state))
+  const answers = await Promise.all([
+    checkUp(backend, settings).then((checkup): [string, Told] => [view.self, { checkup }]),
+    ...others
+      .slice(0, examinedMax - 1)
+      .map(async ({ id }): Promise<[string, Told]> => [id, await askAgent(backend, id, signal)]),
+  ])
+  const told = new Map(answers)
+  const { Overview } = await import('../ingress/overview.ts')
+  const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
+  const findings = diagnose({
+    nodes: nodes.map((node) => ({ ...node, ...told.get(node.id) })),
+    ...trustFacts((key) => view.record(key), view.time()),
+    isLocked: roster.isLocked,
+    jobs: view.jobs(),
+    volumes: view.volumes(),
+    pending: view.allocations().filter(({ state }) => state === 'pending'),
+    now: view.time(),
+    certificates: overview.certificateProblems(),
+  })
+  const examined = answers.filter(([, { checkup }]) => checkup !== undefined).length
+  const living = others.length + 1
+  const rest = examined < living ? ' Of the others it knows only what they tell everybody.' : ''
+  const left = nodes.filter(({ state, isRevoked }) => state === 'left' && !isRevoked)
+  const names = left.map(({ id, body }) => body?.name ?? id)
+  const gone = left.length > 0 ? ` These were stopped in good order: ${named(names)}.` : ''
+  const scope = `${nodeName(view, view.self)} has examined ${examined} of ${living} living nodes.${rest}${gone}`
+  return { scope, findings }
+}
+
+/** An agent of an earlier release has no such route, and so has nothing to tell. */
+async function askAgent(backend: Backend, member: string, signal: AbortSignal): Promise<Told> {
+  try {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(2 * answerMs)])
+    const answer = await ask(backend, member, checkupPath, limit, answerMs)
+    const said = await readJson(answer)
+    const checked = check(checkupSchema, said)
+    if (checked.ok) return { checkup: checked.value }
+    return answer.statusCode! < 500
+      ? {}
+      : { silence: `its checkup has failed (${(said as { detail?: string }).detail})` }
+  } catch (error) {
+    return { silence: (error as Error).message }
+  }
+}

@@ -1,0 +1,85 @@
+/** These rules judge each living node by what it tells of its own machine. */
+import type { Condition } from '../../../../protocol/records/condition.ts'
+import { clockTrouble } from '../../../base/clock-trouble.ts'
+import { judgeCondition, judgeTaskCondition } from './conditions.ts'
+import type { Finding, Patient } from './facts.ts'
+import { forEach, living, problem, type Rule, warning } from './rule.ts'
+import { judgeTrouble } from './troubles.ts'
+
+export const machineRules: readonly Rule[] = [conditions, troubles, tasks, names, portRanges].map(
+  (judge) => forEach(living, judge),
+)
+
+/** A new agent waits up to 10 s for the others before it serves names, and a busy machine needs as long again. */
+const namesStartMs = 20_000
+
+function troublesOf({ body, checkup, clockAheadMs }: Patient): string[] {
+  const all = [body?.troubles ?? [], checkup?.troubles ?? [], clockTrouble(clockAheadMs) ?? []]
+  return [...new Set(all.flat())]
+}
+
+/** Each code gives one finding. The checkup is newer than the node's record, so its message counts. */
+function conditions(node: Patient, name: string): Finding[] {
+  const byCode = new Map(conditionsOf(node).map((condition) => [condition.code, condition]))
+  return [...byCode.values()].map((condition) => judgeCondition(name, condition))
+}
+
+function conditionsOf({ body, checkup }: Patient): Condition[] {
+  return [...(body?.conditions ?? []), ...(checkup?.conditions ?? [])]
+}
+
+/** An agent repeats its conditions among its troubles, for readers that know no codes. Those copies are left out. */
+function troubles(node: Patient, name: string): Finding[] {
+  const copies = new Set(conditionsOf(node).map(({ message }) => message))
+  return troublesOf(node)
+    .filter((trouble) => !copies.has(trouble))
+    .map((trouble) => judgeTrouble(name, trouble))
+}
+
+function tasks({ checkup }: Patient, name: string): Finding[] {
+  return (checkup?.tasks ?? []).flatMap((task) =>
+    task.conditions.map((condition) => judgeTaskCondition(task, name, condition)),
+  )
+}
+
+function names(node: Patient, name: string): Finding | undefined {
+  if (node.checkup === undefined || node.checkup.upMs < namesStartMs) return undefined
+  const { namesLack, dns } = node.checkup
+  if (namesLack !== undefined && !troublesOf(node).some((each) => each.endsWith(namesLack)))
+    return warning(
+      'no-service-addresses',
+      `Services have no names and addresses on ${name}: ${namesLack}.`,
+      'Run its agent as root on Linux, with ip, nsenter and unshare. Or start it with --service-discovery off.',
+    )
+  if (dns === undefined) return undefined
+  if (!dns.answers && !dns.isReached)
+    return problem(
+      'service-addresses-blocked',
+      `Programs on ${name} do not reach the addresses of services, such as ${dns.address}.`,
+      `See whether \`ip route get ${dns.address}\` names the link starling0, and whether a firewall drops the packets.`,
+    )
+  if (!dns.answers)
+    return problem(
+      'dns-blocked',
+      `The cluster's DNS on ${name} takes connections at ${dns.address}, but does not answer by UDP.`,
+      `Let its firewall pass UDP to port 53 of ${dns.address}.`,
+    )
+  if (dns.upstream) return undefined
+  return warning(
+    'dns-upstream',
+    `The DNS servers of ${name} do not answer, so its tasks find no names outside the cluster.`,
+    'Correct its /etc/resolv.conf, or let it reach the servers that are named there.',
+  )
+}
+
+function portRanges({ checkup }: Patient, name: string): Finding | undefined {
+  if (checkup?.outgoingPorts === undefined) return undefined
+  const [first, last] = checkup.taskPorts as [number, number]
+  const [from, to] = checkup.outgoingPorts as [number, number]
+  if (to < first || last < from) return undefined
+  return warning(
+    'ports-overlap',
+    `${name} gives the ports ${from} to ${to} to outgoing connections, so a task may find its own port taken.`,
+    `Add ${first}-${last} to its sysctl net.ipv4.ip_local_reserved_ports, or choose other --ports.`,
+  )
+}

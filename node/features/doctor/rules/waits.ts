@@ -1,0 +1,72 @@
+/** These rules name the jobs that wait for absent nodes. Nodes that were stopped cleanly count, too. */
+import { millisOf } from '../../../../protocol/base/id.ts'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
+import { isStrict } from '../../../../protocol/placement/job/strict.ts'
+import { majorityOf } from '../../../../protocol/placement/strict/voters.ts'
+import { named } from '../../../base/named.ts'
+import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
+import { problem, type Rule, warning } from './rule.ts'
+
+/** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
+const leaseWaitMs = 60_000
+
+export const waitRules: readonly Rule[] = [singletonWaits, absentVolumes]
+
+/** A lost quorum explains the wait of every singleton. */
+function singletonWaits(facts: Facts): Finding[] {
+  const withoutQuorum = lostQuorum(facts)
+  return withoutQuorum.length > 0 ? withoutQuorum : heldInstances(facts)
+}
+
+/** The node of an instance knows what it waits for, such as the first election or a node with an older version. */
+function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
+  const names = new Map(nodes.map((node) => [node.id, nameOf(node)]))
+  return pending
+    .filter(({ body }) => body.isStrict && body.runningSince === null && body.reason !== null)
+    .slice(0, findingsMax)
+    .map(({ member, body: { job, slot, reason, createdStamp } }) => {
+      const node = names.get(member) ?? member
+      const finding = now - millisOf(createdStamp) > leaseWaitMs ? problem : warning
+      const say = `Slot ${slot} of the job ${job} must never run twice, and has not started on ${node}: ${reason}.`
+      const todo = `Start the nodes that it waits for. \`starling why ${job}\` says more.`
+      return { ...finding('singleton-waits', say, todo), node }
+    })
+}
+
+function lostQuorum({ nodes, jobs = [] }: Facts): Finding[] {
+  const voters = nodes.filter(({ votes }) => votes)
+  const absent = voters.filter(({ state }) => !isPresent(state))
+  const [here, needed] = [voters.length - absent.length, majorityOf(voters.length)]
+  if (absent.length === 0 || here >= needed) return []
+  const names = named(absent.map(nameOf))
+  return jobs
+    .filter(({ spec, waiting, live, running }) => isStrict(spec) && (waiting > 0 || live > running))
+    .slice(0, findingsMax)
+    .map(({ id }) =>
+      problem(
+        'no-quorum',
+        `The job ${id} must never run twice, and waits for ${names}: ` +
+          `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
+        `Start ${names} again. If a node is gone for good, run \`starling nodes forget NODE\`.`,
+      ),
+    )
+}
+
+function absentVolumes({ nodes, jobs = [], volumes = [] }: Facts): Finding[] {
+  const waiting = new Map(jobs.filter((job) => job.waiting > 0).map(({ id, count }) => [id, count]))
+  const names = new Map(nodes.map((node) => [node.id, nameOf(node)]))
+  return volumes
+    .filter(({ isNodeHere, isOfNode }) => !isNodeHere && !isOfNode)
+    .filter(({ state }) => state !== 'left-behind' && state !== 'deleted')
+    .filter(({ job, slot }) => slot < (waiting.get(job) ?? 0))
+    .slice(0, findingsMax)
+    .map(({ id, job, slot, member, copiedAt }) => {
+      const node = names.get(member) ?? member
+      const otherwise =
+        copiedAt === null
+          ? 'The volume has no copy, so its data is only there.'
+          : `If it will not come back, \`starling volume recover ${id}\` continues from the newest copy.`
+      const say = `Slot ${slot} of the job ${job} waits for ${node}, which has its volume ${id}.`
+      return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node }
+    })
+}

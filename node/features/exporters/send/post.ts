@@ -1,0 +1,126 @@
+/** Sends a body to a receiver over HTTP. No redirect is followed, so a receiver cannot send the agent elsewhere. */
+import { once } from 'node:events'
+import type { Agent, IncomingMessage } from 'node:http'
+import { httpFor } from '../../../base/http.ts'
+import { version } from '../../../base/version.ts'
+import { outletLimits } from './limits.ts'
+
+type Headers = { readonly [name: string]: string }
+
+export interface Receiver {
+  readonly url: string
+  readonly headers?: Headers | undefined
+  /** These certificates in PEM are trusted instead of the usual ones. */
+  readonly ca?: string | undefined
+}
+
+/** The receiver has not taken what was sent. The message has no part of the URL, which may be a secret. */
+export class SendFailure extends Error {
+  override name = 'SendFailure'
+  /** This is undefined if there was no answer. */
+  readonly status: number | undefined
+  readonly retryAfterMs: number
+
+  constructor(message: string, status?: number, retryAfterMs = 0) {
+    super(message)
+    this.status = status
+    this.retryAfterMs = retryAfterMs
+  }
+
+  /** The receiver will never take this body, whereas a wrong password or path can be put right. */
+  get isAboutContent(): boolean {
+    return this.status === 400 || this.status === 413 || this.status === 422
+  }
+
+  static of(error: unknown): SendFailure {
+    const { name, code, message } = error as NodeJS.ErrnoException
+    const isLate = name === 'AbortError' || name === 'TimeoutError'
+    return new SendFailure(isLate ? 'it does not answer in time' : (code ?? message))
+  }
+}
+
+/** So much of a refusal goes into the log. Loki says there what it dislikes. */
+const saidLength = 200
+const answerLength = 64 * 1024
+const retryAfterMaxMs = 300_000
+/** Servers close idle connections after 5 s or later. A request that meets that moment would fail. */
+const idleMs = 4000
+
+export class Poster {
+  readonly #receiver: Receiver
+  readonly #client: ReturnType<typeof httpFor>
+  readonly #agent: Agent
+
+  constructor(receiver: Receiver) {
+    const { url, ca } = receiver
+    this.#receiver = receiver
+    this.#client = httpFor(new URL(url).protocol)
+    const options = { keepAlive: true, timeout: idleMs, proxyEnv: process.env, ...(ca && { ca }) }
+    this.#agent = new this.#client.Agent(options)
+  }
+
+  /** Resolves with undefined if the status was 2xx. Never rejects. */
+  async post(
+    body: string | Uint8Array,
+    own: Headers,
+    stop: AbortSignal,
+  ): Promise<SendFailure | undefined> {
+    const { url, headers: given } = this.#receiver
+    const headers = { 'user-agent': `starling/${version}`, ...given, ...own }
+    try {
+      return await withinTime(stop, async (signal) => {
+        const options = { method: 'POST', headers, agent: this.#agent, signal }
+        const sent = this.#client.request(url, options).on('error', () => undefined)
+        const [answer] = (await once(sent.end(body), 'response')) as [IncomingMessage]
+        return failureIn(answer, await beginningOf(answer))
+      })
+    } catch (error) {
+      return SendFailure.of(error)
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+}
+
+/** Gives the work a signal that aborts with `stop`, and when a receiver has had enough time to answer. */
+export async function withinTime<T>(
+  stop: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  stop.throwIfAborted()
+  const limit = new AbortController()
+  const abort = () => limit.abort()
+  const timer = setTimeout(abort, outletLimits.answerMs)
+  stop.addEventListener('abort', abort)
+  try {
+    return await work(limit.signal)
+  } finally {
+    clearTimeout(timer)
+    stop.removeEventListener('abort', abort)
+  }
+}
+
+async function beginningOf(answer: IncomingMessage): Promise<string> {
+  let text = ''
+  try {
+    for await (const piece of answer.setEncoding('utf8')) {
+      text += piece
+      if (text.length > answerLength) break
+    }
+  } catch {
+    // The status has said all that counts.
+  }
+  return text.slice(0, saidLength)
+}
+
+function failureIn({ statusCode: status = 0, headers }: IncomingMessage, body: string) {
+  if (status >= 200 && status < 300) return undefined
+  const asked = headers['retry-after'] ?? ''
+  const afterMs = /^[0-9]+$/.test(asked) ? Number(asked) * 1000 : Date.parse(asked) - Date.now()
+  // The pages for other statuses often repeat the path.
+  const said = status === 400 ? body.replace(/[^ -~]+/g, ' ').trim() : ''
+  const message = `it answers with status ${status}${said && `: ${said}`}`
+  return new SendFailure(message, status, Math.min(afterMs || 0, retryAfterMaxMs))
+}

@@ -1,0 +1,47 @@
+/**
+ * The one request between agents that webhooks need. An agent offers events to the one whose turn it is to send them.
+ * That one keeps those that it does not know, and answers which are settled. The same request tells the keepers
+ * what its sender has settled, so that they need not ask.
+ */
+import {
+  type Infer,
+  list,
+  natural,
+  nullable,
+  object,
+  optional,
+  text,
+} from '../../../../protocol/base/schema.ts'
+import { outletLimits } from '../send/limits.ts'
+
+const id = text({ min: 1, max: 64 })
+
+const member = text({ max: 256 })
+const ids = list(id, outletLimits.offeredEvents)
+
+export const hookEventSchema = object(
+  {
+    id,
+    at: natural,
+    first: nullable(member),
+    deathOf: optional(member),
+    excusedUntil: optional(natural),
+    body: text({ max: 16_384 }),
+  },
+  { keepUnknown: true },
+)
+
+export const offerShape = {
+  name: 'OfferedEvents',
+  schema: object(
+    { events: list(hookEventSchema, outletLimits.offeredEvents), settled: ids },
+    { keepUnknown: true },
+  ),
+}
+
+export type Offer = Infer<typeof offerShape.schema>
+
+export const settledShape = {
+  name: 'SettledEvents',
+  schema: object({ settled: ids }, { keepUnknown: true }),
+}

@@ -1,0 +1,132 @@
+/** The agent's side of its ingress. It reads the routing table, and tells its processes of each change. */
+import { isDeepStrictEqual } from 'node:util'
+import type { Backend } from '../../api/backend.ts'
+import type { Logger } from '../../base/logger.ts'
+import { localView } from '../../cluster/machine/local-view.ts'
+import { cpuMs, knowsHosts } from '../discovery/names.ts'
+import { Orders } from './certificates/orders.ts'
+import { StoredCertificates } from './certificates/stored.ts'
+import { type IngressSettings, opensPort } from './settings.ts'
+import { type RouteSource, readRoutingTable } from './table/read.ts'
+import type { RoutingTable } from './table/table.ts'
+import { Workers, type WorkersInit } from './workers.ts'
+
+export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
+  readonly backend: Backend
+  readonly settings: IngressSettings
+  readonly routeSource: RouteSource
+  readonly logger: Logger
+  /** Tasks go on when the agent stops, and so does the ingress for a while. */
+  readonly keepsTasks: boolean
+  /** Resolves when the view is there. */
+  readonly begun: Promise<void>
+}
+
+/** Changes come in groups. To read the table takes at most a tenth of the time. */
+const gatherMs = 20
+const restFactor = 10
+/** No event tells of a changed Ingress or a changed address of a node, so the digest is compared this often. */
+const lookMs = 500
+/** An agent meets the others within a second or two of its start. */
+const acquaintanceMs = 10_000
+
+export class Ingress {
+  readonly #init: IngressInit
+  readonly #workers: Workers
+  readonly #certificates: StoredCertificates
+  readonly #orders: Orders | undefined
+  readonly #closed = new AbortController()
+  #table: RoutingTable | undefined
+  #digest = ''
+  #timer: NodeJS.Timeout | undefined
+  #notBefore = 0
+  #knowsOthersBy = 0
+  #closedPorts: readonly number[] = []
+
+  constructor(init: IngressInit) {
+    const { backend, settings, logger, onTraffic } = init
+    this.#init = init
+    this.#workers = new Workers({ settings, logger, onTraffic, data: backend.directory })
+    this.#certificates = new StoredCertificates(backend)
+    const hosts = () => this.#table?.secureHosts
+    this.#orders =
+      settings.acme === undefined
+        ? undefined
+        : new Orders({ backend, logger, hosts, authority: settings.acme })
+  }
+
+  /** Rejects with an AgentError if the ingress cannot have its addresses. */
+  async open(): Promise<void> {
+    await this.#workers.open()
+    void this.#init.begun.then(() => this.#start())
+  }
+
+  /** Only the first one is told. The log has all. */
+  troubles(): readonly string[] {
+    return this.#workers
+      .troubles()
+      .slice(0, 1)
+      .map((trouble) => `the ingress: ${trouble}`)
+  }
+
+  /** Resolves when the processes have ended, unless they are to go on until the next agent comes. */
+  async close(): Promise<void> {
+    this.#closed.abort()
+    clearTimeout(this.#timer)
+    this.#orders?.stop()
+    await this.#workers.close(this.#init.keepsTasks)
+  }
+
+  #start(): void {
+    if (this.#closed.signal.aborted) return
+    const { backend } = this.#init
+    if (this.#workers.hasPredecessors) this.#knowsOthersBy = performance.now() + acquaintanceMs
+    const unsubscribe = backend.subscribe(() => this.#follow())
+    const looking = setInterval(
+      () => backend.view().digest() === this.#digest || this.#follow(),
+      lookMs,
+    )
+    this.#closed.signal.addEventListener('abort', () => {
+      unsubscribe()
+      clearInterval(looking)
+    })
+    this.#orders?.start()
+    this.#follow()
+  }
+
+  #follow(): void {
+    this.#timer ??= setTimeout(
+      () => this.#tell(),
+      Math.max(gatherMs, this.#notBefore - performance.now()),
+    )
+  }
+
+  #tell(): void {
+    this.#timer = undefined
+    const view = this.#init.backend.view()
+    // An agent that has just started takes the others for gone. Until it has met them, the earlier processes serve.
+    if (performance.now() < this.#knowsOthersBy && !knowsHosts(view)) return void this.#follow()
+    const before = cpuMs()
+    this.#digest = view.digest()
+    const table = this.#withOpenPorts(
+      readRoutingTable(localView(view), this.#init.routeSource(view)),
+    )
+    this.#table = table
+    this.#workers.tell({
+      table,
+      ...this.#certificates.read(table.secureHosts, this.#init.settings.certificate),
+    })
+    this.#notBefore = performance.now() + restFactor * (cpuMs() - before)
+  }
+
+  #withOpenPorts(table: RoutingTable): RoutingTable {
+    const isOpen = (port: number) => opensPort(this.#init.settings, port)
+    const closed = table.streams.map(({ port }) => port).filter((port) => !isOpen(port))
+    if (closed.length > 0 && !isDeepStrictEqual(closed, this.#closedPorts))
+      this.#init.logger.warn(
+        `these ports of routes stay closed, as they are not among the --ingress-ports: ${closed.join(', ')}`,
+      )
+    this.#closedPorts = closed
+    return { ...table, streams: table.streams.filter(({ port }) => isOpen(port)) }
+  }
+}

@@ -1,0 +1,133 @@
+/** The routes as people and other proxies get them. It is loaded with the first request. */
+import { takenText, wildcardOver } from '../../../protocol/routing/claims.ts'
+import type { Backend } from '../../api/backend.ts'
+import { compareKeys, type SortKey } from '../../http/page.ts'
+import { failureOf } from './certificates/orders.ts'
+import { StoredCertificates } from './certificates/stored.ts'
+import { configs, type ProxyName } from './configs/configs.ts'
+import type { Place } from './configs/parts.ts'
+import type { ShownRoute } from './routes.ts'
+import { type IngressSettings, opensPort } from './settings.ts'
+import { type Built, buildTable } from './table/build.ts'
+import { isOffer, mayWake, type Offer, type Refused } from './table/offer.ts'
+import { type RouteSource, readOffers, readRoutingTable } from './table/read.ts'
+import type { SecureHost } from './table/table.ts'
+
+type Certified = Pick<ShownRoute, 'certifiedUntil' | 'problems'>
+
+export class Overview {
+  readonly #backend: Backend
+  readonly #routeSource: RouteSource
+  readonly #settings: IngressSettings | undefined
+
+  constructor(backend: Backend, settings: IngressSettings | undefined, routeSource: RouteSource) {
+    this.#settings = settings
+    this.#backend = backend
+    this.#routeSource = routeSource
+  }
+
+  /** They are in the order of their keys. */
+  routes(): { key: SortKey; shown: ShownRoute }[] {
+    const { offers, built } = this.#read()
+    const secure = this.#certifiedHosts(built)
+    return offers
+      .map((offer, i) => ({
+        key: [offer.name, offer.kind, i],
+        shown: this.#withPort(show(offer, built, secure)),
+      }))
+      .sort((a, b) => compareKeys(a.key, b.key))
+  }
+
+  /** Returns a sentence for each fault of a host's certificate. */
+  certificateProblems(): string[] {
+    const hosts = this.#certifiedHosts(this.#read().built)
+    return [...hosts].flatMap(([host, { problems }]) => problems.map((each) => `${host}: ${each}`))
+  }
+
+  #read(): { offers: (Offer | Refused)[]; built: Built } {
+    const view = this.#backend.view()
+    const offers = readOffers(view, this.#routeSource(view))
+    return { offers, built: buildTable(offers.filter(isOffer), view.reservations()) }
+  }
+
+  #certifiedHosts({ secureHosts }: Built): Map<string, Certified> {
+    const stored = new StoredCertificates(this.#backend)
+    const wildcards = new Set(secureHosts.flatMap(({ host, secret }) => (secret ? host : [])))
+    return new Map(secureHosts.map((each) => [each.host, this.#certified(each, stored, wildcards)]))
+  }
+
+  config(proxy: ProxyName, place: Place): string {
+    const view = this.#backend.view()
+    return configs[proxy](readRoutingTable(view, this.#routeSource(view)), place)
+  }
+
+  /** An agent knows only the settings of its own ingress. */
+  #withPort(shown: ShownRoute): ShownRoute {
+    const [settings, port] = [this.#settings, shown.route?.port]
+    if (settings === undefined || port === undefined || opensPort(settings, port)) return shown
+    const open = settings.ports?.join('-') ?? 'none'
+    const problem = `the ingress of this agent keeps the port closed, as its --ingress-ports are ${open}`
+    return { ...shown, problems: [problem, ...shown.problems] }
+  }
+
+  /** A host without a certificate of its own gets that of a wildcard, or that of the agent. */
+  #fallbackOf(host: string, stored: StoredCertificates, wildcards: ReadonlySet<string>) {
+    if (this.#settings === undefined || wildcards.has(wildcardOver(host))) return undefined
+    const { certificate } = this.#settings
+    if (certificate !== undefined) return stored.in(certificate)
+    return 'it has no certificate: name a secret or ACME in the route, or give the agents --ingress-certificate'
+  }
+
+  #certified(
+    secure: SecureHost,
+    stored: StoredCertificates,
+    wildcards: ReadonlySet<string>,
+  ): Certified {
+    const { host, secret, isAcme } = secure
+    const view = this.#backend.view()
+    const found = stored.of(secure) ?? this.#fallbackOf(host, stored, wildcards)
+    const isOrdered = isAcme && secret === undefined
+    const failure = isOrdered ? failureOf(view, host) : undefined
+    const failed = failure
+      ? [
+          `the last order has failed, and the next is at ${new Date(failure.dueAt).toISOString()}: ${failure.reason}`,
+        ]
+      : []
+    const lack = isOrdered
+      ? 'it has no certificate yet: an agent with --ingress-acme orders one'
+      : found
+    if (typeof found !== 'object')
+      return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
+    const certifiedUntil = Math.max(0, found.leaf.validToDate.getTime())
+    const isFor = host === '*' || found.leaf.checkHost(host.replace('*', 'any')) !== undefined
+    const problems = [
+      ...failed,
+      ...(certifiedUntil < view.time()
+        ? ['its certificate has expired: put a new one into the secret']
+        : []),
+      ...(isFor ? [] : ['its certificate is for other hosts: put another one into the secret']),
+    ]
+    return { certifiedUntil, problems }
+  }
+}
+
+function show(
+  offer: Offer | Refused,
+  { shares }: Built,
+  secure: ReadonlyMap<string, Certified>,
+): ShownRoute {
+  const { kind, name, field } = offer
+  if (!isOffer(offer)) return { kind, name, field, healthy: 0, share: 0, problems: [offer.problem] }
+  const { route, place, service, endpoints } = offer
+  const healthy = endpoints.filter((each) => each.healthy).length
+  const shown = { kind, name, field, route, place, service, healthy, share: shares.get(offer) ?? 0 }
+  if (!shares.has(offer)) return { ...shown, problems: [takenText(place)] }
+  const { problems = [], ...certified } = (route.tls && secure.get(place)) ?? {}
+  const lack =
+    healthy === 0 && !mayWake(offer)
+      ? [
+          `no healthy instance offers the service ${service} at this port, or one of the two is misspelt`,
+        ]
+      : []
+  return { ...shown, ...certified, problems: [...lack, ...problems] }
+}

@@ -1,0 +1,33 @@
+/** Finds the rule for a request. */
+import { wildcardOver } from '../../../../protocol/routing/claims.ts'
+import type { Rule } from './table.ts'
+
+/** Returns what is there for the host itself, else for its wildcard, else for all hosts. */
+export function forHost<T>(byHost: ReadonlyMap<string, T>, host: string): T | undefined {
+  return byHost.get(host) ?? byHost.get(wildcardOver(host)) ?? byHost.get('*')
+}
+
+/**
+ * `path` has no query. If the host has rules and none fits, those of a wildcard are not tried, since they may be of
+ * another folder.
+ */
+export function findRule<R extends Rule>(
+  byHost: ReadonlyMap<string, readonly R[]>,
+  host: string,
+  path: string,
+): R | undefined {
+  return forHost(byHost, host)?.find((rule) => fits(rule, path))
+}
+
+function fits({ path: own, isExact }: Rule, path: string): boolean {
+  if (isExact || path === own) return path === own
+  return own === '/' || (path.startsWith(own) && path[own.length] === '/')
+}
+
+/** Returns the name in a `Host` header: in lower case, and without its port and a last dot. */
+export function hostIn(authority: string): string {
+  return authority.replace(/\.?(:\d*)?$/, '').toLowerCase()
+}
+
+/** An instance may resolve `/public/../admin`, and would then serve a path that no route leads to. */
+export const dotSegment = /(\/|\\|%2f|%5c)(\.|%2e){1,2}(\/|\\|%2f|%5c|;|$)/i

@@ -1,0 +1,237 @@
+/** Starts the processes of the ingress, starts them again if they end, and lets them take over from earlier ones. */
+import type { ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
+import { AgentError } from '../../base/errors.ts'
+import { LogFile } from '../../base/log-file.ts'
+import type { Logger } from '../../base/logger.ts'
+import { spawn } from '../../base/spawn.ts'
+import { within } from '../../base/within.ts'
+import type { HostPort } from '../../cluster/network/wire/address.ts'
+import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
+import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
+import type { Traffic } from '../autoscale/traffic/meters.ts'
+import type { IngressSettings } from './settings.ts'
+import { isWorker, workersOf } from './worker/find.ts'
+import {
+  beatMs,
+  type FromWorker,
+  stopMs,
+  succession,
+  type ToWorker,
+  type WorkerOptions,
+} from './worker/messages.ts'
+
+export interface WorkersInit {
+  readonly settings: IngressSettings
+  readonly data: string
+  readonly logger: Logger
+  /** It is told what each process counts. */
+  readonly onTraffic: (proxy: string, traffic: Traffic) => void
+}
+
+const program = fileURLToPath(new URL('./worker/process.ts', import.meta.url))
+/** Each takes some 70 MiB. */
+const usualCountMax = 8
+const restartMs = 1000
+const missedBeatsMax = 5
+/** If it has never listened, something has to change on the machine first. */
+const retryMs = 10_000
+/** With the file before it, that is about 700,000 requests. */
+const logFileBytes = 64 * 2 ** 20
+
+export class Workers {
+  readonly #init: WorkersInit
+  readonly #log: LogFile
+  readonly #children = new Set<ChildProcess>()
+  /** By the number of the process. It is missing until that listens or fails. */
+  readonly #troubles = new Map<number, readonly string[]>()
+  #predecessors: readonly number[] = []
+  #told: Required<ToWorker> | undefined
+  #isClosed = false
+
+  constructor(init: WorkersInit) {
+    this.#init = init
+    const onError = (err: unknown) =>
+      init.logger.warn({ err }, 'ingress.log cannot be written, so requests are not noted')
+    this.#log = new LogFile(join(init.data, 'ingress.log'), logFileBytes, onError)
+  }
+
+  /** Whether processes of an earlier agent still serve. */
+  get hasPredecessors(): boolean {
+    return this.#predecessors.length > 0
+  }
+
+  /** The processes share their ports with whoever else does that, so this looks first whether the ports are free. */
+  async open(): Promise<void> {
+    const { http, https, proxy } = this.#init.settings
+    if (proxy === 'haproxy') await requireHaproxy()
+    this.#predecessors = workersOf(this.#init.data)
+    if (this.hasPredecessors) return
+    if (http !== undefined) await requireFree(http, '--ingress')
+    if (https !== undefined) await requireFree(https, '--ingress-tls')
+  }
+
+  /** The first call starts the processes. */
+  tell(message: Required<ToWorker>): void {
+    const before = this.#told
+    if (isDeepStrictEqual(message, before)) return
+    this.#told = message
+    const { certificates, ...rest } = message
+    const news = isDeepStrictEqual(certificates, before?.certificates) ? rest : message
+    for (const child of this.#children) child.send(news, () => undefined)
+    if (before === undefined) for (let i = 0; i < this.#count; i++) this.#start(i)
+  }
+
+  troubles(): string[] {
+    return [...this.#troubles.values()].flat()
+  }
+
+  async close(keepsThem: boolean): Promise<void> {
+    this.#isClosed = true
+    const children = [...this.#children]
+    if (keepsThem) {
+      for (const child of children) leaveAlone(child)
+      return await this.#log.flushed()
+    }
+    this.#signalPredecessors('SIGTERM')
+    const ended = Promise.all(children.map((child) => once(child, 'exit')))
+    for (const child of children) child.kill()
+    await within(ended, stopMs + restartMs, () => children.map((child) => child.kill('SIGKILL')))
+    await this.#log.flushed()
+  }
+
+  get #count(): number {
+    const { proxy, processes = Math.min(availableParallelism(), usualCountMax) } =
+      this.#init.settings
+    return proxy === 'haproxy' || process.platform !== 'linux' ? 1 : processes
+  }
+
+  #start(index: number): void {
+    if (this.#isClosed) return
+    const { settings, data } = this.#init
+    const { http, https, logs, proxy } = settings
+    const haproxy = proxy === 'haproxy' ? mkdtempSync('/dev/shm/starling-ingress-') : undefined
+    const options: WorkerOptions = { data, http, https, logs, haproxy }
+    const [first, ...rest] = withoutOurFiles([
+      process.execPath,
+      '--no-warnings',
+      program,
+      JSON.stringify(options),
+    ])
+    const child = spawn(first, rest, {
+      cwd: '/',
+      detached: true,
+      env: { PATH: searchPath() },
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      // The access log is full of quotes, which JSON would have to escape.
+      serialization: 'advanced',
+    })
+    let said = ''
+    let hasListened = false
+    const note = (more: unknown) => {
+      said = `${said}${more}`.slice(-1000)
+    }
+    child.on('error', note).stderr?.on('data', note)
+    killWhenSilent(child, () => note('it hung'))
+    child.on('message', (message: FromWorker) => {
+      if (message.type === 'beat') return
+      if (message.type === 'log') return void this.#log.add(message.lines)
+      if (message.type === 'traffic')
+        return this.#init.onTraffic(`ingress ${index}`, message.traffic)
+      hasListened = true
+      this.#setTroubles(index, message.troubles)
+      if (this.#troubles.size === this.#count) this.#signalPredecessors(succession)
+    })
+    child.once('close', (code, signal) => {
+      this.#children.delete(child)
+      if (haproxy !== undefined) clearAway(child, haproxy)
+      if (this.#isClosed) return
+      this.#setTroubles(index, [
+        `a process has ended, and is started again: ${said.trim() || signal || code}`,
+      ])
+      setTimeout(() => this.#start(index), hasListened ? restartMs : retryMs).unref()
+    })
+    this.#children.add(child)
+    if (child.connected) child.send(this.#told!, () => undefined)
+  }
+
+  #setTroubles(index: number, troubles: readonly string[]): void {
+    const known = this.troubles()
+    for (const trouble of troubles)
+      if (!known.includes(trouble)) this.#init.logger.warn(`the ingress: ${trouble}`)
+    this.#troubles.set(index, troubles)
+  }
+
+  #signalPredecessors(signal: NodeJS.Signals): void {
+    for (const pid of this.#predecessors) if (isWorker(pid, this.#init.data)) send(pid, signal)
+    this.#predecessors = []
+  }
+}
+
+/**
+ * The kernel goes on giving connections to a process that hangs. Beats are counted and not timed, so a machine or an
+ * agent that stands still kills nothing.
+ */
+function killWhenSilent(child: ChildProcess, onKill: () => void): void {
+  let missed: number | undefined
+  const timer = setInterval(() => {
+    if (missed === undefined || ++missed <= missedBeatsMax) return
+    onKill()
+    child.kill('SIGKILL')
+  }, beatMs).unref()
+  child.on('message', () => {
+    missed = 0
+  })
+  child.once('disconnect', () => clearInterval(timer))
+}
+
+function searchPath(): string {
+  return `${process.env.PATH ?? defaultPath}:/usr/local/sbin:/usr/sbin`
+}
+
+export function requireHaproxy(): Promise<void> {
+  return requireProgram('haproxy', searchPath(), '/').catch(() => {
+    throw new AgentError(
+      'setting-invalid',
+      '--ingress-proxy: there is no program haproxy; install HAProxy 2.6 or later',
+    )
+  })
+}
+
+async function requireFree({ host, port }: HostPort, flag: string): Promise<void> {
+  const server = createServer((socket) => socket.destroy())
+  await once(server.listen(port, host), 'listening').catch((error) => {
+    const code = error.code === 'EADDRINUSE' ? 'address-in-use' : 'address-unusable'
+    throw new AgentError(
+      code,
+      `the ingress cannot listen on ${host}:${port} (${error.code}); name another address with ${flag}`,
+    )
+  })
+  await once(server.close(), 'close')
+}
+
+function leaveAlone(child: ChildProcess): void {
+  child.stderr?.destroy()
+  if (child.connected) child.disconnect()
+  child.unref()
+}
+
+/** A process that was killed has left its HAProxy, which is in its group. */
+function clearAway({ pid }: ChildProcess, directory: string): void {
+  if (pid !== undefined) send(-pid, 'SIGKILL')
+  rmSync(directory, { recursive: true, force: true })
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(pid, signal)
+  } catch {
+    // It has ended already.
+  }
+}

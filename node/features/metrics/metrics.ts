@@ -1,0 +1,193 @@
+/**
+ * The metrics for Prometheus. Most are read only when they are asked for, from counters that other parts keep and
+ * from the view of the cluster. Only notifications are counted here.
+ */
+
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import type { Notification } from '../../../protocol/contract/effect.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
+import { metricLimits } from '../../base/limits.ts'
+import { version } from '../../base/version.ts'
+import type { Driver } from '../../cluster/driver.ts'
+import type { Network } from '../../cluster/network/network.ts'
+import type { JournalCounters } from '../../cluster/storage/journal.ts'
+import {
+  type ReadStats,
+  readUsage,
+  runningTasks,
+  type TaskUse,
+} from '../../tasks/usage/own-usage.ts'
+import type { Outlet } from '../exporters/send/tally.ts'
+import { EventLoopLag } from './event-loop.ts'
+import { Families } from './families.ts'
+import { quotaRatios } from './job-figures.ts'
+
+export interface MetricSources {
+  readonly driver: Driver
+  readonly network: Pick<Network, 'counters'>
+  readonly journal: { readonly counters: JournalCounters; readonly isHung: boolean }
+  readonly read: ReadStats
+  view(): ClusterView
+}
+
+type Samples = () => number | { readonly [label: string]: number }
+
+/** The usual 10 ms wake the process a hundred times a second, which was half of the CPU time of an idle agent. */
+const lagPeriodMs = 1000
+const neverMs = 2 ** 31 - 1
+
+export class Metrics {
+  readonly #registry = new Registry()
+  readonly #notifications: Counter
+  readonly #preemptions: Counter
+  readonly #sources: MetricSources
+  readonly #families: Families
+  readonly #lag: EventLoopLag
+
+  constructor(sources: MetricSources) {
+    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: neverMs })
+    this.#lag = new EventLoopLag(this.#registry, lagPeriodMs)
+    this.#notifications = new Counter({
+      name: 'starling_notifications_total',
+      help: 'Notifications of the core, by type',
+      labelNames: ['type'],
+      registers: [this.#registry],
+    })
+    this.#preemptions = new Counter({
+      name: 'starling_preemptions_total',
+      help: 'Instances that this node has stopped to make room for others',
+      registers: [this.#registry],
+    })
+    this.#sources = sources
+    this.#families = new Families(this.#registry)
+    this.#addDriver(sources)
+    this.#addNetwork(sources)
+    this.#addCluster(sources)
+  }
+
+  count(notification: Notification): void {
+    this.#notifications.inc({ type: notification.type })
+    if (notification.type !== 'allocation-changed' || !isPreemption(notification)) return
+    if (notification.member === this.#sources.view().self) this.#preemptions.inc()
+  }
+
+  /** What the tasks of this node do is counted from now on. The view has to know already what the journal has told. */
+  begin(): void {
+    this.#families.begin(this.#sources.view())
+  }
+
+  /**
+   * Counts what the tasks have done since the look before. This is needed also while nobody asks, because the records
+   * of what has ended are forgotten.
+   */
+  look(uses: readonly TaskUse[]): void {
+    this.#families.look(this.#sources.view(), uses)
+  }
+
+  async text(): Promise<string> {
+    const { view, read } = this.#sources
+    const uses = await readUsage(runningTasks(view()).slice(0, metricLimits.tasks), read)
+    this.look(uses)
+    this.#families.fill(view(), uses)
+    this.#lag.fill()
+    return await this.#registry.metrics()
+  }
+
+  /** An agent without outlets has none of these figures. */
+  addOutlets(outlets: readonly Outlet[]): void {
+    const each = (read: (outlet: Outlet) => number) => () =>
+      Object.fromEntries(outlets.map((outlet) => [outlet.tally.name, read(outlet)]))
+    const [sent, dropped] = [each(({ tally }) => tally.sent), each(({ tally }) => tally.dropped)]
+    const [waiting, failures] = [each((of) => of.waiting), each(({ tally }) => tally.failures)]
+    this.#total('outlet_sent', 'Events, lines or spans that a receiver has taken', sent, 'outlet')
+    this.#total('outlet_dropped', 'Those that were given up', dropped, 'outlet')
+    this.#gauge('outlet_waiting', 'Those that this agent holds', waiting, 'outlet')
+    this.#gauge('outlet_failures', 'Attempts that have failed in a row', failures, 'outlet')
+  }
+
+  #addDriver({ driver, journal }: MetricSources): void {
+    const { counters } = driver
+    this.#total('steps', 'Events that the core has handled', () => counters.steps)
+    this.#total('effects', 'Effects that the core has asked for', () => counters.effects)
+    this.#total('busy_seconds', 'Time in the core and its effects', () => counters.busySeconds)
+    this.#total('late_ticks', 'Timers that fired late', () => counters.lateTicks)
+    this.#total('overloaded', 'Events refused by a full queue', () => counters.overloaded)
+    this.#gauge('queued_events', 'Events that wait for the core', () => driver.queued)
+    this.#gauge('pending_requests', 'Local writes without an answer', () => driver.pendingRequests)
+    this.#total('persist_batches', 'Fsyncs of the journal', () => journal.counters.batches)
+    this.#total('persist_writes', 'Records written', () => journal.counters.writes)
+    this.#total('persist_failures', 'Batches that failed', () => journal.counters.failures)
+    this.#total('persist_seconds', 'Time in fsyncs', () => journal.counters.seconds)
+    this.#gauge('build_info', 'The version', () => ({ [version]: 1 }), 'version')
+  }
+
+  #addNetwork({ network }: MetricSources): void {
+    const read = () => network.counters()
+    this.#gauge('links', 'Members that are linked', () => read().links)
+    this.#total('messages_sent', 'Direct messages sent', () => read().sent)
+    this.#total('messages_received', 'Direct messages received', () => read().received)
+    this.#total('message_bytes_sent', 'Message bytes sent', () => read().bytesSent)
+    this.#total('message_bytes_received', 'Message bytes received', () => read().bytesReceived)
+    this.#total('gossip_published', 'Broadcasts of this node', () => read().published)
+    this.#total('gossip_published_copies', 'Copies to neighbours', () => read().publishedCopies)
+    this.#total('gossip_received', 'Broadcasts of others received', () => read().gossipReceived)
+    this.#total('network_dropped', 'Dropped by the network', () => read().dropped, 'reason')
+  }
+
+  #addCluster({ view, journal }: MetricSources): void {
+    const counts = () => view().counts()
+    this.#gauge('members', 'Members as this node sees them', () => counts().members, 'state')
+    this.#gauge('records', 'Records of the replicated state', () => counts().records)
+    this.#gauge('replica_apart_seconds', 'Since a neighbour last held the same records', () =>
+      // Not longer than the agent has run, if it has never been in agreement.
+      Math.min(process.uptime(), view().apartMs() / 1000),
+    )
+    this.#gauge('tombstones', 'Tombstones among the records', () => counts().tombstones)
+    this.#gauge('jobs', 'Jobs in the cluster', () => counts().jobs)
+    this.#gauge('allocations', 'On this node', () => allocationsByState(view()), 'state')
+    const quotas = () => quotaRatios(view())
+    this.#gauge('quota_used_ratio', 'How full the fullest limit of a folder is', quotas, 'folder')
+    this.#total('rejections', 'Messages refused', () => counts().rejections, 'reason')
+    this.#gauge('storage_failed', '1 while the disk refuses writes or hangs', () =>
+      counts().storageFailed || journal.isHung ? 1 : 0,
+    )
+  }
+
+  #gauge(name: string, help: string, samples: Samples, label?: string): void {
+    const gauge: Gauge = new Gauge({
+      ...this.#definition(`starling_${name}`, help, label),
+      collect: () => {
+        gauge.reset()
+        for (const { labels, amount } of labelled(samples(), label)) gauge.set(labels, amount)
+      },
+    })
+  }
+
+  /** A counter whose value another part keeps. */
+  #total(name: string, help: string, samples: Samples, label?: string): void {
+    const counter: Counter = new Counter({
+      ...this.#definition(`starling_${name}_total`, help, label),
+      collect: () => {
+        counter.reset()
+        for (const { labels, amount } of labelled(samples(), label)) counter.inc(labels, amount)
+      },
+    })
+  }
+
+  #definition(name: string, help: string, label: string | undefined) {
+    return { name, help, labelNames: label ? [label] : [], registers: [this.#registry] }
+  }
+}
+
+function labelled(samples: ReturnType<Samples>, label = '') {
+  if (typeof samples === 'number') return [{ labels: {}, amount: samples }]
+  return Object.entries(samples).map(([value, amount]) => ({ labels: { [label]: value }, amount }))
+}
+
+function allocationsByState(view: ClusterView): { [state: string]: number } {
+  const counts: { [state: string]: number } = {}
+  for (const { state } of view.allocations({ member: view.self }))
+    counts[state] = (counts[state] ?? 0) + 1
+  return counts
+}

@@ -1,0 +1,124 @@
+/**
+ * What it takes to install a package, or to upgrade it: the jobs that are submitted, and those that are deleted. Both
+ * the command line and the API plan it here. Nothing is changed.
+ */
+import { idProblem } from '../../../protocol/records/job/job-id.ts'
+import { installationOf, type Labels, optionsIn } from './labels.ts'
+import { type Package, PackageFailure } from './package.ts'
+import { type Rendered, render } from './render.ts'
+import { readOption, type Values } from './values.ts'
+
+export interface Order {
+  /** The id of the first job. */
+  readonly name: string
+  /** The options that somebody has set. */
+  readonly given: Values
+  readonly isUpgrade: boolean
+}
+
+interface PresentJob {
+  readonly id: string
+  readonly spec: { readonly labels: Labels }
+}
+
+export interface Installing extends Rendered {
+  /** The jobs of the version before that this one has no more. */
+  readonly dropped: readonly string[]
+  /** The options of a new installation that are those of the one before it, and not the usual ones. */
+  readonly kept: Values
+  /** The options that an upgrade changes, with the values that they had. */
+  readonly replaced: Values
+}
+
+/**
+ * `present` are all jobs of the cluster, and `stopped` is the one that had the name before. Throws a PackageFailure
+ * that says what to do.
+ */
+export function planInstallation(
+  found: Package,
+  { name, given, isUpgrade }: Order,
+  present: readonly PresentJob[],
+  stopped?: PresentJob,
+): Installing {
+  const problem = idProblem(name)
+  if (problem !== undefined) throw new PackageFailure(problem)
+  const before = present.filter(({ id, spec }) => installationOf(id, spec.labels)?.name === name)
+  requireFitting(found, name, isUpgrade, before)
+  const wasSame = installationOf(name, stopped?.spec.labels ?? {})?.package === found.package
+  const earlier = earlierOptions(found, isUpgrade || !wasSame ? before : [stopped!])
+  const all = { ...earlier, ...given }
+  const rendered = render(found, name, all)
+  const replaced = Object.fromEntries(
+    Object.entries(earlier).filter(([option, value]) => isUpgrade && all[option] !== value),
+  )
+  requireChangeable(found, replaced)
+  const own = before.map(({ id }) => id)
+  const wanted = rendered.jobs.map(({ id }) => String(id))
+  const foreign = present.find(({ id }) => wanted.includes(id) && !own.includes(id))
+  if (foreign !== undefined)
+    throw new PackageFailure(
+      `there is another job ${foreign.id}; choose another name, by --as NAME`,
+    )
+  const dropped = own.filter((id) => !wanted.includes(id))
+  const jobs = isUpgrade
+    ? keepCounts(rendered.jobs, render(withoutNamedCounts(found, given), name, earlier).jobs)
+    : rendered.jobs
+  const isKept = ([option, value]: [string, unknown]) =>
+    !isUpgrade && !Object.hasOwn(given, option) && value !== found.options[option]!.default
+  const kept = Object.fromEntries(Object.entries(earlier).filter(isKept))
+  return { ...rendered, jobs, dropped, kept, replaced }
+}
+
+function requireFitting(
+  found: Package,
+  name: string,
+  isUpgrade: boolean,
+  [first]: readonly PresentJob[],
+): void {
+  const other = first && installationOf(first.id, first.spec.labels)?.package
+  if (other !== undefined && other !== found.package)
+    throw new PackageFailure(`${name} is the package ${other}, and not ${found.package}`)
+  if (first === undefined && isUpgrade)
+    throw new PackageFailure(`${name} is not installed; leave out --upgrade to install it`)
+  if (first !== undefined && !isUpgrade)
+    throw new PackageFailure(
+      `${name} is installed already: --upgrade changes it, and --as NAME installs another one`,
+    )
+}
+
+function requireChangeable({ options }: Package, replaced: Values): void {
+  for (const option of Object.keys(replaced)) {
+    const { fixed } = options[option]!
+    if (fixed !== undefined)
+      throw new PackageFailure(`an upgrade cannot change the option ${option}: ${fixed}`)
+  }
+}
+
+/** Without those that the package has lost since. */
+function earlierOptions(found: Package, [first]: readonly PresentJob[]): Values {
+  const written = first === undefined ? {} : optionsIn(first.spec.labels)
+  const known = Object.entries(written).filter(([option]) => Object.hasOwn(found.options, option))
+  return Object.fromEntries(
+    known.map(([option, text]) => [option, readOption(found, option, text)]),
+  )
+}
+
+/** Whoever names the option of a count wants that count, even if the option has had that value all along. */
+function withoutNamedCounts(found: Package, given: Values): Package {
+  const named = Object.keys(given).map((option) => `{package.${option}}`)
+  const isNamed = (job: unknown) => named.includes(String((job as { count?: unknown }).count))
+  return { ...found, jobs: found.jobs.filter((job) => !isNamed(job)) }
+}
+
+/**
+ * Leaves out each count that the options set now do not change. A job that is submitted without one keeps what it has,
+ * which somebody may have set by `starling scale`.
+ */
+function keepCounts(jobs: Rendered['jobs'], unchanged: Rendered['jobs']): Rendered['jobs'] {
+  return jobs.map((job) => {
+    const same = unchanged.find(({ id }) => id === job.id)
+    if (same === undefined || same.count !== job.count) return job
+    const { count: _, ...others } = job
+    return others
+  })
+}

@@ -1,0 +1,110 @@
+/**
+ * A package: a YAML file with options, from which jobs are made. Its values are filled in as data. They are never put
+ * into a text that is parsed afterwards, so no value can change what the package is.
+ */
+import {
+  anything,
+  check,
+  dictionary,
+  type Infer,
+  integer,
+  list,
+  literal,
+  object,
+  optional,
+  refine,
+  text,
+  withDefault,
+} from '../../../protocol/base/schema.ts'
+import { parseYaml } from '../../http/yaml.ts'
+
+const sentence = text({ min: 1, max: 1000 })
+const nameOfOption = /^[a-z][A-Za-z0-9]{0,31}$/
+const value = anything()
+
+export const optionShape = object({
+  description: sentence,
+  type: literal('integer', 'text', 'boolean'),
+  default: value,
+  /** For integers: the least and the greatest that make sense. */
+  min: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  max: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  /** For texts: a regular expression that has to match the whole value. */
+  pattern: optional(text({ min: 1, max: 200 })),
+  /** With this, no upgrade may change the option. It says what to do instead. */
+  fixed: optional(sentence),
+  /** Another option. Whoever gives this one a value other than 0, false or an empty text has to give that one, too. */
+  needs: optional(text({ min: 1, max: 32 })),
+})
+
+const optionSchema = refine(optionShape, (option, path, complain) => {
+  const problem = valueProblem(option, option.default)
+  if (problem !== undefined) complain(`${path}.default`, problem)
+})
+
+const packageSchema = object({
+  package: text({ min: 1, max: 63, pattern: /^[a-z][a-z0-9-]*$/, hint: 'must be a DNS label' }),
+  version: text({ min: 1, max: 63 }),
+  description: sentence,
+  licence: optional(text({ max: 200 })),
+  options: withDefault(dictionary(optionSchema, 64, nameOfOption), {}),
+  /** What is computed from the options, see values.ts. */
+  values: withDefault(dictionary(value, 64, nameOfOption), {}),
+  /** Secrets with a random value that are set before the jobs, unless they are there. */
+  secrets: withDefault(list(text({ min: 1, max: 200 }), 16), []),
+  jobs: list(value, 32, 1),
+  /** What a person reads once all of it is up. */
+  ready: optional(text({ min: 1, max: 4000 })),
+})
+
+export type Package = Infer<typeof packageSchema>
+export type PackageOption = Infer<typeof optionSchema>
+export type OptionValue = number | string | boolean
+
+/** What is wrong with a package, or with what somebody has asked of it. */
+export class PackageFailure extends Error {
+  override name = 'PackageFailure'
+}
+
+export function readPackage(source: string, written: string): Package {
+  return checkPackage(source, yamlOf(source, written))
+}
+
+export function checkPackage(source: string, given: unknown): Package {
+  const checked = check(packageSchema, given)
+  if (checked.ok) return checked.value
+  const issues = checked.issues.map(({ path, message }) => `${path} ${message}`)
+  throw new PackageFailure(`${source} is no package: ${issues.slice(0, 5).join('; ')}`)
+}
+
+function yamlOf(source: string, written: string): unknown {
+  try {
+    return parseYaml(written)
+  } catch (error) {
+    throw new PackageFailure(`${source} is no package: ${(error as Error).message}`)
+  }
+}
+
+/** Returns why the option cannot have the value, or undefined if it can. */
+export function valueProblem(
+  option: Omit<PackageOption, 'description' | 'default'>,
+  given: unknown,
+): string | undefined {
+  const { type, pattern, min = 0, max = Number.MAX_SAFE_INTEGER } = option
+  if (type === 'boolean') return typeof given === 'boolean' ? undefined : 'must be true or false'
+  if (type === 'text')
+    return typeof given === 'string' ? patternProblem(given, pattern) : 'must be a text'
+  const isInRange = Number.isSafeInteger(given) && Number(given) >= min && Number(given) <= max
+  if (isInRange) return undefined
+  const limit = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
+  return `must be a whole number ${limit}`
+}
+
+function patternProblem(given: string, pattern: string | undefined): string | undefined {
+  if (pattern === undefined) return undefined
+  try {
+    return new RegExp(`^(?:${pattern})$`).test(given) ? undefined : `must match ${pattern}`
+  } catch {
+    return `cannot be checked, because the pattern ${pattern} is no regular expression`
+  }
+}

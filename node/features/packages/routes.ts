@@ -1,0 +1,120 @@
+/** The packages that come with Starling, and what it takes to install one. Clients submit the jobs by themselves. */
+
+import {
+  anything,
+  boolean,
+  dictionary,
+  list,
+  object,
+  optional,
+  type Schema,
+  text,
+  withDefault,
+} from '../../../protocol/base/schema.ts'
+import { viewFor } from '../../api/auth/visible.ts'
+import type { Backend } from '../../api/backend.ts'
+import { anyText } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
+import { listOf, page } from '../../http/page.ts'
+import { paging } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route, type Shape } from '../../http/route.ts'
+import { planInstallation } from './installation.ts'
+import { type OptionValue, optionShape, type Package, PackageFailure } from './package.ts'
+import { findOwnPackage, listPackages } from './sources.ts'
+
+const packageShape: Shape = {
+  name: 'Package',
+  schema: object({
+    package: anyText,
+    version: anyText,
+    description: anyText,
+    licence: optional(anyText),
+    options: dictionary(optionShape, 64),
+  }),
+}
+
+/** A package without its jobs. */
+export type ListedPackage = Pick<
+  Package,
+  'package' | 'version' | 'description' | 'licence' | 'options'
+>
+
+const orderSchema = object({
+  /** The id of its first job. @default the name of the package */
+  name: optional(text({ min: 1, max: 200 })),
+  options: withDefault(dictionary(anything() as Schema<OptionValue>, 64), {}),
+  /** Whether it changes what is installed. Options that are left out stay as they are then. */
+  upgrade: withDefault(boolean(), false),
+})
+const orderShape: Shape = { name: 'PackageOrder', schema: orderSchema }
+
+const installingShape: Shape = {
+  name: 'PackagePlan',
+  schema: object({
+    /** The jobs to submit, in this order. */
+    jobs: list(anything(), 32),
+    /** The secrets to set before, each with a random value. Those that are there are left out. */
+    secrets: list(anyText, 16),
+    /** The jobs of the version before that this one has no more. */
+    dropped: list(anyText, 100_000),
+    /** What a person reads once all of it is up. */
+    ready: optional(anyText),
+  }),
+}
+
+export interface PackagePlan {
+  readonly jobs: readonly { readonly id: string }[]
+  readonly secrets: readonly string[]
+  readonly dropped: readonly string[]
+  readonly ready?: string
+}
+
+const problem = { shape: problemShape }
+
+export function packageRoutes(backend: Backend): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/packages',
+      summary: 'List the packages of the catalog, with their options',
+      query: paging,
+      answers: { 200: { shape: listOf(packageShape) } },
+      async handle({ query }) {
+        return page(await listPackages(), (each) => [each.package], query, toListed)
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/packages/:name/plan',
+      summary: 'Render the jobs of a package with these options (dry run)',
+      body: orderShape,
+      bodyIsOptional: true,
+      answers: { 200: { shape: installingShape }, 400: problem, 404: problem, 422: problem },
+      async handle({ params, body, request }) {
+        const order = checkBody('order', orderSchema, body ?? {})
+        const found = await findOwnPackage(params.name!).catch(explain('not-found'))
+        const { name = found.package, options: given, upgrade: isUpgrade } = order
+        try {
+          const view = viewFor(backend, request)
+          const order = { name, given, isUpgrade }
+          const { kept: _, replaced: __, ...planned } = planInstallation(found, order, view.jobs())
+          const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)
+          return { ...planned, secrets }
+        } catch (error) {
+          return explain('invalid')(error)
+        }
+      },
+    }),
+  ]
+}
+
+function toListed({ package: name, version, description, licence, options }: Package) {
+  return { package: name, version, description, ...(licence && { licence }), options }
+}
+
+function explain(code: 'not-found' | 'invalid'): (error: unknown) => never {
+  return (error) => {
+    throw error instanceof PackageFailure ? new RequestProblem(code, error.message) : error
+  }
+}

@@ -1,0 +1,104 @@
+/** Where packages come from: those that come with Starling, a file or a directory, or a URL. */
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { nearest } from '../../../protocol/base/nearest.ts'
+import { type Package, PackageFailure, readPackage } from './package.ts'
+
+const ownDirectory = fileURLToPath(new URL('./catalog/', import.meta.url))
+const isPackageFile = /\.ya?ml$/
+/** A package with 1,000 artifacts has some 200 KB. */
+const bytesMax = 1024 * 1024
+const answerMs = 30_000
+
+/** Returns the packages in the order of their names. */
+export async function listPackages(): Promise<Package[]> {
+  return await Promise.all([...(await ownPackages()).values()].map(readFrom))
+}
+
+/** The paths of those that come with Starling, by their names. */
+async function ownPackages(): Promise<Map<string, string>> {
+  const entries = (await readdir(ownDirectory)).sort()
+  return new Map(
+    entries.map((entry) => [entry.replace(isPackageFile, ''), join(ownDirectory, entry)]),
+  )
+}
+
+/** `where` is the name of a package that comes with Starling, the path of a file, or a URL. */
+export async function findPackage(where: string): Promise<Package> {
+  if (/^https?:\/\//.test(where)) {
+    const found = readPackage(where, await download(where))
+    return await withFiles(found, (name) => download(new URL(name, where).href))
+  }
+  if (where.includes('/') || isPackageFile.test(where)) return await readFrom(where)
+  return await findOwnPackage(where).catch(async (error: Error) => {
+    const file = await fileNamedAs(where)
+    if (file === undefined) throw error
+    throw new PackageFailure(
+      `no package ${where} comes with Starling; for the one here write ./${file}`,
+    )
+  })
+}
+
+/** Somebody may have meant a file or a directory here, and have left out that it is one. */
+async function fileNamedAs(name: string): Promise<string | undefined> {
+  for (const [file, isThere] of [
+    [`${name}.yaml`, `${name}.yaml`],
+    [`${name}.yml`, `${name}.yml`],
+    [name, join(name, 'package.yaml')],
+  ] as const)
+    if ((await stat(isThere).catch(() => undefined))?.isFile()) return file
+  return undefined
+}
+
+/** One that comes with Starling. */
+export async function findOwnPackage(name: string): Promise<Package> {
+  const known = await ownPackages()
+  const path = known.get(name)
+  if (path !== undefined) return await readFrom(path)
+  const names = [...known.keys()]
+  throw new PackageFailure(
+    `no package ${name} comes with Starling; did you mean ${nearest(name, names)}? There are ` +
+      `${names.join(', ')}. A path with a / is a file of your own`,
+  )
+}
+
+/** A package with files beside it is named by its directory. */
+export async function packageFileOf(path: string): Promise<string> {
+  const isDirectory = (await stat(path).catch(() => undefined))?.isDirectory()
+  return isDirectory ? join(path, 'package.yaml') : path
+}
+
+async function readFrom(path: string): Promise<Package> {
+  const file = await packageFileOf(path)
+  const found = readPackage(file, await readText(file))
+  return await withFiles(found, (name) => readText(join(dirname(file), name)))
+}
+
+async function readText(file: string): Promise<string> {
+  return await readFile(file, 'utf8').catch((error: Error) => {
+    throw new PackageFailure(`${file} cannot be read: ${error.message}`)
+  })
+}
+
+/** A value that is `{ file: NAME }` becomes the text of the file of that name beside the package. */
+async function withFiles(found: Package, read: (name: string) => Promise<string>) {
+  const values = Object.entries(found.values).map(async ([name, value]) => {
+    const { file } = Object(value) as { file?: unknown }
+    if (file === undefined) return [name, value] as const
+    if (typeof file !== 'string' || !/^\w[\w.-]*$/.test(file))
+      throw new PackageFailure(`the value ${name} has to name a file beside the package`)
+    return [name, { text: await read(file) }] as const
+  })
+  return { ...found, values: Object.fromEntries(await Promise.all(values)) }
+}
+
+async function download(url: string): Promise<string> {
+  const answer = await fetch(url, { signal: AbortSignal.timeout(answerMs) }).catch((error) => {
+    throw new PackageFailure(`${url} cannot be reached: ${error.cause?.message ?? error.message}`)
+  })
+  if (!answer.ok) throw new PackageFailure(`${url} answers ${answer.status} ${answer.statusText}`)
+  const written = await answer.text()
+  if (written.length > bytesMax) throw new PackageFailure(`${url} is too large for a package`)
+  return written
+}

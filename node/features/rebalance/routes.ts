@@ -1,0 +1,121 @@
+/** These routes plan, begin, show and cancel a rebalance, and let the cluster rebalance by itself. */
+import type { Infer } from '../../../protocol/base/schema.ts'
+import type { Command } from '../../../protocol/contract/request.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import {
+  type Move,
+  optionsSchema,
+  type RebalanceOptions,
+} from '../../../protocol/records/rebalance.ts'
+import type { Backend } from '../../api/backend.ts'
+import { findAllocation, findNode, nodeName, noJob } from '../../api/find.ts'
+import { toWritten } from '../../api/shapes.ts'
+import { checkBody } from '../../http/body.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route } from '../../http/route.ts'
+import { planSchema, policySchema, statusSchema, toPlan, toStatus, wishSchema } from './shapes.ts'
+
+type Source = Pick<Backend, 'view' | 'request'>
+
+const problem = { shape: problemShape }
+const status = { shape: { name: 'Rebalance', schema: statusSchema } }
+
+export function rebalanceRoutes(backend: Source): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path: '/v1/rebalance',
+      summary: 'Get the progress of the latest rebalance, and the automatic settings',
+      answers: { 200: status },
+      handle: () => toStatus(backend.view()),
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/rebalance/plan',
+      summary: 'List the moves of a rebalance (dry run)',
+      body: { name: 'RebalanceOptions', schema: optionsSchema },
+      bodyIsOptional: true,
+      answers: {
+        200: { shape: { name: 'RebalancePlan', schema: planSchema } },
+        ...{ 404: problem, 422: problem },
+      },
+      handle({ body }) {
+        const view = backend.view()
+        return toPlan(planOf(checkBody('rebalance', optionsSchema, body ?? {}), view), view)
+      },
+    }),
+    route({
+      method: 'POST',
+      path: '/v1/rebalance',
+      summary: 'Start a rebalance. `rebalance` is null if nothing has to move',
+      body: { name: 'RebalanceWish', schema: wishSchema },
+      bodyIsOptional: true,
+      answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
+      handle: ({ body }) => begin(backend, checkBody('rebalance', wishSchema, body ?? {})),
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/rebalance',
+      summary: 'Cancel the rebalance. Moves in progress are completed',
+      answers: { 200: status, 404: problem, 503: problem },
+      handle: () => write(backend, { type: 'cancel-rebalance', copies: null }),
+    }),
+    ...automaticRoutes(backend),
+  ]
+}
+
+function automaticRoutes(backend: Source): Route[] {
+  const automate = { type: 'automate-rebalance', copies: null } as const
+  return [
+    route({
+      method: 'PUT',
+      path: '/v1/rebalance/automatic',
+      summary: 'Enable automatic rebalancing with these options',
+      body: { name: 'AutomaticRebalance', schema: policySchema },
+      bodyIsOptional: true,
+      answers: { 200: status, 422: problem, 503: problem },
+      handle: ({ body }) =>
+        write(backend, { ...automate, policy: checkBody('rebalance', policySchema, body ?? {}) }),
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/rebalance/automatic',
+      summary: 'Disable automatic rebalancing',
+      answers: { 200: status, 503: problem },
+      handle: () => write(backend, { ...automate, policy: null }),
+    }),
+  ]
+}
+
+/** A name that is misspelt must not look like a job that is in balance. */
+function planOf(options: RebalanceOptions, view: ClusterView) {
+  for (const name of options.jobs ?? []) {
+    if (!name.endsWith('/') && view.job(name) === undefined) throw noJob(view, name)
+    if (!view.jobIds().some((id) => id.startsWith(name)))
+      throw new RequestProblem('not-found', `no job is in the folder ${name}`)
+  }
+  return view.planRebalance(options)
+}
+
+async function begin(backend: Source, { moves: wished, ...options }: Infer<typeof wishSchema>) {
+  const view = backend.view()
+  if (wished !== undefined && wished.length > (options.maxMoves ?? wished.length))
+    throw new RequestProblem('invalid', 'there are more moves than maxMoves allows')
+  const moves = wished?.map((move) => moveOf(move, view)) ?? planOf(options, view).moves
+  if (moves.length === 0) return { ...toStatus(view), rebalance: null }
+  return await write(backend, { type: 'begin-rebalance', moves, options, copies: null })
+}
+
+function moveOf(wish: Pick<Move, 'allocation' | 'to' | 'aim'>, view: ClusterView): Move {
+  const { allocation, aim } = wish
+  const { member, body } = findAllocation(view, allocation)
+  const to = view.memberState(wish.to) === undefined ? findNode(view, wish.to).id : wish.to
+  const from = nodeName(view, member)
+  if (to === member) throw new RequestProblem('invalid', `${allocation} is on ${from} already`)
+  return { job: body.job, slot: body.slot, allocation, from, to, aim }
+}
+
+async function write(backend: Source, command: Command) {
+  toWritten(await backend.request(command))
+  return toStatus(backend.view())
+}

@@ -1,0 +1,31 @@
+/** The command line and the console say the same about a rebalance. */
+import type { RebalancePolicy } from '../../../protocol/records/rebalance.ts'
+import { named } from '../../base/named.ts'
+import type { Plan } from './shapes.ts'
+
+export const aimWords = { spread: 'spread', affinity: 'affinity', load: 'even load' } as const
+
+export function planSentence({ moves, instances, parallel, load }: Plan): string {
+  if (moves.length === 0) return `No move would make the cluster more even. Its load is ${load} %.`
+  const move = moves.length === 1 ? 'moves' : 'move'
+  const moving = `${moves.length} of ${instances} instances ${move}, at most ${parallel} at a time`
+  return `${moving}. The cluster's load is ${load} %.`
+}
+
+export function stayingSentence({ instances, jobs, reason }: Plan['staying'][number]): string {
+  const [which, stay] = instances === 1 ? ['instance', 'stays'] : ['instances', 'stay']
+  return `${instances} ${which} of ${named(jobs)} ${stay}: ${reason}.`
+}
+
+export const partialSentence = 'A limit has ended the plan, so another rebalance may find more.'
+
+export function automaticSentence(policy: RebalancePolicy | null): string {
+  if (policy === null) return 'The cluster does not rebalance by itself.'
+  return `The cluster rebalances by itself: it looks every ${policy.every}, and makes at most ${policy.maxMoves} moves.`
+}
+
+/** The fields are those of the event `rebalance-changed`. The sentence goes on from its subject. */
+export function eventWords({ state, moves, done }: { readonly [field: string]: unknown }): string {
+  if (state === 'running') return `has begun, with ${moves} ${moves === 1 ? 'move' : 'moves'}`
+  return `is ${state}: ${done} of ${moves} moved`
+}

@@ -1,0 +1,293 @@
+/**
+ * Copies volumes of this node to others, as often as their jobs ask for it. A copy is a chain of archives: the first
+ * has all files, and each other one what had changed since. Other nodes keep them as they keep all files that jobs
+ * name, and the record of the volume says which they are.
+ *
+ * Beside the content of a volume there is what the next copy needs:
+ * ```
+ * <data>/volumes/<volume>/
+ *   data/        the content
+ *   chain.json   the archives of the newest copy
+ *   index        what they have, for tar
+ *   at-rest      the newest copy has all that is in it. It is removed when a task begins
+ *   copying/     the next archive, and the next versions of these three
+ * ```
+ * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy
+ * of the new content.
+ */
+
+import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { MemberId } from '../../../protocol/base/id.ts'
+import type { Event } from '../../../protocol/contract/event.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import { roleOf } from '../../../protocol/records/job/role.ts'
+import {
+  copiedEveryDefault,
+  copiesOf,
+  type VolumeSpec,
+} from '../../../protocol/records/job/volume.ts'
+import { Chore } from '../../base/chore.ts'
+import { readStoredJson } from '../../base/json/note-file.ts'
+import { anyNumber, having, many, unlimitedText } from '../../base/json/shapes.ts'
+import type { Runtime } from '../../tasks/runtime/runtime.ts'
+import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
+import { packInto } from './archive.ts'
+import { atRest, contentOf, copying, type VolumeDirectories } from './directories.ts'
+
+const lookMs = 15_000
+/** After a failure, the next copy is tried this much later, unless the instance stops or its health changes. */
+const retryMs = 60_000
+/** So often other nodes are asked whether they still have the newest copy. */
+const auditMs = 300_000
+/** A snapshot command may take ten times `every`, and an hour at most. */
+const [snapshotRounds, snapshotMaxMs] = [10, 3600_000]
+/** Each archive takes room on the disk, but one large volume must not hold up all others. */
+const packingMax = 2
+/** So many are unpacked at most. */
+const chainMax = 12
+const chainFile = 'chain.json'
+
+export interface VolumeCopiesInit {
+  readonly self: MemberId
+  readonly directories: VolumeDirectories
+  readonly artifacts: Pick<TaskArtifacts, 'keepElsewhere'> &
+    Partial<Pick<TaskArtifacts, 'firstLostElsewhere'>>
+  readonly runtimes: Pick<Runtime, 'exec'>
+  view(): ClusterView
+  tell(event: Event): void
+}
+
+export interface Archive {
+  readonly sha256: string
+  readonly bytes: number
+}
+
+interface Attempt {
+  readonly volume: VolumeView
+  readonly settings: Copying
+  readonly begunAt: number
+  /** What it waits for, for a person. */
+  step: string
+}
+
+type Copying = Pick<VolumeSpec, 'copies' | 'every' | 'onLost' | 'snapshot'>
+
+export class VolumeCopies extends Chore {
+  readonly #init: VolumeCopiesInit
+  /** Maps each volume to the time when a copy of it last failed, and to its use when that copy began. */
+  readonly #failures = new Map<string, { readonly at: number; readonly use: string }>()
+  /** Maps each volume to the time when it was last known that other nodes have its copy. */
+  #auditedAt = new Map<string, number>()
+  readonly #underWay = new Map<string, Attempt>()
+  readonly #packing = new Set<Promise<unknown>>()
+
+  constructor(init: VolumeCopiesInit) {
+    super(lookMs)
+    this.#init = init
+  }
+
+  /** Begins the copies that are due, and tells of those that are late. It waits for none of them. Never rejects. */
+  async look(): Promise<void> {
+    const { view, self } = this.#init
+    const now = view().time()
+    for (const { volume, settings, begunAt, step } of this.#underWay.values()) {
+      const { every = copiedEveryDefault } = settings
+      if (now >= begunAt + durationMs(every))
+        this.#tellFailure(volume, `the copy takes longer than ${every}, and ${step}`)
+    }
+    const idle = view()
+      .volumes()
+      .filter(({ id, member }) => member === self && !this.isCopying(id))
+    this.#auditedAt = new Map(idle.map(({ id }) => [id, this.#auditedAt.get(id) ?? now]))
+    for (const volume of idle) {
+      const settings = this.#settingsOf(volume)
+      if (settings === undefined || this.#isBackingOff(volume, now)) continue
+      if (now >= this.#auditedAt.get(volume.id)! + auditMs) await this.#audit(volume, now)
+      // Without a chain the content has come from elsewhere, as by a restore, so the newest copy may not have it.
+      const copiedAt = (await exists(this.#place(volume, chainFile))) ? volume.copiedAt : null
+      if (isDue({ ...volume, copiedAt }, settings, now) && !(await this.#isUnchanged(volume)))
+        void this.#attempt({
+          volume,
+          settings,
+          begunAt: now,
+          step: 'its snapshot command still runs',
+        })
+    }
+  }
+
+  #isBackingOff(volume: VolumeView, now: number): boolean {
+    const failure = this.#failures.get(volume.id)
+    return failure?.use === this.#useOf(volume) && now < failure.at + retryMs
+  }
+
+  /** Names the instance that uses the volume, with its health. */
+  #useOf({ allocation }: VolumeView): string {
+    if (allocation === null) return 'unused'
+    return `${allocation} ${this.#init.view().allocation(allocation)?.body.healthy}`
+  }
+
+  /** If no other node has a part of the copy any more, a new one with all files is due at once. */
+  async #audit(volume: VolumeView, now: number): Promise<void> {
+    this.#auditedAt.set(volume.id, now)
+    if (volume.state !== 'in-use' && volume.state !== 'free') return
+    if ((await this.#init.artifacts.firstLostElsewhere?.(volume.archives)) === undefined) return
+    this.#tellFailure(volume, 'no other node has its last copy any more')
+    for (const name of [chainFile, atRest])
+      await rm(this.#place(volume, name), { force: true }).catch(() => undefined)
+  }
+
+  /** Returns the archives to which the next one can be added. It is of no use without all of them. */
+  async #chainOf(volume: VolumeView): Promise<readonly Archive[]> {
+    const chain = continued(await readChain(this.#place(volume, chainFile)))
+    const lost = await this.#init.artifacts.firstLostElsewhere?.(chain.map(({ sha256 }) => sha256))
+    return lost === undefined ? chain : []
+  }
+
+  isCopying(volume: string): boolean {
+    return this.#underWay.has(volume)
+  }
+
+  /** A stopped job is forgotten after a while. If its volume has a copy then, that is still kept up to date. */
+  #settingsOf({ job, name, copiedAt, state }: VolumeView): Copying | undefined {
+    const spec = this.#specOf(job)
+    if (spec === undefined) return copiedAt === null || state !== 'free' ? undefined : { copies: 1 }
+    return spec.volumes?.find((each) => each.name === name)
+  }
+
+  #specOf(job: string): JobSpec | undefined {
+    const view = this.#init.view()
+    return view.job(job)?.activeSpec ?? view.stoppedJob(job)?.spec
+  }
+
+  #place({ id }: VolumeView, ...names: string[]): string {
+    return join(this.#init.directories.directoryOf(id), ...names)
+  }
+
+  #tellFailure({ id }: VolumeView, failure: string): void {
+    this.#init.tell({ type: 'volume-copied', volume: id, outcome: { failure } })
+  }
+
+  /** Nothing has used it since the newest copy, or what is going to has not begun. */
+  async #isUnchanged(volume: VolumeView): Promise<boolean> {
+    if (volume.allocation !== null)
+      return this.#init.view().allocation(volume.allocation)?.body.state !== 'running'
+    const [content, mark] = [contentOf(this.#place(volume)), this.#place(volume, atRest)]
+    return (await exists(mark)) || !(await exists(content))
+  }
+
+  /** Whether the same instance uses it as when the copy began, or still none. */
+  #isAsBefore({ id, state, allocation }: VolumeView): boolean {
+    const found = this.#init
+      .view()
+      .volumes()
+      .find((each) => each.id === id)
+    return found?.state === state && found.allocation === allocation
+  }
+
+  /** Never rejects. */
+  async #attempt(attempt: Attempt): Promise<void> {
+    const { volume } = attempt
+    const draft = this.#place(volume, copying)
+    let isDrafted = false
+    this.#underWay.set(volume.id, attempt)
+    this.#failures.delete(volume.id)
+    const use = this.#useOf(volume)
+    try {
+      await rm(draft, { recursive: true, force: true })
+      await mkdir(draft)
+      isDrafted = true
+      await this.#snapshot(attempt)
+      await this.#copyInTurn(attempt)
+    } catch (error) {
+      // Nothing is wrong if the volume was restored or deleted meanwhile.
+      if (isDrafted && !(await exists(draft))) return
+      this.#failures.set(volume.id, { at: this.#init.view().time(), use })
+      this.#tellFailure(volume, (error as Error).message)
+    } finally {
+      await rm(draft, { recursive: true, force: true }).catch(() => undefined)
+      this.#underWay.delete(volume.id)
+    }
+  }
+
+  async #copyInTurn(attempt: Attempt): Promise<void> {
+    attempt.step = 'waits for the copies of other volumes of its node'
+    while (this.#packing.size >= packingMax)
+      await Promise.race(this.#packing).catch(() => undefined)
+    attempt.step = 'its files are still on their way'
+    const copied: Promise<void> = this.#copy(attempt).finally(() => this.#packing.delete(copied))
+    this.#packing.add(copied)
+    await copied
+  }
+
+  /** Tells which archives make up the copy, once other nodes have them. */
+  async #copy({ volume, settings, begunAt }: Attempt): Promise<void> {
+    const place = (name: string) => this.#place(volume, name)
+    const draft = (name: string) => this.#place(volume, copying, name)
+    const [index, path] = [draft('index'), draft('archive')]
+    const isInUse = volume.allocation !== null
+    // A task that begins from now on removes this mark.
+    if (!isInUse) await writeFile(draft(atRest), '')
+    if (!this.#isAsBefore(volume)) return
+    const chain = await this.#chainOf(volume)
+    if (chain.length > 0) await copyFile(place('index'), index)
+    const sha256 = await packInto(path, contentOf(place('.')), { isInUse, index })
+    const { size: bytes } = await stat(path)
+    await this.#init.artifacts.keepElsewhere({ sha256, path, size: bytes }, copiesOf(settings))
+    const made = [...chain, { sha256, bytes }]
+    const hasIndex = await exists(index)
+    await writeFile(draft(chainFile), JSON.stringify(hasIndex ? made : []))
+    // If the agent ends in between, no chain is left with the index of another one.
+    await rm(place(chainFile), { force: true })
+    if (hasIndex) await rename(index, place('index'))
+    await rename(draft(chainFile), place(chainFile))
+    const outcome = { at: begunAt, archives: made.map((each) => each.sha256) }
+    this.#init.tell({ type: 'volume-copied', volume: volume.id, outcome })
+    await rename(draft(atRest), place(atRest)).catch(() => undefined)
+  }
+
+  async #snapshot({ volume: { allocation, job }, settings }: Attempt): Promise<void> {
+    const { snapshot, every = copiedEveryDefault } = settings
+    if (snapshot === undefined || allocation === null) return
+    const tasks = this.#specOf(job)?.tasks ?? []
+    const ref = { allocation, task: tasks.find((each) => roleOf(each) === 'main')!.name }
+    const limitMs = Math.min(snapshotRounds * durationMs(every), snapshotMaxMs)
+    const { exitCode, output } = await this.#init.runtimes.exec(ref, snapshot, limitMs)
+    if (exitCode === 0) return
+    const said = output.trim().split('\n').at(-1) ?? ''
+    const how = exitCode === null ? 'was killed' : `ended with ${exitCode}`
+    throw new Error(`its snapshot command ${how}${said && `: ${said}`}`)
+  }
+}
+
+export function isDue(
+  { state, copiedAt }: Pick<VolumeView, 'state' | 'copiedAt'>,
+  volume: Pick<VolumeSpec, 'copies' | 'every' | 'onLost'>,
+  now: number,
+): boolean {
+  if (copiesOf(volume) === 0 || (state !== 'in-use' && state !== 'free')) return false
+  const everyMs = durationMs(volume.every ?? copiedEveryDefault)
+  return copiedAt === null || state === 'free' || now >= copiedAt + everyMs
+}
+
+/** The archives to which the next one belongs. Empty if that should have all files. */
+export function continued(chain: readonly Archive[]): readonly Archive[] {
+  const [first, ...rest] = chain
+  if (first === undefined || chain.length >= chainMax) return []
+  return rest.reduce((sum, { bytes }) => sum + bytes, 0) > first.bytes ? [] : chain
+}
+
+export const chainSchema = many(having({ sha256: unlimitedText, bytes: anyNumber }))
+
+/** A damaged chain counts as none, so the next archive has all files. */
+async function readChain(path: string): Promise<Archive[]> {
+  const written = await readFile(path, 'utf8').catch(() => '[]')
+  return readStoredJson(path, written, chainSchema) ?? []
+}
+
+async function exists(path: string): Promise<boolean> {
+  return (await stat(path).catch(() => undefined)) !== undefined
+}

@@ -1,0 +1,49 @@
+/** What is checked before a volume is given up so that its slot continues from the newest copy. */
+import { stat } from 'node:fs/promises'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import type { Backend } from '../../api/backend.ts'
+import { nodeName } from '../../api/find.ts'
+import { RequestProblem } from '../../http/problem.ts'
+import { firstLostArchive } from '../artifacts/kept-copies.ts'
+import { clusterOf } from '../artifacts/peers.ts'
+import { ArtifactStore } from '../artifacts/store.ts'
+import { contentIn } from './directories.ts'
+
+/** Rejects with a RequestProblem if the volume is lost and its copy is not intact. */
+export async function checkRecovery(
+  backend: Backend,
+  volume: VolumeView,
+  signal: AbortSignal,
+): Promise<{ readonly isMissing: boolean }> {
+  const { id, member, isNodeHere, state } = volume
+  const isMissing = member === backend.self && (await isGone(contentIn(backend.directory, id)))
+  // The protocol refuses the other cases at once, and says why.
+  if ((isMissing || !isNodeHere) && state !== 'deleted') await requireCopy(backend, volume, signal)
+  signal.throwIfAborted()
+  return { isMissing }
+}
+
+async function requireCopy(
+  backend: Backend,
+  { id, member, archives }: VolumeView,
+  signal: AbortSignal,
+): Promise<void> {
+  const cluster = clusterOf({ network: backend, view: () => backend.view() })
+  const store = new ArtifactStore(backend.directory)
+  const lost = await firstLostArchive(archives, { cluster, store }, signal)
+  if (lost === undefined) return
+  const node = nodeName(backend.view(), member)
+  throw new RequestProblem(
+    'exists',
+    `the copy of volume ${id} cannot be used: no node that is up has its archive ${lost.slice(0, 12)} intact. ` +
+      `Nothing was given up. Bring back ${node} or a node with the copy, or let the slot start empty with ` +
+      `\`starling volume delete ${id} --force\``,
+  )
+}
+
+async function isGone(directory: string): Promise<boolean> {
+  return await stat(directory).then(
+    () => false,
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+  )
+}

@@ -1,0 +1,119 @@
+/** What is in volumes: copies for other nodes, and archives for people. */
+import { object } from '../../../protocol/base/schema.ts'
+import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { digestSchema } from '../../../protocol/records/job/artifact.ts'
+import type { Backend } from '../../api/backend.ts'
+import { forward, forwardArchive } from '../../api/proxy.ts'
+import { findVolume } from '../../api/volumes.ts'
+import { FilesFailure } from '../../base/archive/failure.ts'
+import { archiveType, uploadIn } from '../../http/archive.ts'
+import { flag } from '../../http/parameter.ts'
+import { problemShape, RequestProblem } from '../../http/problem.ts'
+import { type Route, route, type Shape } from '../../http/route.ts'
+import { sendChunks } from '../../http/stream.ts'
+import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
+import { damaged, type VolumeTransfers } from './transfers.ts'
+
+const copyShape: Shape = {
+  name: 'VolumeCopy',
+  /** The copy is named by the digest of its archive. */
+  schema: object({ sha256: digestSchema }),
+}
+
+const problem = { shape: problemShape }
+const problems = { 404: problem, 409: problem, 422: problem, 502: problem, 507: problem }
+
+export function transferRoutes(transfers: VolumeTransfers, backend: Backend): Route[] {
+  return [
+    archiveRoute(transfers, backend),
+    restoreRoute(transfers, backend),
+    receiveRoute(transfers, backend),
+  ]
+}
+
+function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
+  return route({
+    method: 'GET',
+    path: '/v1/volumes/:id/archive',
+    summary: 'Download a volume as a tar archive. Concurrent writes may make it inconsistent',
+    query: {
+      force: flag('Also if it is an old copy, whose slot has gone on with another volume.'),
+    },
+    answers: { 200: { mediaType: archiveType }, ...problems },
+    endless: true,
+    handle({ params, query, request, reply }) {
+      const volume = findVolume(params.id!, backend.view())
+      const { id, member, allocation } = volume
+      if (!query.force) requireCurrent(volume)
+      if (member !== backend.self) return forward(backend, member, request, reply)
+      const archive = transfers.pack(id, allocation !== null)
+      return sendChunks(reply, archive, false, { 'content-type': archiveType }).catch(explain)
+    },
+  })
+}
+
+/** A volume gets another id when it moves. A script with the old one would save the same old data for ever. */
+function requireCurrent({ id, job, slot, name, state }: VolumeView): void {
+  if (state !== 'left-behind') return
+  const advice = `\`starling volume archive ${job}/${slot}:${name} FILE\` takes the new one, --force this one`
+  throw new RequestProblem(
+    'exists',
+    `volume ${id} is an old copy, since its slot has gone on elsewhere: ${advice}`,
+  )
+}
+
+function restoreRoute(transfers: VolumeTransfers, backend: Backend): Route {
+  return route({
+    method: 'PUT',
+    path: '/v1/volumes/:id/archive',
+    summary: 'Replace the data of an unused volume with a tar archive, plain or gzip',
+    upload: archiveType,
+    answers: { 200: { shape: copyShape }, 415: problem, ...problems },
+    endless: true,
+    async handle({ params, request, reply }) {
+      const volume = findVolume(params.id!, backend.view())
+      if (volume.member !== backend.self)
+        return forwardArchive(backend, volume.member, request, reply)
+      requireFree(volume)
+      const archive = uploadIn(request, reply, archiveType)
+      const isFree = () => findVolume(volume.id, backend.view()).state === 'free'
+      return { sha256: await transfers.restore(volume.id, archive, isFree).catch(explain) }
+    },
+  })
+}
+
+function requireFree({ id, job, state }: VolumeView): void {
+  if (state === 'free') return
+  const detail =
+    state === 'in-use'
+      ? `an instance uses volume ${id}: stop the job first, as by \`starling stop ${job}\`, and start it afterwards`
+      : `volume ${id} is ${state}, so no instance would find what is put into it`
+  throw new RequestProblem('exists', detail)
+}
+
+function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
+  return route({
+    method: 'PUT',
+    path: '/v1/volume-copies/:id',
+    summary: 'Internal: receive a volume that moves to this node',
+    upload: archiveType,
+    answers: { 200: { shape: copyShape }, 415: problem, ...problems },
+    endless: true,
+    async handle({ params, request, reply }) {
+      const id = params.id!
+      const volumes = backend.view().volumes()
+      const known = new Set(volumes.map((volume) => volume.id))
+      if (known.has(id)) throw new RequestProblem('exists', `there is a volume ${id} already`)
+      const archive = uploadIn(request, reply, archiveType)
+      return { sha256: await transfers.receive(id, archive, known).catch(explain) }
+    },
+  })
+}
+
+function explain(error: unknown): never {
+  if (error instanceof RuntimeFailure && error.code === damaged)
+    throw new RequestProblem('invalid', error.message)
+  if (error instanceof FilesFailure || error instanceof RuntimeFailure)
+    throw new RequestProblem('storage-failed', error.message)
+  throw error
+}

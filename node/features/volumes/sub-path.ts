@@ -1,0 +1,26 @@
+/** A path within a volume, which a container mounts in place of the whole. */
+import { chmod, lstat, mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { plainPathOf } from '../../../protocol/records/job/file.ts'
+import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
+
+/**
+ * Resolves with the path on this node, and makes the directories that are missing. A task may have put a link there
+ * that leads to any file of the machine, so links are refused.
+ */
+export async function prepareSubPath(volume: string, subPath: string): Promise<string> {
+  let path = volume
+  for (const part of plainPathOf(subPath).split('/')) {
+    path = join(path, part)
+    const isNew = await mkdir(path).then(
+      () => true,
+      () => false,
+    )
+    if ((await lstat(path)).isSymbolicLink()) {
+      const message = `the subPath ${subPath} leads through a link: name what the link leads to`
+      throw new RuntimeFailure('volume-failed', message, true)
+    }
+    if (isNew) await chmod(path, 0o777)
+  }
+  return path
+}

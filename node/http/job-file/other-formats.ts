@@ -1,0 +1,61 @@
+/**
+ * Recognises the files of other programs. Each of their fields would be refused as unknown, which tells nobody that it
+ * is the wrong kind of file. So we say what it is, and how to run it.
+ */
+import { isMap } from 'yaml'
+import { parseYamlDocument } from '../../base/yaml.ts'
+import { RequestProblem } from '../problem.ts'
+import { splitDocuments } from './documents.ts'
+
+export type OtherFormat = 'compose' | 'kubernetes' | 'nomad'
+
+const convert = '`starling convert FILE` turns it into jobs.'
+const sentences: { readonly [format in OtherFormat]: string } = {
+  compose: `This is a Docker Compose file, and not a job. \`starling up\` runs it, and ${convert}`,
+  kubernetes: `This is a Kubernetes manifest, and not a job. kubectl applies it, and ${convert}`,
+  nomad: `This is a Nomad job, and not one of Starling. ${convert}`,
+}
+
+const ofMetronome = 'This is a job of Metronome. Each agent takes it at /service/metronome/v1/jobs.'
+const ofMarathon = 'This is an app of Marathon, and not a job. Each agent takes it at /v2/apps.'
+
+/** Throws if this is a file of another program. */
+export function refuseOtherFormats(content: unknown): void {
+  if (!isObject(content)) return
+  const format = formatOf((name) => name in content, isObject(content.services))
+  if (format !== undefined) throw new RequestProblem('invalid', sentences[format])
+  if ('tasks' in content) return
+  if (isObject(content.run) && 'cpus' in content.run)
+    throw new RequestProblem('invalid', ofMetronome)
+  if ('cpus' in content && 'mem' in content) throw new RequestProblem('invalid', ofMarathon)
+}
+
+/** The same for a text that may be HCL. */
+export function refuseHcl(text: string): void {
+  if (hclJob.test(text)) throw new RequestProblem('invalid', sentences.nomad)
+}
+
+const hclJob = /^job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
+
+/** Looks only at the top of the first document, so it also knows a file that has mistakes in it. */
+export function formatOfText(text: string): OtherFormat | undefined {
+  if (hclJob.test(text)) return 'nomad'
+  const { contents } = parseYamlDocument(splitDocuments(text)[0]?.text ?? '').document
+  if (!isMap(contents)) return undefined
+  return formatOf((name) => contents.has(name as never), isMap(contents.get('services')))
+}
+
+/** A job has a list of services. */
+function formatOf(
+  has: (field: string) => boolean,
+  hasMapOfServices: boolean,
+): OtherFormat | undefined {
+  if (has('tasks')) return undefined
+  if (has('apiVersion') && has('kind')) return 'kubernetes'
+  if (has('Job') || has('TaskGroups')) return 'nomad'
+  return hasMapOfServices || has('include') ? 'compose' : undefined
+}
+
+function isObject(value: unknown): value is { readonly [field: string]: unknown } {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}

@@ -1,0 +1,55 @@
+/** The tasks that this node runs, and how long they may take to end. */
+import type { Millis } from '../../protocol/base/id.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { isEnded } from '../../protocol/records/allocation.ts'
+import { durationMs } from '../../protocol/records/job/duration.ts'
+import type { TaskRole } from '../../protocol/records/job/role.ts'
+import { stopDelayMs } from '../../protocol/records/job/task.ts'
+import type { Runtime, TaskRef } from './runtime/runtime.ts'
+
+interface OwnTask {
+  readonly ref: TaskRef
+  readonly delayMs: Millis
+  readonly graceMs: Millis
+  /** How long it may go on for open requests. */
+  readonly drainMs: Millis
+  readonly role: TaskRole | undefined
+}
+
+function ownTasks(view: ClusterView): OwnTask[] {
+  const held = view.allocations({ member: view.self }).filter(({ body }) => !isEnded(body.state))
+  return held.flatMap(({ body }) => {
+    const { tasks = [], services = [] } = view.job(body.job)?.spec ?? {}
+    return tasks.map((task) => ({
+      ref: { allocation: body.id, task: task.name },
+      delayMs: stopDelayMs(task, services.length > 0),
+      graceMs: durationMs(task.stopGrace),
+      drainMs: services.length > 0 && task.role !== 'sidecar' ? durationMs(task.stopGrace) : 0,
+      role: task.role,
+    }))
+  })
+}
+
+/** How long the tasks may take to end, from when they are told to stop. */
+export function longestStopMs(view: ClusterView): Millis {
+  const instances = Map.groupBy(ownTasks(view), ({ ref }) => ref.allocation)
+  return Math.max(0, ...[...instances.values()].map(stopMsOf))
+}
+
+/** The sidecars stop after the others, and then the last tasks run, one after the other. */
+function stopMsOf(tasks: readonly OwnTask[]): Millis {
+  const isLate = ({ role }: OwnTask) => role === 'sidecar' || role === 'last'
+  const longestOf = (some: readonly OwnTask[]) =>
+    Math.max(0, ...some.map(({ delayMs, drainMs, graceMs }) => delayMs + drainMs + graceMs))
+  const last = tasks.filter(({ role }) => role === 'last')
+  return (
+    longestOf(tasks.filter((task) => !isLate(task))) +
+    longestOf(tasks.filter(({ role }) => role === 'sidecar')) +
+    last.reduce((sum, { graceMs }) => sum + graceMs, 0)
+  )
+}
+
+/** Resolves when all have ended, or could not be ended. */
+export async function endTasks(view: ClusterView, runtimes: Pick<Runtime, 'stop'>): Promise<void> {
+  await Promise.allSettled(ownTasks(view).map(({ ref, graceMs }) => runtimes.stop(ref, graceMs)))
+}

@@ -1,0 +1,101 @@
+/** Runs one check once. It always ends within the check's time limit, and leaves no socket behind. */
+import { connect } from 'node:net'
+import type { CheckSpec } from '../../../protocol/records/job/check.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
+import { timerMaxMs } from '../../base/timer.ts'
+import { checkGrpc } from './grpc-check.ts'
+import { checkHttp } from './http-check.ts'
+import { type ContainerEngine, type Runtime, RuntimeFailure, type TaskRef } from './runtime.ts'
+
+export interface CheckResult {
+  readonly passing: boolean
+  /** How it went, at full length and with whatever secrets it has. */
+  readonly output: string
+  /** The text that an HTTP server has sent, in the same way. */
+  readonly body?: string
+}
+
+export type Exec = Runtime['exec']
+
+export interface CheckTarget {
+  readonly ref: TaskRef
+  readonly host: string
+  /** 0 for a command, which needs none. */
+  readonly port: number
+  readonly engine?: Pick<ContainerEngine, 'healthCommand'> | undefined
+}
+
+/** Resolves with undefined when the check could not be run, because the task's engine does not answer. */
+export async function runCheck(
+  spec: CheckSpec,
+  target: CheckTarget,
+  exec: Exec,
+): Promise<CheckResult | undefined> {
+  const timeoutMs = Math.min(timerMaxMs, Math.max(1, durationMs(spec.timeout)))
+  try {
+    return await runOne(spec, target, exec, timeoutMs)
+  } catch (error) {
+    if (error instanceof RuntimeFailure && error.code === 'engine-unavailable') return undefined
+    return { passing: false, output: (error as Error).message }
+  }
+}
+
+async function runOne(
+  spec: CheckSpec,
+  target: CheckTarget,
+  exec: Exec,
+  timeoutMs: number,
+): Promise<CheckResult> {
+  switch (spec.type) {
+    case 'command':
+      return runCommand(spec.command ?? [], target, exec, timeoutMs)
+    case 'image':
+      return runCommand(await target.engine!.healthCommand(target.ref), target, exec, timeoutMs)
+    case 'http':
+      return checkHttp(spec, target, timeoutMs)
+    case 'grpc':
+      return checkGrpc(spec.service ?? '', target, timeoutMs)
+    default:
+      return runTcp(target, timeoutMs)
+  }
+}
+
+/** The last line of the output usually says what is wrong. */
+async function runCommand(
+  command: readonly string[],
+  target: CheckTarget,
+  exec: Exec,
+  timeoutMs: number,
+): Promise<CheckResult> {
+  const { exitCode, output } = await exec(target.ref, command, timeoutMs)
+  const last = output.trim().split('\n').at(-1)
+  const how = exitCode === null ? [] : [`exited with ${exitCode}`]
+  return { passing: exitCode === 0, output: [...how, ...(last ? [last] : [])].join(': ') }
+}
+
+/**
+ * Docker's proxy accepts connections to a published port even if nobody listens in the container, and then closes
+ * them at once. So a connection counts only if it is still open after this time, or if something was received.
+ */
+const settleMs = 100
+
+function runTcp({ host, port }: CheckTarget, timeoutMs: number): Promise<CheckResult> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port })
+    let settling: NodeJS.Timeout | undefined
+    const finish = (passing: boolean, output: string): void => {
+      clearTimeout(timer)
+      clearTimeout(settling)
+      socket.destroy()
+      resolve({ passing, output })
+    }
+    const pass = (): void => finish(true, `connected to port ${port}`)
+    const timer = setTimeout(() => finish(false, `no answer within ${timeoutMs} ms`), timeoutMs)
+    socket.once('connect', () => {
+      settling = setTimeout(pass, Math.min(settleMs, timeoutMs / 2))
+    })
+    socket.once('data', pass)
+    socket.once('end', () => finish(false, `port ${port} closed the connection at once`))
+    socket.on('error', (error) => finish(false, error.message))
+  })
+}

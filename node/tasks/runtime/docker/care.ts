@@ -1,0 +1,48 @@
+/** Lets the engine be tidied again and again, by the settings of the agent and by what the jobs need now. */
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
+import { isEnded } from '../../../../protocol/records/allocation.ts'
+import { durationMs } from '../../../../protocol/records/job/duration.ts'
+import { Chore } from '../../../base/chore.ts'
+import type { Logger } from '../../../base/logger.ts'
+import { bytesPerMib } from '../runtime.ts'
+import type { Runtimes } from '../runtimes.ts'
+
+const lookMs = 30_000
+
+interface EngineCareInit {
+  readonly settings: { readonly keepImages: string; readonly engineFree: number }
+  readonly logger: Logger
+  readonly runtimes: Pick<Runtimes, 'engine' | 'kinds'>
+  view(): ClusterView
+}
+
+export class EngineCare extends Chore {
+  readonly #init: EngineCareInit
+
+  constructor(init: EngineCareInit) {
+    super(lookMs)
+    this.#init = init
+  }
+
+  async look(): Promise<void> {
+    const { settings, logger, runtimes, view } = this.#init
+    if (!runtimes.kinds().includes('docker')) return
+    const tasks = view()
+      .jobs()
+      .flatMap(({ spec, activeSpec }) => [...spec.tasks, ...activeSpec.tasks])
+    const tidied = runtimes.engine?.tidy({
+      now: Date.now(),
+      keepMs: durationMs(settings.keepImages),
+      freeBytes: settings.engineFree * bytesPerMib,
+      named: tasks.flatMap(({ docker }) => docker ?? []),
+      hasEnded(id) {
+        const state = view().allocation(id)?.body.state
+        return state === undefined || isEnded(state)
+      },
+      tell: (text) => logger.info(text),
+    })
+    await tidied?.catch((error: Error) =>
+      logger.warn(`the engine could not be tidied: ${error.message}`),
+    )
+  }
+}

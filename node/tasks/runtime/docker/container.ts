@@ -1,0 +1,275 @@
+/**
+ * The settings with which the engine makes the container of a task. It is never privileged, and has no restart policy,
+ * as the core decides when to start it again. Its limits are those of processes, for the reasons in cgroups.ts.
+ */
+import type { ContainerCreateOptions, HostConfig } from 'dockerode'
+import type { DockerSpec } from '../../../../protocol/records/job/docker.ts'
+import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { boundsOf, cpuPeriodUs } from '../limits/bounds.ts'
+import { processesMax } from '../limits/cgroups.ts'
+import {
+  bytesPerMib,
+  type Lent,
+  RuntimeFailure,
+  type TaskStart,
+  type VolumeMount,
+} from '../runtime.ts'
+import { payloadPath } from './archive.ts'
+import { containerName, holderName, labelsOf } from './engine/labels.ts'
+import { idleCommand } from './images/images.ts'
+import { withTag } from './images/name.ts'
+
+export interface ContainerSettings {
+  readonly cluster: string
+  readonly node: string
+  /** The host's address at which ports are published. */
+  readonly hostIp: string
+  readonly logBytesMax: number
+  readonly logFiles: number
+}
+
+/** What can be different at each start of a task, though a container keeps what it was made with. */
+export interface Attachments {
+  /** The network mode by which it joins its group. */
+  readonly group?: string | undefined
+  readonly lent?: Lent | undefined
+}
+
+/** Docker refuses a lower limit. */
+const memoryMinBytes = 6 * bytesPerMib
+/** The devices that a job names itself never have these, so an agent that finds the container can tell them apart. */
+export const lentPermissions = 'rwm'
+/** The kernel has room for 64 characters, and a label of DNS for 63. */
+const hostnameMax = 63
+
+export function containerOptions(
+  task: TaskStart,
+  settings: ContainerSettings,
+  given: Attachments & {
+    readonly resolver?: string | undefined
+    readonly volumes?: readonly VolumeMount[] | undefined
+    /** In place of the one that the job names. */
+    readonly image?: string | undefined
+  } = {},
+): ContainerCreateOptions {
+  const { resolver, volumes = [], group, lent } = given
+  const spec = task.spec.docker
+  if (!spec) throw new RuntimeFailure('not-docker', `${task.task} is no container`, true)
+  const published = bindings(spec.network === 'bridge' ? task.spec.ports : [], task, settings)
+  // A group has its ports and its resolver from its holder.
+  const { ExposedPorts, ...network } = networkOf(
+    group ?? spec.network,
+    published,
+    group ? undefined : resolver,
+  )
+  const own = hostConfig(task, spec, settings)
+  return {
+    name: containerName(task),
+    Image: given.image ?? withTag(spec.image),
+    ...(spec.args.length > 0 && { Cmd: spec.args }),
+    ...(spec.entrypoint && { Entrypoint: spec.entrypoint }),
+    ...(spec.user !== undefined && { User: spec.user }),
+    ...(spec.directory !== undefined && { WorkingDir: spec.directory }),
+    ...(task.spec.stopSignal && { StopSignal: task.spec.stopSignal }),
+    ...(spec.stdin && { OpenStdin: true, StdinOnce: spec.stdin === 'once' }),
+    ...(spec.tty && { Tty: true }),
+    Env: Object.entries({
+      ...task.env,
+      ...lent?.env,
+      ...(task.payload && { STARLING_PAYLOAD: payloadPath }),
+    }).map(([name, value]) => `${name}=${value}`),
+    Labels: labelsOf({ ...task, ...settings }),
+    ExposedPorts,
+    ...(!group && hostnameOf(spec)),
+    HostConfig: {
+      ...own,
+      ...network,
+      ...(!group && hostsOf(spec)),
+      ...mountsOf([...spec.mounts, ...volumes]),
+      ...(lent && loansOf(lent, own)),
+    },
+  }
+}
+
+/** The container that holds the network of the task's group (group-networks.ts). */
+export function holderOptions(
+  task: TaskStart,
+  settings: ContainerSettings,
+  { image, resolver }: { readonly image: string; readonly resolver: string | undefined },
+): ContainerCreateOptions {
+  const published = bindings(task.groupPorts ?? [], task, settings)
+  const { ExposedPorts, ...network } = networkOf('bridge', published, resolver)
+  const { 'starling.task': _, ...Labels } = labelsOf({ ...task, ...settings })
+  return {
+    name: holderName(task.allocation),
+    Image: image,
+    Cmd: [idleCommand],
+    User: '65534:65534',
+    StopSignal: 'SIGKILL',
+    Labels,
+    ExposedPorts,
+    ...hostnameOf(task.spec.docker!),
+    HostConfig: {
+      ...network,
+      ...hostsOf(task.spec.docker!),
+      CapDrop: ['ALL'],
+      LogConfig: { Type: 'none', Config: {} },
+    },
+  }
+}
+
+function hostConfig(task: TaskStart, spec: DockerSpec, settings: ContainerSettings): HostConfig {
+  return {
+    ...limitsOf(task),
+    ...(spec.groups && { GroupAdd: spec.groups }),
+    ...(spec.sysctls && { Sysctls: spec.sysctls }),
+    ...(spec.noNewPrivileges && { SecurityOpt: ['no-new-privileges'] }),
+    PidsLimit: processesMax,
+    ReadonlyRootfs: spec.readOnly,
+    RestartPolicy: { Name: 'no' },
+    // An init process reaps zombies, and lets SIGTERM end a program that has no handler for it.
+    Init: true,
+    LogConfig: logConfig(spec, settings),
+    ...wishesOf(spec),
+  }
+}
+
+function limitsOf({ spec }: TaskStart): HostConfig {
+  const { cpuShares, cpuQuotaUs, softMemoryBytes, hardMemoryBytes, oomScore } = boundsOf(spec)
+  const hard = Math.max(hardMemoryBytes, memoryMinBytes)
+  const hasSoft = softMemoryBytes > 0 && softMemoryBytes !== hardMemoryBytes
+  return {
+    ...(hardMemoryBytes > 0 && { Memory: hard, MemorySwap: hard }),
+    ...(hasSoft && { MemoryReservation: Math.max(softMemoryBytes, memoryMinBytes) }),
+    ...(oomScore > 0 && { OomScoreAdj: oomScore }),
+    CpuShares: cpuShares,
+    ...(cpuQuotaUs > 0 && { CpuPeriod: cpuPeriodUs, CpuQuota: cpuQuotaUs }),
+  }
+}
+
+/** The engine refuses a container every device that it was not made with. */
+function loansOf({ files, nvidiaIds, cores }: Lent, { Devices = [] }: HostConfig): HostConfig {
+  const lent = files.map((file) => ({
+    PathOnHost: file,
+    PathInContainer: file,
+    CgroupPermissions: lentPermissions,
+  }))
+  const request = { Driver: 'nvidia', DeviceIDs: [...nvidiaIds], Capabilities: [['gpu']] }
+  return {
+    ...(lent.length > 0 && { Devices: [...Devices, ...lent] }),
+    ...(nvidiaIds.length > 0 && { DeviceRequests: [request] }),
+    ...(cores !== undefined && { CpusetCpus: cores }),
+  }
+}
+
+function hostnameOf({ hostname }: DockerSpec): ContainerCreateOptions {
+  if (hostname === undefined) return {}
+  const [name = '', ...domain] = hostname.split('.')
+  const Domainname = domain.join('.')
+  // The engine writes the domain into the kernel as well.
+  const fits = Domainname.length <= hostnameMax
+  return { Hostname: name.slice(0, hostnameMax), ...(fits && { Domainname }) }
+}
+
+function hostsOf({ hosts }: DockerSpec): HostConfig {
+  return hosts ? { ExtraHosts: hosts.map(({ name, address }) => `${name}:${address}`) } : {}
+}
+
+function wishesOf({
+  capabilities,
+  devices,
+  ulimits,
+  tmpfs,
+  shmSize,
+  user = '',
+}: DockerSpec): HostConfig {
+  const Devices = devices?.map(({ source, target = source, readOnly }) => ({
+    PathOnHost: source,
+    PathInContainer: target,
+    CgroupPermissions: readOnly ? 'r' : 'rw',
+  }))
+  const Ulimits = Object.entries(ulimits ?? {}).map(([Name, limit]) =>
+    typeof limit === 'number'
+      ? { Name, Soft: limit, Hard: limit }
+      : { Name, Soft: limit.soft, Hard: limit.hard },
+  )
+  // With runc before 1.1.8 a tmpfs takes the mode of the directory that it covers, so the owner matters.
+  const [, uid = 0] = /^(\d+)(:|$)/.exec(user) ?? []
+  // The engine's default is `noexec`, with which Java cannot load the libraries that it unpacks into /tmp.
+  const inMemory = tmpfs?.map(({ target, size }) => [
+    target,
+    `exec,mode=1777,size=${size}m,uid=${uid}`,
+  ])
+  return {
+    ...(capabilities && { CapAdd: capabilities.add, CapDrop: capabilities.drop }),
+    ...(Devices && { Devices }),
+    ...(ulimits && { Ulimits }),
+    ...(inMemory && { Tmpfs: Object.fromEntries(inMemory) }),
+    ...(shmSize && { ShmSize: shmSize * bytesPerMib }),
+  }
+}
+
+function logConfig(
+  { logs = {} }: DockerSpec,
+  settings: ContainerSettings,
+): HostConfig['LogConfig'] {
+  const { driver = 'json-file', size, files = settings.logFiles, options } = logs
+  // Of what other drivers send away the engine keeps a copy, whose options have this prefix.
+  const prefix = driver === 'json-file' || driver === 'local' ? '' : 'cache-'
+  const limits = {
+    [`${prefix}max-size`]: String(size ? size * bytesPerMib : settings.logBytesMax),
+    [`${prefix}max-file`]: String(files),
+    // The engine refuses to compress a single file, which it would do unasked.
+    ...(files === 1 && { [`${prefix}compress`]: 'false' }),
+  }
+  return { Type: driver, Config: { ...limits, ...options } }
+}
+
+/** Every engine makes a missing directory that is named in `Binds`. That form has no room for a colon in a path. */
+function mountsOf(all: readonly (VolumeMount & { readonly create?: boolean })[]): HostConfig {
+  const made = all.filter(
+    ({ create, source, target }) =>
+      create && source.startsWith('/') && !(source + target).includes(':'),
+  )
+  const Binds = made.map(
+    ({ source, target, readOnly }) => `${source}:${target}:${readOnly ? 'ro' : 'rw'}`,
+  )
+  const Mounts = all.filter((each) => !made.includes(each)).map(mountOf)
+  return { Mounts, ...(Binds.length > 0 && { Binds }) }
+}
+
+function mountOf({ source, target, readOnly = false }: VolumeMount) {
+  const type = source.startsWith('/') ? ('bind' as const) : ('volume' as const)
+  return { Type: type, Source: source, Target: target, ReadOnly: readOnly }
+}
+
+/** All but `ExposedPorts` belong into `HostConfig`. */
+function networkOf(mode: string, published: Bindings, resolver: string | undefined) {
+  const ports = Object.keys(published)
+  return {
+    ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
+    // An engine may have no bridge network. Then only containers that publish ports are refused.
+    NetworkMode: mode === 'bridge' && ports.length === 0 ? 'default' : mode,
+    PortBindings: published,
+    // The resolver knows what short names mean, so they are not to be completed.
+    ...(resolver && { Dns: [resolver], DnsSearch: ['.'] }),
+  }
+}
+
+type Bindings = { [port: string]: { HostIp: string; HostPort: string }[] }
+
+/** If the job names no container port, the container listens on the host port, which it finds in `$PORT_<NAME>`. */
+function bindings(
+  ports: TaskSpec['ports'],
+  task: TaskStart,
+  settings: ContainerSettings,
+): Bindings {
+  const bindings: Bindings = {}
+  for (const { name, container, protocol = 'tcp' } of ports) {
+    const host = task.ports[name]
+    if (host === undefined) continue
+    const key = `${container ?? host}/${protocol}`
+    bindings[key] = [...(bindings[key] ?? []), { HostIp: settings.hostIp, HostPort: String(host) }]
+  }
+  return bindings
+}

@@ -1,0 +1,67 @@
+/** Finds the digest behind a tag: at its registry for a new version, and in the engine for a container that runs. */
+import type Docker from 'dockerode'
+import { digestPattern } from '../../../../../protocol/records/job/images.ts'
+import { type ImageAccess, RuntimeFailure } from '../../runtime.ts'
+import { readDistribution } from '../engine/answers.ts'
+import { ask, inspectImage } from '../engine/engine.ts'
+import { givenLogin, storedLogin } from './login.ts'
+import { isNameOfFile, repositoryOf, withTag } from './name.ts'
+import { type RegistryPauses, troubleIn } from './registry-pauses.ts'
+
+/** The caller gives up sooner. This only ends a request that nobody waits for. */
+const resolveTimeoutMs = 20_000
+/** The name becomes part of a path of the engine's API. */
+const plainName = /^(?!.*(?:\.\.|\/\/))\w[\w.:/[\]-]*$/
+
+/** Resolves with null if the engine has an image of this name that no registry has, and the task would take that. */
+export async function resolveDigest(
+  docker: Docker,
+  pauses: RegistryPauses,
+  task: ImageAccess,
+): Promise<string | null> {
+  const { image, pull } = task.spec.docker!
+  const name = withTag(image)
+  if (!plainName.test(name))
+    throw new RuntimeFailure('image-missing', 'that is no name of an image', true)
+  if (pull === 'missing' && (await isLocalImage(docker, name))) return null
+  const login = givenLogin(task) ?? (await storedLogin(docker, name, task.logins))
+  pauses.requireOpen(name, login)
+  const asking = docker.getImage(name).distribution({ authconfig: login.auth } as object)
+  const found = await ask('image-missing', asking.then(readDistribution), resolveTimeoutMs).catch(
+    (failure: RuntimeFailure) => {
+      const said = failure.message.replace(/^\(HTTP code \d+\) [^-]*- /, '').trim()
+      if (troubleIn(said, name) === 'rate-limit') throw pauses.note(name, login, 'rate-limit', said)
+      throw new RuntimeFailure(failure.code, said, true)
+    },
+  )
+  const { digest } = found.Descriptor
+  if (digestPattern.test(digest)) return digest
+  throw new RuntimeFailure('image-missing', 'the registry has answered with no SHA-256', true)
+}
+
+/** Whether the engine has the image from a build or a file. */
+export async function isLocalImage(docker: Docker, name: string): Promise<boolean> {
+  const found = await inspectImage(docker, name)
+  return found !== undefined && digestIn(found, name) === undefined
+}
+
+/** The digest of a container's image, or the id of a local image. Undefined if the engine does not tell. */
+export async function imageOfContainer(
+  docker: Docker,
+  { Config, Image }: Docker.ContainerInspectInfo,
+): Promise<string | undefined> {
+  const [, digest] = Config.Image.split('@')
+  if (digest !== undefined || isNameOfFile(Config.Image)) return digest
+  const found = await inspectImage(docker, Image).catch(() => undefined)
+  return found && (digestIn(found, Config.Image) ?? found.Id)
+}
+
+function digestIn({ RepoDigests }: Docker.ImageInspectInfo, name: string): string | undefined {
+  const repository = shortName(repositoryOf(name))
+  return RepoDigests?.find((each) => shortName(repositoryOf(each)) === repository)?.split('@')[1]
+}
+
+/** The engine leaves out the default registry. */
+function shortName(repository: string): string {
+  return repository.replace(/^(index\.)?docker\.io\//, '').replace(/^library\//, '')
+}

@@ -1,0 +1,88 @@
+/** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
+import { spawn } from '../../base/spawn.ts'
+import type { Cgroup } from './cgroup.ts'
+import { withoutOurFiles } from './clean-start.ts'
+import type { User } from './command.ts'
+import { type ExecResult, RuntimeFailure } from './runtime.ts'
+import { kill } from './task-processes.ts'
+
+/** A check shows the last line of the output, and a person reads a page. */
+export const outputBytesMax = 65_536
+/** How long the pipes are read after the command has ended, as its children may hold them open. */
+const drainMs = 100
+
+export interface Invocation {
+  readonly command: readonly string[]
+  readonly env: { readonly [name: string]: string }
+  readonly directory: string
+  readonly user: User | undefined
+}
+
+export interface Execution extends Invocation {
+  readonly cgroup: Cgroup
+  readonly timeoutMs: number
+  /** The command ends with its task, also if it has not joined the group by then. */
+  readonly taskEnd?: AbortSignal
+}
+
+export function execute(execution: Execution): Promise<ExecResult> {
+  const { command, env, directory, user, cgroup, timeoutMs, taskEnd } = execution
+  const [program, ...rest] = withoutOurFiles(command)
+  const child = spawn(program, rest, {
+    cwd: directory,
+    env: { ...env },
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    ...(user && { uid: user.uid, gid: user.gid }),
+  })
+  const output = new BoundedOutput(outputBytesMax)
+  child.stdout.on('data', (bytes: Buffer) => output.push(bytes))
+  child.stderr.on('data', (bytes: Buffer) => output.push(bytes))
+  // This fails when the command has ended already, and then it does not matter.
+  if (child.pid !== undefined) cgroup.join(child.pid).catch(() => undefined)
+  return new Promise((resolve, reject) => {
+    const finish = (exitCode: number | null, note = ''): void => {
+      clearTimeout(timer)
+      taskEnd?.removeEventListener('abort', endWithTask)
+      if (child.pid !== undefined) kill(-child.pid, 'SIGKILL')
+      child.stdout.destroy()
+      child.stderr.destroy()
+      resolve({ exitCode, output: output.text() + note })
+    }
+    const timer = setTimeout(() => finish(null, `no end within ${timeoutMs} ms`), timeoutMs)
+    const endWithTask = () => finish(null, 'its task has ended')
+    taskEnd?.addEventListener('abort', endWithTask)
+    if (taskEnd?.aborted) endWithTask()
+    child.once('error', (error) => {
+      clearTimeout(timer)
+      taskEnd?.removeEventListener('abort', endWithTask)
+      reject(new RuntimeFailure('exec-failed', `could not be run: ${error.message}`, true, error))
+    })
+    child.once('exit', (code) => {
+      // Its last output may still be in the pipes.
+      child.once('close', () => finish(code))
+      setTimeout(() => finish(code), drainMs).unref()
+    })
+  })
+}
+
+/** Collects output up to a limit. The rest is dropped, so that the command is not held up by a full pipe. */
+export class BoundedOutput {
+  readonly #bytesMax: number
+  readonly #parts: Uint8Array[] = []
+  #bytes = 0
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+  }
+
+  push(bytes: Uint8Array): void {
+    const taken = bytes.subarray(0, this.#bytesMax - this.#bytes)
+    if (taken.length > 0) this.#parts.push(taken)
+    this.#bytes += taken.length
+  }
+
+  text(): string {
+    return Buffer.concat(this.#parts).toString('utf8')
+  }
+}

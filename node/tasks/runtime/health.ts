@@ -1,0 +1,292 @@
+/**
+ * Runs the checks of this node's tasks, and tells when the state of one changes: at its first result, from passing
+ * to failing, and back. What follows from that is up to the core. While the checks for its start-up have not passed,
+ * the others of a task do not run.
+ *
+ * A check fails after `failures` bad results in a row, and passes after one good result. While a task comes up, bad
+ * results do not count: until the first good one, for `grace` at most. During that time the check runs more often,
+ * as a roll-out waits for it. After that it runs at its interval, which begins at a random moment, so that the
+ * checks of a thousand tasks that were started together do not run together.
+ *
+ * People want to know what a failing check answers. That goes into a record of which every member has a copy, so
+ * another answer is told only after a while, and each time after twice as long.
+ */
+import type { AllocationId } from '../../../protocol/base/id.ts'
+import type { CheckSpec } from '../../../protocol/records/job/check.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { timerMaxMs } from '../../base/timer.ts'
+import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
+import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
+import { firstLineOf } from './http-check.ts'
+import { type Runtime, type TaskRef, taskKey } from './runtime.ts'
+import { hideSecrets, secretNamesOf, secretVariablesOf } from './secret-variables.ts'
+
+export interface CheckChange extends TaskRef {
+  /** Index among the task's checks. */
+  readonly check: number
+  /** null while the check has not passed yet and its failures do not count. */
+  readonly passing: boolean | null
+  /** What it answered, if it does not pass. */
+  readonly output: string
+}
+
+type Machine = Pick<MachineAddresses, 'bind' | 'refresh'>
+
+export interface CheckMonitorOptions {
+  readonly exec: Exec
+  /** Checks of the type `image` need it. */
+  readonly engine?: CheckTarget['engine']
+  /** The variables that a running task was started with. */
+  readonly environment: Runtime['environment']
+  readonly onChange: (change: CheckChange) => void
+  /** Is awaited before a check is reported as failing, so that a cause outside of the task is reported first. */
+  readonly beforeFailure?: (ref: TaskRef) => Promise<void>
+  /** Where the ports of tasks are reached. @default the loopback */
+  readonly machine?: Machine
+  /** Checks that run at the same time. Each has a socket or a process. @default 32 */
+  readonly concurrency?: number
+  /** Returns a number in [0, 1). @default Math.random */
+  readonly random?: () => number
+}
+
+export interface CheckState {
+  /** Undefined until the first result that counts. */
+  readonly passing: boolean | undefined
+  /** Bad results in a row that count. */
+  readonly failures: number
+}
+
+export const initialState: CheckState = { passing: undefined, failures: 0 }
+
+/** The state of a check after one more result. */
+export function nextState(
+  before: CheckState,
+  passing: boolean,
+  { failuresMax, isInGrace }: { readonly failuresMax: number; readonly isInGrace: boolean },
+): CheckState {
+  if (passing) return { passing: true, failures: 0 }
+  if (before.passing === undefined && isInGrace) return before
+  const failures = before.failures + 1
+  return { passing: failures >= failuresMax ? false : before.passing, failures }
+}
+
+const firstDelayMs = 50
+/** Most tasks are up by then, and nobody has to hear how their checks failed before. */
+const patienceMs = 3000
+
+interface Watched {
+  readonly ref: TaskRef
+  readonly index: number
+  readonly spec: CheckSpec
+  readonly port: number
+  readonly secretVariables: readonly string[]
+  startedAtMs: number
+  state: CheckState
+  /** The last answer that was told, and for how long another one is not. */
+  told: string
+  patienceMs: number
+  patientSinceMs: number
+  /** Since the start, and again since the first result that counts. */
+  runs: number
+  timer: NodeJS.Timeout | undefined
+  isWatched: boolean
+}
+
+export class CheckMonitor {
+  readonly #exec: Exec
+  readonly #engine: CheckTarget['engine']
+  readonly #environment: Runtime['environment']
+  readonly #onChange: (change: CheckChange) => void
+  readonly #beforeFailure: CheckMonitorOptions['beforeFailure']
+  readonly #machine: Machine | undefined
+  readonly #concurrency: number
+  readonly #random: () => number
+  readonly #watched = new Map<string, Watched[]>()
+  readonly #waiting: Watched[] = []
+  #running = 0
+
+  constructor(options: CheckMonitorOptions) {
+    this.#exec = options.exec
+    this.#engine = options.engine
+    this.#environment = options.environment
+    this.#onChange = options.onChange
+    this.#beforeFailure = options.beforeFailure
+    this.#machine = options.machine
+    this.#concurrency = options.concurrency ?? 32
+    this.#random = options.random ?? Math.random
+  }
+
+  /** A task that is watched already was restarted, so its checks begin anew. `isUp`: its start-up is over. */
+  watch(
+    allocation: AllocationId,
+    task: TaskSpec,
+    ports: { readonly [name: string]: number },
+    isUp = false,
+  ): void {
+    this.unwatch(allocation, task.name)
+    const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
+    const now = performance.now()
+    const checks = task.checks.map(
+      (spec, index): Watched => ({
+        ref: { allocation, task: task.name },
+        index,
+        spec,
+        port: ports[spec.port ?? ''] ?? 0,
+        secretVariables,
+        startedAtMs: now,
+        state: isUp && spec.for === 'startup' ? passed : initialState,
+        told: '',
+        patienceMs,
+        patientSinceMs: now,
+        runs: 0,
+        timer: undefined,
+        isWatched: true,
+      }),
+    )
+    if (checks.length > 0) this.#watched.set(taskKey({ allocation, task: task.name }), checks)
+    const startup = checks.filter(isStartup)
+    if (startup.every(isOver)) this.#begin(checks)
+    else for (const check of startup) this.#schedule(check)
+  }
+
+  /** The task is up. From now on all other checks run. */
+  #begin(checks: readonly Watched[]): void {
+    for (const check of checks) {
+      if (isStartup(check)) continue
+      check.startedAtMs = performance.now()
+      check.patientSinceMs = check.startedAtMs
+      this.#schedule(check)
+    }
+  }
+
+  unwatch(allocation: AllocationId, task: string): void {
+    const key = taskKey({ allocation, task })
+    for (const check of this.#watched.get(key) ?? []) {
+      check.isWatched = false
+      clearTimeout(check.timer)
+    }
+    this.#watched.delete(key)
+  }
+
+  close(): void {
+    for (const [first] of [...this.#watched.values()])
+      if (first) this.unwatch(first.ref.allocation, first.ref.task)
+  }
+
+  #schedule(check: Watched): void {
+    if (!check.isWatched) return
+    check.timer = setTimeout(() => this.#enqueue(check), this.#delayMs(check)).unref()
+  }
+
+  #delayMs(check: Watched): number {
+    const intervalMs = Math.min(timerMaxMs, durationMs(check.spec.interval))
+    const isUp = check.state.passing !== undefined || !isInGrace(check)
+    const earlyDelayMs = firstDelayMs * 2 ** Math.min(check.runs, 20)
+    const delayMs = isUp ? intervalMs : Math.min(intervalMs, earlyDelayMs)
+    // The first full interval ends at any moment within it. Later ones are up to 10 % shorter.
+    const spread = isUp && check.runs === 0 ? 1 : 0.1
+    const heldMs = check.startedAtMs + durationMs(check.spec.delay ?? '0s') - performance.now()
+    if (heldMs > 0) return Math.min(timerMaxMs, Math.ceil(heldMs))
+    return Math.round(delayMs * (1 - spread * this.#random()))
+  }
+
+  #enqueue(check: Watched): void {
+    this.#waiting.push(check)
+    this.#runNext()
+  }
+
+  #runNext(): void {
+    while (this.#running < this.#concurrency) {
+      const check = this.#waiting.shift()
+      if (check === undefined) return
+      if (!check.isWatched) continue
+      this.#running++
+      void this.#run(check).finally(() => {
+        this.#running--
+        this.#runNext()
+      })
+    }
+  }
+
+  async #run(check: Watched): Promise<void> {
+    const host = this.#hostOf(check)
+    const target = { ref: check.ref, host, port: check.port, engine: this.#engine }
+    const result = await runCheck(check.spec, target, this.#exec)
+    if (!check.isWatched) return
+    check.runs++
+    // The address may have changed a moment ago, and that is no failure of the task.
+    if (check.state.passing && result?.passing === false) this.#machine?.refresh()
+    if (result !== undefined && host === this.#hostOf(check)) await this.#count(check, result)
+    if (!isOver(check)) return this.#schedule(check)
+    const all = this.#watched.get(taskKey(check.ref)) ?? []
+    if (check.isWatched && all.filter(isStartup).every(isOver)) this.#begin(all)
+  }
+
+  #hostOf({ spec }: Watched): string {
+    return spec.loopback || this.#machine === undefined ? '127.0.0.1' : this.#machine.bind
+  }
+
+  async #count(check: Watched, result: CheckResult): Promise<void> {
+    const before = check.state
+    const limits = { failuresMax: check.spec.failures, isInGrace: isInGrace(check) }
+    check.state = nextState(before, result.passing, limits)
+    const isTurn = check.state.passing !== before.passing
+    // The early runs are over, and the full intervals begin.
+    if (isTurn && before.passing === undefined) check.runs = 0
+    const { passing = null } = check.state
+    if (passing) {
+      if (isTurn) this.#tell(check, passing, '')
+    } else if (isTurn || isPatienceOver(check)) {
+      if (isTurn) await this.#beforeFailure?.(check.ref)
+      const output = await this.#shown(check, result)
+      if (check.isWatched && (isTurn || output !== check.told)) this.#tell(check, passing, output)
+    }
+  }
+
+  #tell(check: Watched, passing: boolean | null, output: string): void {
+    check.told = output
+    check.patienceMs = passing ? patienceMs : check.patienceMs * 2
+    check.patientSinceMs = performance.now()
+    this.#onChange({ ...check.ref, check: check.index, passing, output })
+  }
+
+  /** Without the values of the task's secrets nobody knows what to hide, so nothing is shown. */
+  async #shown({ ref, secretVariables }: Watched, result: CheckResult): Promise<string> {
+    if (secretVariables.length === 0) return describe(result)
+    const env = await this.#environment(ref).catch(() => ({}))
+    const isKnown = secretVariables.every((variable) => Object.hasOwn(env, variable))
+    return isKnown ? describe(result, (text) => hideSecrets(text, { env, secretVariables })) : ''
+  }
+}
+
+const passed: CheckState = { passing: true, failures: 0 }
+
+function isStartup({ spec }: Watched): boolean {
+  return spec.for === 'startup'
+}
+
+/** A check for the start-up does not run again once it has passed. */
+function isOver(check: Watched): boolean {
+  return isStartup(check) && check.state.passing === true
+}
+
+function isPatienceOver({ patientSinceMs, patienceMs }: Watched): boolean {
+  return performance.now() - patientSinceMs >= patienceMs
+}
+
+/** As many characters as fit on two lines of a terminal. */
+const shownMax = 200
+
+/** Secrets are hidden first, since one that is cut would not be found. */
+function describe({ output, body = '' }: CheckResult, hide = (text: string) => text): string {
+  const first = firstLineOf(hide(body))
+  // Many pages begin with the status, too.
+  const text = first.startsWith(output) ? first : `${hide(output)} ${first}`
+  const line = text.replace(/[\s\p{Cc}]+/gu, ' ').trim()
+  return line.slice(0, shownMax).toWellFormed()
+}
+
+function isInGrace(check: Watched): boolean {
+  return performance.now() - check.startedAtMs < durationMs(check.spec.grace)
+}

@@ -1,0 +1,75 @@
+/** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
+import { statfs } from 'node:fs/promises'
+import { availableParallelism, totalmem } from 'node:os'
+import { millicoresPerCore, type Resources } from '../../../protocol/records/job/resources.ts'
+import { freeBytes } from '../../base/archive/room.ts'
+import { bytesPerMib } from './runtime.ts'
+
+/** Memory for the kernel, the agent (about 150 MiB) and an operator's shell. */
+const reservedMemoryMib = 512
+
+/** Reserves at most a quarter of a small machine. */
+export function offeredMemoryMib(totalMib: number): number {
+  return totalMib - Math.min(reservedMemoryMib, Math.floor(totalMib / 4))
+}
+
+/** What the operator has set. The rest is found out. */
+export interface CapacitySettings {
+  /** Millicores. */
+  readonly cpu?: number | undefined
+  /** MiB. */
+  readonly memory?: number | undefined
+  readonly gpu?: number | undefined
+}
+
+/** What this node offers. If the agent itself has a memory limit, it cannot offer more than that. */
+export async function machineCapacity(
+  dataDir: string,
+  settings: CapacitySettings = {},
+): Promise<Resources> {
+  const limitBytes = process.constrainedMemory()
+  const totalBytes = limitBytes > 0 ? Math.min(limitBytes, totalmem()) : totalmem()
+  const disk = await statfs(dataDir)
+  return {
+    cpu: settings.cpu ?? availableParallelism() * millicoresPerCore,
+    memory: settings.memory ?? offeredMemoryMib(Math.floor(totalBytes / bytesPerMib)),
+    disk: Math.floor((disk.bavail * disk.bsize) / bytesPerMib),
+    gpu: settings.gpu ?? 0,
+  }
+}
+
+/** The start of a task makes some twenty files and directories. */
+const inodesNeeded = 100
+
+/** What has been taken of the disk since the agent began. What was full before is not offered. */
+export class DiskUsage {
+  readonly #dataDir: string
+  #freeAtFirst: number | undefined
+  #isFull = false
+  #hasNoInodes = false
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir
+  }
+
+  /** In MiB. The first call tells 0. */
+  async measure(): Promise<number> {
+    const disk = await statfs(this.#dataDir)
+    const free = Math.floor((disk.bavail * disk.bsize) / bytesPerMib)
+    this.#freeAtFirst ??= free
+    this.#isFull = disk.bavail * disk.bsize < freeBytes
+    // A file system that has no fixed number of inodes tells 0 for both.
+    this.#hasNoInodes = disk.files > 0 && disk.ffree < inodesNeeded
+    return Math.max(0, this.#freeAtFirst - free)
+  }
+
+  /** For a person. It names no figure that changes, as all nodes are told of it. */
+  troubles(): string[] {
+    if (this.#hasNoInodes)
+      return ['the disk of its data has hardly an inode left, so tasks cannot start']
+    if (!this.#isFull) return []
+    return [
+      'less than 1 GiB is free on the disk of its data, so it takes no files: make room there',
+    ]
+  }
+}

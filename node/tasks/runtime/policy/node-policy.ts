@@ -1,0 +1,214 @@
+/**
+ * The policy of this node, as its own settings have it. The runtimes ask it just before each start, so no record that
+ * others write can widen it. It never stops a task: one that an earlier agent has started goes on, with a warning.
+ */
+import { stat } from 'node:fs/promises'
+import { keysFor } from '../../../../protocol/placement/fit/policy/image-keys.ts'
+import { pathOf } from '../../../../protocol/placement/fit/policy/paths.ts'
+import {
+  describeForbidden,
+  forbiddenBy,
+  isIsolating,
+  type Wish,
+} from '../../../../protocol/placement/fit/policy/rules.ts'
+import { entriesOf, type Policy, usual } from '../../../../protocol/records/policy.ts'
+import { Isolation } from '../isolation/isolation.ts'
+import { RuntimeFailure, type TaskRef, taskKey } from '../runtime.ts'
+import { guardedPaths, realPathOf } from './guarded-paths.ts'
+import { describePolicy } from './settings.ts'
+
+export interface NodePolicyInit {
+  /** The name of the node. @default 'this node' */
+  readonly node?: string
+  readonly policy?: Policy
+  /** Writes into the log of the agent. */
+  readonly log?: (level: 'info' | 'warn', text: string) => void
+  /**
+   * Whether the API asks programs of this machine for a token. Left out if the agent runs no processes, and then the
+   * policy stays as it is given.
+   */
+  readonly api?: 'open' | 'closed' | undefined
+  /** The paths that give away this agent: its data directory, its key, and the socket of its engine. */
+  readonly own?: {
+    readonly data: string
+    readonly key?: string | undefined
+    readonly socket?: string | undefined
+  }
+  /** These files of the agent may have passwords in them, whatever their modes are. */
+  readonly hidden?: readonly string[]
+}
+
+/** A node has room for eight troubles in its record, and other parts of the agent need some of them. */
+const warningsMax = 3
+
+/** An isolated process could submit a job through that API, or fetch the cluster's key with a join token. */
+const apiIsOpen = 'the API asks programs of this machine for no token (--auth always changes that)'
+
+export class NodePolicy {
+  #isolation: Isolation | undefined
+  /** Nobody has said how processes are to run. */
+  readonly #isAuto: boolean
+  readonly #node: string
+  readonly #log: NodePolicyInit['log']
+  readonly #own: readonly string[]
+  #policy: Policy
+  #trouble: string | undefined
+  /** The running tasks that could not start here now, by `taskKey`, each with the reason. */
+  readonly #tolerated = new Map<string, string>()
+  /** The running processes that will be isolated from their next start on, by `taskKey`. */
+  readonly #stillPlain = new Set<string>()
+
+  constructor({
+    node = 'this node',
+    policy = {},
+    own,
+    hidden = [],
+    log,
+    api,
+  }: NodePolicyInit = {}) {
+    this.#node = node
+    this.#log = log
+    this.#policy = policy
+    this.#own = Object.values(own ?? {}).filter((path) => path !== undefined)
+    this.#isAuto = api !== undefined && (policy.processes ?? [usual]).includes(usual)
+    if (this.#isAuto && api === 'open') this.#policy = { ...policy, unisolated: [apiIsOpen] }
+    else if (this.#isAuto || isIsolating(policy))
+      this.#isolation = new Isolation(own!.data, [own!.key ?? [], hidden].flat())
+  }
+
+  /** Undefined unless processes are isolated. It is known after `open`. */
+  get isolation(): Isolation | undefined {
+    return this.#isolation
+  }
+
+  /** Must be called before the node describes itself. */
+  async open(): Promise<void> {
+    if (this.#policy['host-paths'] !== undefined)
+      this.#policy = { ...this.#policy, guarded: await guardedPaths(this.#own) }
+    if (this.#isolation !== undefined)
+      this.#policy = { ...this.#policy, ...(await this.#tryIsolation(this.#isolation)) }
+    this.#log?.('info', `the policy of this node: ${describePolicy(this.#policy)}`)
+  }
+
+  async #tryIsolation(isolation: Isolation): Promise<Policy> {
+    const obstacle = (await isolation.whyNot())?.slice(0, 500)
+    if (obstacle === undefined) return { processes: ['isolated'] }
+    const needs = 'Isolation needs an agent of root that may mount, and util-linux'
+    // A node that has isolated before does not fall back, or a task could make itself root by filling the disk.
+    if (this.#isAuto && !isolation.hasWorked()) {
+      this.#isolation = undefined
+      const text = `processes cannot be isolated here, so they can read the cluster's key: ${obstacle}. ${needs}`
+      this.#log?.('warn', `${text}; with --processes none this node takes only containers`)
+      return { unisolated: [`this machine cannot do it: ${obstacle}`] }
+    }
+    this.#trouble =
+      `processes cannot be isolated here, so none start: ${obstacle}. ${needs}; ` +
+      'with --processes plain they run without it'
+    return { processes: [] }
+  }
+
+  /** What the node tells others, so that they send it no job that it would refuse. */
+  get told(): Policy {
+    return this.#policy
+  }
+
+  /** Rejects with the code `policy-refused`. `guarded` are more paths that give away the machine. */
+  async require(wishes: readonly Wish[], guarded: readonly string[] = []): Promise<void> {
+    const refusal = await this.#refusalOf(wishes, guarded)
+    if (refusal !== undefined) throw new RuntimeFailure('policy-refused', refusal, true)
+  }
+
+  /** Returns the files of the keys of which one must have signed the image. */
+  keysFor(image: string): string[] {
+    return keysFor(entriesOf(this.#policy, 'image-keys'), image) ?? []
+  }
+
+  describeUnsigned(image: string, why: string): string {
+    const keys = this.keysFor(image).join(' or ')
+    return `policy image-keys: ${this.#node} runs ${image} only if cosign has signed it with the key ${keys}: ${why}`
+  }
+
+  async #refusalOf(wishes: readonly Wish[], guarded: readonly string[]) {
+    const forbidden = forbiddenBy(this.#policy, wishes)
+    if (forbidden !== undefined) return describeForbidden(forbidden, this.#node, this.#policy)
+    const paths = wishes.filter(({ rule }) => rule === 'host-path' || rule === 'device')
+    if (paths.length === 0) return undefined
+    // Links can change at any time, so they are followed anew for each start.
+    const real = await this.#withoutLinks(guarded)
+    for (const wish of paths) {
+      const reached = { ...wish, value: await reachOf(wish) }
+      if (forbiddenBy(real, [reached]) === undefined) continue
+      const way = reached.value === wish.value ? '' : ` (${wish.value} leads there)`
+      return describeForbidden(reached, this.#node, real) + way
+    }
+    return undefined
+  }
+
+  async #withoutLinks(guarded: readonly string[]): Promise<Policy> {
+    const entries = entriesOf(this.#policy, 'host-paths').map(async (entry) => {
+      const path = pathOf(entry)
+      return path.startsWith('/') ? (await realPathOf(path)) + entry.slice(path.length) : entry
+    })
+    return {
+      'host-paths': await Promise.all(entries),
+      guarded: await guardedPaths([...this.#own, ...guarded]),
+    }
+  }
+
+  /** Judges a task that an earlier agent has started. `willBeIsolated` says that its job names no user. */
+  async adopt(ref: TaskRef, wishes: readonly Wish[], willBeIsolated = false): Promise<void> {
+    const [key, refusal] = [taskKey(ref), await this.#refusalOf(wishes, [])]
+    if (refusal === undefined) return
+    // An upgrade alone must not lock people out of their databases, so these may still be entered.
+    if (willBeIsolated && this.#isAuto && isIsolating(this.#policy)) {
+      this.#stillPlain.add(key)
+      return this.#log?.('warn', `the task ${key} goes on without isolation until its next start`)
+    }
+    this.#tolerated.set(key, refusal)
+    this.#log?.('warn', `the task ${key} goes on, but could not start here again: ${refusal}`)
+  }
+
+  /** The task has ended. */
+  forget(ref: TaskRef): void {
+    this.#tolerated.delete(taskKey(ref))
+    this.#stillPlain.delete(taskKey(ref))
+  }
+
+  /** Throws if the task is only tolerated. Whoever entered it would have what the policy forbids. */
+  requireEntry(ref: TaskRef): void {
+    const refusal = this.#tolerated.get(taskKey(ref))
+    if (refusal === undefined) return
+    const message = `${taskKey(ref)} goes on from before the policy of its node, and nobody may enter it: ${refusal}`
+    throw new RuntimeFailure('policy-refused', message, true)
+  }
+
+  /** Says if the machine cannot isolate, and each reason for which running tasks could not start again. */
+  warnings(): string[] {
+    const groups = [...Map.groupBy(this.#tolerated, ([, refusal]) => refusal)]
+    const warnings = groups.slice(0, warningsMax).map(([refusal, tasks]) => {
+      // Everybody can read the troubles of a node, so they name no job.
+      const who = tasks.length === 1 ? 'a task goes' : `${tasks.length} tasks go`
+      return `${who} on, but could not start here again (the log says which): ${refusal}`
+    })
+    const left = groups.slice(warningsMax).flatMap(([, tasks]) => tasks).length
+    const more = `${left} more of the running tasks could not start here again, by other rules of the policy`
+    const plain =
+      `processes are isolated here, except ${this.#stillPlain.size} from before (the log says which); ` +
+      '`starling restart JOB` isolates them'
+    return [
+      this.#trouble ?? [],
+      this.#stillPlain.size > 0 ? plain : [],
+      warnings,
+      left > 0 ? more : [],
+    ]
+      .flat()
+      .map((text) => text.slice(0, 4096))
+  }
+}
+
+/** A directory that is given as a device stands for all devices in it. */
+async function reachOf({ rule, value }: Wish): Promise<string> {
+  const path = await realPathOf(value)
+  const isMany = rule === 'device' && (await stat(path).catch(() => undefined))?.isDirectory()
+  return isMany ? `${path}/*` : path
+}

@@ -1,0 +1,195 @@
+/**
+ * What a task of the process runtime has on the disk:
+ * ```
+ * <dataDir>/allocations/<allocation>/<task>/
+ *   work/                    its working directory and HOME, with the payload of a run
+ *   stdout.log stderr.log    written by the task itself
+ *   stdout-link stderr-link  second names of those while it runs, in case somebody deletes them
+ *   log-times                when they were written, see process/log/
+ *   state.json               what a later agent needs to adopt the task
+ *   resolv.conf              its /etc/resolv.conf, if it has one of its own
+ *   tmp/ passwd group        its /tmp and its files of users, if it is isolated
+ *   exit                     its exit code in a line, written by the wrapper once it has ended (process/launch.ts)
+ * ```
+ * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
+ * belongs to a task that never ran. After a crash of the machine no task runs anyway.
+ */
+
+import { readFileSync } from 'node:fs'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { integer, nullable, text } from '../../../protocol/base/schema.ts'
+import { agentUser, type Wish } from '../../../protocol/placement/fit/policy/rules.ts'
+import { canBeIsolated } from '../../../protocol/placement/fit/policy/wishes.ts'
+import { readStoredJson } from '../../base/json/note-file.ts'
+import {
+  anyNumber,
+  having,
+  many,
+  mapOf,
+  maybe,
+  readJson,
+  unlimitedText,
+} from '../../base/json/shapes.ts'
+import type { User } from './command.ts'
+import type { ProcessIdentity } from './process-identity.ts'
+import { RuntimeFailure, type TaskRef } from './runtime.ts'
+import { withoutSecrets, withSecrets } from './secret-variables.ts'
+
+export interface TaskPaths {
+  readonly work: string
+  readonly stdout: string
+  readonly stderr: string
+  readonly times: string
+  readonly state: string
+  readonly exit: string
+  readonly resolver: string
+  readonly tmp: string
+  readonly passwd: string
+  readonly group: string
+}
+
+export interface TaskRecord extends TaskRef {
+  readonly format: 1
+  readonly bootId: string
+  /** Leads the task's session and process group, and writes the exit code. */
+  readonly wrapper: ProcessIdentity
+  readonly command: ProcessIdentity
+  readonly cgroups: readonly string[]
+  readonly ports: { readonly [name: string]: number }
+  /** Used for command checks. The values of secrets are not written to the file. */
+  readonly env: { readonly [name: string]: string }
+  readonly secretVariables?: readonly string[]
+  readonly directory: string
+  readonly user: User | null
+  /** The user as its job names it. Left out if the job names none, and by older agents. */
+  readonly userName?: string
+  /** Its own /etc/resolv.conf. Left out if it has that of the machine. */
+  readonly resolverFile?: string
+  /** What an isolated task sees (isolation/mounts.ts). Left out for a plain one. */
+  readonly mounts?: readonly string[]
+  /** The devices that it is kept from, and those that it gets (resources/fence.ts). Left out if there are none. */
+  readonly fence?: readonly string[]
+  /** Both are missing in files of older agents. */
+  readonly stopSignal?: NodeJS.Signals
+  readonly stopSignalTo?: 'main' | 'all'
+  /** The limit in MiB, or 0. */
+  readonly memory: number
+  /** Unix time in milliseconds. */
+  readonly startedAt: number
+}
+
+const texts = many(unlimitedText)
+const safeName = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
+const name = text({ max: Infinity, pattern: safeName })
+/** A signal to the group of a lower pid would reach the agent itself, or all processes. */
+const identitySchema = having({ pid: integer(2, 2 ** 31), startTicks: anyNumber })
+
+/** It asks for little, because a task whose record is refused gets ended. */
+const recordSchema = having({
+  ...{
+    format: integer(1, 1),
+    allocation: name,
+    task: name,
+    bootId: unlimitedText,
+    directory: unlimitedText,
+  },
+  ...{ wrapper: identitySchema, command: identitySchema, cgroups: texts },
+  ...{
+    ports: mapOf(anyNumber),
+    env: mapOf(unlimitedText),
+    memory: anyNumber,
+    startedAt: anyNumber,
+  },
+  user: nullable(having({ uid: anyNumber, gid: anyNumber })),
+  ...{ secretVariables: maybe(texts), mounts: maybe(texts), fence: maybe(texts) },
+  ...{
+    userName: maybe(unlimitedText),
+    resolverFile: maybe(unlimitedText),
+    stopSignal: maybe(unlimitedText),
+  },
+})
+
+/** What a task that runs has, in the terms of a policy. */
+export function wishesIn({ userName, user, mounts }: TaskRecord): Wish[] {
+  const value = userName ?? (user ? `${user.uid}:${user.gid}` : agentUser)
+  if (mounts !== undefined) return [{ rule: 'process', value }]
+  return (['process', 'plain-process', 'process-user'] as const).map((rule) => ({ rule, value }))
+}
+
+/** Older agents have noted only the number of the user. For `unprivileged` that is the one of `nobody`. */
+export function takesAnyUser({ userName, user }: TaskRecord): boolean {
+  return userName === undefined ? !user || user.uid === 65534 : canBeIsolated(userName)
+}
+
+export function allocationDirectory(dataDir: string, allocation: string): string {
+  if (!safeName.test(allocation))
+    throw new RuntimeFailure('name-refused', `${allocation} cannot name a directory`, true)
+  return join(dataDir, 'allocations', allocation)
+}
+
+export function taskPaths(dataDir: string, ref: TaskRef): TaskPaths {
+  if (!safeName.test(ref.task))
+    throw new RuntimeFailure('name-refused', `${ref.task} cannot name a directory`, true)
+  return taskPathsIn(join(allocationDirectory(dataDir, ref.allocation), ref.task))
+}
+
+export function taskPathsIn(root: string): TaskPaths {
+  return {
+    work: join(root, 'work'),
+    stdout: join(root, 'stdout.log'),
+    stderr: join(root, 'stderr.log'),
+    times: join(root, 'log-times'),
+    state: join(root, 'state.json'),
+    exit: join(root, 'exit'),
+    resolver: join(root, 'resolv.conf'),
+    tmp: join(root, 'tmp'),
+    passwd: join(root, 'passwd'),
+    group: join(root, 'group'),
+  }
+}
+
+export async function writeRecord(paths: TaskPaths, record: TaskRecord): Promise<void> {
+  await writeFile(paths.state, JSON.stringify(withoutSecrets(record)), { mode: 0o600 })
+}
+
+/** Resolves with undefined if the task never ran. */
+export async function readRecord(paths: TaskPaths): Promise<TaskRecord | undefined> {
+  const json = await readFile(paths.state, 'utf8').catch(() => '')
+  // The file is empty while it is being written.
+  if (json === '') return undefined
+  const record = readStoredJson(paths.state, json, recordSchema) as TaskRecord | undefined
+  return record && withSecrets(record)
+}
+
+export function parseRecord(json: string): TaskRecord | undefined {
+  return readJson(json, recordSchema) as TaskRecord | undefined
+}
+
+export async function readRecords(dataDir: string): Promise<TaskRecord[]> {
+  const records: TaskRecord[] = []
+  for (const allocation of await list(join(dataDir, 'allocations')))
+    for (const task of await list(join(dataDir, 'allocations', allocation))) {
+      const record = await readRecord(taskPaths(dataDir, { allocation, task }))
+      if (record) records.push(record)
+    }
+  return records
+}
+
+async function list(directory: string): Promise<string[]> {
+  const names = await readdir(directory).catch(() => [])
+  return names.filter((name) => safeName.test(name)).sort()
+}
+
+/** Returns undefined while the task runs. A line without its end is still being written. */
+export function readExit(paths: TaskPaths): { code: number; isInterrupted: boolean } | undefined {
+  try {
+    const [, code, note] =
+      /^(\d{1,3})( interrupted)?\n$/.exec(readFileSync(paths.exit, 'latin1')) ?? []
+    return code === undefined
+      ? undefined
+      : { code: Number(code), isInterrupted: note !== undefined }
+  } catch {
+    return undefined
+  }
+}

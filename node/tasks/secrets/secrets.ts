@@ -1,0 +1,186 @@
+/**
+ * The secrets of the cluster, as this agent uses them. It opens them for the tasks that name them, at the moment when
+ * these start. After a change of the cluster's key it seals them again, so that the old key can be dropped.
+ */
+import type { AllocationId, MemberId } from '../../../protocol/base/id.ts'
+import { remembered } from '../../../protocol/base/remembered.ts'
+import type { Command, Reply } from '../../../protocol/contract/request.ts'
+import type { ClusterView, DocumentView, SecretView } from '../../../protocol/contract/view.ts'
+import { secretNotSet } from '../../../protocol/placement/job/documents.ts'
+import type { OwnValues } from '../../../protocol/records/job/placeholder.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { Sealed } from '../../../protocol/records/secret.ts'
+import type { Account, AccountTokens } from '../../cluster/identity/account-token.ts'
+import { authorityCertificate } from '../../cluster/identity/authority.ts'
+import type { Keyring } from '../../cluster/identity/keyring.ts'
+import { RuntimeFailure } from '../runtime/runtime.ts'
+import { Sealer, sealedAs } from './sealer.ts'
+
+/** Somebody who replaces the key looks whether all seals are renewed. */
+const tendIntervalMs = 5000
+/** On average, a member that is not the first looks at the seals once in so many rounds. */
+const helpEvery = 12
+
+/** The files of each pod are computed again whenever something happens in the cluster. */
+const authorityOf = remembered(authorityCertificate)
+
+export interface SecretsInit {
+  readonly keyring: Keyring
+  /** It is needed only for tasks that name a service account. */
+  readonly accounts?: AccountTokens
+  readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets' | 'documents'>
+  readonly request: (command: Command) => Promise<Reply>
+  readonly warn: (text: string) => void
+}
+
+export class Secrets {
+  readonly sealer: Sealer
+  readonly accounts: AccountTokens | undefined
+  readonly #init: SecretsInit
+  #timer: NodeJS.Timeout | undefined
+  #isSealing = false
+  #troubles: readonly string[] = []
+
+  constructor(init: SecretsInit) {
+    this.#init = init
+    this.accounts = init.accounts
+    this.sealer = new Sealer(init.keyring)
+  }
+
+  /**
+   * The variables of the task that get the value of a secret. `known` has values that it is to get in place of those of
+   * now. Throws a RuntimeFailure if one cannot be opened.
+   */
+  variablesOf(
+    { env }: Pick<TaskSpec, 'env'>,
+    known: OwnValues = {},
+  ): { [variable: string]: string } {
+    return Object.fromEntries(
+      Object.entries(env).flatMap(([variable, value]) =>
+        typeof value === 'string'
+          ? []
+          : [[variable, known[`secret.${value.secret}`] ?? this.valueOf(value.secret)]],
+      ),
+    )
+  }
+
+  /** Returns the value of the secret that stands for a service account (../identity/account-bundle.ts). */
+  accountOf(account: Account, allocation: AllocationId): string {
+    const [key] = this.#init.keyring.keys
+    const token = this.accounts!.sign({ ...account, allocation })
+    return JSON.stringify({ token, 'ca.crt': authorityOf(key), namespace: account.namespace })
+  }
+
+  /** The password with which the image of the task is pulled. Throws a RuntimeFailure if it cannot be opened. */
+  loginOf({ docker }: Pick<TaskSpec, 'docker'>): { registryPassword?: string } {
+    const name = docker?.credentials?.password.secret
+    return name === undefined ? {} : { registryPassword: this.valueOf(name) }
+  }
+
+  start(): void {
+    this.look()
+    this.#timer = setInterval(() => {
+      this.look()
+      void this.renewSeals(this.#init.keyring.former.length > 0 && Math.random() < 1 / helpEvery)
+    }, tendIntervalMs)
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+  }
+
+  /**
+   * Seals with the key in use what a former one has sealed, and never the other way round: an agent that has missed a
+   * rotation would undo the work of the others. One member is enough for it. But after both sides of a partition have
+   * rotated, that one may lack a key, so the others look now and then, too.
+   */
+  async renewSeals(isForced = false): Promise<void> {
+    const { sealer } = this
+    const { view } = this.#init
+    if (this.#isSealing || !(isForced || firstWith(sealer.key, view()) === view().self)) return
+    // A node that cannot fetch the new key could no longer start its tasks.
+    if (isLackedBySome(sealer.key, view())) return
+    this.#isSealing = true
+    try {
+      for (const secret of view().secrets())
+        if (sealer.standingOf(secret.sealed) === 'former') await this.#renew(secret)
+      for (const document of view().documents()) await this.#renewDocument(document)
+    } finally {
+      this.#isSealing = false
+    }
+  }
+
+  /** Which secrets do not open here, and what to do about it. */
+  troubles(): readonly string[] {
+    return this.#troubles
+  }
+
+  /** Notes whether all secrets open, and logs what is new. */
+  look(): void {
+    const secrets = this.#init.view().secrets()
+    const closed = secrets.filter(({ sealed }) => this.sealer.standingOf(sealed) === 'unknown')
+    const [first] = closed
+    const others = closed.length > 1 ? ` and ${closed.length - 1} more` : ''
+    const troubles = first ? [`secret ${first.name}${others} ${cannotBeOpened(first)}`] : []
+    if (troubles[0] !== undefined && troubles[0] !== this.#troubles[0]) this.#init.warn(troubles[0])
+    this.#troubles = troubles
+  }
+
+  /** What is refused, because the secret has just changed for instance, is looked at again the next time. */
+  async #renew({ name, version: ifMatch, sealed, before }: SecretView): Promise<void> {
+    const renewed = this.renewed(name, sealed)
+    if (renewed === sealed) return
+    const earlier = before && this.renewed(name, before.sealed)
+    const request = { name, ifMatch, sealed: renewed, before: earlier, copies: null }
+    await this.#init.request({ type: 'reseal-secret', ...request })
+  }
+
+  async #renewDocument({ name, stamp: ifStamp, body: { key, text } }: DocumentView): Promise<void> {
+    const body = key === undefined ? undefined : this.renewed(sealedAs(name), { key, text })
+    if (body === undefined || body.key === key) return
+    const change = { documents: [{ name, body, ifStamp }], steps: [], isRewording: true }
+    await this.#init.request({ type: 'write-together', ...change, copies: null })
+  }
+
+  /** Returns the value under the key in use, if a former one has sealed it. */
+  renewed(name: string, sealed: Sealed): Sealed {
+    if (this.sealer.standingOf(sealed) !== 'former') return sealed
+    const value = this.sealer.open(name, sealed)
+    return value === undefined ? sealed : this.sealer.seal(name, value)
+  }
+
+  /** Throws a RuntimeFailure if it is not set or cannot be opened. */
+  valueOf(name: string): string {
+    const secret = this.#init.view().secret(name)
+    if (secret === undefined) throw new RuntimeFailure('secret-missing', secretNotSet(name), true)
+    return this.open(name, secret.sealed)
+  }
+
+  /** Throws a RuntimeFailure if none of this node's keys opens the value. */
+  open(name: string, sealed: Sealed): string {
+    const value = this.sealer.open(name, sealed)
+    if (value !== undefined) return value
+    throw new RuntimeFailure('secret-sealed', `secret ${name} ${cannotBeOpened({ sealed })}`, true)
+  }
+}
+
+function cannotBeOpened({ sealed: { key } }: Pick<SecretView, 'sealed'>): string {
+  return (
+    `cannot be opened on this node: its key file lacks key ${key}. ` +
+    "See `starling keyring`, give the node the cluster's present key file, or set what nobody can open again"
+  )
+}
+
+/** The first of the living members that use the key. All of them find the same one, once they agree on who is alive. */
+function firstWith(key: string, view: Pick<ClusterView, 'nodes'>): MemberId | undefined {
+  const able = view
+    .nodes()
+    .filter(({ state, body }) => state === 'alive' && body?.keys?.[0] === key)
+  return able.map(({ id }) => id).sort()[0]
+}
+
+function isLackedBySome(key: string, view: Pick<ClusterView, 'nodes'>): boolean {
+  return view
+    .nodes()
+    .some(({ state, body }) => state === 'alive' && body?.keys?.includes(key) === false)
+}

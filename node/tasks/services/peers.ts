@@ -1,0 +1,86 @@
+/** Where the instances of a job are reached, for tasks that have to know each other, such as those of a database. */
+import type { JobId } from '../../../protocol/base/id.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { isLive } from '../../../protocol/records/allocation.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { variableOf } from '../../../protocol/records/job/placeholder.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { formatHostPort } from '../../cluster/network/wire/address.ts'
+
+/** An environment has room for 128 KiB in one variable: 4,000 × 22 characters are 86 KiB. */
+const peersMax = 4000
+
+type View = Pick<ClusterView, 'allocations' | 'job' | 'jobs' | 'node' | 'volumes'>
+
+/** Most tasks do not ask, and then nobody looks. */
+export function asksForPeers(task: TaskSpec): boolean {
+  return /\{starling\.peers\.|PEERS_/.test(JSON.stringify(task))
+}
+
+/**
+ * Returns, for each port of the job, the addresses of its instances, healthy or not, in the order of their slots. A
+ * slot that does not run now is among them by its stable ports, if it has a volume and so comes back to the same node.
+ * Those who start meanwhile know it then, too.
+ */
+export function peersOf(view: View, job: JobId): { readonly [port: string]: string } {
+  const peers = new Map<string, Map<number, string>>()
+  const add = (slot: number, member: string, ports: { readonly [name: string]: number }) => {
+    const host = view.node(member)?.body?.host
+    if (host === undefined) return
+    for (const [name, port] of Object.entries(ports)) {
+      const bySlot = peers.get(name) ?? new Map<number, string>()
+      peers.set(name, bySlot.set(slot, formatHostPort({ host, port })))
+    }
+  }
+  for (const { slot, member, ports } of restingPlaces(view, job)) add(slot, member, ports)
+  // While a slot gets a new instance, the newer one counts.
+  for (const { body, member } of view.allocations({ job }).slice(0, peersMax))
+    if (isLive(body.state)) add(body.slot, member, body.ports)
+  return Object.fromEntries([...peers].map(([name, bySlot]) => [name, listed(bySlot)]))
+}
+
+function listed(bySlot: ReadonlyMap<number, string>): string {
+  const inOrder = [...bySlot].sort(([a], [b]) => a - b)
+  return inOrder.map(([, address]) => address).join(',')
+}
+
+/** The volumes of the job to which its slots come back. */
+function restingPlaces(view: View, job: JobId) {
+  const count = view.job(job)?.count ?? 0
+  return view
+    .volumes()
+    .filter(
+      (each) =>
+        each.job === job &&
+        each.slot < count &&
+        !each.isOfNode &&
+        each.state !== 'left-behind' &&
+        each.state !== 'deleted',
+    )
+}
+
+/**
+ * Returns, for each service of which the task asks that, where the instances are reached that can offer it, healthy or
+ * not. Only the first port of a job counts that it offers by that name.
+ */
+export function endpointsFor(
+  view: View,
+  job: JobId,
+  task: TaskSpec,
+): { readonly [service: string]: string } {
+  const text = JSON.stringify(task)
+  if (!/\{starling\.endpoints\.|ENDPOINTS_/.test(text)) return {}
+  const isWanted = (service: string) =>
+    text.includes(`{starling.endpoints.${service}}`) ||
+    text.includes(variableOf(`endpoints.${service}`))
+  const found = new Map<string, string[]>()
+  for (const { id, spec } of view.jobs((each) => folderOf(each) === folderOf(job)))
+    for (const name of new Set(spec.services.map((service) => service.name)))
+      if (isWanted(name)) {
+        const { port } = spec.services.find((service) => service.name === name)!
+        const addresses = peersOf(view, id)[port] ?? []
+        found.set(name, (found.get(name) ?? []).concat(addresses))
+      }
+  const entries = [...found].filter(([, addresses]) => addresses.length > 0)
+  return Object.fromEntries(entries.map(([name, addresses]) => [name, addresses.join(',')]))
+}

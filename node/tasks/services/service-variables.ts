@@ -1,0 +1,47 @@
+/**
+ * Tells a task where the services of its folder are, as Kubernetes does: `REDIS_SERVICE_HOST` and `REDIS_SERVICE_PORT`.
+ * In arguments and files the same is `{starling.service.redis}`. This matters most where services have no addresses on
+ * the machine of the task. It then gets the place that a healthy instance had when the task started.
+ */
+import type { JobId } from '../../../protocol/base/id.ts'
+import type { ServiceView } from '../../../protocol/contract/service.ts'
+import { folderOf } from '../../../protocol/records/job/job-id.ts'
+
+/** Two short variables each are a hundredth of what Linux lets a program have. */
+const servicesMax = 100
+
+export function serviceVariables(places: ServicePlaces): { [variable: string]: string } {
+  const variables = Object.entries(places).flatMap(([name, { host, port }]) => {
+    const prefix = `${name.toUpperCase().replaceAll('-', '_')}_SERVICE`
+    return [
+      [`${prefix}_HOST`, host],
+      [`${prefix}_PORT`, String(port)],
+    ]
+  })
+  return Object.fromEntries(variables)
+}
+
+/** Where the services of a folder are reached, by their names without the folder. */
+export interface ServicePlaces {
+  readonly [name: string]: { readonly host: string; readonly port: number }
+}
+
+export function servicePlaces(
+  services: readonly ServiceView[],
+  job: JobId,
+  hasAddresses: boolean,
+): ServicePlaces {
+  const near = services.filter(({ name }) => folderOf(name) === folderOf(job))
+  const places = near.slice(0, servicesMax).flatMap((service) => {
+    const address = hasAddresses ? atAddress(service) : undefined
+    const place = address ?? service.endpoints.find(({ healthy }) => healthy)
+    const name = service.name.slice(service.name.lastIndexOf('/') + 1)
+    return place === undefined ? [] : [[name, { host: place.host, port: place.port }]]
+  })
+  return Object.fromEntries(places)
+}
+
+function atAddress({ address, ports, udpPorts }: ServiceView) {
+  const port = ports[0] ?? udpPorts[0]
+  return address === undefined || port === undefined ? undefined : { host: address, port }
+}

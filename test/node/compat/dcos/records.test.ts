@@ -1,0 +1,75 @@
+/** What the door computes from the records of real cores, over times that are too long for real agents. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { wholeSite } from '../../../../node/compat/dcos/marathon/happening.ts'
+import { deploymentsIn } from '../../../../node/compat/dcos/marathon/progress.ts'
+import { commandOf } from '../../../../node/compat/dcos/store/commit.ts'
+import { planWrite } from '../../../../node/compat/dcos/store/plan.ts'
+import { sweepOf } from '../../../../node/compat/dcos/store/sweep.ts'
+import { appDialect } from '../../../../node/compat/dcos/translate/app.ts'
+import type { Command } from '../../../../protocol/contract/request.ts'
+import { Agents } from '../../../protocol/worlds/agents.ts'
+import { appOf } from './translated.ts'
+
+const records = suite('doors/dcos/records')
+
+const id = 'shop/web'
+const unguarded = { ifMatch: null, copies: null }
+
+function cluster() {
+  const agents = new Agents({ seed: 1 })
+  agents.start('a')
+  agents.advance(10_000)
+  const site = () => wholeSite(agents.core('a').view())
+  const ask = (command: Command, ms = 5000) => {
+    agents.ask('a', command)
+    agents.advance(ms)
+  }
+  const entry = () => site().entry(appDialect, id)
+  const write = (update: object, deployment: string) => {
+    const definition = appOf(update, entry()?.definition)
+    ask(
+      commandOf([planWrite({ site: site(), deployment }, { id, dialect: appDialect, definition })]),
+    )
+  }
+  write({ cmd: 'serve', cpus: 0.1, backoffFactor: 2, backoffSeconds: 60 }, 'first')
+  return { agents, site, ask, entry, write, deployments: () => [...deploymentsIn(site()).keys()] }
+}
+
+records('a scale that has ended does not come back when a task fails', () => {
+  const { agents, site, write, deployments } = cluster()
+  write({ instances: 2 }, 'scale')
+  for (const { body } of site().view.allocations()) agents.exit('a', body.id, 1)
+  agents.advance(1000)
+  assert.equal([site().view.job(id)!.healthy, deployments()], [0, []])
+})
+
+records('a scale without room is a deployment for half an hour', () => {
+  const { agents, write, deployments } = cluster()
+  write({ cpus: 1 }, 'larger')
+  write({ instances: 50 }, 'scale')
+  assert.equal(deployments(), ['scale'])
+  agents.advance(31 * 60_000)
+  assert.equal(deployments(), [])
+})
+
+records(
+  'the document of a stopped job comes back with that job only, and goes after an hour',
+  () => {
+    const { agents, site, ask, entry } = cluster()
+    const { spec } = entry()!
+    const factorWith = (labels: object) => {
+      ask({ type: 'delete-job', job: id, ...unguarded })
+      ask({ type: 'submit-job', spec: { ...spec, labels }, mode: 'create', ...unguarded })
+      return entry()!.definition.backoffFactor
+    }
+    assert.equal([factorWith(spec.labels), factorWith({})], [2, 1.15])
+    ask({ type: 'delete-job', job: id, ...unguarded }, 59 * 60_000)
+    assert.is(sweepOf(site()), undefined)
+    agents.advance(2 * 60_000)
+    ask(sweepOf(site())!)
+    assert.equal(site().view.documents(), [])
+  },
+)
+
+records.run()

@@ -1,0 +1,66 @@
+/** Files that follow a variable while their task runs. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { TaskFiles } from '../../../../node/features/variables/task-files.ts'
+import type { PlacedTask } from '../../../../node/tasks/runtime/environment.ts'
+import { taskSpec, until } from '../../tasks/runtime/fixture.ts'
+
+const files = suite('files of tasks')
+
+/** Changes the variable of a task that has run for less than `settleMs` since its start, or for longer. */
+async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'starling-files-'))
+  const acts: string[] = []
+  let value = 'one'
+  const nothing = () => {
+    throw new Error('the files have no secrets')
+  }
+  const taskFiles = new TaskFiles({
+    view: () => ({ secret: () => undefined, variable: () => ({ value }) as never }),
+    secrets: { valueOf: nothing, open: nothing, renewed: nothing, accountOf: nothing },
+    runtimes: {
+      signal: async (_, signal) => void acts.push(signal),
+      writeTexts: async (_, texts) =>
+        void acts.push(...texts.map(({ path, text }) => `${path}=${text}`)),
+    },
+    node: `${process.pid}${Math.min(settleMs, 1)}`,
+    dataDir: folder,
+    warn: (text) => acts.push(text),
+    settleMs,
+  })
+  const text = '{starling.var.limit}'
+  const task = taskSpec({
+    process: { command: ['sleep', '100'] },
+    files: [
+      { path: 'heard', text, onChange: 'signal' },
+      { path: 'read', text, onChange: 'nothing' },
+    ],
+  })
+  const place = { allocation: 'a', job: 'job', slot: 0, ports: {}, node: 'n1', host: '127.0.0.1' }
+  const placed: PlacedTask = { ...place, task }
+  try {
+    await taskFiles.prepare(taskFiles.complete(placed))
+    taskFiles.watch(() => placed)
+    value = 'two'
+    await until(() => isOver(acts), 'the files have changed')
+  } finally {
+    taskFiles.stop()
+    taskFiles.forget({ allocation: 'a', task: 'main' })
+    rmSync(folder, { recursive: true })
+  }
+  return acts
+}
+
+files('a task gets a signal with its new file, but not while it may lack a handler', async () => {
+  const [settled, fresh] = await Promise.all([
+    changesOf(0, (acts) => acts.includes('SIGHUP')),
+    changesOf(1e9, (acts) => acts.length > 0),
+  ])
+  assert.equal(settled, ['heard=two', 'read=two', 'SIGHUP'])
+  assert.equal(fresh, ['read=two'])
+})
+
+files.run()

@@ -1,0 +1,202 @@
+/** How images come into a real engine, and which of them leave it again. */
+import { writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import * as assert from 'uvu/assert'
+import { sentenceOnPulls } from '../../../../../node/cli/downloads.ts'
+import { storedLogin } from '../../../../../node/tasks/runtime/docker/images/login.ts'
+import type { TidyPolicy } from '../../../../../node/tasks/runtime/runtime.ts'
+import { exitOf, main, until } from '../fixture.ts'
+import {
+  containerStart,
+  docker,
+  engine,
+  failureOf,
+  test,
+  testDocker,
+  withAgent,
+} from './containers.ts'
+import { login, outage, password, startRegistry } from './registry.ts'
+
+const credentials = { user: 'deploy', password: { secret: 'registry' } }
+
+/** The container ends at once, as its image has no program. */
+function startOf(host: string, name: string, wishes: object = { credentials }) {
+  const docker = { image: `${host}/${name}`, pull: 'always', ...wishes }
+  return {
+    ...containerStart({ allocation: name, args: ['none'], docker }),
+    registryPassword: `${password}\n`,
+  }
+}
+
+function configure(config: string): string {
+  process.env.DOCKER_CONFIG = dirname(engine.socketPath)
+  writeFileSync(join(process.env.DOCKER_CONFIG, 'config.json'), config)
+  return process.env.DOCKER_CONFIG
+}
+
+testDocker(
+  'the name of an image leads to no other path of the engine',
+  withAgent(async ({ runtime }) => {
+    for (const name of ['../containers/json?all=', 'a//json?b='])
+      assert.ok(await failureOf(runtime.engine!.lookAtImage(name, true)), name)
+  }),
+)
+
+testDocker(
+  'a tag is resolved with the login of its job, and a start gets that digest',
+  withAgent(async ({ runtime }) => {
+    const host = await startRegistry(['first', 'second'])
+    const start = startOf(host, 'first')
+    const [own, other] = await Promise.all(
+      [start, startOf(host, 'second')].map((each) => runtime.engine!.digestOf(each)),
+    )
+    assert.match(own!, /^sha256:[0-9a-f]{64}$/)
+    assert.is.not(own, other)
+    // This registry has each digest in all repositories, as if the tag had stood for the other one before.
+    assert.is((await runtime.start({ ...start, imageDigest: other! })).image, other)
+    assert.ok(await failureOf(runtime.engine!.digestOf(startOf(host, 'first', {}))))
+  }),
+)
+
+for (const status of [429, 503])
+  testDocker(
+    `a registry that answers ${status} is left alone for a while, by all tasks`,
+    withAgent(async ({ runtime }) => {
+      const host = await startRegistry(['one', 'two'])
+      outage.status = status
+      try {
+        const first = await failureOf(runtime.start(startOf(host, 'one')))
+        assert.is(first.code, 'registry-unavailable', first.message)
+        const asked = outage.requests
+        const second = await failureOf(runtime.start(startOf(host, 'two')))
+        assert.is(second.code, 'registry-unavailable')
+        assert.is(outage.requests, asked)
+      } finally {
+        outage.status = undefined
+      }
+    }),
+  )
+
+testDocker(
+  'a pull has the login of its job or of the node, and says how far it is',
+  withAgent(async ({ runtime }) => {
+    const held = Promise.withResolvers<void>()
+    const host = await startRegistry(['shop'], held.promise)
+    configure('{}')
+    assert.match(
+      (await failureOf(runtime.start(startOf(host, 'shop', {})))).message,
+      'write docker.credentials',
+    )
+    configure(JSON.stringify({ auths: { [`https://${host}`]: { auth: login } } }))
+    const started = runtime.start(startOf(host, 'shop', {}))
+    const shown = () =>
+      sentenceOnPulls(runtime.engine!.pulls().map((each) => ({ ...each, node: 'n1' }))) ?? ''
+    await until(() => /^n1 pulls \S+shop:latest: [\d.]+ of 1.0 MB/.test(shown()), 'progress')
+    const wrong = { ...startOf(host, 'shop'), allocation: 'other', registryPassword: 'wrong' }
+    assert.match(
+      (await failureOf(runtime.start(wrong))).message,
+      'the user deploy and the secret registry',
+    )
+    held.resolve()
+    await started
+    assert.is(shown(), '')
+    const refused = (pull: string) => ({
+      ...startOf(host, 'shop', { credentials, pull }),
+      allocation: pull,
+      registryPassword: 'wrong',
+    })
+    await failureOf(runtime.start(refused('always')))
+    await runtime.start(refused('possible'))
+  }),
+)
+
+testDocker(
+  'an image that somebody asks about is pulled only if that is allowed',
+  withAgent(async ({ runtime }) => {
+    const host = await startRegistry(['asked'])
+    configure(JSON.stringify({ auths: { [`https://${host}`]: { auth: login } } }))
+    const lookAt = (mayPull: boolean) => runtime.engine!.lookAtImage(`${host}/asked`, mayPull)
+    assert.is((await failureOf(lookAt(false))).code, 'image-missing')
+    assert.is((await lookAt(true)).isFromRegistry, true)
+  }),
+)
+
+testDocker('a stored login goes only to its own registry, and no message quotes it', async () => {
+  const { IndexServerAddress } = await docker().info()
+  const config = {
+    auths: { [IndexServerAddress]: { auth: login } },
+    credHelpers: { 'a.example': 'test' },
+  }
+  const directory = configure(JSON.stringify(config))
+  const passwordFor = async (image: string) => (await storedLogin(docker(), image)).auth?.password
+  assert.is(await passwordFor('team/shop:1'), password)
+  assert.is(await passwordFor('b.example/shop'), undefined)
+  assert.match((await storedLogin(docker(), 'a.example/shop')).advice, 'is not in the PATH')
+  const helper = `#!/bin/sh\nprintf '{"Username":"u","Secret":"for %s"}' "$(cat)"`
+  writeFileSync(join(directory, 'docker-credential-test'), helper, { mode: 0o755 })
+  process.env.PATH += `:${directory}`
+  assert.is(await passwordFor('a.example/shop'), 'for a.example')
+  const given = [
+    JSON.stringify(config),
+    JSON.stringify({ auths: { 'b.example': { auth: login } } }),
+  ]
+  assert.is((await storedLogin(docker(), 'b.example/shop', given)).auth?.password, password)
+  configure('{}')
+  assert.is(
+    (await storedLogin(docker(), 'a.example/shop', given)).auth,
+    undefined,
+    'a job names no helper',
+  )
+  configure('{"auths": horse')
+  assert.not.match((await storedLogin(docker(), 'shop')).advice, 'horse')
+})
+
+testDocker(
+  'only what the node has brought is removed: when it is old, and sooner when the disk is short',
+  withAgent(async (first, another) => {
+    const names = ['named', 'old', 'stopped', 'tagged', 'theirs']
+    const host = await startRegistry(names)
+    await text(
+      await docker().pull(`${host}/theirs:latest`, {
+        authconfig: { username: 'deploy', password },
+      }),
+    )
+    for (const name of names) {
+      await first.runtime.start(startOf(host, name))
+      await exitOf(first.told, main(name))
+      if (name !== 'stopped') await first.runtime.remove(name)
+    }
+    await docker()
+      .getImage(`${host}/tagged`)
+      .tag({ repo: `${host}/kept` })
+    const { runtime } = another()
+    const leftAfter = async (hours: number, more: Partial<TidyPolicy> = {}) => {
+      const times = { now: Date.now() + hours * 3_600_000, keepMs: 72 * 3_600_000 }
+      const named = [startOf(host, 'named').spec.docker!]
+      await runtime.engine!.tidy({
+        ...times,
+        named,
+        freeBytes: 0,
+        hasEnded: () => true,
+        tell() {},
+        ...more,
+      })
+      const tags = (await docker().listImages()).flatMap(({ RepoTags }) => RepoTags ?? [])
+      return tags
+        .flatMap((tag) => (tag.startsWith(`${host}/`) ? tag.split(/[/:]/)[2]! : []))
+        .sort()
+        .join(' ')
+    }
+    const short = { freeBytes: Number.MAX_SAFE_INTEGER }
+    assert.is(await leftAfter(71), 'kept named old stopped tagged theirs')
+    assert.is(await leftAfter(73), 'kept named stopped theirs')
+    await leftAfter(-1, short)
+    assert.is(await leftAfter(74, { ...short, hasEnded: () => false }), 'kept stopped theirs')
+    assert.is((await runtime.observe()).length, 1, 'it had just ended, or was to be restarted')
+    await leftAfter(75, short)
+    assert.is(await leftAfter(76, short), 'kept theirs')
+  }),
+)
+
+test.run()

@@ -1,0 +1,54 @@
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { skipIf } from '../../../../skip.ts'
+import {
+  exitOf,
+  limitsHere,
+  main,
+  noLimits,
+  processStart,
+  until,
+  withProcesses,
+} from '../fixture.ts'
+
+const test = suite('what processes use')
+const limits = await limitsHere()
+
+skipIf(limits === 'none' && noLimits, test)(
+  'kills a task that takes more memory than it asked for',
+  withProcesses(async ({ runtime, told }) => {
+    const task = { resources: { memory: 16 } }
+    await runtime.start(processStart({ allocation: 'a', command: ['tail', '/dev/zero'], task }))
+    const reason = 'killed by SIGKILL: out of memory (16 MiB)'
+    assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason })
+    // The count is of one life, not of its group's name.
+    await runtime.start(processStart({ allocation: 'a', command: ['false'], task }))
+    await until(() => told.length === 2, 'the second exit')
+    assert.equal(told[1]?.exit, { exitCode: 1, reason: 'exited with 1' })
+  }),
+)
+
+test(
+  'measures what a task uses',
+  withProcesses(async ({ runtime }) => {
+    const command = ['sh', '-c', 'while :; do :; done']
+    await runtime.start(processStart({ allocation: 'a', command }))
+    await until(async () => (await runtime.stats(main('a')))!.cpu > 50, 'some use of CPU')
+    assert.is(await runtime.stats(main('b')), undefined)
+  }),
+)
+
+test(
+  'measures also without control groups',
+  withProcesses(
+    async ({ runtime }) => {
+      const command = ['sh', '-c', 'while :; do :; done']
+      await runtime.start(processStart({ allocation: 'a', command }))
+      await until(async () => (await runtime.stats(main('a')))!.cpu > 50, 'some use of CPU')
+      assert.is(runtime.describe().limits, 'none')
+    },
+    { limits: 'none' },
+  ),
+)
+
+test.run()
