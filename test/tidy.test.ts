@@ -199,6 +199,12 @@ tidy('directories do not import each other in a circle', () => {
   none(circles(imports))
 })
 
+tidy('files do not import each other in a cycle when they are loaded', () => {
+  const loadedBy = (source: Source) =>
+    importsOf(source).flatMap(({ target, typeOnly }) => (typeOnly ? [] : target))
+  none(circles(new Map(product.map((source) => [source.path, new Set(loadedBy(source))]))))
+})
+
 /** Takes away, again and again, who imports none of the others or is imported by none: what is left are circles. */
 function circles(imports: ReadonlyMap<string, ReadonlySet<string>>): string[] {
   const left = new Map(imports)

@@ -25,6 +25,7 @@ import { extensions } from './extensions.ts'
 import { impersonate, requireSameAccount } from './impersonation.ts'
 import { list } from './list.ts'
 import { Listings } from './listings.ts'
+import { servedWishes } from './served.ts'
 import { get, type Handler, subresourcesOf } from './subresources.ts'
 import { Watches } from './watch.ts'
 import { create, patch, replace } from './write.ts'
@@ -53,7 +54,7 @@ export class Door {
 
   constructor(backend: Backend, onError: OnError) {
     this.#backend = backend
-    this.#store = new Store(backend)
+    this.#store = new Store(backend, servedWishes())
     this.#watches = new Watches(this.#listings, onError)
     const chores = new Chores(this.#store)
     const tend = async () => {

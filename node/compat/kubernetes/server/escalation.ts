@@ -5,67 +5,25 @@
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { isAlmighty } from '../../../api/auth/caller.ts'
 import type { Account } from '../../../cluster/identity/account-token.ts'
-import { resources } from '../kinds/resources.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { groupOf, withCode } from '../objects/refusals.ts'
 import { accountsNamedBy, outerBindings, rulesOfBinding } from '../rbac/bindings.ts'
-import { entries, holds } from '../rbac/decide.ts'
-import {
-  allowsSome,
-  type Rule,
-  rbacGroup,
-  readVerbs,
-  type Wish,
-  wishText,
-  writeVerbs,
-} from '../rbac/rules.ts'
+import { holds } from '../rbac/decide.ts'
+import { allowsSome, type Rule, rbacGroup, type Wish, wishText } from '../rbac/rules.ts'
 import type { Scope, State } from '../store/state.ts'
-import { extensions } from './extensions.ts'
-import { subresourcesOf } from './subresources.ts'
-
-const verbOfMethod: Fields = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch' }
-
-let served: readonly Wish[] | undefined
-
-/** Returns all that can be done at this door. It is computed late, because its tables import this file. */
-export function servedWishes(): readonly Wish[] {
-  const wishes = (verbs: readonly string[], of: Fields, subresource?: string): Wish[] => {
-    const kind = { group: groupOf(of.apiVersion), plural: of.plural, isGlobal: !!of.isGlobal }
-    return verbs.map((verb) => ({ ...kind, verb, subresource }))
-  }
-  const [rbac, core] = [`${rbacGroup}/v1`, 'v1']
-  served ??= [
-    ...resources.flatMap((resource) => [
-      ...wishes([...readVerbs, ...(resource.write ? writeVerbs : [])], resource),
-      ...subresourcesOf(resource).flatMap(({ name, handlers }) => {
-        const methods = entries.includes(name) ? ['POST'] : Object.keys(handlers)
-        const verbs = methods.map((method) => verbOfMethod[method])
-        return wishes(verbs, resource, name)
-      }),
-    ]),
-    ...extensions.flatMap((each) => wishes(each.verbs, each)),
-    ...wishes(['bind', 'escalate'], { apiVersion: rbac, plural: 'roles' }),
-    ...wishes(['bind'], { apiVersion: rbac, plural: 'clusterroles' }),
-    ...wishes(['escalate'], { apiVersion: rbac, plural: 'clusterroles', isGlobal: true }),
-    ...wishes(['impersonate'], { apiVersion: core, plural: 'serviceaccounts' }),
-    ...wishes(['impersonate'], { apiVersion: core, plural: 'users', isGlobal: true }),
-    ...wishes(['impersonate'], { apiVersion: core, plural: 'groups', isGlobal: true }),
-  ]
-  return served
-}
 
 /** Returns what a binding in this namespace can allow, or without one what a ClusterRoleBinding can. */
-export function wishesIn(namespace: Scope): readonly Wish[] {
-  if (namespace === undefined) return servedWishes()
+export function wishesIn({ served }: State, namespace: Scope): readonly Wish[] {
+  if (namespace === undefined) return served
   const isOwnNamespace = ({ plural, verb }: Wish) =>
     plural === 'namespaces' && !['create', 'deletecollection'].includes(verb)
-  const within = servedWishes().filter((wish) => !wish.isGlobal || isOwnNamespace(wish))
+  const within = served.filter((wish) => !wish.isGlobal || isOwnNamespace(wish))
   return within.map((wish) => ({ ...wish, namespace }))
 }
 
 /** Returns something that the rules allow and the grant does not. */
 function lacking(state: State, grant: Grant, rules: readonly Rule[], namespace: Scope) {
-  for (const wish of wishesIn(namespace)) {
+  for (const wish of wishesIn(state, namespace)) {
     const giving = rules.filter((rule) => allowsSome(rule, wish))
     if (giving.length === 0 || holds(state, grant, wish)) continue
     for (const { resourceNames = [] } of giving) {

@@ -6,7 +6,7 @@ import { boundRules, isByRole, objectionTo, seesNamespace } from '../rbac/decide
 import { type Rule, resourceOf, type Wish } from '../rbac/rules.ts'
 import type { State } from '../store/state.ts'
 import { userNameOf } from './authorize.ts'
-import { servedWishes, wishesIn } from './escalation.ts'
+import { wishesIn } from './escalation.ts'
 
 /** Every token may read these, and no binding opens another path. */
 const openUrls = [
@@ -26,15 +26,17 @@ export function accessReview(state: State, grant: Grant, spec: Fields): Fields {
     const isOpen = openUrls.includes(path.replace(/^(\/\w+\/).+/, '$1*')) && verb === 'get'
     return { allowed: isOpen || isByRole(grant, { verb, group: '', plural: path, isGlobal: true }) }
   }
-  const reason = objectionTo(state, grant, wishIn(spec.resourceAttributes))
+  const reason = objectionTo(state, grant, wishIn(state, spec.resourceAttributes))
   return reason === undefined ? { allowed: true } : { allowed: false, reason }
 }
 
 /** kubectl names its namespace also where it asks about a kind that is in none. */
-function wishIn({ verb = '*', group = '', resource: plural = '*', ...rest }: Fields): Wish {
+function wishIn(
+  state: State,
+  { verb = '*', group = '', resource: plural = '*', ...rest }: Fields,
+): Wish {
   const [name, subresource] = [rest.name || undefined, rest.subresource || undefined]
-  const isGlobal =
-    servedWishes().find((each) => each.plural === plural)?.isGlobal ?? !rest.namespace
+  const isGlobal = state.served.find((each) => each.plural === plural)?.isGlobal ?? !rest.namespace
   const within = isGlobal ? undefined : rest.namespace || undefined
   const namespace = plural === 'namespaces' ? name : within
   return { verb, group, plural, subresource, isGlobal, namespace, name }
@@ -59,7 +61,7 @@ function rulesOfRole(state: State, grant: Grant, namespace: string): Rule[] {
     (isByRole(grant, wish) && objectionTo(state, grant, wish) === undefined)
   if (isAllowed({ verb: '*', group: '*', plural: '*', isGlobal: true }))
     return [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]
-  const all = [...wishesIn(namespace), ...servedWishes().filter(({ isGlobal }) => isGlobal)]
+  const all = [...wishesIn(state, namespace), ...state.served.filter(({ isGlobal }) => isGlobal)]
   const byResource = Map.groupBy(
     all.filter(isAllowed),
     (each) => `${each.group} ${resourceOf(each)}`,

@@ -16,6 +16,7 @@ import type { RecordKind } from '../../../../protocol/records/kind.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
+import type { Wish } from '../rbac/rules.ts'
 import { isEqual } from '../schema/json.ts'
 import { type Content, type Documents, parseDocumentName, type Stored } from './documents.ts'
 
@@ -27,11 +28,14 @@ export class State {
   readonly view: ClusterView
   readonly now: Millis
   readonly documents: ReadonlyMap<string, Stored>
+  /** Every verb on every resource that this API serves. */
+  readonly served: readonly Wish[]
   readonly #codec: Documents
   readonly #computed = new Map<string, unknown>()
 
-  constructor(backend: Backend, documents: Documents) {
+  constructor(backend: Backend, documents: Documents, served: readonly Wish[]) {
     this.backend = backend
+    this.served = served
     this.view = backend.view()
     this.now = Math.floor(this.view.time())
     this.documents = documents.read(this.view)

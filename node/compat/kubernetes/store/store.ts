@@ -2,6 +2,7 @@
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
+import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
 import { Documents } from './documents.ts'
 import { State } from './state.ts'
@@ -10,16 +11,18 @@ import type { Plan } from './submit.ts'
 export class Store {
   readonly documents: Documents
   readonly #backend: Backend
+  readonly #served: readonly Wish[]
   /** The last change of each namespace that is under way. */
   readonly #turns = new Map<string, Promise<unknown>>()
 
-  constructor(backend: Backend) {
+  constructor(backend: Backend, served: readonly Wish[]) {
+    this.#served = served
     this.#backend = backend
     this.documents = new Documents(backend.sealer)
   }
 
   state(): State {
-    return new State(this.#backend, this.documents)
+    return new State(this.#backend, this.documents, this.#served)
   }
 
   /**
