@@ -11,7 +11,6 @@ import { earlier } from './base/deadline.ts'
 import { type EffectId, type MemberId, type Millis, stampsPerMs } from './base/id.ts'
 import { invariant, unreachable } from './base/invariant.ts'
 import { isRejection } from './broadcaster.ts'
-import { createView } from './cluster-view.ts'
 import type { Effect, EffectSink } from './contract/effect.ts'
 import type { Event } from './contract/event.ts'
 import type { Broadcast, Exchange, Message } from './contract/message.ts'
@@ -26,6 +25,7 @@ import { Rejections } from './rejections.ts'
 import { nameSuspects } from './replication/set-aside.ts'
 import type { ReplicaRecord } from './replication/store/record.ts'
 import { Settlement } from './settlement.ts'
+import { createView } from './views/cluster.ts'
 
 export interface Core {
   step(event: Event, now: Millis): Effect[]

@@ -50,7 +50,7 @@ import {
 } from '../tasks/runtime/environment.ts'
 import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
-import { startTask, stopTask } from '../tasks/runtime/hooks/run.ts'
+import { startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
 import { type Runtime, RuntimeFailure } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'

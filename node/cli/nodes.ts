@@ -1,6 +1,6 @@
 /** What the nodes have, how they are and who watches them, and taking one out of use. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import { amountOf } from '../../protocol/records/devices/amounts.ts'
+import { amountOf } from '../../protocol/records/job/device-amounts.ts'
 import type { LabelChanges } from '../../protocol/records/node.ts'
 import type { Watcher } from '../api/cluster/watchers.ts'
 import type { Node } from '../api/nodes.ts'

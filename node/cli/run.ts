@@ -96,7 +96,7 @@ export function addRun(program: Command): void {
         command.error(
           `error: --count and --check-version are for jobs, and ${file} is a Compose file`,
         )
-      await (await import('./doors/up.ts')).up(client, { ...options, file: [file], input })
+      await (await import('./compat/up.ts')).up(client, { ...options, file: [file], input })
     })
   addPlan(program)
 }
@@ -106,7 +106,7 @@ function addPlan(program: Command): void {
     async (file: string, options: CommonOptions, command: Command) => {
       const [client, input] = [clientOf(options, command), await readInput(file)]
       if (formatOfText(input) === 'compose')
-        return (await import('./doors/up.ts')).up(client, {
+        return (await import('./compat/up.ts')).up(client, {
           ...options,
           file: [file],
           input,

@@ -14,9 +14,9 @@ export interface VerbFile {
 
 export const verbFiles: readonly VerbFile[] = [
   { verbs: ['run', 'plan'], load: async () => (await import('./run.ts')).addRun },
-  { verbs: ['up'], load: async () => (await import('./doors/up.ts')).addUp },
-  { verbs: ['down'], load: async () => (await import('./doors/down.ts')).addDown },
-  { verbs: ['convert'], load: async () => (await import('./doors/convert.ts')).addConvert },
+  { verbs: ['up'], load: async () => (await import('./compat/up.ts')).addUp },
+  { verbs: ['down'], load: async () => (await import('./compat/down.ts')).addDown },
+  { verbs: ['convert'], load: async () => (await import('./compat/convert.ts')).addConvert },
   { verbs: ['dispatch', 'runs'], load: async () => (await import('./dispatch.ts')).addDispatch },
   { verbs: ['status'], load: async () => (await import('./status.ts')).addStatus },
   {
@@ -25,7 +25,7 @@ export const verbFiles: readonly VerbFile[] = [
   },
   {
     verbs: ['autoscale', 'pools'],
-    load: async () => (await import('./explain/autoscale.ts')).addAutoscale,
+    load: async () => (await import('./autoscale.ts')).addAutoscale,
   },
   { verbs: ['ps'], load: async () => (await import('./ps.ts')).addPs },
   { verbs: ['top'], load: async () => (await import('./top/top.ts')).addTop },
@@ -68,19 +68,19 @@ export const verbFiles: readonly VerbFile[] = [
   },
   { verbs: ['lock'], load: async () => (await import('./artifacts/lock.ts')).addLock },
   { verbs: ['services'], load: async () => (await import('./services.ts')).addServices },
-  { verbs: ['routes'], load: async () => (await import('./explain/routes.ts')).addRoutes },
+  { verbs: ['routes'], load: async () => (await import('./routes.ts')).addRoutes },
   {
     verbs: ['secrets', 'secret'],
-    load: async () => (await import('./stored/secrets.ts')).addSecrets,
+    load: async () => (await import('./secrets.ts')).addSecrets,
   },
-  { verbs: ['vars'], load: async () => (await import('./stored/variables.ts')).addVariables },
+  { verbs: ['vars'], load: async () => (await import('./variables.ts')).addVariables },
   {
     verbs: ['quotas', 'preemption'],
-    load: async () => (await import('./stored/quotas.ts')).addQuotas,
+    load: async () => (await import('./quotas.ts')).addQuotas,
   },
   {
     verbs: ['volumes', 'volume'],
-    load: async () => (await import('./stored/volumes.ts')).addVolumes,
+    load: async () => (await import('./volumes.ts')).addVolumes,
   },
   {
     verbs: ['packages', 'describe'],

@@ -4,7 +4,7 @@
  */
 import { millisOf } from '../base/id.ts'
 import { isProven, stageOf, type TaskStatus, troubleOf } from '../records/allocation.ts'
-import { isKind, wholeGpu } from '../records/devices/amounts.ts'
+import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { slotResources } from '../records/job/job.ts'
 import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'

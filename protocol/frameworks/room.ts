@@ -3,7 +3,7 @@ import type { JobId, MemberId } from '../base/id.ts'
 import type { ClusterView, NodeView } from '../contract/view.ts'
 import { type Measure, measures } from '../placement/contention/use.ts'
 import { type AllocationBody, isEnded } from '../records/allocation.ts'
-import { wholeGpu } from '../records/devices/amounts.ts'
+import { wholeGpu } from '../records/job/device-amounts.ts'
 import { fixedPorts } from '../records/job/job.ts'
 import { isWithin } from '../records/job/job-id.ts'
 import {

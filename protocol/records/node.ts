@@ -15,7 +15,7 @@ import {
   text,
 } from '../base/schema.ts'
 import { type Condition, conditionsSchema } from './condition.ts'
-import { type Devices, deviceCounts } from './devices/amounts.ts'
+import { type Devices, deviceCounts } from './job/device-amounts.ts'
 import type { Resources } from './job/resources.ts'
 import { capacitySchema } from './job/resources.ts'
 import { type Moved, movedTime } from './moved-times.ts'

@@ -7,8 +7,6 @@ import { interpolate } from '../../node/compat/compose/project/interpolate.ts'
 import { loadProject, projectIn } from '../../node/compat/compose/project/project.ts'
 import { shellWords } from '../../node/compat/compose/shell-words.ts'
 import { translateStack } from '../../node/compat/compose/translate.ts'
-import { type Conversion, UnreadableFile } from '../../node/compat/conversion.ts'
-import { Field } from '../../node/compat/field.ts'
 import type { KubeObject } from '../../node/compat/kubernetes/objects/object.ts'
 import {
   parseFieldSelector,
@@ -28,6 +26,8 @@ import { dictionary, headerReader } from '../../node/compat/kubernetes/streams/s
 import { convertManifest } from '../../node/compat/kubernetes/translate/convert.ts'
 import { readIngress } from '../../node/compat/kubernetes/translate/ingress/ingress.ts'
 import { convertNomad } from '../../node/compat/nomad/convert.ts'
+import { type Conversion, UnreadableFile } from '../../node/compat/shared/conversion.ts'
+import { Field } from '../../node/compat/shared/field.ts'
 import { compose, deployment, ingress, patches, service } from './door-samples.ts'
 import { asJson, files, halvesOf, json, ofJson, ofText, oneOf, type Target } from './target.ts'
 

@@ -11,9 +11,9 @@ import {
   withChecksums,
   withPackages,
 } from '../../node/cli/artifacts/lock-text.ts'
-import { objectsIn } from '../../node/cli/doors/manifest-file.ts'
-import { UnreadableFile } from '../../node/compat/conversion.ts'
-import { readFields } from '../../node/compat/yaml-fields.ts'
+import { objectsIn } from '../../node/cli/compat/manifest-file.ts'
+import { UnreadableFile } from '../../node/compat/shared/conversion.ts'
+import { readFields } from '../../node/compat/shared/yaml-fields.ts'
 import { PackageFailure, readPackage } from '../../node/features/packages/package.ts'
 import { parseYamlOf, withPositions } from '../../node/http/job-file/positions.ts'
 import { RequestProblem } from '../../node/http/problem.ts'

@@ -2,7 +2,7 @@
  * Checks what must hold whenever a task starts. S1: no node runs more than its capacity. S5: a strict slot never runs
  * twice at once; conversions.ts checks that against instances without a lease.
  */
-import { amountOf, isKind, wholeGpu } from '../../protocol/records/devices/amounts.ts'
+import { amountOf, isKind, wholeGpu } from '../../protocol/records/job/device-amounts.ts'
 import { dimensions } from '../../protocol/records/job/resources.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { Simulator } from '../simulator/simulator.ts'

@@ -11,7 +11,7 @@ import { sortedValues } from '../../protocol/base/order.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { StartTask, StopTask, WatchChecks } from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
-import { sharedGpuKey } from '../../protocol/records/devices/amounts.ts'
+import { sharedGpuKey } from '../../protocol/records/job/device-amounts.ts'
 import {
   add,
   noResources,

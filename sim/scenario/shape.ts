@@ -19,7 +19,7 @@ import {
   text,
   withDefault,
 } from '../../protocol/base/schema.ts'
-import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
+import { deviceCounts } from '../../protocol/records/job/device-amounts.ts'
 import { submittedQuotaSchema } from '../../protocol/records/quota.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { bandwidth, duration, durationRange, share } from '../base/quantity.ts'

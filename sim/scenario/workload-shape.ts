@@ -20,7 +20,7 @@ import {
   withDefault,
 } from '../../protocol/base/schema.ts'
 import { poolsFields } from '../../protocol/placement/pools/pool.ts'
-import { deviceCounts } from '../../protocol/records/devices/amounts.ts'
+import { deviceCounts } from '../../protocol/records/job/device-amounts.ts'
 import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
 import { shortName } from '../../protocol/records/job/job-id.ts'
 import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'

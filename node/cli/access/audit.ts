@@ -1,8 +1,8 @@
 /** `audit` prints who has changed what, and `authority` whom to trust for TLS. */
 import type { Command } from 'commander'
-import type { Audit } from '../../api/access/audit.ts'
 import type { ApiAccess } from '../../api/cluster/access.ts'
 import { printable } from '../../base/printable.ts'
+import type { Audit } from '../../features/access/audit.ts'
 import {
   type CommonOptions,
   clientOf,

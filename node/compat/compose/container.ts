@@ -1,7 +1,7 @@
 /** The fields of a service that are settings of its container, one to one. */
 import { signals } from '../../../protocol/records/job/file.ts'
-import { type Field, warnOf } from '../field.ts'
-import { durationOf, mibOf } from '../values.ts'
+import { type Field, warnOf } from '../shared/field.ts'
+import { durationOf, mibOf } from '../shared/values.ts'
 import { commandOf } from './shell-words.ts'
 import { type Service, unenforced } from './stack.ts'
 

@@ -1,6 +1,6 @@
 /** How many instances of a service run, with which resources, on which nodes, and how they are replaced. */
-import type { Field } from '../field.ts'
-import { durationOf, mibOf } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { durationOf, mibOf } from '../shared/values.ts'
 import type { Service } from './stack.ts'
 
 export function replicasOf({ field }: Service): number | undefined {

@@ -1,7 +1,7 @@
 /** The environment of a service: its `env_file`s in their order, and over them its `environment`. */
 import { existsSync } from 'node:fs'
-import { UnreadableFile } from '../conversion.ts'
-import type { Field } from '../field.ts'
+import { UnreadableFile } from '../shared/conversion.ts'
+import type { Field } from '../shared/field.ts'
 import { pathIn, readText, shown } from './project/documents.ts'
 import { readEnvFile, readRawEnvFile } from './project/env-file.ts'
 import type { Variables } from './project/interpolate.ts'

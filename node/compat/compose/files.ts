@@ -4,8 +4,8 @@
  */
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
 import { httpLimits } from '../../base/limits.ts'
-import type { Field } from '../field.ts'
-import { toName } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { toName } from '../shared/values.ts'
 import { fromText } from './environment.ts'
 import { pathIn } from './project/documents.ts'
 import { ownFolder, type Service, type Stack } from './stack.ts'

@@ -1,5 +1,5 @@
 /** The image of a service: its name, when it is pulled, and how it is built. */
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 import { valuesIn } from './environment.ts'
 import { pathIn } from './project/documents.ts'
 import type { Service, Stack } from './stack.ts'

@@ -1,7 +1,7 @@
 /** When a service begins, when it counts as healthy, and what happens when it ends. */
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
-import type { Field } from '../field.ts'
-import { durationOf, millisOf, toDuration } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { durationOf, millisOf, toDuration } from '../shared/values.ts'
 import { dependenciesOf } from './project/project.ts'
 import { jobOfService, type Service, type Stack } from './stack.ts'
 

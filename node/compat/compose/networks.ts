@@ -2,8 +2,8 @@
  * The names and networks of a stack. All services of a cluster can reach each other and the world. So networks do no
  * harm as long as they only connect, and are refused where they keep something apart.
  */
-import { childrenOf, type Entries, type Field, warnOf } from '../field.ts'
-import { toName } from '../values.ts'
+import { childrenOf, type Entries, type Field, warnOf } from '../shared/field.ts'
+import { toName } from '../shared/values.ts'
 import { type Service, type Stack, unenforced } from './stack.ts'
 
 export function networkModeOf({ field }: Service): 'bridge' | 'host' | 'none' {

@@ -1,6 +1,6 @@
 /** The ports that a service declares: those that it publishes on its node, and those that it only exposes. */
 import { limits } from '../../../protocol/base/limits.ts'
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 import { type Service, unenforced } from './stack.ts'
 
 export interface Port {

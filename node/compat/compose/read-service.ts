@@ -1,7 +1,7 @@
 /** Reads each service by itself, and finds out from how the others call it what it is and where it is reached. */
 import { limits } from '../../../protocol/base/limits.ts'
-import { textsIn } from '../field.ts'
-import { toName } from '../values.ts'
+import { textsIn } from '../shared/field.ts'
+import { toName } from '../shared/values.ts'
 import { modeOf, replicasOf } from './deploy.ts'
 import { environmentOf } from './environment.ts'
 import { filesOf } from './files.ts'

@@ -1,7 +1,7 @@
 /** Makes the job of a service that has been read. */
 import { basename } from 'node:path'
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
-import { pruned, toName } from '../values.ts'
+import { pruned, toName } from '../shared/values.ts'
 import { containerOf, devicesOf, mapOf, stoppingOf } from './container.ts'
 import { extensionsOf, placementOf, resourcesOf, updateOf } from './deploy.ts'
 import { awaitedAs, dependenciesFor, healthOf, type Kinds } from './lifetime.ts'

@@ -1,6 +1,6 @@
 /** Splits a command into its words, as Compose does with one that is written as a single text. No shell runs it. */
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 
 const word = /(?:[^\s'"\\]|\\.|'[^']*'|"(?:\\.|[^"\\])*")+/gs
 const part = /\\(.)|'([^']*)'|"((?:\\.|[^"\\])*)"/gs

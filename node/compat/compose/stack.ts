@@ -1,7 +1,7 @@
 /** What the translation of a service knows of its stack and of the cluster. */
 import type { ImageFacts } from '../../tasks/runtime/runtime.ts'
-import type { Entries, Field } from '../field.ts'
-import { toName } from '../values.ts'
+import type { Entries, Field } from '../shared/field.ts'
+import { toName } from '../shared/values.ts'
 import type { Project } from './project/project.ts'
 
 /** What somebody has found out about the cluster. `convert` has none, and leaves all of it out. */

@@ -1,8 +1,8 @@
 /** Turns a Compose project into jobs: one for each service, in the folder of the stack. It changes nothing anywhere. */
 import { misspelt } from '../../../protocol/base/nearest.ts'
-import type { Conversion, ConvertedJob, Note } from '../conversion.ts'
-import { childrenOf, type Field, notesIn } from '../field.ts'
-import { requireValid, toName } from '../values.ts'
+import type { Conversion, ConvertedJob, Note } from '../shared/conversion.ts'
+import { childrenOf, type Field, notesIn } from '../shared/field.ts'
+import { requireValid, toName } from '../shared/values.ts'
 import type { WantedImage } from './image.ts'
 import { checkNetworks } from './networks.ts'
 import { dependenciesOf, type Project } from './project/project.ts'

@@ -4,8 +4,8 @@
  * does.
  */
 import { posix } from 'node:path'
-import { childrenOf, type Field } from '../field.ts'
-import { mibOf, pruned, toMib, toName } from '../values.ts'
+import { childrenOf, type Field } from '../shared/field.ts'
+import { mibOf, pruned, toMib, toName } from '../shared/values.ts'
 import { pathIn } from './project/documents.ts'
 import { type Service, type Stack, unenforced } from './stack.ts'
 

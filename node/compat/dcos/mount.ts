@@ -5,9 +5,9 @@
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf, RequestProblem } from '../../http/problem.ts'
+import type { Door } from './door.ts'
 import type { Agent } from './http/call.ts'
 import { Refusal } from './http/refusal.ts'
-import type { Door } from './server/door.ts'
 
 const paths = [
   ...['/v2/*', '//v2/*', '/ping', '/marathon/*', '/service/*'],
@@ -25,7 +25,7 @@ const questions = ['search', 'describe', 'list', 'list-versions', 'render', 'rep
 export function dcosDoor(agent: Agent) {
   let door: Promise<Door> | undefined
   const handler = async (request: FastifyRequest, reply: FastifyReply) => {
-    door ??= import('./server/door.ts').then(({ Door }) => new Door(agent))
+    door ??= import('./door.ts').then(({ Door }) => new Door(agent))
     return (await door).answer(request, reply)
   }
   return async (app: FastifyInstance): Promise<void> => {

@@ -2,7 +2,7 @@
  * Gives a job in the JSON of Nomad's API the names that it has in HCL, so that one translation reads both. The fields
  * keep their origins, so notes name them as the file does.
  */
-import { childrenOf, type Entries, Field } from '../field.ts'
+import { childrenOf, type Entries, Field } from '../shared/field.ts'
 
 const renamed = new Map(
   Object.entries({

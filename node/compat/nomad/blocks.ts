@@ -1,5 +1,5 @@
 /** The blocks of a Nomad job, in the form in which hcl.ts and api-form.ts give them. */
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 
 export function blocks(within: Field | undefined, type: string): readonly Field[] {
   return within?.get(type)?.items() ?? []

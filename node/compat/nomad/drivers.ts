@@ -1,6 +1,6 @@
 /** The `config` of a task, by its driver: a container or a process. */
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 import { blocks } from './blocks.ts'
 import { filledIn, type TaskPlace } from './runtime-values.ts'
 

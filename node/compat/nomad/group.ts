@@ -1,6 +1,6 @@
 /** A group of a Nomad job as a job of Starling: its tasks run together, and it has a count of its own. */
-import type { Field } from '../field.ts'
-import { durationOf, pruned, toName } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, labelOf, pairsIn } from './blocks.ts'
 import { placementOf } from './placement.ts'
 import { serviceOf } from './services.ts'

@@ -3,8 +3,8 @@
  * `local.NAME` and `file("…")`. Other expressions are skipped, and their fields get a note. Blocks of one type become a
  * list of maps, each with its label under the key `label`. The syntax is that of github.com/hashicorp/hcl, hclsyntax.
  */
-import { UnreadableFile } from '../conversion.ts'
-import { childrenOf, Field, type Origin, type Value } from '../field.ts'
+import { UnreadableFile } from '../shared/conversion.ts'
+import { childrenOf, Field, type Origin, type Value } from '../shared/field.ts'
 
 export interface HclSource extends Pick<Origin, 'file' | 'directory'> {
   readonly text: string

@@ -1,5 +1,5 @@
 /** The constraints, affinities and spreads of a Nomad job, its group and its tasks. */
-import type { Field } from '../field.ts'
+import type { Field } from '../shared/field.ts'
 import { blocks } from './blocks.ts'
 
 export function placementOf(levels: readonly Field[]) {

@@ -1,7 +1,7 @@
 /** What only a node of Nomad knows, such as `${NOMAD_PORT_http}`, as placeholders of Starling. */
 import { withoutPlaceholders } from '../../../protocol/records/job/placeholder.ts'
-import type { Field } from '../field.ts'
-import { toName } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { toName } from '../shared/values.ts'
 
 export interface TaskPlace {
   readonly isContainer: boolean

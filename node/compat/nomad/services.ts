@@ -1,6 +1,6 @@
 /** The services of a Nomad group, and their checks. */
-import type { Field } from '../field.ts'
-import { durationOf, pruned, toName } from '../values.ts'
+import type { Field } from '../shared/field.ts'
+import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, inherited, pairsIn } from './blocks.ts'
 
 export interface GroupCheck {

@@ -1,7 +1,7 @@
 /** A task of Nomad as one of Starling. */
 import { posix } from 'node:path'
-import { type Field, textsIn } from '../field.ts'
-import { durationOf, pruned, toName } from '../values.ts'
+import { type Field, textsIn } from '../shared/field.ts'
+import { durationOf, pruned, toName } from '../shared/values.ts'
 import { block, blocks, labelOf, pairsIn } from './blocks.ts'
 import { type Bind, bindsOf, containerOf, processOf } from './drivers.ts'
 import { filledIn, renderedTemplate, runtimeValue, type TaskPlace } from './runtime-values.ts'

@@ -1,5 +1,5 @@
 /** The last entries of the audit logs of all nodes, the newest first. */
-import type { Audit } from '../../api/access/audit.ts'
+import type { Audit } from '../../features/access/audit.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'

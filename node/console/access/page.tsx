@@ -1,5 +1,5 @@
 /** Who may do what, and who has done what. */
-import type { ShownCaller } from '../../api/access/tokens.ts'
+import type { ShownCaller } from '../../features/access/tokens.ts'
 import { caller, may } from '../data/caller.ts'
 import { Reading } from '../parts/reading.tsx'
 import { Opening } from '../parts/section.tsx'

@@ -1,6 +1,6 @@
 /** Lists, makes and revokes access tokens. */
 import { useState } from 'preact/hooks'
-import type { ListedToken, NewToken, ShownCaller } from '../../api/access/tokens.ts'
+import type { ListedToken, NewToken, ShownCaller } from '../../features/access/tokens.ts'
 import { accessRoles } from '../data/caller.ts'
 import { ask, list, pathOf } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -1,6 +1,6 @@
 /** What the token of this tab allows, so that no page offers what the agent would refuse. */
 import type { AccessRole } from '../../../protocol/records/access-token.ts'
-import type { ShownCaller } from '../../api/access/tokens.ts'
+import type { ShownCaller } from '../../features/access/tokens.ts'
 import { ask } from './client.ts'
 import { live } from './live.ts'
 

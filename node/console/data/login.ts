@@ -1,7 +1,7 @@
 /** Logs in at the provider of OpenID Connect. The page goes there, and comes back with a code in its address. */
 import { signal } from '@preact/signals'
-import type { Departure } from '../../api/access/login.ts'
-import type { NewToken } from '../../api/access/tokens.ts'
+import type { Departure } from '../../features/access/login.ts'
+import type { NewToken } from '../../features/access/tokens.ts'
 import { ask, setToken } from './client.ts'
 
 const keptKey = 'starling-login'

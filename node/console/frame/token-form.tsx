@@ -1,6 +1,6 @@
 /** Asks for the token, where the API wants one. It is kept for this tab, and never put into the address or a cookie. */
 import { useEffect, useState } from 'preact/hooks'
-import type { LoginOffer } from '../../api/access/login.ts'
+import type { LoginOffer } from '../../features/access/login.ts'
 import { ask, isTokenExposed, setToken, token } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
 import { beginLogin, loginFailure } from '../data/login.ts'

@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { run } from '../../base/run.ts'
+import type { Footprint } from './footprint.ts'
 import {
   canEndConnections,
   connectedHosts,
@@ -11,7 +12,6 @@ import {
   endConnectionsTo,
 } from './kernel-connections.ts'
 import { commandsFor, type Rules, rulesFor } from './kernel-rules.ts'
-import type { Footprint } from './ranges/footprint.ts'
 import type { NameTable } from './table.ts'
 
 /** Other programs may empty the firewall, such as a `systemctl restart nftables`. */

@@ -10,7 +10,7 @@
  */
 import { isIPv4 } from 'node:net'
 import { distance } from './balancer.ts'
-import type { Footprint } from './ranges/footprint.ts'
+import type { Footprint } from './footprint.ts'
 import type { Instance, NameTable } from './table.ts'
 
 /** What the kernel does with a connection, by the address and the port that it is for: `10.96.1.2 . 80`. */

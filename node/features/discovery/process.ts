@@ -4,8 +4,8 @@
  * argument is the range of the addresses.
  */
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
+import { footprintOf } from './footprint.ts'
 import { NamesServer } from './names-server.ts'
-import { footprintOf } from './ranges/footprint.ts'
 import { AlreadyServed, openServiceNetwork } from './service-network.ts'
 import { Predecessor } from './succession.ts'
 

@@ -10,7 +10,7 @@ import { existsSync, openSync, readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { spawn } from '../../base/spawn.ts'
-import type { Footprint } from './ranges/footprint.ts'
+import type { Footprint } from './footprint.ts'
 
 const resolverFile = '/etc/resolv.conf'
 

@@ -13,7 +13,7 @@ import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isLive } from '../../records/allocation.ts'
-import { sharesIn } from '../../records/devices/amounts.ts'
+import { sharesIn } from '../../records/job/device-amounts.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import {
   add,

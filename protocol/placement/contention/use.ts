@@ -1,5 +1,5 @@
 /** What slots take of a quota. GPUs are counted in thousandths, so that shares of one add up. */
-import { wholeGpu } from '../../records/devices/amounts.ts'
+import { wholeGpu } from '../../records/job/device-amounts.ts'
 import {
   type Dimension,
   dimensions,

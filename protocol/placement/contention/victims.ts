@@ -7,7 +7,7 @@
  */
 import { compareText, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
-import { amountOf, isKind, sharesIn } from '../../records/devices/amounts.ts'
+import { amountOf, isKind, sharesIn } from '../../records/job/device-amounts.ts'
 import { add, gpuMilliOf, type Resources, subtract } from '../../records/job/resources.ts'
 import type { Placed } from '../state/placed.ts'
 import { growthOf, useOf } from './use.ts'

@@ -13,7 +13,7 @@ import {
   shareKey,
   sharesIn,
   wholeGpu,
-} from '../../records/devices/amounts.ts'
+} from '../../records/job/device-amounts.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
 
 export interface FreeGpus {

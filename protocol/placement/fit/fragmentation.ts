@@ -7,7 +7,7 @@
  *
  * Slots take whole GPUs or a share of one (devices.ts).
  */
-import { wholeGpu } from '../../records/devices/amounts.ts'
+import { wholeGpu } from '../../records/job/device-amounts.ts'
 import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
 import { type FreeGpus, freeGpusOf } from './devices.ts'
 

@@ -22,7 +22,7 @@
 import type { MemberId } from '../../base/id.ts'
 import { clamp, mulDiv } from '../../base/integer.ts'
 import { limits } from '../../base/limits.ts'
-import { wholeGpu } from '../../records/devices/amounts.ts'
+import { wholeGpu } from '../../records/job/device-amounts.ts'
 import { gpuMilliOf, type Resources } from '../../records/job/resources.ts'
 import { attributeOf } from './attribute.ts'
 import type { Candidate, SlotRequirements } from './feasibility.ts'

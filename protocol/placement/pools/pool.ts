@@ -13,7 +13,7 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
-import { deviceCounts } from '../../records/devices/amounts.ts'
+import { deviceCounts } from '../../records/job/device-amounts.ts'
 import { duration, durationMs } from '../../records/job/duration.ts'
 import { shortName } from '../../records/job/job-id.ts'
 

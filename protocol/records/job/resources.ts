@@ -24,7 +24,7 @@ import {
   shareKey,
   sharesIn,
   wholeGpu,
-} from '../devices/amounts.ts'
+} from './device-amounts.ts'
 import { part } from './part.ts'
 
 export interface Resources {

@@ -19,7 +19,7 @@ import {
   withDefault,
 } from '../../base/schema.ts'
 
-import { wholeGpu } from '../devices/amounts.ts'
+import { wholeGpu } from './device-amounts.ts'
 import { artifactSchema, outsideOfTask } from './artifact.ts'
 import { checkSchema } from './check.ts'
 import { dockerSchema } from './docker.ts'

@@ -12,8 +12,8 @@ import { createSocket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
+import { footprintOf } from '../../../node/features/discovery/footprint.ts'
 import { toLine } from '../../../node/features/discovery/messages.ts'
-import { footprintOf } from '../../../node/features/discovery/ranges/footprint.ts'
 import { usualRange } from '../../../protocol/discovery/address-range.ts'
 
 const [verb, argument = '', more = ''] = process.argv.slice(2)

@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { WatchView } from '../../../protocol/contract/watch.ts'
-import { viewWatch } from '../../../protocol/watch-view.ts'
+import { viewWatch } from '../../../protocol/views/watch.ts'
 import { Members } from '../worlds/members.ts'
 
 const watch = suite('watch view')

@@ -1,5 +1,5 @@
 /** Reads `.env` and the files that `env_file` names, by the rules of Docker Compose. */
-import { UnreadableFile } from '../../conversion.ts'
+import { UnreadableFile } from '../../shared/conversion.ts'
 import { interpolate, type Variables } from './interpolate.ts'
 
 /** A name, and a value in single quotes, in double quotes or without any. Quoted ones may have several lines. */

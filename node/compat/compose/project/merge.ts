@@ -1,5 +1,5 @@
 /** Lays one Compose file, or one service, over another, as https://compose-spec.io describes under "Merge". */
-import { childrenOf, type Entries, Field } from '../../field.ts'
+import { childrenOf, type Entries, Field } from '../../shared/field.ts'
 
 /** These may be written as lists or as maps. `NAME=value` in a list is split at these signs. */
 const listsForMaps: { readonly [name: string]: RegExp | null } = {

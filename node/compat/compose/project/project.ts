@@ -1,8 +1,8 @@
 /** Finds the Compose files of a directory, and decides what the project is called and which services are to run. */
 import { existsSync } from 'node:fs'
 import { basename, delimiter, dirname, join, resolve } from 'node:path'
-import { UnreadableFile } from '../../conversion.ts'
-import type { Field } from '../../field.ts'
+import { UnreadableFile } from '../../shared/conversion.ts'
+import type { Field } from '../../shared/field.ts'
 import { parserOf, readDocument, readDocuments, type Sources, withEnvFiles } from './documents.ts'
 import type { Variables } from './interpolate.ts'
 

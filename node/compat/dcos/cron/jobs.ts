@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { RunView } from '../../../../protocol/contract/view.ts'
 import { requireCovered } from '../../../api/auth/caller.ts'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 import type { Call } from '../http/call.ts'
 import { invalidField, Refusal } from '../http/refusal.ts'
 import { batchOf, prepare } from '../store/batch.ts'

@@ -4,7 +4,7 @@ import { check, type Schema } from '../../../../protocol/base/schema.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { Caller } from '../../../api/auth/caller.ts'
 import type { Backend } from '../../../api/backend.ts'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 import { unknownIn } from '../schema/parts.ts'
 import { invalid, notesOf, pathText, Refusal, within } from './refusal.ts'
 

@@ -1,6 +1,6 @@
 /** Errors in the form that Marathon has: a message, and for a body that is not valid the fields with their reasons. */
 import type { Issue } from '../../../../protocol/base/schema.ts'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 
 export class Refusal extends Error {
   override name = 'Refusal'

@@ -1,7 +1,7 @@
 /** Reads the body of a request about a group, which may have apps and further groups in it. */
 import { anything, boolean, join, list, optional } from '../../../../protocol/base/schema.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 import { read } from '../http/call.ts'
 import { invalidField, within } from '../http/refusal.ts'
 import { decimal, fields, word, words } from '../schema/parts.ts'

@@ -1,6 +1,6 @@
 /** The service ports of apps, at which load balancers offer them. */
 import { createHash } from 'node:crypto'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import { type Content, idsOn, storedAs } from '../store/documents.ts'

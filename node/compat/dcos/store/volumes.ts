@@ -1,6 +1,6 @@
 /** Marathon destroys the volumes of an app with it. Starling deletes no data unless it is told to, and says so. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import type { Note } from '../../conversion.ts'
+import type { Note } from '../../shared/conversion.ts'
 import type { Site } from './site.ts'
 
 export function volumesStay(id: string): Note {

@@ -1,7 +1,7 @@
 /** The volumes of an app. A `hostPath` without a `/` first is in the sandbox of the task, as Mesos has it. */
 import { posix } from 'node:path'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import type { App } from '../schema/app.ts'
 import type { Notes } from './dialect.ts'
 import { ephemeralVolume, keptVolume, type Mount } from './mounts.ts'

@@ -1,5 +1,5 @@
 /** The options of `docker run` that an app may name. One that is not known here might restrict it, and is refused. */
-import { toMib } from '../../values.ts'
+import { toMib } from '../../shared/values.ts'
 import type { Notes } from './dialect.ts'
 
 export interface DockerOptions {

@@ -2,7 +2,7 @@
 import { check } from '../../../../protocol/base/schema.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import { type Pod, type PodContainer, podSchema } from '../schema/pod.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
 import { asJson, type Dialect, fromJson, type Notes, type Surroundings } from './dialect.ts'

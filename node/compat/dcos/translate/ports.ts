@@ -1,6 +1,6 @@
 /** The ports of a task, the services that lead to them, and the checks that ask them. */
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import type { HealthCheck } from '../schema/app.ts'
 import type { Labels } from '../schema/parts.ts'
 import type { Notes } from './dialect.ts'

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import { leadsOutside } from '../../../../protocol/records/job/file.ts'
 import { variableOf } from '../../../../protocol/records/job/placeholder.ts'
-import { toDuration } from '../../values.ts'
+import { toDuration } from '../../shared/values.ts'
 import type { App } from '../schema/app.ts'
 import type { Environment, Fetched, Secrets } from '../schema/parts.ts'
 import { isNative, type Notes, type Surroundings } from './dialect.ts'

@@ -1,6 +1,6 @@
 /** What the jobs of Metronome and Chronos have in common: each is a batch that runs only at its times, or on demand. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import type { Volume } from '../schema/app.ts'
 import { isNative, type Notes, type Surroundings } from './dialect.ts'
 import type { Mount } from './mounts.ts'

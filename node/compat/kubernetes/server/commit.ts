@@ -1,6 +1,6 @@
 /** Writes what a request has planned, and then brings the jobs of its namespace in line. */
 import type { DocumentChange } from '../../../../protocol/contract/request.ts'
-import { doubtsOf } from '../../steward.ts'
+import { doubtsOf } from '../../shared/steward.ts'
 import { refusedByCore } from '../objects/refusals.ts'
 import { alignments } from '../store/align.ts'
 import { parseDocumentName } from '../store/documents.ts'

@@ -1,7 +1,7 @@
 /** The objects of a manifest as native jobs, for `starling convert`. */
 import { slotResources } from '../../../../protocol/records/job/job.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
-import type { Conversion, ConvertedJob, Note } from '../../conversion.ts'
+import type { Conversion, ConvertedJob, Note } from '../../shared/conversion.ts'
 import { isObject, type JsonObject } from '../schema/json.ts'
 import { readAutoscaler, scaledBy } from './autoscaler.ts'
 import { readClaim } from './claims.ts'

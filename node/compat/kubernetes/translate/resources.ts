@@ -1,5 +1,5 @@
 /** The requests and limits of a container. */
-import { ownCores } from '../../../../protocol/records/devices/amounts.ts'
+import { ownCores } from '../../../../protocol/records/job/device-amounts.ts'
 import type { Request } from '../../../../protocol/records/job/resources.ts'
 import type { DockerDraft, TaskDraft } from './draft.ts'
 import type { Fields, Labels } from './fields.ts'

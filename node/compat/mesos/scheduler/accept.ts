@@ -17,7 +17,7 @@ import {
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { noteSubjects } from '../../../api/auth/gate.ts'
 import { within as atMost } from '../../../base/within.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import { splitOf } from '../translate/lots.ts'
 import { healthOf } from '../translate/ports.ts'
 import { Invalid, roomText } from '../translate/resources.ts'

@@ -12,7 +12,7 @@ import { withoutPlaceholders as plain } from '../../../../protocol/records/job/p
 import { callerOf } from '../../../api/auth/caller.ts'
 import { executorMark } from '../../../api/auth/executor-variables.ts'
 import { requireJobAllowed } from '../../../api/auth/job-reach.ts'
-import { toDuration, toName } from '../../values.ts'
+import { toDuration, toName } from '../../shared/values.ts'
 import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
 import { splitOf } from '../translate/lots.ts'

@@ -4,7 +4,7 @@ import type { Wishes } from '../../../../protocol/frameworks/offers.ts'
 import type { Framework } from '../../../../protocol/frameworks/records.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { idProblem, newIdProblem } from '../../../../protocol/records/job/job-id.ts'
-import { toName } from '../../values.ts'
+import { toName } from '../../shared/values.ts'
 import { resourcesOf } from '../wire/cluster.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 

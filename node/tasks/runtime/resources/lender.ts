@@ -1,6 +1,6 @@
 /** Lends GPUs, devices and cores to the tasks of this node, and says what each task gets and what it is kept from. */
 import { join } from 'node:path'
-import { ownCores } from '../../../../protocol/records/devices/amounts.ts'
+import { ownCores } from '../../../../protocol/records/job/device-amounts.ts'
 import { takenByTask } from '../../../../protocol/records/job/resources.ts'
 import { type Lent, RuntimeFailure, type TaskRef, type TaskStart, taskKey } from '../runtime.ts'
 import { canFence } from './fence.ts'

@@ -1,7 +1,7 @@
 /** What this node lends one by one: the GPUs that it finds, and the cores and devices that its operator names. */
 import { globSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Devices, ownCores } from '../../../../protocol/records/devices/amounts.ts'
+import { type Devices, ownCores } from '../../../../protocol/records/job/device-amounts.ts'
 import { readText } from '../cgroup.ts'
 
 export interface Unit {

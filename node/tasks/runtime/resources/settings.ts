@@ -6,7 +6,7 @@ import {
   deviceKindsMax,
   devicesOfKindMax,
   ownCores,
-} from '../../../../protocol/records/devices/amounts.ts'
+} from '../../../../protocol/records/job/device-amounts.ts'
 import { millicoresPerCore } from '../../../../protocol/records/job/resources.ts'
 import { AgentError } from '../../../base/errors.ts'
 import type { Given } from '../../../base/given.ts'

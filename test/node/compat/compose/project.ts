@@ -8,7 +8,7 @@ import {
 } from '../../../../node/compat/compose/project/project.ts'
 import type { Surroundings } from '../../../../node/compat/compose/stack.ts'
 import { translateStack } from '../../../../node/compat/compose/translate.ts'
-import { allNotes } from '../../../../node/compat/conversion.ts'
+import { allNotes } from '../../../../node/compat/shared/conversion.ts'
 
 export type Files = { readonly [path: string]: string }
 

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { allNotes, UnreadableFile } from '../../../../node/compat/conversion.ts'
 import { convertNomad } from '../../../../node/compat/nomad/convert.ts'
+import { allNotes, UnreadableFile } from '../../../../node/compat/shared/conversion.ts'
 import { at } from '../compose/project.ts'
 
 const nomad = suite('doors/nomad/convert')

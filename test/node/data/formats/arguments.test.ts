@@ -1,6 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { translatedJobSchema } from '../../../../node/compat/translated-job.ts'
+import { translatedJobSchema } from '../../../../node/compat/shared/translated-job.ts'
 import { fingerprintOf } from '../../../../node/data/formats/format-1-tasks.ts'
 import { runnableTask, taskStart } from '../../../../node/tasks/runtime/environment.ts'
 import { fillInAsFormat1 } from '../../../../node/tasks/runtime/format-1-arguments.ts'

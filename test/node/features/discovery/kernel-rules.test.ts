@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { footprintOf } from '../../../../node/features/discovery/footprint.ts'
 import { connectionsIn } from '../../../../node/features/discovery/kernel-connections.ts'
 import {
   commandsFor,
   type Rules,
   rulesFor,
 } from '../../../../node/features/discovery/kernel-rules.ts'
-import { footprintOf } from '../../../../node/features/discovery/ranges/footprint.ts'
 import type { Instance, NameTable } from '../../../../node/features/discovery/table.ts'
 import { usualRange } from '../../../../protocol/discovery/address-range.ts'
 import { needsNft } from '../../../e2e/beds/firewall.ts'

@@ -1,7 +1,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { footprintOf } from '../../../../node/features/discovery/ranges/footprint.ts'
-import { otherRanges } from '../../../../node/features/discovery/ranges/other-ranges.ts'
+import { footprintOf } from '../../../../node/features/discovery/footprint.ts'
+import { otherRanges } from '../../../../node/features/discovery/other-ranges.ts'
 import {
   conflictingResolver,
   conflictingRoute,

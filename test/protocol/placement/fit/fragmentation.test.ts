@@ -15,7 +15,7 @@ import {
 import { Occupancy } from '../../../../protocol/placement/fit/occupancy.ts'
 import { scoreOf } from '../../../../protocol/placement/fit/score.ts'
 import { GpuDemand } from '../../../../protocol/placement/job/gpu-demand.ts'
-import { sharedGpuKey } from '../../../../protocol/records/devices/amounts.ts'
+import { sharedGpuKey } from '../../../../protocol/records/job/device-amounts.ts'
 import { type Resources, withShare } from '../../../../protocol/records/job/resources.ts'
 import { node, spec, task } from '../../worlds/machine.ts'
 

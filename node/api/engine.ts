@@ -1,0 +1,91 @@
+/** What `starling up` and `down` ask of the Docker engine of a node: what an image is, and to delete a volume. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { boolean, list, object } from '../../protocol/base/schema.ts'
+import { flag, name, parameterProblem } from '../http/parameter.ts'
+import { problemShape, RequestProblem } from '../http/problem.ts'
+import { type Route, route, type Shape } from '../http/route.ts'
+import { type ContainerEngine, RuntimeFailure } from '../tasks/runtime/runtime.ts'
+import type { Backend } from './backend.ts'
+import { findNode } from './find.ts'
+import { forward } from './proxy.ts'
+import { anyText, textByName } from './shapes.ts'
+
+/** 10 GB at 5 MB/s. */
+const pullTimeoutMs = 30 * 60_000
+/** The engine deletes the files before it answers. */
+const deleteTimeoutMs = 10 * 60_000
+
+const imageShape: Shape = {
+  name: 'Image',
+  schema: object({
+    id: anyText,
+    /** Those of EXPOSE, such as `5432/tcp`. */
+    ports: list(anyText, 65_536),
+    /** The paths of VOLUME. */
+    volumes: list(anyText, 1024),
+    /** Its ENTRYPOINT and its CMD. */
+    command: list(anyText, 65_536),
+    env: textByName,
+    hasHealthcheck: boolean(),
+    isFromRegistry: boolean(),
+  }),
+}
+
+const deletedShape: Shape = { name: 'DeletedEngineVolume', schema: object({ name: anyText }) }
+const problems = {
+  400: { shape: problemShape },
+  404: { shape: problemShape },
+  502: { shape: problemShape },
+}
+
+interface Asked {
+  readonly params: { readonly [name: string]: string | undefined }
+  readonly request: FastifyRequest
+  readonly reply: FastifyReply
+}
+
+export function engineRoutes(backend: Backend): Route[] {
+  async function atNode<T>(
+    asked: Asked,
+    timeoutMs: number,
+    act: (own: ContainerEngine) => Promise<T>,
+  ) {
+    const { id } = findNode(backend.view(), asked.params.id!)
+    const [{ request, reply }, { engine }] = [asked, backend]
+    if (id !== backend.self) return await forward(backend, id, request, reply, { timeoutMs })
+    if (engine === undefined) throw new RequestProblem('not-found', 'this node runs no containers')
+    return await act(engine).catch((error: unknown) => {
+      if (!(error instanceof RuntimeFailure)) throw error
+      throw new RequestProblem(
+        error.code === 'image-missing' ? 'not-found' : 'runtime-failed',
+        error.message,
+      )
+    })
+  }
+  return [
+    route({
+      method: 'POST',
+      path: '/v1/nodes/:id/images',
+      summary: 'Inspect an image, for example for its exposed ports',
+      query: { image: name('Its name.'), pull: flag('Pull it if the node does not have it.') },
+      answers: { 200: { shape: imageShape }, ...problems },
+      handle(asked) {
+        const { image, pull = false } = asked.query
+        if (image === undefined)
+          throw parameterProblem([{ path: '?image', message: 'is required' }])
+        return atNode(asked, pullTimeoutMs, (own) => own.lookAtImage(image, pull))
+      },
+    }),
+    route({
+      method: 'DELETE',
+      path: '/v1/nodes/:id/engine-volumes/:name',
+      summary: "Delete a Docker volume, and the node's stopped containers that use it",
+      answers: { 200: { shape: deletedShape }, ...problems },
+      handle: (asked) =>
+        atNode(asked, deleteTimeoutMs, async (own) => {
+          await own.removeVolume(asked.params.name!)
+          return { name: asked.params.name }
+        }),
+    }),
+  ]
+}

@@ -1,0 +1,194 @@
+/** All that `up` and `plan` do before they change anything: they look at the cluster and the images, and translate. */
+import type { Cluster } from '../../api/cluster.ts'
+import type { Job } from '../../api/jobs.ts'
+import type { Node } from '../../api/nodes.ts'
+import type { Client } from '../../client/client.ts'
+import { CommandFailure } from '../../client/failure.ts'
+import type { Project } from '../../compat/compose/project/project.ts'
+import { folderOfProject, serviceLabel, stackLabel } from '../../compat/compose/stack.ts'
+import {
+  type StackJob,
+  type TranslatedStack,
+  translateStack,
+} from '../../compat/compose/translate.ts'
+import { allNotes } from '../../compat/shared/conversion.ts'
+import type { WrittenJob } from '../job-file.ts'
+import { enginesAmong, findHome, type Home, isLoopback, type Remembered, recall } from './home.ts'
+import { localImages, prepareImages } from './images.ts'
+import { linesOf, tell } from './project.ts'
+import { type Gift, heldVolumes, leftByCompose, planGifts } from './volumes.ts'
+
+export interface StackFlags {
+  readonly build?: boolean
+  readonly node?: string
+  readonly unrestricted?: boolean
+  readonly dryRun?: boolean
+}
+
+export interface PreparedStack {
+  readonly project: Project
+  readonly jobs: readonly (StackJob & WrittenJob)[]
+  /** The jobs of services that the file no longer has. */
+  readonly orphans: readonly string[]
+  /** Its batches that have failed. As in Compose, `up` tries them again. */
+  readonly failed: readonly string[]
+  /** The volumes of services that have another name now. */
+  readonly gifts: readonly Gift[]
+  readonly home: Home
+  readonly remembered: Remembered
+  readonly nodes: readonly Node[]
+}
+
+type Named = Pick<Project, 'name'>
+
+function jobsInFolder(client: Client, project: Named): Promise<Job[]> {
+  return client.list<Job>('/v1/jobs', { folder: folderOfProject(project.name) })
+}
+
+/** Jobs that somebody has put into the folder by other means are no part of the stack. */
+function isOfStack({ spec }: Job, project: Named): boolean {
+  return spec.labels[stackLabel] === project.name
+}
+
+export async function jobsOfStack(client: Client, project: Named): Promise<Job[]> {
+  return (await jobsInFolder(client, project)).filter((job) => isOfStack(job, project))
+}
+
+export async function prepareStack(
+  client: Client,
+  project: Project,
+  flags: StackFlags,
+): Promise<PreparedStack> {
+  const [cluster, nodes, inFolder, remembered] = await Promise.all([
+    client.get<Cluster>('/v1/cluster'),
+    client.list<Node>('/v1/nodes'),
+    jobsInFolder(client, project),
+    recall(client, project),
+  ])
+  const present = inFolder.filter((job) => isOfStack(job, project))
+  const home = findHome(client, cluster, nodes, flags.node ?? remembered.node)
+  const isForeign = (id: string) => inFolder.some((job) => job.id === id && !present.includes(job))
+  const held = (await heldVolumes(client, project)).filter(({ job }) => !isForeign(job))
+  const adopted = home.isHere ? await leftByCompose(project, held) : []
+  const around = {
+    home: home.node,
+    engineVolumes: [...remembered.volumes, ...adopted],
+    isLoopback: nodes.every(({ address }) => isLoopback(address)),
+    isUnrestricted: flags.unrestricted,
+  }
+  // Nobody should wait for a build only to hear that the file is refused.
+  const { jobs: first } = accepted(translateStack(project, around))
+  requireHome(home, first)
+  requireOwnIds(inFolder, project, first)
+  const work = { client, present, rebuilds: flags.build ?? false, isDryRun: flags.dryRun ?? false }
+  const node = enginesAmong(nodes, cluster)[0]?.name
+  const images = new Map([
+    ...(await imagesOfOthers(project)),
+    ...(await prepareImages(first, { ...work, node })),
+  ])
+  const stack = accepted(translateStack(project, { ...around, images }))
+  const warnings = [
+    ...linesOf(allNotes(stack)),
+    ...warningsOfCluster(stack, cluster, around.isLoopback),
+    ...warningsOfHome(stack, home, remembered),
+  ]
+  for (const line of warnings) tell(`warning: ${line}`)
+  const services = project.document.get('services')!.entries()
+  const isOrphan = ({ id, spec }: Job) =>
+    !services.has(spec.labels[serviceLabel] ?? '') && stack.jobs.every(({ job }) => job.id !== id)
+  const jobs = stack.jobs.map((each) => {
+    const { file, line, path } = services.get(each.service)!.origin
+    // `up` starts what somebody has scaled to 0, as it starts what was stopped in Compose.
+    const isOff = present.some(
+      ({ id, count, type }) => id === each.job.id && count === 0 && type === 'service',
+    )
+    const job = isOff ? { count: 1, ...each.job } : each.job
+    return { ...each, job, source: { document: path, placeOf: () => `${file}:${line}` } }
+  })
+  const staying = present.filter((job) => !isOrphan(job))
+  return {
+    project,
+    jobs,
+    gifts: planGifts(held, { project, jobs, staying, home: home.node }),
+    orphans: present.filter(isOrphan).map(({ id }) => id),
+    failed: present.flatMap(({ id, type, state }) =>
+      type === 'batch' && state === 'failed' ? id : [],
+    ),
+    home,
+    remembered,
+    nodes,
+  }
+}
+
+/** The image of a service that was not asked for may name a port of one that was. */
+async function imagesOfOthers(project: Project) {
+  const wanted = project.enabled.filter((name) => !project.wanted.includes(name))
+  return wanted.length === 0 ? [] : await localImages(translateStack({ ...project, wanted }).jobs)
+}
+
+function accepted(stack: TranslatedStack): TranslatedStack {
+  const refusals = allNotes(stack).filter(({ isRefusal }) => isRefusal)
+  if (refusals.length === 0) return stack
+  throw new CommandFailure(
+    'the stack cannot run as it is written, and nothing was changed',
+    linesOf(refusals),
+  )
+}
+
+/** The folder of a stack may also be a namespace of Kubernetes, or have native jobs. */
+function requireOwnIds(
+  inFolder: readonly Job[],
+  project: Project,
+  jobs: readonly StackJob[],
+): void {
+  const other = inFolder.find(
+    (each) => !isOfStack(each, project) && jobs.some(({ job }) => job.id === each.id),
+  )
+  if (other !== undefined)
+    throw new CommandFailure(
+      `there is a job ${other.id} that is no part of this stack, so nothing was changed`,
+      ['give the stack another name with -p, or stop that job'],
+    )
+}
+
+function requireHome(home: Home, jobs: readonly StackJob[]): void {
+  const bound = jobs.find(({ isAtHome, hostPaths }) => isAtHome && hostPaths.length > 0)
+  if (bound === undefined || home.isChosen) return
+  throw new CommandFailure(
+    `${bound.service} mounts ${bound.hostPaths[0]!.source}, and no node that runs containers is on this machine`,
+    ['run `starling up` on the node that has the path, or name that node with --node'],
+  )
+}
+
+function warningsOfCluster(
+  { jobs }: TranslatedStack,
+  cluster: Cluster,
+  isLoopback: boolean,
+): string[] {
+  const { servicePath, servicePathReason, name } = cluster
+  const lacksNames = jobs.length > 1 && servicePath === 'host-ports'
+  return [
+    lacksNames
+      ? `On ${name} the services do not find each other by name: ${servicePathReason}.`
+      : [],
+    !isLoopback && jobs.some(({ hasInnerPorts }) => hasInnerPorts)
+      ? 'Ports that are not published are open at a free port of their node, for whoever reaches that node.'
+      : [],
+  ].flat()
+}
+
+function warningsOfHome(
+  { jobs }: TranslatedStack,
+  home: Home,
+  { node, volumes }: Remembered,
+): string[] {
+  const hasPaths = jobs.some(({ isAtHome, hostPaths }) => isAtHome && hostPaths.length > 0)
+  return [
+    hasPaths && !home.isHere
+      ? `The host paths are those of ${home.node}, which is not this machine.`
+      : [],
+    volumes.length > 0 && node !== home.node
+      ? `What is in ${volumes.join(', ')} stays on ${node}, and does not move to ${home.node}.`
+      : [],
+  ].flat()
+}

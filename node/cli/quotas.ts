@@ -1,0 +1,164 @@
+/** `quotas` and `preemption`: who gets the room when it is scarce. */
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { defaultQuota } from '../../protocol/records/quota.ts'
+import type { Written } from '../api/shapes.ts'
+import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
+import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { readFolder } from './names.ts'
+import { memory, table } from './text/table.ts'
+
+type Amounts = NonNullable<ShownQuota['limit']>
+type Measure = (typeof measures)[number]
+
+interface SetOptions extends CommonOptions {
+  limit?: Amounts | typeof none
+  share?: Amounts | typeof none
+  weight?: number | typeof none
+  maxPriority?: number | typeof none
+}
+
+const none = 'none'
+const measures = ['cpu', 'memory', 'disk', 'gpu', 'instances'] as const
+
+const borrowing =
+  'what a folder has beyond its share (0 with only a weight) is stopped for any job that does not borrow, ' +
+  'also for one without a quota; `quotas set default --weight 1` makes all other folders borrow\n'
+
+const examples = `
+  starling quotas                                       all of them, with what is used
+  starling quotas set shop --limit cpu=8000,memory=16384    never more; millicores and MiB
+  starling quotas set data --share gpu=8                more is borrowed, and stopped when others need it
+  starling quotas set lab --weight 2 --max-priority 40
+  starling quotas set shop --limit memory=32Gi,cpu=none what you leave out stays as it is
+  starling quotas set default --weight 1                for each folder that has no quota
+  starling quotas rm shop
+`
+
+export function addQuotas(program: Command): void {
+  reading(program, 'quotas', 'List, set or delete the resource quotas of folders')
+    .addArgument(new Argument('[action]').choices(['ls', 'set', 'rm']).default('ls'))
+    .argument('[folder]')
+    .option('--limit <amounts>', `hard limits for ${measures.join(', ')}`, addAmounts)
+    .option('--share <amounts>', 'the guaranteed share', addAmounts)
+    .option('--weight <number>', 'the fair-share weight for borrowed capacity', orNone(readNumber))
+    .option('--max-priority <number>', 'the highest effective priority', orNone(readNumber))
+    .addHelpText('after', examples)
+    .action(async (action: string, name: string | undefined, options: SetOptions, command) => {
+      const client = clientOf(options, command)
+      const folder = name && readFolder(name).replace(/\/$/, '')
+      if (action === 'ls') return show(client, folder, options)
+      if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
+      const path = `/v1/quotas/${encodeURIComponent(folder)}`
+      const body = action === 'set' ? await changed(client, folder, options) : undefined
+      const answer = await client.ask({ method: body ? 'PUT' : 'DELETE', path, body })
+      tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
+      if (body && !options.json) await show(client, folder, options)
+    })
+  reading(program, 'preemption', 'Show, enable or disable preemption')
+    .addArgument(new Argument('[state]').choices(['on', 'off']))
+    .action(async (state: string | undefined, options: CommonOptions, command: Command) => {
+      const client = clientOf(options, command)
+      if (state === undefined) {
+        const { preemption: on } = await client.get<Quotas>('/v1/quotas')
+        return options.json ? printJson({ on }) : print(preemptionIs(on))
+      }
+      const body = { on: state === 'on' }
+      const answer = await client.ask({ method: 'PUT', path: '/v1/preemption', body })
+      tell(answer.body as Written, `preemption is ${state}`, options)
+    })
+}
+
+function orNone<T>(read: (text: string) => T): (text: string) => T | typeof none {
+  return (text) => (text === none ? none : read(text))
+}
+
+const sizes = { '': 1, Mi: 1, Gi: 2 ** 10, Ti: 2 ** 20 }
+const units: { [measure in Measure]: { readonly [suffix: string]: number } } = {
+  ...{ cpu: { '': 1, m: 1 }, memory: sizes, disk: sizes },
+  ...{ gpu: { '': 1 }, instances: { '': 1 } },
+}
+
+/** The option may be repeated. An amount of `none` is there as undefined, so that it replaces the one that is set. */
+function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeof none {
+  if (text === none) return none
+  const pairs = text.split(',').map((pair) => {
+    const [, name, amount, suffix = ''] =
+      /^([a-z]+)=(?:([0-9]{1,9})(m|[MGT]i)?|none)$/.exec(pair) ?? []
+    const unit = measures.includes(name as Measure) ? units[name as Measure][suffix] : undefined
+    if (unit !== undefined) return [name, amount && Number(amount) * unit]
+    throw new InvalidArgumentError(
+      'write whole numbers, as in cpu=8000,memory=16Gi. CPU is in millicores, and memory and disk are in MiB or ' +
+        `Gi. There are ${measures.join(', ')}, and NAME=none takes one away.`,
+    )
+  })
+  return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }
+}
+
+/** Returns the quota that the folder has, with what the options change. It is undefined if nothing is left. */
+async function changed(
+  client: Client,
+  folder: string,
+  options: SetOptions,
+): Promise<object | undefined> {
+  const { items } = await client.get<Quotas>('/v1/quotas')
+  const held = items.find((each) => each.folder === folder)
+  const fields = (['limit', 'share', 'weight', 'maxPriority'] as const).map((name) => {
+    const [given, before] = [options[name], held?.[name]]
+    if (typeof given !== 'object') return [name, given === none ? undefined : (given ?? before)]
+    const all = { ...(before as Amounts), ...given }
+    return [name, Object.values(all).some((amount) => amount !== undefined) ? all : undefined]
+  })
+  const isEmptied = held !== undefined && fields.every(([, value]) => value === undefined)
+  return isEmptied ? undefined : Object.fromEntries(fields)
+}
+
+function tell(written: Written, what: string, { json }: CommonOptions): void {
+  if (json) return printJson(written)
+  print(`${what}, known to ${written.copies === 1 ? 'one node only' : `${written.copies} nodes`}\n`)
+}
+
+function preemptionIs(isOn: boolean): string {
+  return isOn
+    ? 'preemption is on: a job that finds no room stops instances that have a lower priority\n'
+    : 'preemption is off: a priority only decides who is placed first\n'
+}
+
+async function show(client: Client, within: string | undefined, { json }: CommonOptions) {
+  const { preemption, items: all } = await client.get<Quotas>('/v1/quotas')
+  const items = all.filter(({ folder }) => !within || `${folder}/`.startsWith(`${within}/`))
+  if (json) return printJson({ preemption, items })
+  const heads = ['FOLDER', 'OF', 'USED', 'SHARE', 'LIMIT', 'NOTE']
+  print(items.length === 0 ? 'no quotas\n' : table(heads, items.flatMap(rowsOf)))
+  if (items.some(({ share, weight }) => (share ?? weight) !== undefined)) print(borrowing)
+  print(preemptionIs(preemption))
+}
+
+function rowsOf(quota: ShownQuota): string[][] {
+  const { folder, used, limit = {}, weight, maxPriority } = quota
+  const share: Amounts = quota.share ?? {}
+  const named = measures.filter((each) => (limit[each] ?? share[each]) !== undefined)
+  const notes = [
+    folder === defaultQuota && 'for each folder without a quota',
+    quota.borrowing && 'borrows',
+    weight !== undefined && `weight ${weight}`,
+    maxPriority !== undefined && `priority at most ${maxPriority}`,
+  ].filter(Boolean)
+  return (named.length > 0 ? named : (['cpu', 'memory'] as const)).map((each, i) => [
+    i === 0 ? folder : '',
+    each,
+    ...[used[each], share[each], limit[each]].map((amount) => shownAmount(each, amount)),
+    [
+      ...(used[each] > (limit[each] ?? Infinity) ? ['over its limit'] : []),
+      ...(i === 0 ? notes : []),
+    ].join(', '),
+  ])
+}
+
+/** The units are shown, so that whoever has meant 8 cores sees `8m`. */
+function shownAmount(measure: Measure, amount: number | undefined): string {
+  if (amount === undefined) return '-'
+  if (measure === 'cpu') return `${amount}m`
+  return measure === 'memory' || measure === 'disk' ? memory(amount) : String(amount)
+}

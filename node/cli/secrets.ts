@@ -1,0 +1,175 @@
+/** `secret` and `secrets`: a value goes to the agent, and never comes back. */
+import { readFile } from 'node:fs/promises'
+import { createInterface } from 'node:readline/promises'
+import { Writable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { Argument, type Command } from 'commander'
+import type { DeletedSecret, Secret, SetSecret } from '../api/secrets.ts'
+import type { Written } from '../api/shapes.ts'
+import type { Client } from '../client/client.ts'
+import { CommandFailure } from '../client/failure.ts'
+import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
+import { readFolder, secretPath } from './names.ts'
+import { clockTime, table } from './text/table.ts'
+
+interface SecretOptions extends CommonOptions {
+  readonly file?: string
+  readonly copies?: number
+}
+
+/** Both verbs do the same. People say `secrets` to see them, and `secret` to set one. */
+export function addSecrets(program: Command): void {
+  addVerb(program, 'secrets', 'List secrets, without their values')
+  addVerb(program, 'secret', 'Set or delete a secret')
+}
+
+function addVerb(program: Command, verb: string, what: string): void {
+  const words = new Argument('[action]', 'set, delete, or the folder of those to list')
+  reading(program, verb, what)
+    .addArgument(words.choices(['set', 'delete']).argParser(String))
+    .argument('[name]')
+    .option(
+      '--file <FILE>',
+      'read the value from this file, including a final newline (default: standard input)',
+    )
+    .option(
+      '--copies <number>',
+      'nodes that must store the secret before it is acknowledged',
+      readNumber,
+    )
+    .action(
+      async (word = 'ls', name: string | undefined, options: SecretOptions, command: Command) => {
+        const action = Object.hasOwn(actions, word) ? actions[word]! : undefined
+        if (word === 'get')
+          command.error(`error: no value comes back; \`starling secrets\` lists them`)
+        const client = clientOf(options, command)
+        if (action === undefined && name !== undefined) command.error('error: name one folder')
+        if (action === undefined || action === show)
+          return await show(client, action ? name : word, options)
+        if (name === undefined) command.error(`error: write \`starling secret ${word} NAME\``)
+        await action(client, name, options)
+      },
+    )
+}
+
+type Action = (client: Client, name: string, options: SecretOptions) => Promise<void>
+
+async function show(client: Client, folder: string | undefined, options: SecretOptions) {
+  const query = { folder: folder === undefined ? undefined : readFolder(folder) }
+  const items = await client.list<Secret>('/v1/secrets', query)
+  if (options.json) printJson({ items })
+  else print(showSecrets(items, folder))
+}
+
+async function set(client: Client, name: string, options: SecretOptions): Promise<void> {
+  const path = secretPath(name)
+  const query = { w: options.copies }
+  const value = await readValue(name, options.file)
+  const { body } = await client.ask({ method: 'PUT', path, query, body: { value } })
+  if (options.json) return printJson(body)
+  const written = body as SetSecret
+  const notes = lineBreakNote(name, value, options) + usersNote(written)
+  print(`${name} set, ${knownTo(written)}\n${notes}`)
+}
+
+/** Says which instances have the old value, and how they get the new one. */
+function usersNote({ rollOuts = [], outdated = [] }: Partial<SetSecret>): string {
+  const [first] = outdated
+  const restart = first && `\`starling restart ${outdated.length === 1 ? first : 'JOB'}\``
+  return [
+    rollOuts.length === 0 ? '' : `a roll-out brings it to ${listed(rollOuts)}\n`,
+    first === undefined ? '' : `${listed(outdated)}: until ${restart} the old value is in use\n`,
+  ].join('')
+}
+
+/** Editors end a password's file with a line break, and no service takes the password with it. */
+function lineBreakNote(name: string, value: string, { file }: SecretOptions): string {
+  if (file === undefined || !/^[^\n]*\n$/.test(value)) return ''
+  return `the value ends with the line break of the file; without it: starling secret set ${name} < ${file}\n`
+}
+
+async function remove(client: Client, name: string, options: SecretOptions): Promise<void> {
+  const query = { w: options.copies }
+  const { body } = await client.ask({ method: 'DELETE', path: secretPath(name), query })
+  if (options.json) return printJson(body)
+  const deleted = body as DeletedSecret
+  print(`${name} deleted, ${knownTo(deleted)}\n${warning(deleted)}`)
+}
+
+/** People who know other programs may use the words of those. */
+const actions: { readonly [word: string]: Action | typeof show } = {
+  ...{ ls: show, list: show },
+  ...{ set, create: set },
+  ...{ delete: remove, rm: remove },
+}
+
+function knownTo({ copies }: Written): string {
+  return `known to ${copies === 1 ? 'one node only' : `${copies} nodes`}`
+}
+
+const usersShown = 10
+
+function warning({ jobs }: DeletedSecret): string {
+  if (jobs.length === 0) return ''
+  return `warning: these jobs name it, and none of their tasks starts until it is set again: ${listed(jobs)}\n`
+}
+
+function listed(jobs: readonly string[]): string {
+  const more = jobs.length > usersShown ? ` and ${jobs.length - usersShown} more` : ''
+  return `${jobs.slice(0, usersShown).join(', ')}${more}`
+}
+
+/** A file is taken as it is. From standard input one line break at the end is left out, as `echo` adds it. */
+async function readValue(name: string, file: string | undefined): Promise<string> {
+  if (file !== undefined)
+    return textOf(
+      await readFile(file).catch((error: Error) => {
+        throw new CommandFailure(`${file} cannot be read: ${error.message}`)
+      }),
+    )
+  if (process.stdin.isTTY) return await askFor(name)
+  return textOf(await buffer(process.stdin)).replace(/\r?\n$/, '')
+}
+
+/** An environment variable holds text. Other bytes would be altered on the way, and the secret would be wrong. */
+function textOf(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
+  } catch {
+    throw new CommandFailure(
+      'the value is not text in UTF-8: encode it first, for instance with base64',
+    )
+  }
+}
+
+/** On a terminal the value is not shown while it is typed. */
+async function askFor(name: string): Promise<string> {
+  process.stderr.write(`value of ${name}: `)
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() })
+  const terminal = createInterface({ input: process.stdin, output, terminal: true })
+  try {
+    return await terminal.question('')
+  } finally {
+    terminal.close()
+    process.stderr.write('\n')
+  }
+}
+
+const remarks: { readonly [standing in Secret['standing']]: string } = {
+  current: '',
+  former: ' (replaced: soon sealed with the key in use)',
+  next: ' (not yet used by the agent that answers: give it the present key file)',
+  unknown: ' (does not open on the node that answers: give it the present key file)',
+}
+
+function showSecrets(secrets: readonly Secret[], folder: string | undefined): string {
+  if (secrets.length === 0 && folder !== undefined) return `no secrets in ${folder}\n`
+  if (secrets.length === 0) return 'no secrets\n'
+  const rows = secrets.map(({ name, node, at, key, standing }) => [
+    name,
+    clockTime(at),
+    node,
+    key + remarks[standing],
+  ])
+  return table(['SECRET', 'SET', 'BY', 'KEY'], rows)
+}

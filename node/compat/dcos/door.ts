@@ -1,0 +1,111 @@
+/** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { isRead } from '../../http/auth.ts'
+import { emptyHeader, throughSteward } from '../shared/steward.ts'
+import { adminRoutes } from './cluster/admin-router.ts'
+import { dnsRoutes } from './cluster/mesos-dns.ts'
+import { cosmosRoutes } from './cosmos/cosmos.ts'
+import { chronosRoutes } from './cron/chronos.ts'
+import { metronomeRoutes } from './cron/metronome.ts'
+import type { Agent, Call, Handler, Routes } from './http/call.ts'
+import { Overtaken, Refusal } from './http/refusal.ts'
+import { appRoutes } from './marathon/apps.ts'
+import { isLockOver } from './marathon/deploy.ts'
+import { deploymentRoutes } from './marathon/deployments.ts'
+import { EventStreams } from './marathon/events.ts'
+import { groupRoutes } from './marathon/groups.ts'
+import { infoRoutes } from './marathon/info.ts'
+import { podRoutes } from './marathon/pods.ts'
+import { queueRoutes } from './marathon/queue.ts'
+import { taskRoutes } from './marathon/tasks.ts'
+import { fetchMs } from './store/batch.ts'
+import { siteOf } from './store/site.ts'
+
+const others: Routes = [...adminRoutes, ...cosmosRoutes]
+/** The steward may have to read the files of an app first. */
+const writeMs = fetchMs + 30_000
+
+export class Door {
+  readonly #agent: Agent
+  readonly #events: EventStreams
+  readonly #marathon: Routes
+  /** The first pattern that matches is taken off the path. */
+  readonly #services: readonly (readonly [RegExp, Routes])[]
+
+  constructor(agent: Agent) {
+    this.#agent = agent
+    this.#events = new EventStreams(agent)
+    this.#marathon = [
+      [/^\/v2\/events$/, { GET: (call) => this.#events.add(call) }],
+      ...[taskRoutes, appRoutes, groupRoutes, podRoutes].flat(),
+      ...[deploymentRoutes, queueRoutes, infoRoutes].flat(),
+    ]
+    this.#services = [
+      [/^(\/service)?\/marathon(?=\/)|^(?=\/v2\/|\/ping$)/, this.#marathon],
+      [/^\/service\/metronome/, metronomeRoutes],
+      [/^(\/service\/chronos)?(\/v1)?\/scheduler/, chronosRoutes],
+      [/^\/mesos_dns/, dnsRoutes],
+      [/^/, others],
+    ]
+  }
+
+  close(): void {
+    this.#events.close()
+  }
+
+  /** Returns the body of the answer, or `reply` if it has answered by itself. */
+  answer(request: FastifyRequest, reply: FastifyReply): unknown {
+    // An agent that has not read its journal would say that everything is gone.
+    if (!this.#agent.backend.ready())
+      throw new Refusal(503, 'This agent is starting or leaving. Try again, or ask another one.')
+    const [written = '', ...rest] = request.url.replace(/#.*/, '').split('?')
+    // Clients write `/v2/apps//web` and `/v2/apps/`. The server has refused what cannot be decoded.
+    const whole = decodeURIComponent(written).replace(/\/+/g, '/').replace(/\/$/, '')
+    const [prefix, routes] = this.#services.find(([each]) => each.test(whole))!
+    const path = whole.replace(prefix, '')
+    const [pattern, handlers] = routes.find(([each]) => each.test(path)) ?? []
+    if (!pattern || !handlers) throw new Refusal(404, `Starling does not serve ${whole}.`)
+    const handler = handlers[request.method === 'HEAD' ? 'GET' : request.method]
+    if (handler === undefined) {
+      reply.header('allow', Object.keys(handlers).join(', '))
+      throw new Refusal(405, `Only ${Object.keys(handlers).join(', ')} can be used here.`)
+    }
+    const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
+    const call = { ...this.#agent, request, reply, query, params }
+    if (isRead(request.method, request.headers)) return handler(call)
+    const dry = [...query.keys()].find((name) => /^dry.?run$/i.test(name))
+    if (dry !== undefined && (dry !== 'dryRun' || routes !== this.#marathon))
+      throw new Refusal(
+        400,
+        'Only Marathon has dry runs, and it calls them dryRun. Nothing is written.',
+      )
+    // Packages are only created, and a login writes nothing.
+    return routes === others ? inTurn(handler, call) : this.#write(handler, call)
+  }
+
+  /** All writes have one steward, because one request may be about many folders. */
+  async #write(handler: Handler, call: Call): Promise<unknown> {
+    this.#events.look()
+    const answer = await throughSteward(call, () => inTurn(handler, call), {
+      answerMs: writeMs,
+      isBehind: (status, body) => status === 409 && isLockOver(siteOf(call), body),
+    })
+    const empty = call.reply.getHeader(emptyHeader)
+    if (empty !== undefined) this.#events.tellOfEmpty(String(empty))
+    return answer
+  }
+}
+
+/** One of the requests that meet gets through in each round. */
+const roundsMax = 16
+
+/** Marathon takes one write after the other. Here the one that has come second begins anew. */
+async function inTurn(handler: Handler, call: Call, round = 1): Promise<unknown> {
+  try {
+    return await handler(call)
+  } catch (error) {
+    if (!(error instanceof Overtaken) || round === roundsMax) throw error
+    call.reply.removeHeader('warning')
+    return await inTurn(handler, call, round + 1)
+  }
+}

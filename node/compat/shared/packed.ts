@@ -1,0 +1,46 @@
+/** The text of a door's document is compressed JSON. Any member can write one, so nothing in it is taken on trust. */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { check, type Schema } from '../../../protocol/base/schema.ts'
+
+/** A request of Kubernetes has up to 3 MiB, and its object may be in a document twice. */
+const unpackedBytesMax = 7 * 1024 * 1024
+/**
+ * A value takes about 60 bytes of memory at worst, so these take 17 MiB. The limit of bytes alone would let a record
+ * of 9 KiB take 142 MiB.
+ */
+const valuesMax = 300_000
+
+/** Returns undefined if the content is too large to be unpacked again. */
+export function pack(content: object): string | undefined {
+  const json = Buffer.from(JSON.stringify(content))
+  const isTooLarge = json.length > unpackedBytesMax || hasTooManyValues(json)
+  return isTooLarge ? undefined : deflateRawSync(json).toString('base64')
+}
+
+/** Returns undefined if the text is damaged, expands too far, or has content of another form. */
+export function unpack(text: string, schema: Schema<unknown>): unknown {
+  try {
+    const json = inflateRawSync(Buffer.from(text, 'base64'), { maxOutputLength: unpackedBytesMax })
+    if (hasTooManyValues(json)) return undefined
+    // The check's own copy would have the fields in another order.
+    const content: unknown = JSON.parse(json.toString())
+    return check(schema, content).ok ? content : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const [quote, backslash, comma, bracket, brace] = Buffer.from('"\\,[{')
+
+/** Each value but the outermost follows a comma, or is the first in a list or an object. */
+function hasTooManyValues(json: Buffer): boolean {
+  if (json.length <= valuesMax) return false
+  let [values, isInText] = [0, false]
+  for (let i = 0; i < json.length && values <= valuesMax; i++) {
+    const byte = json[i]
+    if (byte === backslash) i++
+    else if (byte === quote) isInText = !isInText
+    else if (!isInText && (byte === comma || byte === bracket || byte === brace)) values++
+  }
+  return values > valuesMax
+}

@@ -1,0 +1,46 @@
+/** Starts and stops a task, with the commands that run beside it after its start and before its stop signal. */
+import type { Millis } from '../../../protocol/base/id.ts'
+import { timerMaxMs } from '../../base/timer.ts'
+import {
+  type Runtime,
+  RuntimeFailure,
+  type TaskExit,
+  type TaskRef,
+  type TaskStart,
+  type TaskStarted,
+} from './runtime.ts'
+
+type Runtimes = Pick<Runtime, 'start' | 'exec' | 'stop'>
+
+/** Such a command often waits until a database is up. */
+const afterStartMs = 5 * 60_000
+/** A task gets this long after its stop signal even if the command has used up all of its time. */
+const lastGraceMs = 2000
+
+/** If `afterStart` fails, the task is stopped, and this rejects with a RuntimeFailure. */
+export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<TaskStarted> {
+  const started = await runtimes.start(task)
+  const command = task.spec.afterStart
+  if (command === undefined) return started
+  const { exitCode, output } = await runtimes
+    .exec(task, command, afterStartMs)
+    .catch((error: Error) => ({ exitCode: null, output: error.message }))
+  if (exitCode === 0) return started
+  await runtimes.stop(task, lastGraceMs)
+  const message = `its afterStart command has failed: ${output.trim().split('\n').at(-1) || exitCode}`
+  throw new RuntimeFailure('start-failed', message, true)
+}
+
+/** The time of the command is taken from the grace. The task is stopped however the command ends. */
+export async function stopTask(
+  runtimes: Runtimes,
+  ref: TaskRef,
+  graceMs: Millis,
+  command: readonly string[] | undefined,
+): Promise<TaskExit> {
+  if (command === undefined) return await runtimes.stop(ref, graceMs)
+  const begun = performance.now()
+  await runtimes.exec(ref, command, Math.min(graceMs, timerMaxMs)).catch(() => undefined)
+  const leftMs = Math.round(graceMs - (performance.now() - begun))
+  return await runtimes.stop(ref, Math.max(leftMs, Math.min(graceMs, lastGraceMs)))
+}

@@ -1,0 +1,358 @@
+/**
+ * The view: what this member can tell of the whole cluster, computed when asked from what it holds. Nothing is
+ * kept here, so nothing can be stale.
+ */
+
+import { compareText, type JobId, type MemberId, type Millis, millisOf } from '../base/id.ts'
+import { isPresent } from '../base/member-state.ts'
+import type { Outcome } from '../commands/command.ts'
+import type { Requests } from '../commands/requests.ts'
+import type { Problem } from '../contract/request.ts'
+import type { AllocationView, ClusterView, JobCounts, JobView, NodeView } from '../contract/view.ts'
+import type { AddressRange } from '../discovery/address-range.ts'
+import { slotAddress } from '../discovery/service-addresses.ts'
+import type { Membership } from '../membership/membership.ts'
+import { viewAutoscale } from '../placement/autoscale/view.ts'
+import { firmBoundsOf, viewQuotas } from '../placement/contention/quota-view.ts'
+import { isMisplaced } from '../placement/fit/feasibility.ts'
+import { isMeantFor } from '../placement/host/admission.ts'
+import { completeSlots, failedForGood } from '../placement/job/batch.ts'
+import { type BatchEnd, endOfBatch } from '../placement/job/batch-end.ts'
+import { newestVersionOf } from '../placement/job/deployment.ts'
+import { describeMixedImages } from '../placement/job/images.ts'
+import { isCurrent, type Job, jobRevision } from '../placement/job/job.ts'
+import { minHealthyOf } from '../placement/job/update-policy.ts'
+import type { Placement } from '../placement/placement.ts'
+import type { Inventory } from '../placement/state/inventory.ts'
+import type { Placed } from '../placement/state/placed.ts'
+import { ofSlot } from '../placement/state/placed-list.ts'
+import type { Rebalancer } from '../rebalance/rebalancer.ts'
+import type { AllocationBody } from '../records/allocation.ts'
+import { isBackingOff, isComingUp, isEnded, isLive, isProven } from '../records/allocation.ts'
+import { durationMs } from '../records/job/duration.ts'
+import { noResources } from '../records/job/resources.ts'
+import { kinds } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+import { dotName } from '../replication/store/record.ts'
+import { reservationsIn } from '../routing/job-claims.ts'
+import { stoppedJobIds, viewStoppedJob } from './stopped-jobs.ts'
+import type { Timekeeper } from '../timekeeping/timekeeper.ts'
+import { unreadableJobIds } from '../upgrade/unreadable-jobs.ts'
+import { viewAdmissions, viewStanding } from './admission.ts'
+import { viewCounts } from './counts.ts'
+import { troubleWith, viewDeployments } from './deployment.ts'
+import { viewDocuments } from './document.ts'
+import { viewHistory } from './history.ts'
+import { viewPlan, viewRollback } from './plan.ts'
+import { explain, runIdsOf, viewRuns, viewSchedule } from './schedule.ts'
+import { viewAddresses, viewMovedAddresses, viewServices } from './service.ts'
+import { viewSlots } from './slot.ts'
+import { explainStrict, unknownVoters } from './strict.ts'
+import { viewVolumes } from './volume.ts'
+import { viewWatch } from './watch.ts'
+
+interface Sources {
+  readonly self: MemberId
+  readonly membership: Membership
+  readonly replica: Replica
+  readonly placement: Placement
+  readonly requests: Requests
+  readonly rebalancer: Rebalancer
+  readonly rejections: ReadonlyMap<string, number>
+  readonly now: () => Millis
+  readonly timekeeper: Pick<Timekeeper, 'scheduleLagMs' | 'aheadOfMost' | 'isKnown'>
+  /** The cluster's. */
+  readonly time: () => Millis
+  /** Where this node has the addresses of services. */
+  readonly range: AddressRange
+}
+
+export function createView(sources: Sources): ClusterView {
+  const { self, membership, replica, placement, range } = sources
+  const { inventory } = placement
+  const nodeView = (member: MemberId) => viewNode(member, sources)
+  const jobView = (id: JobId) => viewJob(inventory.job(id)!, sources)
+  const isLost = lossOf(sources)
+  const lostVoters = () => unknownVoters(placement, (member) => membership.stateOf(member))
+  const allocationView = (placed: Placed) => viewAllocation(placed, isLost, sources)
+  return {
+    self,
+    time: () => sources.time(),
+    isTimeKnown: () => sources.timekeeper.isKnown,
+    digest: () => replica.root(),
+    apartMs: () => replica.antiEntropy.apartMs(sources.now()),
+    travelTimes: () => replica.travelTimes(),
+    records: () => replica.records(),
+    record: (key) => replica.get(key),
+    nodes: () => sortNodes([...membership.census.known(), ...lostVoters()].map(nodeView)),
+    node: (member) =>
+      membership.stateOf(member) === undefined && !lostVoters().includes(member)
+        ? undefined
+        : nodeView(member),
+    memberState: (member) => membership.stateOf(member),
+    watch: (member) => viewWatch(self, member, membership.parts, sources.now()),
+    addressesOf: (member) => inventory.node(member)?.addresses ?? [],
+    jobs: (isWanted = () => true) => inventory.jobIds().filter(isWanted).map(jobView),
+    jobIds: () => inventory.jobIds(),
+    job: (id) => inventory.job(id) && jobView(id),
+    reservations: () => reservationsIn(replica),
+    stoppedJobIds: () => stoppedJobIds(replica),
+    unreadableJobIds: () => unreadableJobIds(replica),
+    newestDot: (key) => replica.versions(key).map(dotName)[0],
+    stoppedJob: (id) => viewStoppedJob(id, replica),
+    stewardOf: (id) => placement.steward.stewardship.stewardOf(id),
+    deployments: (id) => {
+      const job = inventory.job(id)
+      const present = inventory.allocationsOf(id).filter((placed) => !isLost(placed))
+      return job === undefined ? [] : viewDeployments(job, replica, present)
+    },
+    history: (id) => viewHistory(id, replica),
+    plan: (spec, ifMatch, images) => viewPlan(spec, ifMatch, sources, images),
+    foresee: (command) => problemIn(sources.requests.foresee(command, sources.now())),
+    rollbackOf: (job, version) => viewRollback(job, version, sources),
+    runs: (id, isExplained) => viewRuns(id, scheduleSources(sources), isExplained),
+    why: (id, only) => explain(id, scheduleSources(sources), only),
+    allocations: (filter = {}) => selectAllocations(inventory, filter).map(allocationView),
+    allocation: (id) => {
+      const placed = inventory.allocation(id)
+      return placed && allocationView(placed)
+    },
+    ...viewDocuments(replica),
+    ...viewAdmissions(replica),
+    ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
+    ...sources.rebalancer.views(),
+    volumes: () => viewVolumes(inventory.volumes, (member) => membership.stateOf(member)),
+    firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
+    quotas: () => viewQuotas(placement.steward.scarcity),
+    services: () => viewServices(inventory, isLost, range),
+    service: (name) => viewServices(inventory, isLost, range).find((each) => each.name === name),
+    slots: () => viewSlots(inventory, isLost, range),
+    slotAddress: (job, slot) =>
+      inventory.job(job)?.spec.slotAddresses
+        ? slotAddress(viewAddresses(inventory, range), job, slot)
+        : undefined,
+    addresses: () => viewAddresses(inventory, range),
+    movedAddresses: () => viewMovedAddresses(inventory, range),
+    counts: () => viewCounts(sources),
+  }
+}
+
+function problemIn(outcome: Outcome): Problem | undefined {
+  return 'problem' in outcome ? outcome.problem : undefined
+}
+
+function scheduleSources(sources: Sources) {
+  const { placement, membership, range } = sources
+  const { inventory, steward } = placement
+  const stateOf = (member: MemberId) => membership.stateOf(member)
+  return {
+    ...{ inventory, range },
+    viewJob: (job: Job) => viewJob(job, sources),
+    why: (id: JobId, only?: number) =>
+      explainStrict(steward.evaluator.why(id, sources.now(), only), placement, stateOf),
+    time: sources.time,
+    lagMs: sources.timekeeper.scheduleLagMs,
+  }
+}
+
+function viewNode(member: MemberId, sources: Sources): NodeView {
+  const { membership, placement, timekeeper } = sources
+  const { inventory } = placement
+  const isLost = lossOf(sources)
+  return {
+    id: member,
+    ...viewStanding(member, membership.stateOf(member) ?? 'down', sources.replica),
+    incarnation: membership.incarnationOf(member) ?? 0,
+    cordoned: inventory.isCordoned(member),
+    ...drainOf(member, sources),
+    instances: inventory
+      .allocationsOn(member)
+      .filter((placed) => isLive(placed.body.state) && !isLost(placed)).length,
+    body: inventory.node(member),
+    clockAheadMs: timekeeper.aheadOfMost(inventory.node(member)?.clockAheadMs ?? 0),
+    committed: inventory.committed(member),
+    used: placement.availability.get(member)?.used ?? noResources,
+    votes: placement.strictSlots.voters.recorded()?.includes(member) ?? false,
+    linked: membership.links.has(member),
+  }
+}
+
+function drainOf(
+  member: MemberId,
+  { replica }: Sources,
+): Pick<NodeView, 'draining' | 'drainUntil'> {
+  const written = replica.get(kinds.drain.key(member))
+  const { draining = false, deadlineMs } = kinds.drain.read(written?.body ?? null) ?? {}
+  if (!draining || deadlineMs === undefined) return { draining, drainUntil: undefined }
+  return { draining, drainUntil: millisOf(written!.stamp) + deadlineMs }
+}
+
+function sortNodes(nodes: NodeView[]): NodeView[] {
+  const name = (node: NodeView) => node.body?.name ?? ''
+  return nodes.sort((a, b) => compareText(name(a), name(b)) || compareText(a.id, b.id))
+}
+
+type IsLost = (placed: Placed) => boolean
+
+function viewAllocation(placed: Placed, isLost: IsLost, sources: Sources): AllocationView {
+  const { member, body } = placed
+  const { inventory } = sources.placement
+  const job = inventory.job(body.job)
+  const deadlineMs = job === undefined ? 0 : durationMs(job.spec.update.healthyDeadline)
+  const asked = {
+    member,
+    isCurrent: job !== undefined && isCurrent(job, body),
+    isComingUp: isComingUp(body, deadlineMs, sources.time()),
+  }
+  if (!isLost(placed)) return { ...asked, state: body.state, body }
+  const failure =
+    job && failureOfSlot(job, ofSlot(inventory.allocationsOf(job.id), body.slot), sources)
+  if (failure !== placed) return { ...asked, state: 'lost', body }
+  const reason = `lost with ${inventory.node(member)?.name ?? member}`
+  return { ...asked, state: 'failed', body: { ...body, healthy: false, reason } }
+}
+
+/** The allocation with which a slot of a batch has failed for good; undefined while it has not. */
+function failureOfSlot(
+  job: Job,
+  placed: readonly Placed[],
+  { placement, now }: Sources,
+): Placed | undefined {
+  const statusOf = placement.steward.evaluator.statuses(job, now())
+  return failedForGood(job, placed, ({ member }) => statusOf(member).type === 'lost')
+}
+
+/** How many slots have. */
+function countFailed(job: Job, sources: Sources): number {
+  if (job.spec.type !== 'batch') return 0
+  const all = sources.placement.inventory.allocationsOf(job.id)
+  const slots = new Set(all.map(({ body }) => body.slot).filter((slot) => slot < job.count))
+  return [...slots].filter((slot) => failureOfSlot(job, ofSlot(all, slot), sources)).length
+}
+
+/** One whose agent went and left its tasks running is not lost before the agent should be back. */
+function lossOf({ membership, placement, time }: Sources): IsLost {
+  return ({ member, body }) => {
+    if (isEnded(body.state) || isPresent(membership.stateOf(member))) return false
+    return (placement.inventory.node(member)?.awayUntil ?? 0) <= time()
+  }
+}
+
+function selectAllocations(
+  inventory: Inventory,
+  filter: { job?: JobId; member?: MemberId },
+): readonly Placed[] {
+  if (filter.job !== undefined) {
+    const jobs = [filter.job, ...runIdsOf(filter.job, inventory)]
+    const placed = jobs.flatMap((id) => inventory.allocationsOf(id))
+    return filter.member === undefined
+      ? placed
+      : placed.filter((each) => each.member === filter.member)
+  }
+  if (filter.member !== undefined) return inventory.allocationsOn(filter.member)
+  return inventory.placedJobIds().flatMap((job) => inventory.allocationsOf(job))
+}
+
+function viewJob(job: Job, sources: Sources): JobView {
+  const isSystem = job.spec.type === 'system'
+  const isLost = lossOf(sources)
+  const present = sources.placement.inventory
+    .allocationsOf(job.id)
+    .filter((placed) => !isLost(placed))
+  // A system job has the same slot on each of its nodes.
+  const slots = (keep: (body: AllocationBody, member: MemberId) => boolean) =>
+    new Set(
+      present
+        .filter(({ member, body }) => keep(body, member))
+        .map(({ member, body }) => (isSystem ? member : body.slot)),
+    ).size
+  const live = slots((body) => isLive(body.state))
+  const begun = slots((body) => body.state === 'running')
+  const running = slots((body) => body.state === 'running' && !isBackingOff(body))
+  const healthy = slots((body) => body.state === 'running' && body.healthy)
+  const now = sources.time()
+  const deadlineMs = durationMs(job.spec.update.healthyDeadline)
+  const comingUp = slots((body) => isComingUp(body, deadlineMs, now))
+  const { inventory } = sources.placement
+  const proven = slots(
+    (body, member) =>
+      isProven(body) &&
+      isCurrent(job, body) &&
+      !isMisplaced(job.spec, member, inventory.node(member)),
+  )
+  const placed = sources.placement.inventory.allocationsOf(job.id)
+  const complete = countComplete(job, placed)
+  const count = isSystem ? Math.max(live, nodesOf(job, sources)) : job.count
+  const end = endOfBatch(job, (time) => sources.time() >= time)
+  const failed =
+    end === undefined
+      ? countFailed(job, sources)
+      : Math.max(0, count - complete - slots(({ state }) => !isEnded(state)))
+  const isSkipped = end === undefined && job.skipped !== undefined
+  const waiting = isSkipped ? 0 : Math.max(0, count - live - complete - failed)
+  const counted = { live, running, healthy, comingUp, proven, complete, failed, waiting }
+  const { version, spec, images } = newestVersionOf(job)
+  return {
+    id: job.id,
+    version,
+    revision: jobRevision(version, sources.replica.get(kinds.count.key(job.id))),
+    count,
+    minHealthy: minHealthyOf(spec, count),
+    spec,
+    activeSpec: job.spec,
+    images,
+    mixedImages: describeMixedImages(job, present, (id) => inventory.node(id)?.name ?? id),
+    deployment: viewDeployments(job, sources.replica, present)[0],
+    schedule: viewSchedule(job, scheduleSources(sources)),
+    quarantine: viewQuarantine(job, sources),
+    ...counted,
+    state: jobState(job, count, { ...counted, begun }, end),
+    reason: complete >= count ? undefined : (end?.reason ?? job.skipped),
+    ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, now)),
+  }
+}
+
+function viewQuarantine(job: Job, { placement, now, time }: Sources): JobView['quarantine'] {
+  const quarantine = placement.quarantines.of(job.id, now())
+  if (!quarantine?.isCertain) return undefined
+  const { cause: reason, members, retryAt } = quarantine
+  return { reason, members, retryAt: retryAt && retryAt - now() + time() }
+}
+
+/** The allocations of a scheduled run can be gone before the run is forgotten. */
+function countComplete(job: Job, placed: readonly Placed[]): number {
+  if (job.scheduled?.end?.state === 'complete') return job.count
+  return job.spec.type === 'batch' ? completeSlots(job, placed).size : 0
+}
+
+/** The nodes that a system job is for now. */
+function nodesOf({ count, spec }: Job, { membership, placement, time }: Sources): number {
+  if (count === 0) return 0
+  const { inventory } = placement
+  return membership.census.present().filter((member) => {
+    const node = inventory.node(member)
+    if (node === undefined || inventory.isDraining(member)) return false
+    return isMeantFor(spec, member, node, time())
+  }).length
+}
+
+function jobState(
+  job: Job,
+  count: number,
+  {
+    healthy,
+    complete,
+    failed,
+    begun,
+  }: Pick<JobCounts, 'healthy' | 'complete' | 'failed'> & { readonly begun: number },
+  end: BatchEnd | undefined,
+): JobView['state'] {
+  if (job.schedule !== undefined) return job.schedule.isPaused ? 'paused' : 'scheduled'
+  if (job.spec.parameters !== undefined) return 'ready'
+  if (job.spec.type === 'batch' && count > 0 && complete >= count) return 'complete'
+  if (end !== undefined) return end.state
+  if (job.skipped !== undefined) return 'skipped'
+  if (failed > 0) return 'failed'
+  if (healthy >= Math.min(count - complete, job.spec.batch?.parallelism ?? count)) return 'running'
+  return begun + complete === 0 ? 'pending' : 'degraded'
+}

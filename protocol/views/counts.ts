@@ -1,0 +1,23 @@
+/** How many members, records and jobs this member knows, and how many messages it has dropped. */
+import { compareText } from '../base/id.ts'
+import type { CountsView } from '../contract/view.ts'
+import type { Membership } from '../membership/membership.ts'
+import type { Placement } from '../placement/placement.ts'
+import type { Replica } from '../replication/replica.ts'
+
+interface Sources {
+  readonly membership: Membership
+  readonly replica: Replica
+  readonly placement: Placement
+  readonly rejections: ReadonlyMap<string, number>
+}
+
+export function viewCounts({ membership, replica, placement, rejections }: Sources): CountsView {
+  return {
+    members: membership.census.counts(),
+    ...replica.size(),
+    jobs: placement.inventory.jobIds().length,
+    rejections: Object.fromEntries([...rejections].sort(([a], [b]) => compareText(a, b))),
+    storageFailed: replica.storageFailed,
+  }
+}

@@ -1,0 +1,109 @@
+/** What a member can tell of the deployments of a service: the newest one, and the last ones before it. */
+import { type MemberId, type Millis, millisOf } from '../base/id.ts'
+import type { DeploymentView } from '../contract/view.ts'
+import { areCanariesHealthy, newestVersionOf, outcomesOf } from '../placement/job/deployment.ts'
+import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
+import { isNotedAsProven, versionOfRelease } from '../placement/job/proven-version.ts'
+import { changedSettings, newValuesOf } from '../placement/job/settings.ts'
+import type { Placed } from '../placement/state/placed.ts'
+import { isComingUp, isProven, troubleOf } from '../records/allocation.ts'
+import { durationMs } from '../records/job/duration.ts'
+import { kinds } from '../records/kinds.ts'
+import type { Replica } from '../replication/replica.ts'
+
+/** The newest first. Empty for a job that is no service. `present`: its allocations without those that are lost. */
+export function viewDeployments(
+  job: Job,
+  replica: Replica,
+  present: readonly Placed[],
+): DeploymentView[] {
+  if (job.spec.type !== 'service') return []
+  const provenRecords = replica.versions(kinds.proven.key(job.id))
+  const proven = new Set(provenRecords.map(({ body }) => kinds.proven.read(body)?.version))
+  const records = {
+    read: (key: string) => replica.get(key),
+    versions: replica.versions.bind(replica),
+  }
+  const outcomes = new Map(
+    outcomesOf(job.id, records).map((each) => [versionOfRelease(each.version), each]),
+  )
+  const newest = newestVersionOf(job)
+  return submissionsOf(job, replica).map(({ version, author, at }): DeploymentView => {
+    const about = { job: job.id, version, submittedBy: author, submittedAt: at }
+    if (version === newest.version) return { ...about, ...stateOfNewest(job, present) }
+    const { version: release, state, reason } = outcomes.get(version) ?? {}
+    // If only a setting has failed, the version was good before.
+    const wasGood = release !== version && proven.has(version)
+    if (state === 'failed' && !wasGood) return { ...about, state, reason: reason ?? undefined }
+    return { ...about, state: proven.has(version) ? 'successful' : 'replaced' }
+  })
+}
+
+interface Trouble {
+  /** What is wrong with an instance of the newest version, or how it has failed. */
+  readonly trouble: string | undefined
+  /** How many slots have such an instance, and no other that has proved itself. */
+  readonly troubled: number
+}
+
+/** What is wrong with the newest version, if that is more than a slow start. `present` is as above. */
+export function troubleWith(job: Job, present: readonly Placed[], now: Millis): Trouble {
+  const current = present.filter(({ body }) => isCurrent(job, body))
+  const deadlineMs = durationMs(job.spec.update.healthyDeadline)
+  const placeOf = ({ member, body }: Placed) => (job.spec.type === 'system' ? member : body.slot)
+  // What has failed is known for an hour. By then another instance may be well.
+  const mended = new Set(current.filter(({ body }) => isProven(body)).map(placeOf))
+  const live: string[] = []
+  const ended: string[] = []
+  const places = new Set<MemberId | number>()
+  for (const placed of current) {
+    const { body } = placed
+    const trouble = isComingUp(body, deadlineMs, now) ? undefined : troubleOf(body)
+    const failure = body.state === 'failed' && !mended.has(placeOf(placed)) ? body.reason : null
+    if (trouble === undefined && failure === null) continue
+    places.add(placeOf(placed))
+    if (trouble !== undefined) live.push(trouble)
+    else ended.push(failure!)
+  }
+  return { trouble: live[0] ?? ended[0], troubled: places.size }
+}
+
+function stateOfNewest(
+  job: Job,
+  present: readonly Placed[],
+): Pick<DeploymentView, 'state' | 'reason' | 'runs'> {
+  const { deployment } = job
+  const newest = newestVersionOf(job)
+  const changed = newValuesOf(changedSettings(job.proven, newest))
+  const failure = deployment?.failure
+  const reason = failure && changed ? `with ${changed}: ${failure}` : failure
+  if (deployment?.reverted !== undefined) {
+    const runs = job.version === newest.version ? undefined : job.version
+    return { state: 'reverted', reason, runs }
+  }
+  if (reason !== undefined) return { state: 'failed', reason }
+  if (isNotedAsProven(job) && !job.proven?.isPartial) return { state: 'successful' }
+  if (deployment?.isPaused) return { state: 'paused' }
+  return { state: areCanariesHealthy(job, present) ? 'awaiting-promotion' : 'running' }
+}
+
+interface Submission {
+  readonly version: string
+  readonly author: MemberId
+  readonly at: Millis
+}
+
+/** The versions that are kept of the job as it is now, not of an earlier one with its name. */
+function submissionsOf(job: Job, replica: Replica): Submission[] {
+  const found: Submission[] = []
+  for (const { body, author, counter, stamp } of replica.versions(kinds.spec.key(job.id))) {
+    const spec = kinds.spec.read(body)
+    if (spec === undefined) break
+    found.push({
+      version: jobVersion(spec.generation, author, counter),
+      author,
+      at: millisOf(stamp),
+    })
+  }
+  return found
+}
