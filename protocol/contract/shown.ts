@@ -4,8 +4,8 @@
  */
 import { millisOf } from '../base/id.ts'
 import { isProven, stageOf, type TaskStatus, troubleOf } from '../records/allocation.ts'
-import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
+import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { slotResources } from '../records/job/job.ts'
 import { gpuMilliOf, noResources, type Resources, withDevices } from '../records/job/resources.ts'
 import type { Notification } from './effect.ts'

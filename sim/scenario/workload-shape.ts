@@ -20,8 +20,8 @@ import {
   withDefault,
 } from '../../protocol/base/schema.ts'
 import { poolsFields } from '../../protocol/placement/pools/pool.ts'
-import { deviceCounts } from '../../protocol/records/job/device-amounts.ts'
 import { autoscaleSchema } from '../../protocol/records/job/autoscale.ts'
+import { deviceCounts } from '../../protocol/records/job/device-amounts.ts'
 import { shortName } from '../../protocol/records/job/job-id.ts'
 import { intervalSchema, optionFields } from '../../protocol/records/rebalance.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'

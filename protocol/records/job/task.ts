@@ -18,10 +18,9 @@ import {
   text,
   withDefault,
 } from '../../base/schema.ts'
-
-import { wholeGpu } from './device-amounts.ts'
 import { artifactSchema, outsideOfTask } from './artifact.ts'
 import { checkSchema } from './check.ts'
+import { wholeGpu } from './device-amounts.ts'
 import { dockerSchema } from './docker.ts'
 import { duration, durationMs } from './duration.ts'
 import { fileSchema, pathProblem, signals } from './file.ts'
