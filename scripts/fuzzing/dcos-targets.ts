@@ -23,7 +23,7 @@ import {
   schedulerCalls,
 } from '../../node/compat/mesos/wire/codec.ts'
 import { recordOf, recordsIn } from '../../node/compat/mesos/wire/recordio.ts'
-import { Refusal as MesosRefusal } from '../../node/compat/mesos/wire/refusal.ts'
+import { Refusal as MesosRefusal } from '../../node/compat/shared/refusal.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import {
   app,

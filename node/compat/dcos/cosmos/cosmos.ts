@@ -1,7 +1,7 @@
 /** The calls of Cosmos. Each answer has the media type that its request has asked for, which clients insist on. */
 import { anything, dictionary, optional, withDefault } from '../../../../protocol/base/schema.ts'
 import { RequestProblem } from '../../../http/problem.ts'
-import type { JsonObject } from '../../kubernetes/schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { bodyOf, type Call, type Handler, type Routes, read } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import { resolved } from '../marathon/ids.ts'

@@ -2,7 +2,7 @@
  * As much of Mustache as the packages of the Universe use: values, sections, inverted sections and comments. As in
  * Cosmos, `{{name}}` is escaped for a text of JSON, and `{{{name}}}` is not.
  */
-import { isObject, type Json, own } from '../../kubernetes/schema/json.ts'
+import { isObject, type Json, own } from '../../shared/json.ts'
 import { PackageRefusal } from './refusal.ts'
 
 type Part = string | { readonly sign: string; readonly name: string; readonly parts: Part[] }

@@ -1,7 +1,7 @@
 /** The packages that can be installed: those that come with Starling, and then those of the repositories. */
 import type { Package } from '../../../features/packages/package.ts'
 import { listPackages } from '../../../features/packages/sources.ts'
-import { type Json, type JsonObject, own } from '../../kubernetes/schema/json.ts'
+import { type Json, type JsonObject, own } from '../../shared/json.ts'
 import { type Call, warn } from '../http/call.ts'
 import { fillTemplate } from './mustache.ts'
 import { completeOptions } from './options.ts'

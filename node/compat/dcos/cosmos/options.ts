@@ -1,6 +1,6 @@
 /** The options of a package. Its `config` is a JSON Schema, of which the Universe uses little. */
 import { join } from '../../../../protocol/base/schema.ts'
-import { isEqual, isObject, type Json, type JsonObject, own } from '../../kubernetes/schema/json.ts'
+import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { PackageRefusal } from './refusal.ts'
 
 const depthMax = 16

@@ -2,7 +2,7 @@
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { requireCovered } from '../../../api/auth/caller.ts'
-import { isObject } from '../../kubernetes/schema/json.ts'
+import { isObject } from '../../shared/json.ts'
 import { bodyOf, type Call, type Routes, read, timeText } from '../http/call.ts'
 import { invalidField, Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'

@@ -12,7 +12,7 @@ import {
   text,
   withDefault,
 } from '../../../../protocol/base/schema.ts'
-import { isObject } from '../../kubernetes/schema/json.ts'
+import { isObject } from '../../shared/json.ts'
 import { networks, volume } from './app.ts'
 import {
   anyCase,

@@ -16,7 +16,7 @@ import {
   text,
   withDefault,
 } from '../../../../protocol/base/schema.ts'
-import { isObject } from '../../kubernetes/schema/json.ts'
+import { isObject } from '../../shared/json.ts'
 
 export function fields<F extends { [name: string]: Schema<unknown> }>(all: F): Schema<ObjectOf<F>> {
   const strict = object(all)

@@ -1,12 +1,12 @@
 /** The volumes of an app. A `hostPath` without a `/` first is in the sandbox of the task, as Mesos has it. */
 import { posix } from 'node:path'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { ephemeralVolume, keptVolume, type Mount } from '../../shared/mesos/mounts.ts'
+import { fetchedOf } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import type { App } from '../schema/app.ts'
 import type { Notes } from './dialect.ts'
-import { ephemeralVolume, keptVolume, type Mount } from './mounts.ts'
 import { mainTaskOf } from './picture.ts'
-import { fetchedOf } from './program.ts'
 
 const noExternalVolumes =
   'Starling has no drivers for external volumes. Use a persistent one, or mount the storage on the nodes.'

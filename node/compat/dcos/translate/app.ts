@@ -1,11 +1,12 @@
 /** An app as a job, which is a service with one task. */
+
+import { durationOfSeconds, type Program, taskOf, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { App } from '../schema/app.ts'
 import { persistentOf, volumesOf } from './app-volumes.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
 import { type Dialect, isNative, type Notes, type Surroundings } from './dialect.ts'
 import { appOfNative, mainTaskOf, pictureOfApp } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
-import { durationOfSeconds, type Program, taskOf, unlessEmpty } from './program.ts'
 import { jobLabelsOf, modeOf, never, policiesOf, warnOfRole } from './service.ts'
 
 export const appDialect: Dialect<App> = {

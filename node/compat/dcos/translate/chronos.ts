@@ -1,5 +1,6 @@
 /** A job of Chronos as a job. It has a repeating interval of ISO 8601, or follows its parents. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { durationOfSeconds, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { ChronosJob } from '../schema/cron.ts'
 import { constraintsOf, pictureOfConstraints } from './constraints.ts'
 import {
@@ -11,7 +12,6 @@ import {
   type Surroundings,
 } from './dialect.ts'
 import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
-import { durationOfSeconds, unlessEmpty } from './program.ts'
 import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
 import { plainZone } from './times.ts'
 

@@ -1,7 +1,7 @@
 /** What each kind of definition has to bring: the way to a job, and the way back. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import type { Json, JsonObject } from '../../kubernetes/schema/json.ts'
 import type { Note } from '../../shared/conversion.ts'
+import type { Json, JsonObject } from '../../shared/json.ts'
 
 /** The label whose value says as which kind a job was created here. */
 export const markLabel = 'dcos.kind'

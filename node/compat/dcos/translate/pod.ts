@@ -2,14 +2,14 @@
 import { check } from '../../../../protocol/base/schema.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { ephemeralVolume, keptVolume, type Mount } from '../../shared/mesos/mounts.ts'
+import { type Program, taskOf, unlessEmpty } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import { type Pod, type PodContainer, podSchema } from '../schema/pod.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
 import { asJson, type Dialect, fromJson, type Notes, type Surroundings } from './dialect.ts'
-import { ephemeralVolume, keptVolume, type Mount } from './mounts.ts'
 import { pictureOfTask } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
-import { type Program, taskOf, unlessEmpty } from './program.ts'
 import { jobLabelsOf, modeOf, pictureOfLabels, policiesOf, warnOfRole } from './service.ts'
 
 export const podDialect: Dialect<Pod> = {

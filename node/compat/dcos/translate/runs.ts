@@ -1,11 +1,11 @@
 /** What the jobs of Metronome and Chronos have in common: each is a batch that runs only at its times, or on demand. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Mount } from '../../shared/mesos/mounts.ts'
+import { type Program, taskOf } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import type { Volume } from '../schema/app.ts'
 import { isNative, type Notes, type Surroundings } from './dialect.ts'
-import type { Mount } from './mounts.ts'
 import { mainTaskOf } from './picture.ts'
-import { type Program, taskOf } from './program.ts'
 
 /** The name `shop.nightly` is the job `nightly` in the folder `shop`. */
 export function idOfName(name: string): string {

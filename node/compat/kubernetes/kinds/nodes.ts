@@ -3,6 +3,7 @@
 import type { Step } from '../../../../protocol/contract/request.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { isEqual } from '../../shared/json.ts'
 import {
   condition,
   type Fields,
@@ -13,7 +14,6 @@ import {
   without,
 } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
-import { isEqual } from '../schema/json.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'

@@ -1,6 +1,7 @@
 /** Pods: the allocations of all jobs, and the jobs that were written as a Pod. */
 import type { Millis } from '../../../../protocol/base/id.ts'
 import { stampAt } from '../../../../protocol/base/id.ts'
+import { isEqual } from '../../shared/json.ts'
 import {
   type Fields,
   type KubeObject,
@@ -13,7 +14,6 @@ import {
   without,
 } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
-import { isEqual } from '../schema/json.ts'
 import { documentOf } from '../store/documents.ts'
 import {
   allocationsOf,

@@ -2,7 +2,7 @@
  * What Kubernetes refuses in an object whose fields have the right types. Whether Starling can run the object is
  * decided by `translate/`.
  */
-import { isEqual } from '../schema/json.ts'
+import { isEqual } from '../../shared/json.ts'
 import type { Remark } from '../translate/fields.ts'
 import { type Fields, type KubeObject, type Labels, templateIn, without } from './object.ts'
 import { selects } from './selectors.ts'

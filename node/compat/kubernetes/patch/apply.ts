@@ -3,8 +3,9 @@
  * another owner is a conflict, and a field that its last owner leaves out is removed. The reference is
  * `k8s.io/apimachinery/pkg/util/managedfields`.
  */
+
+import { isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { checkApplied, checkFields } from '../schema/check.ts'
-import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'
 import { claimsOf, compare, type FieldSet, type Path, showPath } from './fields.ts'

@@ -5,8 +5,9 @@
  * A step to a field is written as in `managedFields`: `f:name` into a struct or a map, `k:{"name":"web"}` to an element
  * of a list with keys, and `v:"text"` to one of a set. A path has a line for each step, in JSON.
  */
+
+import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { tooLarge } from '../schema/body.ts'
-import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 import { childOf, elementOf, type Shape, structOf } from '../schema/types.ts'
 
 export type Path = string

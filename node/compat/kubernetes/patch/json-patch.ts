@@ -2,8 +2,9 @@
  * RFC 6902, with the liberties that Kubernetes takes and scripts rely on: `replace` may name a key that is not there,
  * a missing value passes the `test` for null, and a negative index counts from the end.
  */
+
+import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { requireBounded, tooLarge } from '../schema/body.ts'
-import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 
 /** Each may move the elements of a list: 1,000 × 50,000 elements take some 50 ms. */

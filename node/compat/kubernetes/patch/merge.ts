@@ -1,5 +1,5 @@
 /** What an apply does to the values of an object: it merges what is applied, and prunes what no longer is. */
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { Shape } from '../schema/types.ts'
 import {

@@ -1,5 +1,5 @@
 /** Who owns which fields of an object: `metadata.managedFields`, read and written. */
-import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isEqual, isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { type FieldSet, type Path, pathTo, stepsOf } from './fields.ts'
 
 /** Who makes a request. */

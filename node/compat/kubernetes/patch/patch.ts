@@ -1,6 +1,7 @@
 /** The three patches that know nothing of owners. `apply.ts` has the fourth. */
+
+import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { mediaTypeOf, requireBounded } from '../schema/body.ts'
-import { isObject, type Json, type JsonObject } from '../schema/json.ts'
 import { patchTypes } from '../schema/openapi.ts'
 import { badRequest, StatusError } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'

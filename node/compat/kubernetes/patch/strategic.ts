@@ -3,7 +3,7 @@
  * key where the type says so, with the directives `$patch`, `$retainKeys`, `$setElementOrder/…` and
  * `$deleteFromPrimitiveList/…`. The reference is `k8s.io/apimachinery/pkg/util/strategicpatch`.
  */
-import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { childOf, elementOf, type Shape } from '../schema/types.ts'
 

@@ -1,6 +1,7 @@
 /** Notes the owners after a write that is no apply. Such a write never conflicts: it takes what it changes. */
+
+import { isEqual, type JsonObject } from '../../shared/json.ts'
 import { checkFields } from '../schema/check.ts'
-import { isEqual, type JsonObject } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { type KindName, shapeOf } from '../schema/types.ts'
 import { compare } from './fields.ts'

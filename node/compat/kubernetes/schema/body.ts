@@ -1,6 +1,6 @@
 /** Turns the body of a request into values, whatever its media type. */
 import { parseYaml, requireQuickYaml } from '../../../http/yaml.ts'
-import type { Json } from './json.ts'
+import type { Json } from '../../shared/json.ts'
 import { asBuffer, decodeProtobuf } from './protobuf.ts'
 import { badRequest, StatusError } from './status-error.ts'
 

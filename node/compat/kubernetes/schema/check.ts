@@ -2,7 +2,7 @@
  * Checks an object against its type, and gives it the form that it has after a way through Go's structs. So the same
  * manifest gives the same object, whether it came as JSON, as protobuf or by a patch.
  */
-import { isObject, type Json, type JsonObject } from './json.ts'
+import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { canonicalQuantity } from './quantity.ts'
 import { badRequest } from './status-error.ts'
 import {

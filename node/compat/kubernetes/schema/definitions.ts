@@ -1,6 +1,6 @@
 /** The table of types as schemas of OpenAPI. Clients explain fields by them, and compute their patches. */
 import { readFileSync } from 'node:fs'
-import type { JsonObject } from './json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { type Field, findType, type KindName, structOf } from './types.ts'
 
 export type Dialect = 'v2' | 'v3'

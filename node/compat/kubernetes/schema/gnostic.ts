@@ -3,7 +3,7 @@
  * `openapiv2/OpenAPIv2.proto` in github.com/google/gnostic-models. Only what our document has is written.
  */
 import { writer } from 'protons-runtime'
-import { isObject, type Json, type JsonObject } from './json.ts'
+import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
 import { wireTypes } from './protobuf.ts'
 
 /** A field with its number. It is a text, a message, or not there. */

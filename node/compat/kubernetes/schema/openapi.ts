@@ -4,9 +4,9 @@
  * clients parse them at each apply.
  */
 import { createHash } from 'node:crypto'
+import type { JsonObject } from '../../shared/json.ts'
 import { type Dialect, definitionsOf, groupVersionKind } from './definitions.ts'
 import { encodeOpenApi } from './gnostic.ts'
-import type { JsonObject } from './json.ts'
 import { findType, type KindName } from './types.ts'
 
 export interface Served extends KindName {

@@ -3,7 +3,7 @@
  * as the answer, so no object is ever written as protobuf.
  */
 import { reader } from 'protons-runtime'
-import type { Json, JsonObject } from './json.ts'
+import type { Json, JsonObject } from '../../shared/json.ts'
 import { badRequest, StatusError } from './status-error.ts'
 import { type Field, shapeOf, structOf } from './types.ts'
 

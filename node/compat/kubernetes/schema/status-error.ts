@@ -1,5 +1,5 @@
 /** A refusal in the words of Kubernetes. Clients act on its code and its reason, and print its message. */
-import type { JsonObject } from './json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 
 export class StatusError extends Error {
   readonly code: number

@@ -1,10 +1,10 @@
 /** A request for objects, taken apart. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Backend } from '../../../api/backend.ts'
+import { isObject } from '../../shared/json.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Fields } from '../objects/object.ts'
 import { decodeBody } from '../schema/body.ts'
-import { isObject } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import type { Store } from '../store/store.ts'
 

@@ -1,12 +1,12 @@
 /** What is served below an object, such as `deployments/web/scale`. Discovery lists what stands in this table. */
 import { callerOf } from '../../../api/auth/caller.ts'
+import type { Json } from '../../shared/json.ts'
 import { type HeldPod, justEnded } from '../kinds/pods.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { selectorText } from '../objects/selectors.ts'
 import { patchObject } from '../patch/patch.ts'
 import { checkFields } from '../schema/check.ts'
-import type { Json } from '../schema/json.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { answerStream, type StreamName } from '../streams/streams.ts'
 import { scalableKinds } from '../translate/autoscaler.ts'

@@ -5,10 +5,10 @@
  */
 import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
+import { isEqual } from '../../shared/json.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
-import { isEqual } from '../schema/json.ts'
 import { StatusError } from '../schema/status-error.ts'
 import type { State } from '../store/state.ts'
 import { authorize } from './authorize.ts'

@@ -10,7 +10,7 @@ import type { ClusterView, DocumentView } from '../../../../protocol/contract/vi
 import type { Backend } from '../../../api/backend.ts'
 import { anyNumber, having, many, mapOf, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import { sealedAs } from '../../../tasks/secrets/sealer.ts'
-import { pack, unpack } from '../../shared/packed.ts'
+import { pack, unpack } from '../../shared/documents.ts'
 import type { Fields, KubeObject, Named } from '../objects/object.ts'
 import { withCode } from '../objects/refusals.ts'
 

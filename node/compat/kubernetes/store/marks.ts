@@ -6,6 +6,7 @@ import { fingerprint } from '../../../../protocol/base/hash.ts'
 import { remembered } from '../../../../protocol/base/remembered.ts'
 import { autoscalerLabel } from '../../../../protocol/contract/autoscale.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import { isObject } from '../../shared/json.ts'
 import {
   type Fields,
   type KubeObject,
@@ -13,7 +14,6 @@ import {
   templateIn,
   without,
 } from '../objects/object.ts'
-import { isObject } from '../schema/json.ts'
 import { jobIdOf } from '../translate/names.ts'
 import { namespaceOf } from './state.ts'
 

@@ -16,8 +16,8 @@ import type { RecordKind } from '../../../../protocol/records/kind.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { isEqual } from '../../shared/json.ts'
 import type { Wish } from '../rbac/rules.ts'
-import { isEqual } from '../schema/json.ts'
 import { type Content, type Documents, parseDocumentName, type Stored } from './documents.ts'
 
 /** A namespace, or undefined for all of them. */

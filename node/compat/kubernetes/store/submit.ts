@@ -3,7 +3,8 @@ import type { Command, DocumentChange, Step } from '../../../../protocol/contrac
 import type { JobView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
-import { carryOver } from '../objects/carry-over.ts'
+import { carryOver } from '../../shared/carry-over.ts'
+import { isEqual, type Json } from '../../shared/json.ts'
 import {
   type KubeObject,
   lastApplied,
@@ -13,7 +14,6 @@ import {
   withTemplate,
 } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
-import { isEqual, type Json } from '../schema/json.ts'
 import { scalableKinds } from '../translate/autoscaler.ts'
 import type { Remark } from '../translate/fields.ts'
 import { templateHash } from '../translate/names.ts'

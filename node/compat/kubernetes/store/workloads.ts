@@ -10,7 +10,7 @@ import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { carryOver } from '../objects/carry-over.ts'
+import { carryOver } from '../../shared/carry-over.ts'
 import {
   type Fields,
   type KubeObject,

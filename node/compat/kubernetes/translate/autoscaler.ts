@@ -1,7 +1,7 @@
 /** What a HorizontalPodAutoscaler becomes: the field `autoscale` of the job that it names. */
 import { limits } from '../../../../protocol/base/limits.ts'
 import type { AutoscaleSpec } from '../../../../protocol/records/job/autoscale.ts'
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { forEver, seconds } from './draft.ts'
 import { Fields, noRemarks, type Remarks } from './fields.ts'
 import { jobIdOf, nativeNameOf } from './names.ts'

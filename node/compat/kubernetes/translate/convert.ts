@@ -2,7 +2,7 @@
 import { slotResources } from '../../../../protocol/records/job/job.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import type { Conversion, ConvertedJob, Note } from '../../shared/conversion.ts'
-import { isObject, type JsonObject } from '../schema/json.ts'
+import { isObject, type JsonObject } from '../../shared/json.ts'
 import { readAutoscaler, scaledBy } from './autoscaler.ts'
 import { readClaim } from './claims.ts'
 import { Fields, noRemarks, type Remarks } from './fields.ts'

@@ -3,7 +3,7 @@
  * asked for is reported. So no field is dropped in silence, also none that a later Kubernetes brings.
  */
 import { join } from '../../../../protocol/base/schema.ts'
-import { isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
 
 export interface Remark {
   /** It looks like `spec.template.spec.containers[0].image`. */

@@ -2,8 +2,8 @@
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { instanceOf, jobOfRun } from '../../../../protocol/records/job/job-id.ts'
+import { isObject, type Json } from '../../shared/json.ts'
 import type { Named } from '../objects/object.ts'
-import { isObject, type Json } from '../schema/json.ts'
 
 export const workloadKinds: readonly string[] = [
   ...['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'],

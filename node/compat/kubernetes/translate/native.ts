@@ -7,7 +7,7 @@ import { durationMs } from '../../../../protocol/records/job/duration.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { isAhead } from '../../../../protocol/records/job/role.ts'
 import { limitsOf, type TaskSpec } from '../../../../protocol/records/job/task.ts'
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { unlessEmpty } from './draft.ts'
 import { extendedResourcesOf } from './resources.ts'
 

@@ -1,7 +1,7 @@
 /** What the parts of a pod have to know of the whole, and the fields that are about all of its containers. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { selects as matches } from '../objects/selectors.ts'
-import type { JsonObject } from '../schema/json.ts'
 import { type DockerDraft, unlessEmpty } from './draft.ts'
 import { Fields, type Labels } from './fields.ts'
 

@@ -3,7 +3,7 @@
 import { hashText } from '../../../../protocol/base/hash.ts'
 import { usualNodePorts } from '../../../../protocol/commands/node-ports.ts'
 import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records/job/service.ts'
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import type { Draft } from './draft.ts'
 import { Fields, type Labels, noRemarks, type Remarks } from './fields.ts'
 import { nameOf, objectsOf, type Pod } from './pod.ts'

@@ -8,7 +8,7 @@ import {
   bundleLengthMax,
   writeBundle,
 } from '../../../../protocol/records/bundle.ts'
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { Fields, type Labels, noRemarks, type Remark } from './fields.ts'
 import { jobIdOf } from './names.ts'
 

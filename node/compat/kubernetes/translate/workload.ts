@@ -4,7 +4,7 @@ import { submittedJobSchema } from '../../../../protocol/placement/job/submissio
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
 import { slotsWithAddress } from '../../../../protocol/records/job/service.ts'
-import type { JsonObject } from '../schema/json.ts'
+import type { JsonObject } from '../../shared/json.ts'
 import { readContainer } from './container.ts'
 import { type JobDraft, type TaskDraft, unlessEmpty } from './draft.ts'
 import { Fields, type Labels, noRemarks, type Remark, type Remarks } from './fields.ts'

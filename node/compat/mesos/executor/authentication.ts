@@ -10,7 +10,7 @@ import type { Backend } from '../../../api/backend.ts'
 import { isProxied } from '../../../base/proxied.ts'
 import { isFromThisMachine, tokenIn } from '../../../http/auth.ts'
 import { isConnectionOf } from '../../../tasks/runtime/isolation/connections.ts'
-import { Refusal } from '../wire/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 
 /** The job of the executor that has each connection, since asking the kernel takes some milliseconds. */
 const owners = new WeakMap<Socket, string>()

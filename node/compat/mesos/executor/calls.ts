@@ -1,7 +1,7 @@
 /** Checks the calls of executors in the words of Mesos, and reads their updates. */
 import { executorLimits, type Update } from '../../../../protocol/frameworks/supervisor.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import type { ExecutorCall, TaskStatus } from '../wire/messages.ts'
-import { Refusal } from '../wire/refusal.ts'
 
 function invalid(text: string): Refusal {
   return new Refusal(400, `Failed to validate Executor::Call: ${text}`)

@@ -6,8 +6,8 @@ import { frameworkOf } from '../../../../protocol/frameworks/records.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { askIfThere } from '../../../api/proxy.ts'
 import type { Agent } from '../../dcos/http/call.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import type { Driver } from '../scheduler/driver.ts'
-import { Refusal } from '../wire/refusal.ts'
 
 /** The fields are the query of the request from one agent to another, and the data is its body. */
 type Envelope = Pick<Executor, 'framework' | 'id' | 'member'> & {

@@ -1,8 +1,8 @@
 /** What a master and its agents answer to GET. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Agent } from '../../dcos/http/call.ts'
-import { Refusal } from '../wire/refusal.ts'
-import { mesosVersion } from '../wire/version.ts'
+import { mesosVersion } from '../../shared/mesos/version.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'
 import { metricsAt } from './metrics.ts'
 import { pictureOf } from './picture.ts'

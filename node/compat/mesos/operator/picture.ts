@@ -6,11 +6,11 @@ import { executorsIn, hasEnded } from '../../../../protocol/frameworks/executors
 import { type Framework, frameworksIn } from '../../../../protocol/frameworks/records.ts'
 import { reservationsIn } from '../../../../protocol/frameworks/reservations.ts'
 import type { Site } from '../../dcos/store/site.ts'
+import { mesosVersion } from '../../shared/mesos/version.ts'
 import { builtInFrameworks } from '../translate/framework.ts'
 import { reservedOn, shownRoom } from '../translate/reserved.ts'
 import { agentInfoOf, resourcesOf } from '../wire/cluster.ts'
 import type { ExecutorInfo, Resource, TimeInfo } from '../wire/messages.ts'
-import { mesosVersion } from '../wire/version.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
 import { type ListedTask, tasksAt } from './tasks.ts'
 

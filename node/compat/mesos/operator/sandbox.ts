@@ -8,7 +8,7 @@ import { readInstance } from '../../../api/instance-logs.ts'
 import { admitReader, explain } from '../../../api/logs.ts'
 import { answerTimeoutMs, ask } from '../../../api/proxy.ts'
 import { signalOf } from '../../../http/stream.ts'
-import { Refusal } from '../wire/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'
 
 const streams = ['stdout', 'stderr'] as const

@@ -1,10 +1,10 @@
 /** The answers of `/state` and its kin. They are older than the API v1: an agent is a slave, and an id is a text. */
 
 import { frameworksIn } from '../../../../protocol/frameworks/records.ts'
+import { mesosVersion } from '../../shared/mesos/version.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { masterInfoOf } from '../wire/cluster.ts'
 import type { Attribute, Resource, TaskStatus, TimeInfo } from '../wire/messages.ts'
-import { Refusal } from '../wire/refusal.ts'
-import { mesosVersion } from '../wire/version.ts'
 import { type Call, siteOf } from './call.ts'
 import type { ListedAgent, ListedExecutor, ListedFramework } from './messages.ts'
 import { agentCountsOf, countsByState } from './metrics.ts'

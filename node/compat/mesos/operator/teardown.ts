@@ -5,7 +5,7 @@ import { rewriting } from '../../../../protocol/frameworks/keeper.ts'
 import { frameworkOf } from '../../../../protocol/frameworks/records.ts'
 import { callerOf, requireRole } from '../../../api/auth/caller.ts'
 import { noteSubjects } from '../../../api/auth/gate.ts'
-import { Refusal } from '../wire/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'
 
 /** A framework in another folder is refused like one that is not there. */

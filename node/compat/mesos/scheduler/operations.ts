@@ -7,9 +7,9 @@ import {
   operationsPerFramework,
 } from '../../../../protocol/frameworks/operations.ts'
 import { put, stored } from '../../../../protocol/frameworks/records.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { shownOperation } from '../translate/reserved.ts'
 import type { OfferOperation, OperationStatus } from '../wire/messages.ts'
-import { Refusal } from '../wire/refusal.ts'
 import { type Call, write } from './call.ts'
 
 function tell({ stream }: Call, status: OperationStatus): void {

@@ -12,6 +12,7 @@ import { withoutPlaceholders as plain } from '../../../../protocol/records/job/p
 import { callerOf } from '../../../api/auth/caller.ts'
 import { executorMark } from '../../../api/auth/executor-variables.ts'
 import { requireJobAllowed } from '../../../api/auth/job-reach.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { toDuration, toName } from '../../shared/values.ts'
 import { toExecutor } from '../executor/messages.ts'
 import { idError } from '../translate/framework.ts'
@@ -19,7 +20,6 @@ import { splitOf } from '../translate/lots.ts'
 import { roomText, totalOf } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
 import type { ExecutorInfo, Id, TaskInfo } from '../wire/messages.ts'
-import { Refusal } from '../wire/refusal.ts'
 import { type Call, write } from './call.ts'
 
 function find({ agent, holder }: Call, member: string, { value }: Id): Executor | undefined {

@@ -18,6 +18,7 @@ import { noteSubjects } from '../../../api/auth/gate.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
 import type { Agent } from '../../dcos/http/call.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import {
   builtInFrameworks,
   describedBy,
@@ -32,7 +33,6 @@ import { schedulerCalls, schedulerEvents } from '../wire/codec.ts'
 import { EventStream } from '../wire/event-stream.ts'
 import type { FrameworkInfo, SchedulerCall } from '../wire/messages.ts'
 import { acceptedBy, readCall } from '../wire/negotiate.ts'
-import { Refusal } from '../wire/refusal.ts'
 import { write } from './call.ts'
 import { calls, checkCall } from './calls.ts'
 import { Digests } from './digests.ts'

@@ -2,7 +2,7 @@
 import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
 import type { Notes } from '../../dcos/translate/dialect.ts'
-import { durationOfSeconds, shell } from '../../dcos/translate/program.ts'
+import { durationOfSeconds, shell } from '../../shared/mesos/program.ts'
 import type { CommandInfo, TaskInfo } from '../wire/messages.ts'
 
 interface Port {

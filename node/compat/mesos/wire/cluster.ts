@@ -4,8 +4,8 @@ import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { mesosVersion } from '../../shared/mesos/version.ts'
 import type { AgentInfo, Attribute, Id, MasterInfo, Resource } from './messages.ts'
-import { mesosVersion } from './version.ts'
 
 /** Mesos lists no resource of which there is none. */
 export function resourcesOf({ cpu, memory, disk, gpu }: Resources): Resource[] {

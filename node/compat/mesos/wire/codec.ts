@@ -1,9 +1,9 @@
 /** Reads and writes the messages of Mesos as JSON and as protobuf. Both give the same plain objects. */
 import { readFileSync } from 'node:fs'
 import protobuf, { type Type } from 'protobufjs/light.js'
+import { Refusal } from '../../shared/refusal.ts'
 import { conform, Misfit } from './conform.ts'
 import type { ExecutorCall, ExecutorEvent, SchedulerCall, SchedulerEvent } from './messages.ts'
-import { Refusal } from './refusal.ts'
 
 export const jsonType = 'application/json'
 export const protobufType = 'application/x-protobuf'

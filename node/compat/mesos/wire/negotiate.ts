@@ -1,7 +1,7 @@
 /** Reads a call in the form that its request names, and finds the form that the client wants for the answer. */
 import type { FastifyRequest } from 'fastify'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Codec, jsonType, type MediaType, protobufType } from './codec.ts'
-import { Refusal } from './refusal.ts'
 
 type Asked = Pick<FastifyRequest, 'headers' | 'body'>
 

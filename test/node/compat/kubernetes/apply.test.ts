@@ -5,7 +5,7 @@ import { applyObject } from '../../../../node/compat/kubernetes/patch/apply.ts'
 import { isSameButForTimes } from '../../../../node/compat/kubernetes/patch/owners.ts'
 import { recordUpdate } from '../../../../node/compat/kubernetes/patch/update.ts'
 import { checkFields } from '../../../../node/compat/kubernetes/schema/check.ts'
-import type { JsonObject } from '../../../../node/compat/kubernetes/schema/json.ts'
+import type { JsonObject } from '../../../../node/compat/shared/json.ts'
 
 const applying = suite('server-side apply')
 

@@ -3,12 +3,12 @@ import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { since } from '../../../../node/compat/kubernetes/kinds/columns.ts'
-import { carryOver } from '../../../../node/compat/kubernetes/objects/carry-over.ts'
 import {
   parseFieldSelector,
   parseLabelSelector,
 } from '../../../../node/compat/kubernetes/objects/selectors.ts'
-import { isEqual, type Json } from '../../../../node/compat/kubernetes/schema/json.ts'
+import { carryOver } from '../../../../node/compat/shared/carry-over.ts'
+import { isEqual, type Json } from '../../../../node/compat/shared/json.ts'
 
 const objects = suite('kubernetes/objects')
 const pod = {

@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { patchObject } from '../../../../node/compat/kubernetes/patch/patch.ts'
-import type { Json, JsonObject } from '../../../../node/compat/kubernetes/schema/json.ts'
 import { patchTypes } from '../../../../node/compat/kubernetes/schema/openapi.ts'
 import { StatusError } from '../../../../node/compat/kubernetes/schema/status-error.ts'
+import type { Json, JsonObject } from '../../../../node/compat/shared/json.ts'
 
 const patches = suite('patches of Kubernetes')
 

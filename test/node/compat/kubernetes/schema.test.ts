@@ -4,10 +4,10 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { decodeBody } from '../../../../node/compat/kubernetes/schema/body.ts'
 import { checkFields } from '../../../../node/compat/kubernetes/schema/check.ts'
-import type { JsonObject } from '../../../../node/compat/kubernetes/schema/json.ts'
 import { createOpenApi } from '../../../../node/compat/kubernetes/schema/openapi.ts'
 import { canonicalQuantity } from '../../../../node/compat/kubernetes/schema/quantity.ts'
 import { StatusError } from '../../../../node/compat/kubernetes/schema/status-error.ts'
+import type { JsonObject } from '../../../../node/compat/shared/json.ts'
 
 const schema = suite('types of Kubernetes')
 

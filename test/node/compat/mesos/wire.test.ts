@@ -13,7 +13,7 @@ import { EventStream } from '../../../../node/compat/mesos/wire/event-stream.ts'
 import type { SchedulerCall } from '../../../../node/compat/mesos/wire/messages.ts'
 import { acceptedBy, readCall } from '../../../../node/compat/mesos/wire/negotiate.ts'
 import { recordOf, recordsIn } from '../../../../node/compat/mesos/wire/recordio.ts'
-import { Refusal } from '../../../../node/compat/mesos/wire/refusal.ts'
+import { Refusal } from '../../../../node/compat/shared/refusal.ts'
 
 const wire = suite('the wire of Mesos')
 

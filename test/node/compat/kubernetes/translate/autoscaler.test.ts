@@ -1,10 +1,10 @@
 /** What each HorizontalPodAutoscaler becomes. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { JsonObject } from '../../../../../node/compat/kubernetes/schema/json.ts'
 import { readAutoscaler } from '../../../../../node/compat/kubernetes/translate/autoscaler.ts'
 import { convertManifest } from '../../../../../node/compat/kubernetes/translate/convert.ts'
 import { forEver } from '../../../../../node/compat/kubernetes/translate/draft.ts'
+import type { JsonObject } from '../../../../../node/compat/shared/json.ts'
 import { workload } from '../../../../../scripts/trials/kubectl/story.ts'
 
 const autoscaler = suite('kubernetes autoscaler')

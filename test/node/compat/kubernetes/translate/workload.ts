@@ -1,8 +1,8 @@
 /** Translates a workload of which a test writes only the parts that it is about. */
 import * as assert from 'uvu/assert'
-import type { JsonObject } from '../../../../../node/compat/kubernetes/schema/json.ts'
 import type { Surroundings } from '../../../../../node/compat/kubernetes/translate/pod.ts'
 import { translateWorkload } from '../../../../../node/compat/kubernetes/translate/workload.ts'
+import type { JsonObject } from '../../../../../node/compat/shared/json.ts'
 import type { JobSpec } from '../../../../../protocol/records/job/job.ts'
 
 export interface Parts {

@@ -2,7 +2,7 @@
  * A three-way merge. A job can say more than a manifest, and a manifest more than a job. So a change on one side is
  * carried over to the other as a difference, which leaves alone what the first side cannot express.
  */
-import { isEqual, isObject, type Json, type JsonObject, own } from '../schema/json.ts'
+import { isEqual, isObject, type Json, type JsonObject, own } from './json.ts'
 
 type Value = Json | undefined
 

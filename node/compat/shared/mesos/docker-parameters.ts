@@ -1,6 +1,7 @@
 /** The options of `docker run` that an app may name. One that is not known here might restrict it, and is refused. */
-import { toMib } from '../../shared/values.ts'
-import type { Notes } from './dialect.ts'
+
+import type { Notes } from '../../dcos/translate/dialect.ts'
+import { toMib } from '../values.ts'
 
 export interface DockerOptions {
   user?: string

@@ -1,8 +1,8 @@
 /** What a task sees besides its own files: paths of the node, volumes of its job, and secrets. */
 import { idProblem } from '../../../../protocol/records/job/job-id.ts'
-import type { Volume } from '../schema/app.ts'
-import type { Secrets } from '../schema/parts.ts'
-import type { Notes } from './dialect.ts'
+import type { Volume } from '../../dcos/schema/app.ts'
+import type { Secrets } from '../../dcos/schema/parts.ts'
+import type { Notes } from '../../dcos/translate/dialect.ts'
 
 export interface Mount {
   /** Where the definition has it, for the notes. */
