@@ -118,6 +118,21 @@ tidy('a layer of node/ imports only the layers before it, types included', () =>
   )
 })
 
+tidy('a directory of node/compat/ imports no other but shared/, types included', () => {
+  const partOf = (path: string) => /^node\/compat\/([^/]+)\//.exec(path)?.[1]
+  none(
+    complaints(
+      ({ path, text }) =>
+        [...text.matchAll(/(?:from |import\(\s*|new URL\(\s*|^import )'(\.[^']+)'/gm)]
+          .map((match) => normalize(join(dirname(path), match[1]!)))
+          .filter((target) => target.startsWith('node/compat/'))
+          .filter((target) => partOf(target) !== 'shared' && partOf(target) !== partOf(path))
+          .map((target) => `imports ${target}`),
+      product.filter(({ path }) => partOf(path) !== undefined),
+    ),
+  )
+})
+
 tidy('the map and the architecture page list the layers of node/ in their order', () => {
   for (const page of ['node/README.md', 'docs/internals/architecture.md']) {
     const listed = readFileSync(page, 'utf8').matchAll(/^\| `(?:node\/)?(\w+)\/` \|/gm)

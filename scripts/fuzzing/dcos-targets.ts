@@ -11,7 +11,7 @@ import { chronosSchema, metronomeSchema } from '../../node/compat/dcos/schema/cr
 import { podSchema } from '../../node/compat/dcos/schema/pod.ts'
 import { appDialect } from '../../node/compat/dcos/translate/app.ts'
 import { chronosDialect } from '../../node/compat/dcos/translate/chronos.ts'
-import { type Dialect, Notes } from '../../node/compat/dcos/translate/dialect.ts'
+import type { Dialect } from '../../node/compat/dcos/translate/dialect.ts'
 import { metronomeDialect } from '../../node/compat/dcos/translate/metronome.ts'
 import { patternsOf } from '../../node/compat/dcos/translate/pattern.ts'
 import { podDialect } from '../../node/compat/dcos/translate/pod.ts'
@@ -23,6 +23,7 @@ import {
   schedulerCalls,
 } from '../../node/compat/mesos/wire/codec.ts'
 import { recordOf, recordsIn } from '../../node/compat/mesos/wire/recordio.ts'
+import { Notes } from '../../node/compat/shared/conversion.ts'
 import { Refusal as MesosRefusal } from '../../node/compat/shared/refusal.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import {

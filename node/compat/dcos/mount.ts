@@ -5,8 +5,8 @@
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf, RequestProblem } from '../../http/problem.ts'
+import type { Agent } from '../shared/agent.ts'
 import type { Door } from './door.ts'
-import type { Agent } from './http/call.ts'
 import { Refusal } from './http/refusal.ts'
 
 const paths = [

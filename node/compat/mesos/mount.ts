@@ -7,7 +7,7 @@ import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from
 import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../api/auth/gate.ts'
 import { headersOf, RequestProblem } from '../../http/problem.ts'
-import type { Agent } from '../dcos/http/call.ts'
+import type { Agent } from '../shared/agent.ts'
 import { Refusal } from '../shared/refusal.ts'
 
 /** One of the APIs. The body of a request is a Buffer. */

@@ -11,6 +11,19 @@ export interface Note {
   readonly isRefusal?: boolean
 }
 
+/** Collects the notes of one translation. */
+export class Notes {
+  readonly all: Note[] = []
+
+  warn(path: string, text: string): undefined {
+    this.all.push({ path, text })
+  }
+
+  refuse(path: string, text: string): undefined {
+    this.all.push({ path, text, isRefusal: true })
+  }
+}
+
 export interface ConvertedJob {
   /** The job as somebody would write it. Fields that are undefined count as left out. */
   readonly job: { readonly [field: string]: unknown }

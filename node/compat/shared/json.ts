@@ -20,3 +20,8 @@ export function isEqual(a: Json | undefined, b: Json | undefined): boolean {
   const keys = Object.keys(a)
   return keys.length === Object.keys(b).length && keys.every((key) => isEqual(a[key], own(b, key)))
 }
+
+/** Leaves out what is undefined. */
+export function asJson(value: object): JsonObject {
+  return JSON.parse(JSON.stringify(value))
+}

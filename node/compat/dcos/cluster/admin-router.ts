@@ -1,7 +1,7 @@
 /** What the command line of DC/OS asks of a cluster before anything else: who it is, and how to log in. */
 
 import { optional } from '../../../../protocol/base/schema.ts'
-import { uidOf } from '../../kubernetes/objects/object.ts'
+import { uidOf } from '../../shared/uid.ts'
 import { bodyOf, type Call, plainText, type Routes, read } from '../http/call.ts'
 import { invalidField } from '../http/refusal.ts'
 import { fields, longText } from '../schema/parts.ts'

@@ -1,5 +1,6 @@
 /** Metronome's `/v1/jobs`: jobs, their schedules, and their runs. */
 import type { RunView } from '../../../../protocol/contract/view.ts'
+import { stateOf } from '../../shared/mesos/task-status.ts'
 import {
   bodyOf,
   type Call,
@@ -11,7 +12,6 @@ import {
   withStatus,
 } from '../http/call.ts'
 import { invalidField, Refusal } from '../http/refusal.ts'
-import { stateOf } from '../marathon/shown-tasks.ts'
 import {
   type MetronomeJob,
   metronomeSchema,

@@ -1,26 +1,12 @@
 /** A request at this door, and how its path, its query and its body are read. */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { check, type Schema } from '../../../../protocol/base/schema.ts'
-import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import type { Caller } from '../../../api/auth/caller.ts'
-import type { Backend } from '../../../api/backend.ts'
+import type { Agent } from '../../shared/agent.ts'
 import type { Note } from '../../shared/conversion.ts'
+import { warningsMax } from '../../shared/warning-headers.ts'
 import { unknownIn } from '../schema/parts.ts'
-import { invalid, notesOf, pathText, Refusal, within } from './refusal.ts'
-
-/** What the door needs of its agent. */
-export interface Agent {
-  readonly backend: Backend
-  /** The name of the cluster. */
-  readonly cluster: string
-  /** Returns the certificate that clients trust for TLS. */
-  authority(): string
-  /** Rejects unless Kubernetes lets the caller have the service accounts and the ports that the job names. */
-  admitJob(caller: Caller, job: JobSpec): Promise<void>
-  /** Gives a small file to the cluster, so that no node has to ask its source. */
-  keepFile(sha256: string, bytes: Buffer): Promise<void>
-  onError(error: unknown, request: string): void
-}
+import { invalid, notesOf, Refusal, within } from './refusal.ts'
 
 export interface Call extends Agent {
   readonly request: FastifyRequest
@@ -67,22 +53,6 @@ export function read<T>(
     value: checked.value,
     notes: unknown.map((path) => ({ path: path.slice(0, 128), text })),
   }
-}
-
-/** Clients take 8 KiB of headers at least: 20 × 350 B. */
-const warningsMax = 20
-
-/** The bodies of these APIs have no place for warnings, and strict clients refuse fields that they do not know. */
-export function warn({ reply }: Pick<Call, 'reply'>, notes: readonly Note[]): void {
-  const lines = notes.map(({ path, text }) => `${pathText(path)}: ${text}`)
-  const earlier = [reply.getHeader('warning') ?? []].flat().map(String)
-  const room = warningsMax - earlier.length
-  if (room < 0) return
-  const rest = lines.length - room
-  if (rest > 0) lines.splice(room, rest, `There are ${rest} more warnings.`)
-  const plain = (line: string) => line.slice(0, 340).replace(/[^ !#-[\]-~]/g, '?')
-  if (lines.length > 0)
-    reply.header('warning', [...earlier, ...lines.map((line) => `299 - "${plain(line)}"`)])
 }
 
 export function withStatus<T>({ reply }: Call, status: number, body?: T): T | '' {

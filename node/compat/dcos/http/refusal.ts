@@ -1,6 +1,8 @@
 /** Errors in the form that Marathon has: a message, and for a body that is not valid the fields with their reasons. */
+
 import type { Issue } from '../../../../protocol/base/schema.ts'
 import type { Note } from '../../shared/conversion.ts'
+import { pathText } from '../../shared/warning-headers.ts'
 
 export class Refusal extends Error {
   override name = 'Refusal'
@@ -39,11 +41,6 @@ export function detailsOf(notes: readonly Note[]) {
     path,
     errors: ofField.map(({ text }) => text),
   }))
-}
-
-/** Marathon writes `/container/volumes(0)` for `container.volumes[0]`. */
-export function pathText(path: string): string {
-  return `/${path.replaceAll('.', '/').replace(/\[(\d+)\]/g, '($1)')}`
 }
 
 /** Returns the notes with the path of the definition within the body before their own. */

@@ -2,6 +2,7 @@
 import { millisOf } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
 import { type TaskStatus, troubleOf } from '../../../../protocol/records/allocation.ts'
+import { addressesOf, stateOf } from '../../shared/mesos/task-status.ts'
 import { bodyOf, type Call, type Routes, read, timeText, withStatus } from '../http/call.ts'
 import { invalidField, Refusal } from '../http/refusal.ts'
 import { type Pod, podSchema } from '../schema/pod.ts'
@@ -13,7 +14,7 @@ import { podDialect } from '../translate/pod.ts'
 import { existing, versionNamed } from './apps.ts'
 import { deploy, isDryRun } from './deploy.ts'
 import { idIn, requireUsable, resolved } from './ids.ts'
-import { addressesOf, presentOf, stateOf, versionOf } from './shown-tasks.ts'
+import { presentOf, versionOf } from './shown-tasks.ts'
 import { stopAll, taskIds } from './tasks.ts'
 
 export const podRoutes: Routes = [

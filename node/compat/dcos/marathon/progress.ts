@@ -4,7 +4,7 @@
  */
 import { isEnded, isLive } from '../../../../protocol/records/allocation.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { uidOf } from '../../kubernetes/objects/object.ts'
+import { uidOf } from '../../shared/uid.ts'
 import { timeText } from '../http/call.ts'
 import { type Content, idsOn, storedAs, timeOf } from '../store/documents.ts'
 import type { Action, Change } from '../store/plan.ts'

@@ -1,29 +1,13 @@
 /** An allocation as a task. It has the id of the allocation. */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
-import {
-  isBackingOff,
-  isEnded,
-  isLive,
-  troubleOf,
-} from '../../../../protocol/records/allocation.ts'
+import { isEnded, isLive, troubleOf } from '../../../../protocol/records/allocation.ts'
+import { addressesOf, healthOf, stateOf, states } from '../../shared/mesos/task-status.ts'
 import { timeText } from '../http/call.ts'
 import type { App } from '../schema/app.ts'
 import type { Entry, Site } from '../store/site.ts'
 import { portsOf } from '../translate/app.ts'
-
-const states = {
-  ...{ pending: 'TASK_STAGING', starting: 'TASK_STARTING', running: 'TASK_RUNNING' },
-  ...{ stopping: 'TASK_KILLING', complete: 'TASK_KILLED', failed: 'TASK_FAILED' },
-  lost: 'TASK_UNREACHABLE',
-}
-
-export function stateOf({ state, body }: Pick<AllocationView, 'state' | 'body'>): string {
-  if (state === 'running' && isBackingOff(body)) return states.pending
-  return state === 'complete' && body.tries !== undefined && body.reason === null
-    ? 'TASK_FINISHED'
-    : states[state]
-}
 
 /** Returns the allocations that have not ended. One that is lost counts until another has its slot. */
 export function presentOf<T>({ view }: Site, { id, job }: Entry<T>): AllocationView[] {
@@ -42,16 +26,6 @@ export function versionOf({ view }: Site, { body }: AllocationView): string {
     .history(body.job)
     .find(({ field, version }) => field === 'spec' && version === body.version)
   return timeText(written?.at ?? millisOf(body.createdStamp))
-}
-
-export function addressesOf(site: Site, { member, body }: AllocationView) {
-  const ipAddress = site.view.slotAddress(body.job, body.slot) ?? site.node(member)?.host
-  return ipAddress ? [{ ipAddress, protocol: ipAddress.includes(':') ? 'IPv6' : 'IPv4' }] : []
-}
-
-/** Returns whether the checks pass, or undefined while the task has time to come up. */
-export function healthOf({ state, body, isComingUp }: AllocationView): boolean | undefined {
-  return state !== 'running' || isComingUp ? undefined : body.healthy
 }
 
 export function shownTask(

@@ -3,9 +3,10 @@ import type { MemberId } from '../../../../protocol/base/id.ts'
 import type { Notification } from '../../../../protocol/contract/effect.ts'
 import type { AllocationView, ClusterView } from '../../../../protocol/contract/view.ts'
 import { isBackingOff, isEnded, troubleOf } from '../../../../protocol/records/allocation.ts'
+import { addressesOf, healthOf, stateOf } from '../../shared/mesos/task-status.ts'
 import { appDialect } from '../translate/app.ts'
 import { about, type Happening, wholeSite } from './happening.ts'
-import { addressesOf, healthOf, shownTask, stateOf, versionOf } from './shown-tasks.ts'
+import { shownTask, versionOf } from './shown-tasks.ts'
 
 const conditions: { readonly [state: string]: string } = {
   ...{ TASK_STAGING: 'Staging', TASK_STARTING: 'Starting', TASK_RUNNING: 'Running' },

@@ -1,7 +1,9 @@
 /** `/v2/tasks`, and the tasks of one app: lists, and kills. */
 import { list } from '../../../../protocol/base/schema.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
-import { bodyOf, type Call, flag, plainText, type Routes, read, warn } from '../http/call.ts'
+import { stateOf } from '../../shared/mesos/task-status.ts'
+import { warn } from '../../shared/warning-headers.ts'
+import { bodyOf, type Call, flag, plainText, type Routes, read } from '../http/call.ts'
 import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import { fields, word } from '../schema/parts.ts'
@@ -13,7 +15,7 @@ import { appDialect, portsOf } from '../translate/app.ts'
 import { existing } from './apps.ts'
 import { deploy, isDryRun } from './deploy.ts'
 import { idIn, isInGroup } from './ids.ts'
-import { presentOf, shownTask, stateOf } from './shown-tasks.ts'
+import { presentOf, shownTask } from './shown-tasks.ts'
 
 export const taskIds = list(word, 1000)
 

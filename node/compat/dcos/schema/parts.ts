@@ -112,7 +112,4 @@ export const fetched = fields({
 
 export const dockerParameters = list(fields({ key: word, value: longText }), 64)
 
-export type Fetched = Infer<typeof fetched>
-export type Environment = Infer<typeof environment>
-export type Secrets = Infer<typeof secrets>
 export type Labels = Infer<typeof labels>

@@ -2,14 +2,15 @@
  * The cluster at one moment, as one caller may see it. The job is the truth, and its document adds the words in which
  * it was asked for. A site must not be used after an `await`, because the view goes on.
  */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
-import type { AllocationView, ClusterView, JobView } from '../../../../protocol/contract/view.ts'
-import type { Grant } from '../../../../protocol/records/access-token.ts'
+import type { JobView } from '../../../../protocol/contract/view.ts'
 import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
-import { callerOf, covers, requireCovered } from '../../../api/auth/caller.ts'
+import { callerOf, requireCovered } from '../../../api/auth/caller.ts'
 import { noteSubjects } from '../../../api/auth/gate.ts'
+import { CallerView } from '../../shared/caller-view.ts'
 import type { Call } from '../http/call.ts'
 import { definitionOf } from '../translate/change.ts'
 import { type Dialect, type Kind, markLabel } from '../translate/dialect.ts'
@@ -34,23 +35,8 @@ export function isOfKind(kind: Kind, spec: JobSpec): boolean {
   return spec.type === 'service' && (spec.labels[markLabel] === 'pod') === (kind === 'pod')
 }
 
-export class Site {
-  /** It has all folders. Whoever takes a job or an allocation from it has to ask `sees`. */
-  readonly view: ClusterView
-  readonly caller: Grant
-  readonly now: number
-  readonly #nodes = new Map<string, NodeBody | undefined>()
+export class Site extends CallerView {
   #byHost: Map<string, NodeBody[]> | undefined
-
-  constructor(view: ClusterView, caller: Grant) {
-    this.view = view
-    this.caller = caller
-    this.now = Math.floor(view.time())
-  }
-
-  sees(id: string): boolean {
-    return covers(this.caller, id)
-  }
 
   /** Throws a problem if the id is in another folder, whether there is such a job or not. */
   entry<T extends object>(dialect: Dialect<T>, id: string): Entry<T> | undefined {
@@ -64,16 +50,6 @@ export class Site {
       .jobs((id) => this.sees(id) && isWanted(id))
       .filter(({ spec }) => isOfKind(dialect.kind, spec))
       .map((job) => this.#entryOf(dialect, job))
-  }
-
-  allocation(id: string): AllocationView | undefined {
-    const found = this.view.allocation(id)
-    return found && this.sees(found.body.job) ? found : undefined
-  }
-
-  node(member: string): NodeBody | undefined {
-    if (!this.#nodes.has(member)) this.#nodes.set(member, this.view.node(member)?.body)
-    return this.#nodes.get(member)
   }
 
   /** Returns the text as it is, unless it is the address of exactly one node. */

@@ -1,11 +1,11 @@
 /** The volumes of an app. A `hostPath` without a `/` first is in the sandbox of the task, as Mesos has it. */
 import { posix } from 'node:path'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import { ephemeralVolume, keptVolume, type Mount } from '../../shared/mesos/mounts.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import { ephemeralVolume, type Mount } from '../../shared/mesos/mounts.ts'
 import { fetchedOf } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
-import type { App } from '../schema/app.ts'
-import type { Notes } from './dialect.ts'
+import type { App, Volume } from '../schema/app.ts'
 import { mainTaskOf } from './picture.ts'
 
 const noExternalVolumes =
@@ -44,4 +44,16 @@ export function volumesOf(app: App, held: JobSpec | undefined, notes: Notes) {
     return [{ ...at, volume }]
   })
   return { mounts, volumes: [...volumes.values()] }
+}
+
+/** Returns the volume of a job for a persistent one. */
+export function keptVolume(
+  name: string,
+  { size, type, constraints }: NonNullable<Volume['persistent']>,
+  path: string,
+  notes: Notes,
+) {
+  if (type !== 'root' || constraints?.length)
+    notes.warn(path, 'A volume is a directory on the one disk that its node has for volumes.')
+  return { name, size }
 }

@@ -1,10 +1,11 @@
 /** An app as a job, which is a service with one task. */
 
+import type { Notes } from '../../shared/conversion.ts'
 import { durationOfSeconds, type Program, taskOf, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { App } from '../schema/app.ts'
 import { persistentOf, volumesOf } from './app-volumes.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
-import { type Dialect, isNative, type Notes, type Surroundings } from './dialect.ts'
+import { type Dialect, fetchingIn, isNative, type Surroundings } from './dialect.ts'
 import { appOfNative, mainTaskOf, pictureOfApp } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
 import { jobLabelsOf, modeOf, never, policiesOf, warnOfRole } from './service.ts'
@@ -35,7 +36,7 @@ function translate(app: App, around: Surroundings, notes: Notes): object {
     network: image?.network === 'NONE' ? 'none' : mode === 'host' ? 'host' : 'bridge',
     ...{ linuxInfo: app.container?.linuxInfo, graceSeconds: app.taskKillGracePeriodSeconds },
   }
-  const task = taskOf(program, around, notes)
+  const task = taskOf(program, fetchingIn(around), notes)
   const ports = portsOf(app)
   const { checks, further } = checksOf(app, ports, notes)
   // A native job does not expect what Marathon tells its tasks.

@@ -6,8 +6,9 @@ import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
 import { carryOver } from '../../shared/carry-over.ts'
 import type { Note } from '../../shared/conversion.ts'
-import { isEqual, type Json, type JsonObject } from '../../shared/json.ts'
-import { asJson, type Dialect, fromJson, Notes, type Surroundings } from './dialect.ts'
+import { Notes } from '../../shared/conversion.ts'
+import { asJson, isEqual, type Json, type JsonObject } from '../../shared/json.ts'
+import { type Dialect, fromJson, type Surroundings } from './dialect.ts'
 
 /** What a client has written, and what the job told of that right afterwards. */
 export interface Written<T> {

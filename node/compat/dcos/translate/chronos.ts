@@ -1,16 +1,11 @@
 /** A job of Chronos as a job. It has a repeating interval of ISO 8601, or follows its parents. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import { asJson } from '../../shared/json.ts'
 import { durationOfSeconds, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { ChronosJob } from '../schema/cron.ts'
 import { constraintsOf, pictureOfConstraints } from './constraints.ts'
-import {
-  asJson,
-  type Dialect,
-  fromJson,
-  markLabel,
-  type Notes,
-  type Surroundings,
-} from './dialect.ts'
+import { type Dialect, fromJson, markLabel, type Surroundings } from './dialect.ts'
 import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
 import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
 import { plainZone } from './times.ts'

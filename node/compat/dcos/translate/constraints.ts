@@ -1,6 +1,7 @@
 /** Constraints such as `["hostname", "UNIQUE"]`. An attribute of an agent of Mesos is a label of a node here. */
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
-import type { Notes, Surroundings } from './dialect.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import type { Surroundings } from './dialect.ts'
 import { expressionOf, patternsOf } from './pattern.ts'
 
 type Operator = Constraint['operator']

@@ -1,7 +1,9 @@
 /** What each kind of definition has to bring: the way to a job, and the way back. */
+
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
-import type { Note } from '../../shared/conversion.ts'
-import type { Json, JsonObject } from '../../shared/json.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import type { Json } from '../../shared/json.ts'
+import type { Fetching } from '../../shared/mesos/program.ts'
 
 /** The label whose value says as which kind a job was created here. */
 export const markLabel = 'dcos.kind'
@@ -25,6 +27,10 @@ export interface Surroundings {
   nameOfHost(host: string): string
 }
 
+export function fetchingIn({ held, digestOf }: Surroundings): Fetching {
+  return { isNative: isNative(held), digestOf }
+}
+
 export interface Dialect<T> {
   readonly kind: Kind
   /** Returns a job even if a note refuses it, because a change of a native job is the difference of two. */
@@ -35,23 +41,6 @@ export interface Dialect<T> {
   ofNative(job: JobSpec): T
   scaled?(definition: T, count: number): T
   urisOf(definition: T): string[]
-}
-
-export class Notes {
-  readonly all: Note[] = []
-
-  warn(path: string, text: string): undefined {
-    this.all.push({ path, text })
-  }
-
-  refuse(path: string, text: string): undefined {
-    this.all.push({ path, text, isRefusal: true })
-  }
-}
-
-/** Leaves out what is undefined. */
-export function asJson(value: object): JsonObject {
-  return JSON.parse(JSON.stringify(value))
 }
 
 export function fromJson<T>(value: Json | undefined): T {

@@ -1,9 +1,11 @@
 /** A job of Metronome as a job. Its schedule is a part of its definition here, though clients write it by itself. */
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import { asJson } from '../../shared/json.ts'
 import { durationOfSeconds, unlessEmpty } from '../../shared/mesos/program.ts'
 import type { MetronomeJob, Schedule } from '../schema/cron.ts'
 import { constraintsOf, pictureOfConstraints } from './constraints.ts'
-import { asJson, type Dialect, fromJson, type Notes, type Surroundings } from './dialect.ts'
+import { type Dialect, fromJson, type Surroundings } from './dialect.ts'
 import { mainTaskOf, pictureOfTask, secondsOf } from './picture.ts'
 import { mountsOfRun, nameOfId, pictureOfMounts, runsOf } from './runs.ts'
 import { jobLabelsOf, modeOf, pictureOfLabels } from './service.ts'

@@ -1,13 +1,17 @@
 /** A pod as a job, which is a service with a task for each container. */
+
 import { check } from '../../../../protocol/base/schema.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
-import { ephemeralVolume, keptVolume, type Mount } from '../../shared/mesos/mounts.ts'
+import type { Notes } from '../../shared/conversion.ts'
+import { asJson } from '../../shared/json.ts'
+import { ephemeralVolume, type Mount } from '../../shared/mesos/mounts.ts'
 import { type Program, taskOf, unlessEmpty } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import { type Pod, type PodContainer, podSchema } from '../schema/pod.ts'
+import { keptVolume } from './app-volumes.ts'
 import { constraintsOf, constraintsOfRoles } from './constraints.ts'
-import { asJson, type Dialect, fromJson, type Notes, type Surroundings } from './dialect.ts'
+import { type Dialect, fetchingIn, fromJson, type Surroundings } from './dialect.ts'
 import { pictureOfTask } from './picture.ts'
 import { checkOf, inShell, jobPortsOf, type Port, servicesOf } from './ports.ts'
 import { jobLabelsOf, modeOf, pictureOfLabels, policiesOf, warnOfRole } from './service.ts'
@@ -52,7 +56,7 @@ function translate(pod: Pod, around: Surroundings, notes: Notes): object {
     ...{ id: around.id, type: 'service', labels: jobLabelsOf(pod.labels, 'pod', notes) },
     ...policiesOf(policies, { hasVolumes, constraints }, pathOf, notes),
     tasks: pod.containers.map((container, i) => {
-      const task = taskOf(programOf(pod, i, mode === 'host', notes), around, notes)
+      const task = taskOf(programOf(pod, i, mode === 'host', notes), fetchingIn(around), notes)
       const env = { ...variablesOf(pod, container, ports.flat()), ...task.env }
       const checks = checksOf(container, `containers[${i}].healthCheck`, notes)
       const mayFinish = pod.containers.length > 1 || undefined

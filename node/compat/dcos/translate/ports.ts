@@ -1,10 +1,10 @@
 /** The ports of a task, the services that lead to them, and the checks that ask them. */
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
+import type { Notes } from '../../shared/conversion.ts'
 import { durationOfSeconds, shell } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import type { HealthCheck } from '../schema/app.ts'
 import type { Labels } from '../schema/parts.ts'
-import type { Notes } from './dialect.ts'
 
 export interface Port {
   /** Where the definition has it, for the notes. */

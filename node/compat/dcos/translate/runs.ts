@@ -1,10 +1,12 @@
 /** What the jobs of Metronome and Chronos have in common: each is a batch that runs only at its times, or on demand. */
+
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Notes } from '../../shared/conversion.ts'
 import type { Mount } from '../../shared/mesos/mounts.ts'
 import { type Program, taskOf } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import type { Volume } from '../schema/app.ts'
-import { isNative, type Notes, type Surroundings } from './dialect.ts'
+import { fetchingIn, isNative, type Surroundings } from './dialect.ts'
 import { mainTaskOf } from './picture.ts'
 
 /** The name `shop.nightly` is the job `nightly` in the folder `shop`. */
@@ -24,7 +26,11 @@ export function runsOf(
   notes: Notes,
 ) {
   const { id, held } = around
-  const task = taskOf({ ...program, name: held ? mainTaskOf(held).name : 'main' }, around, notes)
+  const task = taskOf(
+    { ...program, name: held ? mainTaskOf(held).name : 'main' },
+    fetchingIn(around),
+    notes,
+  )
   const env = {
     ...(!isNative(held) && { ...told, MESOS_TASK_ID: '{starling.allocation}' }),
     ...task.env,

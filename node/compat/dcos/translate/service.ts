@@ -1,10 +1,11 @@
 /** What an app and a pod say about their instances together: networks, roll-outs, restarts, and lost nodes. */
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
+import type { Notes } from '../../shared/conversion.ts'
 import { durationOfSeconds } from '../../shared/mesos/program.ts'
 import type { App } from '../schema/app.ts'
 import type { Labels } from '../schema/parts.ts'
-import { type Kind, markLabel, type Notes } from './dialect.ts'
+import { type Kind, markLabel } from './dialect.ts'
 
 /** Marathon waits without an end, for a deployment as for a node. This is ten years. */
 export const never = '87600h'

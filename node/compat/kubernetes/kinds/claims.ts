@@ -2,6 +2,7 @@
 import type { DocumentChange, Step } from '../../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import {
   type Fields,
@@ -9,7 +10,6 @@ import {
   namedBy,
   timeAt,
   timeOf,
-  uidOf,
   withMetadata,
   without,
 } from '../objects/object.ts'

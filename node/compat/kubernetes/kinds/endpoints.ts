@@ -1,7 +1,8 @@
 /** Where the instances of Services are reached: at the addresses of their nodes. */
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
-import { type Fields, type KubeObject, namedBy, ownedBy, uidOf } from '../objects/object.ts'
+import { uidOf } from '../../shared/uid.ts'
+import { type Fields, type KubeObject, namedBy, ownedBy } from '../objects/object.ts'
 import { instancesIn } from '../store/instances.ts'
 import type { Scope, State } from '../store/state.ts'
 import { nativeNameOf } from '../translate/names.ts'

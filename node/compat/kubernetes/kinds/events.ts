@@ -1,7 +1,8 @@
 /** Events. Nobody records them: they are what the records of allocations tell now, so they go with their pods. */
 import { stampAt } from '../../../../protocol/base/id.ts'
 import type { TaskStatus } from '../../../../protocol/records/allocation.ts'
-import { referenceTo, timeOf, uidOf } from '../objects/object.ts'
+import { uidOf } from '../../shared/uid.ts'
+import { referenceTo, timeOf } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
 import { since } from './columns.ts'
 import { waitingReason, whyItWaits } from './pod-status.ts'

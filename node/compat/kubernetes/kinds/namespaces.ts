@@ -1,8 +1,9 @@
 /** Namespaces: the folders. One is there if somebody has created it, or as long as something is in it. */
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
-import { timeOf, uidOf } from '../objects/object.ts'
+import { timeOf } from '../objects/object.ts'
 import { documentOf, parseDocumentName } from '../store/documents.ts'
 import { namespaceOf, type State } from '../store/state.ts'
 import { bornOf, workloadsIn } from '../store/workloads.ts'

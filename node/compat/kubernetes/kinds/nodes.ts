@@ -4,13 +4,13 @@ import type { Step } from '../../../../protocol/contract/request.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { isEqual } from '../../shared/json.ts'
+import { uidOf } from '../../shared/uid.ts'
 import {
   condition,
   type Fields,
   type KubeObject,
   type Labels,
   timeOf,
-  uidOf,
   without,
 } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'

@@ -2,6 +2,7 @@
 import type { Millis } from '../../../../protocol/base/id.ts'
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
+import { uidOf } from '../../shared/uid.ts'
 import {
   type Fields,
   type KubeObject,
@@ -9,7 +10,6 @@ import {
   templateIn,
   timeAt,
   timeOf,
-  uidOf,
   withMetadata,
   without,
 } from '../objects/object.ts'

@@ -1,6 +1,7 @@
 /** ServiceAccounts, as whom pods ask the API. Each namespace has the account `default`. */
 import { randomUUID } from 'node:crypto'
-import { timeAt, uidOf } from '../objects/object.ts'
+import { uidOf } from '../../shared/uid.ts'
+import { timeAt } from '../objects/object.ts'
 import { age } from './columns.ts'
 import { namespaces } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'

@@ -7,15 +7,9 @@ import { usualAddressOf } from '../../../../protocol/discovery/service-addresses
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { folderOf as folderOfName } from '../../../../protocol/records/job/job-id.ts'
 import { isUdp, listenPortOf } from '../../../../protocol/records/job/service.ts'
+import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
-import {
-  type Fields,
-  type KubeObject,
-  type Named,
-  namedBy,
-  uidOf,
-  without,
-} from '../objects/object.ts'
+import { type Fields, type KubeObject, type Named, namedBy, without } from '../objects/object.ts'
 import { forbidden, invalid } from '../objects/refusals.ts'
 import { selectedTag } from '../store/marks.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'

@@ -1,5 +1,4 @@
 /** An object of Kubernetes, and the small things that all kinds have in common. */
-import { createHash } from 'node:crypto'
 import { type Millis, millisOf, type Stamp } from '../../../../protocol/base/id.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: schema/check.ts has checked the type of each of some 1,000 fields.
@@ -38,12 +37,6 @@ export function timeAt(time: Millis): string {
 
 export function timeOf(stamp: Stamp): string {
   return timeAt(millisOf(stamp))
-}
-
-/** The UUID of something that nobody has created as an object. Every agent computes the same. */
-export function uidOf(identity: string): string {
-  const hex = createHash('sha256').update(identity).digest('hex')
-  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-a$4-$5')
 }
 
 export function withMetadata(object: KubeObject, metadata: Fields): KubeObject {

@@ -2,7 +2,9 @@
  * The roles and the binding that every cluster has. They are those of Kubernetes
  * (`plugin/pkg/auth/authorizer/rbac/bootstrappolicy`), for the kinds that are served here.
  */
-import { type Fields, type KubeObject, timeAt, uidOf } from '../objects/object.ts'
+
+import { uidOf } from '../../shared/uid.ts'
+import { type Fields, type KubeObject, timeAt } from '../objects/object.ts'
 import { type Rule, rbacGroup, readVerbs, writeVerbs } from './rules.ts'
 
 function rules(verbs: readonly string[], byGroup: { readonly [group: string]: string }): Rule[] {

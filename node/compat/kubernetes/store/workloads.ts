@@ -11,13 +11,13 @@ import { hasOnlyRuns, type JobSpec } from '../../../../protocol/records/job/job.
 import { jobOfRun } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { carryOver } from '../../shared/carry-over.ts'
+import { uidOf } from '../../shared/uid.ts'
 import {
   type Fields,
   type KubeObject,
   templateIn,
   timeAt,
   timeOf,
-  uidOf,
   withMetadata,
   withTemplate,
 } from '../objects/object.ts'

@@ -6,7 +6,7 @@ import type { Frameworks } from '../../../../protocol/frameworks/frameworks.ts'
 import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { hasReportedItsEnd } from '../../../../protocol/frameworks/supervisor.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
-import type { Agent } from '../../dcos/http/call.ts'
+import type { Agent } from '../../shared/agent.ts'
 import { Session } from './session.ts'
 
 /** While no record changes, only time-outs are left to find. */

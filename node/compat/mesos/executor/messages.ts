@@ -5,7 +5,7 @@ import type { Executor } from '../../../../protocol/frameworks/executors.ts'
 import { frameworkOf } from '../../../../protocol/frameworks/records.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { askIfThere } from '../../../api/proxy.ts'
-import type { Agent } from '../../dcos/http/call.ts'
+import type { Agent } from '../../shared/agent.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import type { Driver } from '../scheduler/driver.ts'
 

@@ -1,6 +1,6 @@
 /** What a master and its agents answer to GET. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Agent } from '../../dcos/http/call.ts'
+import type { Agent } from '../../shared/agent.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'

@@ -1,6 +1,6 @@
 /** Those figures of a master that follow from the state. No agent sees all messages, so none of those are counted. */
 import { availableParallelism, freemem, loadavg, totalmem } from 'node:os'
-import type { Site } from '../../dcos/store/site.ts'
+import type { CallerView } from '../../shared/caller-view.ts'
 import { amountsOf, isRemoved, type Picture, pictureOf, scalarNames } from './picture.ts'
 import { rolesAt } from './roles.ts'
 import type { ListedTask } from './tasks.ts'
@@ -24,7 +24,7 @@ export function agentCountsOf({ agents }: Picture) {
 
 type Figure = [name: string, value: number]
 
-export function metricsAt(site: Site): Figure[] {
+export function metricsAt(site: CallerView): Figure[] {
   const picture = pictureOf(site)
   const frameworks = picture.frameworks.filter((each) => !isRemoved(each))
   const active = frameworks.filter((each) => each.active).length
@@ -60,7 +60,7 @@ function resourceFigures({ agents }: Picture): Figure[] {
   ])
 }
 
-function quotaFigures(site: Site, picture: Picture): Figure[] {
+function quotaFigures(site: CallerView, picture: Picture): Figure[] {
   return rolesAt(site, picture).flatMap(({ name: role, quota }) => {
     const parts = {
       guarantee: quota?.guarantee,

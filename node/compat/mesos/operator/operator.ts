@@ -2,8 +2,8 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { operationsIn, uuidOfOperation } from '../../../../protocol/frameworks/operations.ts'
-import type { Agent } from '../../dcos/http/call.ts'
-import type { Site } from '../../dcos/store/site.ts'
+import type { Agent } from '../../shared/agent.ts'
+import type { CallerView } from '../../shared/caller-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { shownOperation } from '../translate/reserved.ts'
@@ -53,7 +53,7 @@ function stateOf(picture: Picture) {
 }
 
 /** An operation is kept until its framework has acknowledged its outcome. */
-function operationsAt(site: Site): Operation[] {
+function operationsAt(site: CallerView): Operation[] {
   const ids = new Map(frameworksAt(site).map(({ key, id }) => [key, id]))
   return operationsIn(site.view).flatMap((operation) => {
     const value = ids.get(operation.framework)

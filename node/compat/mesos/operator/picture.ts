@@ -5,7 +5,7 @@ import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { executorsIn, hasEnded } from '../../../../protocol/frameworks/executors.ts'
 import { type Framework, frameworksIn } from '../../../../protocol/frameworks/records.ts'
 import { reservationsIn } from '../../../../protocol/frameworks/reservations.ts'
-import type { Site } from '../../dcos/store/site.ts'
+import type { CallerView } from '../../shared/caller-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { builtInFrameworks } from '../translate/framework.ts'
 import { reservedOn, shownRoom } from '../translate/reserved.ts'
@@ -23,11 +23,11 @@ export interface Picture {
   readonly executors: readonly ListedExecutor[]
 }
 
-export function frameworksAt(site: Site): Framework[] {
+export function frameworksAt(site: CallerView): Framework[] {
   return frameworksIn(site.view).filter(({ folder }) => site.sees(`${folder}/`))
 }
 
-export function pictureOf(site: Site): Picture {
+export function pictureOf(site: CallerView): Picture {
   const subscribed = frameworksAt(site)
   const [tasks, executors] = [tasksAt(site, subscribed), executorsAt(site, subscribed)]
   const taken = Map.groupBy(takersOf({ tasks, executors }), ({ framework }) => framework)
@@ -44,7 +44,7 @@ function builtIn(name: string) {
   return { framework_info, active: true, connected: true, recovered: false }
 }
 
-function listed({ view }: Site, framework: Framework) {
+function listed({ view }: CallerView, framework: Framework) {
   const { info, stream, registeredAt, disconnectedAt, removedAt } = framework
   const active =
     (removedAt ?? disconnectedAt) === undefined && isPresent(view.memberState(stream.member))
@@ -64,7 +64,7 @@ export function isRemoved(framework: ListedFramework): boolean {
   return framework.unregistered_time !== undefined
 }
 
-export function agentsAt(site: Site): ListedAgent[] {
+export function agentsAt(site: CallerView): ListedAgent[] {
   const { view } = site
   const seen = reservationsIn(view).filter(({ job }) => site.sees(job))
   const byMember = Map.groupBy(seen, ({ member }) => member)
@@ -93,7 +93,7 @@ function agentOf(node: NodeView, reserved: readonly Resource[]): ListedAgent[] {
   return [agent]
 }
 
-function executorsAt({ view }: Site, frameworks: readonly Framework[]): ListedExecutor[] {
+function executorsAt({ view }: CallerView, frameworks: readonly Framework[]): ListedExecutor[] {
   const byKey = new Map(frameworks.map((each) => [each.key, each]))
   return executorsIn(view).flatMap((executor) => {
     const framework = byKey.get(executor.framework)

@@ -1,7 +1,7 @@
 /** A role is a folder. Its quota is the folder's limit, and its guarantee is the folder's share. */
 
 import type { Quota } from '../../../../protocol/records/quota.ts'
-import type { Site } from '../../dcos/store/site.ts'
+import type { CallerView } from '../../shared/caller-view.ts'
 import { folderOfRole, rolesOf } from '../translate/framework.ts'
 import { type Amounts, isRemoved, type Picture, sumOf, takersOf } from './picture.ts'
 
@@ -17,7 +17,7 @@ export interface Role {
     | undefined
 }
 
-export function rolesAt(site: Site, picture: Picture): Role[] {
+export function rolesAt(site: CallerView, picture: Picture): Role[] {
   const quotas = site.view.quotas().quotas.filter(({ folder }) => site.sees(`${folder}/`))
   const memberships = picture.frameworks
     .filter((each) => !isRemoved(each))

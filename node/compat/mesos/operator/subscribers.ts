@@ -2,8 +2,8 @@
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { httpLimits } from '../../../base/limits.ts'
-import type { Agent } from '../../dcos/http/call.ts'
-import { Site } from '../../dcos/store/site.ts'
+import type { Agent } from '../../shared/agent.ts'
+import { CallerView } from '../../shared/caller-view.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { codecOf } from '../wire/codec.ts'
 import { EventStream } from '../wire/event-stream.ts'
@@ -87,7 +87,7 @@ export class Subscribers {
     const view = this.#agent.backend.view()
     const mark = view.digest() + view.nodes().map(({ id, state }) => id + state)
     if (mark === audience.mark) return
-    const picture = pictureOf(new Site(view, audience.caller))
+    const picture = pictureOf(new CallerView(view, audience.caller))
     const changes = changesBetween(audience.picture, picture, view.time())
     for (const stream of audience.streams) for (const event of changes) stream.send(event)
     Object.assign(audience, { picture, mark })

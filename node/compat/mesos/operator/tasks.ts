@@ -16,8 +16,8 @@ import { latestStatus } from '../../../../protocol/frameworks/report.ts'
 import { isTerminal, stateFor } from '../../../../protocol/frameworks/status.ts'
 import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
-import { addressesOf, healthOf, stateOf } from '../../dcos/marathon/shown-tasks.ts'
-import type { Site } from '../../dcos/store/site.ts'
+import type { CallerView } from '../../shared/caller-view.ts'
+import { addressesOf, healthOf, stateOf } from '../../shared/mesos/task-status.ts'
 import { shownStatus } from '../scheduler/shown.ts'
 import { shownRoom } from '../translate/reserved.ts'
 import { resourcesOf } from '../wire/cluster.ts'
@@ -34,7 +34,7 @@ export interface ListedTask {
   sandbox(): string | undefined
 }
 
-export function tasksAt(site: Site, frameworks: readonly Framework[]): ListedTask[] {
+export function tasksAt(site: CallerView, frameworks: readonly Framework[]): ListedTask[] {
   const byKey = new Map(frameworks.map((each) => [each.key, each]))
   const launched = tasksIn(site.view).flatMap((task) => {
     const framework = byKey.get(task.framework)
@@ -53,13 +53,13 @@ export function tasksAt(site: Site, frameworks: readonly Framework[]): ListedTas
   return [...launched, ...ofJobs]
 }
 
-function builtInFrameworkOf({ view }: Site, job: string): string | undefined {
+function builtInFrameworkOf({ view }: CallerView, job: string): string | undefined {
   const spec = (view.job(job) ?? view.stoppedJob(job))?.spec
   if (spec && (frameworkLabel in spec.labels || 'mesos.role' in spec.labels)) return undefined
   return spec?.type === 'batch' || job.includes('@') ? 'metronome' : 'marathon'
 }
 
-function launchedTask({ view }: Site, framework: Framework, launch: Launch): ListedTask {
+function launchedTask({ view }: CallerView, framework: Framework, launch: Launch): ListedTask {
   const info = launch.info as TaskInfo
   const { name, labels, discovery, kill_policy, limits } = info
   const latest = stateFor(framework.capabilities, latestStatus(view, launch).state)
@@ -98,7 +98,11 @@ function withoutSecrets({ container, health_check: check }: TaskInfo) {
 }
 
 /** An instance with several tasks is a task of Mesos for each, with the name of the task behind its id. */
-function tasksOfInstance(site: Site, framework: string, allocation: AllocationView): ListedTask[] {
+function tasksOfInstance(
+  site: CallerView,
+  framework: string,
+  allocation: AllocationView,
+): ListedTask[] {
   const { member, body } = allocation
   const [state, healthy] = [stateOf(allocation) as TaskState, healthOf(allocation)]
   const addresses = addressesOf(site, allocation).map(({ ipAddress }) => ({

@@ -2,7 +2,7 @@
 import { digestOfSource } from '../../../features/artifacts/sources/digest.ts'
 import { shown } from '../../../features/artifacts/sources/download.ts'
 import { thisMachine } from '../../../features/artifacts/sources/sources.ts'
-import type { Agent } from '../../dcos/http/call.ts'
+import type { Agent } from '../../shared/agent.ts'
 
 const bytesMax = 8 * 1024 ** 3
 const fetchMs = 600_000

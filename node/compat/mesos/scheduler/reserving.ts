@@ -27,7 +27,7 @@ import {
 } from '../../../../protocol/frameworks/room.ts'
 import type { Resources } from '../../../../protocol/records/job/resources.ts'
 import { callerOf, covers } from '../../../api/auth/caller.ts'
-import { warn } from '../../dcos/http/call.ts'
+import { warn } from '../../shared/warning-headers.ts'
 import { folderOfRole, idError } from '../translate/framework.ts'
 import { splitOf } from '../translate/lots.ts'
 import { shownRoom } from '../translate/reserved.ts'

@@ -17,7 +17,7 @@ import { callerOf, covers, grantHeader, grantOf, requireCovered } from '../../..
 import { noteSubjects } from '../../../api/auth/gate.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { askIfThere, wasForwarded } from '../../../api/proxy.ts'
-import type { Agent } from '../../dcos/http/call.ts'
+import type { Agent } from '../../shared/agent.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import {
   builtInFrameworks,

@@ -1,7 +1,7 @@
 /** The ports of a task, and the health check that may ask one of them. */
 import type { Task } from '../../../../protocol/frameworks/records.ts'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
-import type { Notes } from '../../dcos/translate/dialect.ts'
+import type { Notes } from '../../shared/conversion.ts'
 import { durationOfSeconds, shell } from '../../shared/mesos/program.ts'
 import type { CommandInfo, TaskInfo } from '../wire/messages.ts'
 

@@ -1,8 +1,8 @@
 /** Makes a task of a job from what a TaskInfo or an ExecutorInfo says. Marathon has the same in other words. */
 import { withoutPlaceholders as plain } from '../../../../protocol/records/job/placeholder.ts'
-import type { Environment } from '../../dcos/schema/parts.ts'
-import type { Notes } from '../../dcos/translate/dialect.ts'
+import type { Notes } from '../../shared/conversion.ts'
 import { ephemeralVolume, type Mount, sandbox } from '../../shared/mesos/mounts.ts'
+import type { Environment } from '../../shared/mesos/program.ts'
 import { fetchedOf, type Image, type Program, shell, taskOf } from '../../shared/mesos/program.ts'
 import { toName } from '../../shared/values.ts'
 import type { CommandInfo, ContainerInfo, Scalar, Secret, TaskInfo } from '../wire/messages.ts'
@@ -61,10 +61,10 @@ export function programOf(given: Runnable, around: Around, notes: Notes) {
   }
   noteUnused(given, image !== undefined, notes)
   const ports = portsOf(room.ports, given, network, notes)
-  const surroundings = { id: '', needs: [], digestOf: around.digestOf, nameOfHost: String }
+  const fetching = { isNative: false, digestOf: around.digestOf }
   return {
     task: {
-      ...taskOf(program, surroundings, notes),
+      ...taskOf(program, fetching, notes),
       ports,
       checks: checksOf(given, ports, { network, prefix: image ? '' : sandboxLine }, notes),
     },
@@ -85,7 +85,9 @@ function userOf(user: string, container: ContainerInfo | undefined): string | un
 /** A file that is named twice for the same place is fetched once. */
 function fetchOf({ uris = [] }: CommandInfo) {
   const all = uris.map(({ value, extract = true, executable = false, output_file }) => ({
-    ...{ uri: value.trim(), extract, executable, cache: false },
+    uri: value.trim(),
+    extract,
+    executable,
     ...(output_file !== undefined && { destPath: output_file }),
   }))
   return [...new Map(all.map((each) => [`${each.uri} ${each.destPath}`, each])).values()]

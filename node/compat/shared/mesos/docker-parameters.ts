@@ -1,6 +1,6 @@
 /** The options of `docker run` that an app may name. One that is not known here might restrict it, and is refused. */
 
-import type { Notes } from '../../dcos/translate/dialect.ts'
+import type { Notes } from '../conversion.ts'
 import { toMib } from '../values.ts'
 
 export interface DockerOptions {

@@ -1,8 +1,9 @@
 /** What a task sees besides its own files: paths of the node, volumes of its job, and secrets. */
 import { idProblem } from '../../../../protocol/records/job/job-id.ts'
-import type { Volume } from '../../dcos/schema/app.ts'
-import type { Secrets } from '../../dcos/schema/parts.ts'
-import type { Notes } from '../../dcos/translate/dialect.ts'
+import type { Notes } from '../conversion.ts'
+
+/** The secrets of a definition, by the names that its other fields use. */
+export type Secrets = { [name: string]: { readonly source: string } }
 
 export interface Mount {
   /** Where the definition has it, for the notes. */
@@ -80,16 +81,4 @@ export function secretNamed(name: string, secrets: Secrets, path: string, notes:
 /** A volume that ends with its instance has no size in Marathon. The disk of the tasks is kept free for it. */
 export function ephemeralVolume(name: string) {
   return { name, size: 1, keep: 'none' }
-}
-
-/** Returns the volume of a job for a persistent one. */
-export function keptVolume(
-  name: string,
-  { size, type, constraints }: NonNullable<Volume['persistent']>,
-  path: string,
-  notes: Notes,
-) {
-  if (type !== 'root' || constraints?.length)
-    notes.warn(path, 'A volume is a directory on the one disk that its node has for volumes.')
-  return { name, size }
 }

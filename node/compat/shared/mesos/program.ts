@@ -1,13 +1,45 @@
-/** Makes a task. An app, a container of a pod, and a job of Metronome or Chronos all say the same in other words. */
+/**
+ * Translates a program that Mesos would run into a task. Mesos frameworks, Marathon, Metronome and Chronos describe
+ * the same program with different fields, and each converts its own into a `Program`.
+ */
 import { posix } from 'node:path'
 import { leadsOutside } from '../../../../protocol/records/job/file.ts'
 import { variableOf } from '../../../../protocol/records/job/placeholder.ts'
-import type { App } from '../../dcos/schema/app.ts'
-import type { Environment, Fetched, Secrets } from '../../dcos/schema/parts.ts'
-import { isNative, type Notes, type Surroundings } from '../../dcos/translate/dialect.ts'
+import type { Notes } from '../conversion.ts'
 import { toDuration } from '../values.ts'
 import { dockerOptionsOf } from './docker-parameters.ts'
-import { type Mount, type Mounted, mountedOf, sandbox, secretNamed } from './mounts.ts'
+import {
+  type Mount,
+  type Mounted,
+  mountedOf,
+  type Secrets,
+  sandbox,
+  secretNamed,
+} from './mounts.ts'
+
+export type Environment = { [name: string]: string | { readonly secret: string } }
+
+/** A file that is downloaded into the sandbox. */
+export interface Fetched {
+  readonly uri: string
+  readonly extract: boolean
+  readonly executable: boolean
+  readonly destPath?: string | undefined
+}
+
+export interface Fetching {
+  /** Whether the job exists and was submitted as a native job, which has no sandbox. */
+  readonly isNative: boolean
+  /** Returns the SHA-256 of the file at a URL, or undefined if it has not been read. */
+  digestOf(uri: string): string | undefined
+}
+
+type Limit = number | 'unlimited' | undefined
+
+interface LinuxInfo {
+  readonly seccomp?: { profileName?: string | undefined; unconfined: boolean } | undefined
+  readonly ipcInfo?: { mode: 'PRIVATE' | 'SHARE_PARENT'; shmSize?: number | undefined } | undefined
+}
 
 export interface Image {
   readonly image: string
@@ -30,8 +62,8 @@ export interface Program {
   readonly isOfMesos?: boolean | undefined
   readonly network: 'host' | 'bridge' | 'group' | 'none'
   readonly resources: { cpus: number; mem: number; disk: number; gpus?: number }
-  readonly limits?: App['resourceLimits']
-  readonly linuxInfo?: NonNullable<App['container']>['linuxInfo']
+  readonly limits?: { cpus?: Limit; mem?: Limit } | undefined
+  readonly linuxInfo?: LinuxInfo | undefined
   readonly user?: string | undefined
   readonly env: Environment
   readonly secrets: Secrets
@@ -51,7 +83,7 @@ export function durationOfSeconds(seconds: number): string {
   return toDuration(Math.round(1000 * seconds))
 }
 
-export function taskOf(program: Program, around: Surroundings, notes: Notes) {
+export function taskOf(program: Program, fetching: Fetching, notes: Notes) {
   const { name, paths, cmd, args, image, resources, graceSeconds } = program
   if (cmd && args?.length) notes.refuse(paths.command, 'Give either a command or arguments.')
   if (!cmd && !args?.length && image === undefined)
@@ -75,7 +107,7 @@ export function taskOf(program: Program, around: Surroundings, notes: Notes) {
       ...mounted.files,
       ...(needsSandbox ? [{ path: `${sandbox}/.keep`, text: '' }] : []),
     ]),
-    artifacts: unlessEmpty(artifactsOf(program, around, notes)),
+    artifacts: unlessEmpty(artifactsOf(program, fetching, notes)),
     stopGrace: graceSeconds === undefined ? undefined : durationOfSeconds(graceSeconds),
   }
 }
@@ -110,8 +142,7 @@ function processOf(program: Program, { links }: Mounted, notes: Notes) {
 }
 
 function limitsOf({ limits }: Program) {
-  const amount = (of: number | 'unlimited' | undefined, unit: number) =>
-    of === 'unlimited' ? 0 : of && Math.ceil(of * unit)
+  const amount = (of: Limit, unit: number) => (of === 'unlimited' ? 0 : of && Math.ceil(of * unit))
   return limits && { cpu: amount(limits.cpus, 1000), memory: amount(limits.mem, 1) }
 }
 
@@ -199,12 +230,13 @@ export function fetchedOf({ uri, extract, executable, destPath }: Fetched) {
   return { name, unpack, staysPacked: isWanted && !unpack && /\.(gz|bz2|tbz2|txz)$/.test(name) }
 }
 
-function artifactsOf(program: Program, around: Surroundings, notes: Notes) {
+function artifactsOf(program: Program, fetching: Fetching, notes: Notes) {
   const { fetch, paths, image, mounts } = program
   // A native job has its files in the working directory of its container.
-  const isInSandbox = image !== undefined && !isNative(around.held)
+  const isInSandbox = image !== undefined && !fetching.isNative
   const all = fetch.flatMap((each, i) => {
-    const [path, sha256] = [`${paths.fetch}[${i}]`, around.digestOf(each.uri)]
+    const path = `${paths.fetch}[${i}]`
+    const sha256 = fetching.digestOf(each.uri)
     if (sha256 === undefined) {
       const text =
         'Starling fetches only by http and https here. `starling push` takes other files, and pullConfig ' +
@@ -225,5 +257,5 @@ function artifactsOf(program: Program, around: Surroundings, notes: Notes) {
     }))
   })
   // Of two files with one path a job keeps the first, and Mesos the last.
-  return isNative(around.held) ? all : all.reverse()
+  return fetching.isNative ? all : all.reverse()
 }

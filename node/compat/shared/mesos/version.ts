@@ -1,2 +1,2 @@
-/** The release of Mesos whose behaviour this door has. Clients choose their calls by it. */
+/** The Mesos release that Starling is compatible with. Clients choose their calls by it. */
 export const mesosVersion = '1.11.0'

@@ -1,7 +1,6 @@
 /** What a TaskInfo and a FrameworkInfo mean here. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { asJson, Notes } from '../../../../node/compat/dcos/translate/dialect.ts'
 import {
   folderFor,
   subscriptionError,
@@ -10,6 +9,8 @@ import {
 import { programOf, type Runnable } from '../../../../node/compat/mesos/translate/program.ts'
 import { roomOf } from '../../../../node/compat/mesos/translate/resources.ts'
 import type { FrameworkInfo, Resource } from '../../../../node/compat/mesos/wire/messages.ts'
+import { Notes } from '../../../../node/compat/shared/conversion.ts'
+import { asJson } from '../../../../node/compat/shared/json.ts'
 import { check } from '../../../../protocol/base/schema.ts'
 import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'

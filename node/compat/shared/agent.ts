@@ -1,0 +1,17 @@
+/** What a compatibility API needs from the agent that serves it. */
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Caller } from '../../api/auth/caller.ts'
+import type { Backend } from '../../api/backend.ts'
+
+export interface Agent {
+  readonly backend: Backend
+  /** The name of the cluster. */
+  readonly cluster: string
+  /** Returns the certificate that clients trust for TLS. */
+  authority(): string
+  /** Rejects unless Kubernetes lets the caller have the service accounts and the ports that the job names. */
+  admitJob(caller: Caller, job: JobSpec): Promise<void>
+  /** Gives a small file to the cluster, so that no node has to ask its source. */
+  keepFile(sha256: string, bytes: Buffer): Promise<void>
+  onError(error: unknown, request: string): void
+}
