@@ -2,7 +2,6 @@
 import { fillTemplate } from '../../node/compat/dcos/cosmos/mustache.ts'
 import { PackageRefusal } from '../../node/compat/dcos/cosmos/refusal.ts'
 import { read } from '../../node/compat/dcos/http/call.ts'
-import { Refusal as DcosRefusal } from '../../node/compat/dcos/http/refusal.ts'
 import { readApp } from '../../node/compat/dcos/marathon/app-wishes.ts'
 import { readGroups } from '../../node/compat/dcos/marathon/group-tree.ts'
 import { selectorOf } from '../../node/compat/dcos/marathon/label-selector.ts'
@@ -24,7 +23,10 @@ import {
 } from '../../node/compat/mesos/wire/codec.ts'
 import { recordOf, recordsIn } from '../../node/compat/mesos/wire/recordio.ts'
 import { Notes } from '../../node/compat/shared/conversion.ts'
-import { Refusal as MesosRefusal } from '../../node/compat/shared/refusal.ts'
+import {
+  Refusal as DcosRefusal,
+  Refusal as MesosRefusal,
+} from '../../node/compat/shared/refusal.ts'
 import type { Schema } from '../../protocol/base/schema.ts'
 import {
   app,

@@ -1,7 +1,10 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
+import { requireReady } from '../shared/mount.ts'
+import { Refusal } from '../shared/refusal.ts'
 import { emptyHeader, throughSteward } from '../shared/steward.ts'
 import { adminRoutes } from './cluster/admin-router.ts'
 import { dnsRoutes } from './cluster/mesos-dns.ts'
@@ -9,7 +12,7 @@ import { cosmosRoutes } from './cosmos/cosmos.ts'
 import { chronosRoutes } from './cron/chronos.ts'
 import { metronomeRoutes } from './cron/metronome.ts'
 import type { Call, Handler, Routes } from './http/call.ts'
-import { Overtaken, Refusal } from './http/refusal.ts'
+import { Overtaken } from './http/refusal.ts'
 import { appRoutes } from './marathon/apps.ts'
 import { isLockOver } from './marathon/deploy.ts'
 import { deploymentRoutes } from './marathon/deployments.ts'
@@ -56,9 +59,7 @@ export class Door {
 
   /** Returns the body of the answer, or `reply` if it has answered by itself. */
   answer(request: FastifyRequest, reply: FastifyReply): unknown {
-    // An agent that has not read its journal would say that everything is gone.
-    if (!this.#agent.backend.ready())
-      throw new Refusal(503, 'This agent is starting or leaving. Try again, or ask another one.')
+    requireReady(this.#agent.backend)
     const [written = '', ...rest] = request.url.replace(/#.*/, '').split('?')
     // Clients write `/v2/apps//web` and `/v2/apps/`. The server has refused what cannot be decoded.
     const whole = decodeURIComponent(written).replace(/\/+/g, '/').replace(/\/$/, '')

@@ -1,13 +1,12 @@
-/**
- * Puts the APIs of Mesos on the port of the agent's own, behind the same guards. Every agent loads this file and
- * that of the refusals. Each API is loaded with its first request.
- */
+/** Mounts the Mesos APIs. Each is loaded with its first request. */
+
 import { Socket } from 'node:net'
-import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { isUsed } from '../../../protocol/frameworks/records.ts'
 import type { Access } from '../../api/auth/gate.ts'
-import { headersOf, RequestProblem } from '../../http/problem.ts'
+import { headersOf } from '../../http/problem.ts'
 import type { Agent } from '../shared/agent.ts'
+import { type Format, Lazy, pollUntil, requireReady, useFormat } from '../shared/mount.ts'
 import { Refusal } from '../shared/refusal.ts'
 
 /** One of the APIs. The body of a request is a Buffer. */
@@ -113,36 +112,29 @@ function keepConnection({ raw: { socket } }: FastifyRequest, { raw }: FastifyRep
   })
 }
 
+const format: Format = {
+  bodyAs: 'buffer',
+  sendRefusal(reply, { status, message }, problem) {
+    if (problem !== undefined) reply.headers(headersOf(problem))
+    if (status === 401) reply.header('www-authenticate', 'Basic realm="starling"')
+    const needsHint = status === 401 && problem !== undefined
+    reply
+      .type('text/plain; charset=utf-8')
+      .send(needsHint ? `${message}. ${credentialHint}` : message)
+  },
+}
+
 export function mesosDoor(agent: Agent) {
   return async (app: FastifyInstance): Promise<void> => {
     driveOnceUsed(app, agent)
-    app.removeAllContentTypeParsers()
-    app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
-    app.setErrorHandler((error: FastifyError, request, reply) => {
-      const refusal = refusalOf(error)
-      if (refusal === undefined) agent.onError(error, `${request.method} ${request.url}`)
-      if (reply.sent) return
-      const { status, message } = refusal ?? new Refusal(500, 'The agent failed. Its log says why.')
-      if (error instanceof RequestProblem) reply.headers(headersOf(error))
-      if (status === 401) reply.header('www-authenticate', 'Basic realm="starling"')
-      const needsHint = status === 401 && error instanceof RequestProblem
-      reply
-        .code(status)
-        .type('text/plain; charset=utf-8')
-        .send(needsHint ? `${message}. ${credentialHint}` : message)
-    })
+    useFormat(app, format, agent.onError)
     for (const { method, paths, access, load, bodyLimit } of apis) {
-      let api: Promise<Api> | undefined
+      const api = new Lazy(() => load(agent))
+      api.closeWith(app)
       const handler = async (request: FastifyRequest, reply: FastifyReply) => {
-        // An agent that has not read its journal would say that everything is gone.
-        if (!agent.backend.ready())
-          throw new Refusal(
-            503,
-            'This agent is starting or leaving. Try again, or ask another one.',
-          )
+        requireReady(agent.backend)
         keepConnection(request, reply)
-        api ??= load(agent)
-        return (await api).answer(request, reply)
+        return (await api.get()).answer(request, reply)
       }
       for (const url of paths)
         app.route({
@@ -152,7 +144,6 @@ export function mesosDoor(agent: Agent) {
           ...(bodyLimit && { bodyLimit }),
           config: { ...access, endless: true },
         })
-      app.addHook('onClose', async () => (await api)?.close?.())
     }
   }
 }
@@ -163,21 +154,11 @@ async function driverFor(agent: Agent) {
 
 /** Every agent reports on the tasks that it runs, so it needs its driver also if no framework ever calls it. */
 function driveOnceUsed(app: FastifyInstance, agent: Agent): void {
-  let driver: Promise<{ close(): void }> | undefined
-  const timer = setInterval(() => {
-    if (!agent.backend.ready() || !isUsed(agent.backend.view())) return
-    clearInterval(timer)
-    driver = driverFor(agent)
-  }, 1000).unref()
-  app.addHook('onClose', async () => {
-    clearInterval(timer)
-    ;(await driver)?.close()
+  const { backend, onError } = agent
+  const driver = new Lazy(() => driverFor(agent))
+  driver.closeWith(app)
+  const isNeeded = () => backend.ready() && isUsed(backend.view())
+  pollUntil(app, 1000, isNeeded, () => {
+    driver.get().catch((error) => onError(error, 'loading the Mesos driver'))
   })
-}
-
-/** Returns undefined for a bug of ours. */
-function refusalOf(error: FastifyError): Refusal | undefined {
-  if (error instanceof Refusal) return error
-  const status = error instanceof RequestProblem ? error.status : error.statusCode
-  return status === undefined || status === 500 ? undefined : new Refusal(status, error.message)
 }

@@ -1,5 +1,5 @@
 /** An error of Cosmos, which has a type that clients tell apart. */
-import { Refusal } from '../http/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 
 export class PackageRefusal extends Refusal {
   constructor(type: string, message: string, status = 400) {

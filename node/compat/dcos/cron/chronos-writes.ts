@@ -1,9 +1,10 @@
 /** Adds, changes and deletes the jobs of Chronos. */
 import { timetableOf } from '../../../../protocol/placement/timetable/timetable.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { warn } from '../../shared/warning-headers.ts'
 import { bodyOf, type Call, read, timeText, withStatus } from '../http/call.ts'
-import { invalidField, Refusal } from '../http/refusal.ts'
+import { invalidField } from '../http/refusal.ts'
 import { type ChronosJob, chronosCounts, chronosSchema } from '../schema/cron.ts'
 import { type Entry, siteOf } from '../store/site.ts'
 import { chronosDialect } from '../translate/chronos.ts'

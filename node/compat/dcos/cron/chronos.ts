@@ -1,7 +1,7 @@
 /** Chronos' `/v1/scheduler`. A write is answered with 204, and an update is the same request as the first. */
 import type { RunView } from '../../../../protocol/contract/view.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, plainText, type Routes, timeText, withStatus } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import type { ChronosJob } from '../schema/cron.ts'
 import { type Entry, type Site, siteOf } from '../store/site.ts'
 import { chronosDialect } from '../translate/chronos.ts'

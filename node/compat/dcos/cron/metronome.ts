@@ -1,6 +1,7 @@
 /** Metronome's `/v1/jobs`: jobs, their schedules, and their runs. */
 import type { RunView } from '../../../../protocol/contract/view.ts'
 import { stateOf } from '../../shared/mesos/task-status.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import {
   bodyOf,
   type Call,
@@ -11,7 +12,7 @@ import {
   timeText,
   withStatus,
 } from '../http/call.ts'
-import { invalidField, Refusal } from '../http/refusal.ts'
+import { invalidField } from '../http/refusal.ts'
 import {
   type MetronomeJob,
   metronomeSchema,

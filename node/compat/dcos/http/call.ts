@@ -4,9 +4,10 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { check, type Schema } from '../../../../protocol/base/schema.ts'
 import type { Agent } from '../../shared/agent.ts'
 import type { Note } from '../../shared/conversion.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { warningsMax } from '../../shared/warning-headers.ts'
 import { unknownIn } from '../schema/parts.ts'
-import { invalid, notesOf, Refusal, within } from './refusal.ts'
+import { invalid, notesOf, within } from './refusal.ts'
 
 export interface Call extends Agent {
   readonly request: FastifyRequest

@@ -2,20 +2,8 @@
 
 import type { Issue } from '../../../../protocol/base/schema.ts'
 import type { Note } from '../../shared/conversion.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { pathText } from '../../shared/warning-headers.ts'
-
-export class Refusal extends Error {
-  override name = 'Refusal'
-  readonly status: number
-  /** What the body of the answer has besides the message. */
-  readonly more: object
-
-  constructor(status: number, message: string, more: object = {}) {
-    super(message)
-    this.status = status
-    this.more = more
-  }
-}
 
 /** Somebody else has changed what the request was about, and nothing of the request is written. */
 export class Overtaken extends Refusal {

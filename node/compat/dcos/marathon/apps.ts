@@ -1,7 +1,7 @@
 /** `/v2/apps`: lists, writes, restarts, and versions. */
 import { anything, list } from '../../../../protocol/base/schema.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { bodyOf, type Call, flag, type Routes, read, timeText } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import { batchOf, prepare } from '../store/batch.ts'
 import { planAction, planWrite, type Wish } from '../store/plan.ts'

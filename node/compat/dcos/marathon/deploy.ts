@@ -1,9 +1,9 @@
 /** What all writes of Marathon have in common: the lock of a deployment, `force`, `dryRun`, and the answer. */
 
 import { having, many, readJson, unlimitedText } from '../../../base/json/shapes.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { emptyHeader } from '../../shared/steward.ts'
 import { type Call, flag, timeText } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import { commit } from '../store/commit.ts'
 import { type Content, storedAs, timeOf } from '../store/documents.ts'
 import type { Batch, Change } from '../store/plan.ts'

@@ -1,6 +1,7 @@
 /** `/v2/deployments`: those that go on, and the two ways to end one. */
+
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, flag, type Routes, withStatus } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import { prepare } from '../store/batch.ts'
 import { commit } from '../store/commit.ts'
 import { type Content, storedAs } from '../store/documents.ts'

@@ -1,6 +1,7 @@
 /** What Marathon says of itself. There is no leader, so each agent names itself. */
+
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, plainText, type Routes } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import { siteOf } from '../store/site.ts'
 import { deploymentsIn, servicesIn } from './progress.ts'
 import { servicePortRange } from './service-ports.ts'

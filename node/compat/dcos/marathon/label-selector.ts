@@ -1,5 +1,5 @@
 /** Marathon's selectors of labels: `a, b==1, c!=2, d in (x, y), e notin (z)`. A backslash protects any other sign. */
-import { Refusal } from '../http/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import type { Labels } from '../schema/parts.ts'
 
 const term = String.raw`(?:\\.|[\w.-])+`

@@ -4,8 +4,8 @@
  */
 import type { WhyCandidate, WhySlot } from '../../../../protocol/contract/view.ts'
 import { isBackingOff } from '../../../../protocol/records/allocation.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import { type Call, type Routes, timeText, withStatus } from '../http/call.ts'
-import { Refusal } from '../http/refusal.ts'
 import type { App } from '../schema/app.ts'
 import type { Pod } from '../schema/pod.ts'
 import { type Entry, type Site, siteOf } from '../store/site.ts'

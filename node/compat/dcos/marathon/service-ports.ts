@@ -1,7 +1,7 @@
 /** The service ports of apps, at which load balancers offer them. */
 import { createHash } from 'node:crypto'
 import type { Note } from '../../shared/conversion.ts'
-import { Refusal } from '../http/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import type { App } from '../schema/app.ts'
 import { type Content, idsOn, storedAs } from '../store/documents.ts'
 import type { Site } from '../store/site.ts'

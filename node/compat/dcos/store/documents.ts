@@ -13,7 +13,7 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import type { Note } from '../../shared/conversion.ts'
 import { pack, unpack } from '../../shared/documents.ts'
-import { Refusal } from '../http/refusal.ts'
+import { Refusal } from '../../shared/refusal.ts'
 import type { Written } from '../translate/change.ts'
 import type { Kind } from '../translate/dialect.ts'
 

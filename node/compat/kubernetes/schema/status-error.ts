@@ -1,20 +1,25 @@
 /** A refusal in the words of Kubernetes. Clients act on its code and its reason, and print its message. */
-import type { JsonObject } from '../../shared/json.ts'
 
-export class StatusError extends Error {
-  readonly code: number
+import type { JsonObject } from '../../shared/json.ts'
+import { Refusal } from '../../shared/refusal.ts'
+
+export class StatusError extends Refusal {
   readonly reason: string
   readonly details: JsonObject | undefined
 
   constructor(code: number, reason: string, message: string, details?: JsonObject) {
-    super(message)
-    this.code = code
+    super(code, message)
     this.reason = reason
     this.details = details
   }
 
-  /** The body of the answer. */
-  get status(): JsonObject {
+  /** Kubernetes calls the HTTP status `code`. */
+  get code(): number {
+    return this.status
+  }
+
+  /** The `Status` object of the response. */
+  get body(): JsonObject {
     const { code, reason, message, details } = this
     const failure = { status: 'Failure', message, reason, ...(details && { details }), code }
     return { kind: 'Status', apiVersion: 'v1', metadata: {}, ...failure }

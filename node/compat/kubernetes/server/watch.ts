@@ -139,7 +139,7 @@ export class Watches {
     try {
       act()
     } catch (error) {
-      if (error instanceof StatusError) write(watcher.response, 'ERROR', error.status)
+      if (error instanceof StatusError) write(watcher.response, 'ERROR', error.body)
       else this.#onError(error, `watching ${watcher.call.request.url}`)
       this.#end(watcher)
     }

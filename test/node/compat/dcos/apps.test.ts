@@ -2,13 +2,13 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { read } from '../../../../node/compat/dcos/http/call.ts'
-import type { Refusal } from '../../../../node/compat/dcos/http/refusal.ts'
 import { readApp } from '../../../../node/compat/dcos/marathon/app-wishes.ts'
 import { selectorOf } from '../../../../node/compat/dcos/marathon/label-selector.ts'
 import { appUpdateSchema } from '../../../../node/compat/dcos/schema/app.ts'
 import { appDialect } from '../../../../node/compat/dcos/translate/app.ts'
 import { definitionOf } from '../../../../node/compat/dcos/translate/change.ts'
 import { patternsOf } from '../../../../node/compat/dcos/translate/pattern.ts'
+import type { Refusal } from '../../../../node/compat/shared/refusal.ts'
 import { appOf, at, digest, jobOf, translated } from './translated.ts'
 
 const apps = suite('doors/dcos/apps')
