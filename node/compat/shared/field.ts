@@ -3,7 +3,9 @@
  * leaves notes on the others. `notesIn` then also reports every field that nobody has looked at, so a translation
  * cannot drop a field silently, not even one that its format gets in later years.
  */
+
 import type { Note } from './conversion.ts'
+import { unreadText } from './unread.ts'
 
 export interface Origin {
   /** The name of the file, as it is shown to people. */
@@ -152,8 +154,7 @@ export function textsIn(field: Field): string[] {
 export function notesIn(field: Field, isSettled = false): Note[] {
   const children = childrenOf(field)
   const isEmpty = typeof field.value !== 'string' && children.length === 0
-  if (!isSettled && field.state === 'unread' && !isEmpty)
-    field.warn('Starling has nothing like this field, so it is left out.')
+  if (!isSettled && field.state === 'unread' && !isEmpty) field.warn(unreadText)
   const isDone = isSettled || field.state === 'settled'
   return [...field.notes, ...children.flatMap((child) => notesIn(child, isDone))]
 }

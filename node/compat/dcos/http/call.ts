@@ -5,8 +5,8 @@ import { check, type Schema } from '../../../../protocol/base/schema.ts'
 import type { Agent } from '../../shared/agent.ts'
 import type { Note } from '../../shared/conversion.ts'
 import { Refusal } from '../../shared/refusal.ts'
+import { unreadIn, unreadText } from '../../shared/unread.ts'
 import { warningsMax } from '../../shared/warning-headers.ts'
-import { unknownIn } from '../schema/parts.ts'
 import { invalid, notesOf, within } from './refusal.ts'
 
 export interface Call extends Agent {
@@ -48,11 +48,10 @@ export function read<T>(
 ): { value: T; notes: Note[] } {
   const checked = check(schema, given)
   if (!checked.ok) throw invalid(within(place, notesOf(checked.issues)))
-  const text = 'Starling has nothing like this field, so it is left out.'
-  const unknown = unknownIn(given, checked.value).slice(0, warningsMax)
+  const unknown = unreadIn(given, checked.value).slice(0, warningsMax)
   return {
     value: checked.value,
-    notes: unknown.map((path) => ({ path: path.slice(0, 128), text })),
+    notes: unknown.map((path) => ({ path: path.slice(0, 128), text: unreadText })),
   }
 }
 

@@ -1,13 +1,12 @@
 /**
  * What the bodies of Marathon, Metronome and Chronos have in common. Their clients write null for what they leave out,
- * and send fields of other releases. So an unknown field is no error here. It is left out, and `unknownIn` reports it.
+ * and send fields of other releases. So an unknown field is no error here. It is left out, and `unreadIn` reports it.
  */
 import {
   boolean,
   dictionary,
   type Infer,
   integer,
-  join,
   list,
   type ObjectOf,
   object,
@@ -34,23 +33,6 @@ export function fields<F extends { [name: string]: Schema<unknown> }>(all: F): S
 export function someOf<F extends { [name: string]: Schema<unknown> }>(all: F) {
   const each = Object.entries(all).map(([name, schema]) => [name, optional(schema)])
   return fields(Object.fromEntries(each)) as Schema<{ [N in keyof F]?: Infer<F[N]> }>
-}
-
-/** Returns the paths of what `given` asks for and `read` lacks. */
-export function unknownIn(given: unknown, read: unknown, path = ''): string[] {
-  if (given === read) return []
-  if (read === undefined) return asksNothing(given) ? [] : [path]
-  if (Array.isArray(given) && Array.isArray(read))
-    return given.flatMap((each, i) => unknownIn(each, read[i], `${path}[${i}]`))
-  if (!isObject(given) || !isObject(read)) return []
-  return Object.entries(given).flatMap(([name, each]) =>
-    unknownIn(each, Object.hasOwn(read, name) ? read[name] : undefined, join(path, name)),
-  )
-}
-
-function asksNothing(value: unknown): boolean {
-  if (value === null || value === undefined || value === '') return true
-  return typeof value === 'object' && Object.keys(value).length === 0
 }
 
 export function decimal(min: number, max: number): Schema<number> {

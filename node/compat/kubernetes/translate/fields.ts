@@ -2,8 +2,10 @@
  * Reads an object of Kubernetes, and remembers which of its fields were read. At the end each field that nobody has
  * asked for is reported. So no field is dropped in silence, also none that a later Kubernetes brings.
  */
+
 import { join } from '../../../../protocol/base/schema.ts'
 import { isObject, type Json, type JsonObject, own } from '../../shared/json.ts'
+import { isEmpty, unreadIn } from '../../shared/unread.ts'
 
 export interface Remark {
   /** It looks like `spec.template.spec.containers[0].image`. */
@@ -29,7 +31,7 @@ export class Fields {
   readonly isThere: boolean
   readonly value: JsonObject
   readonly #remarks: Remarks
-  readonly #read = new Set<string>()
+  readonly #read = new Map<string, Json | undefined>()
   readonly #children = new Map<string, Fields[]>()
   #restricts = false
 
@@ -48,8 +50,9 @@ export class Fields {
 
   /** Returns the field with all that is in it, which counts as read. */
   take(name: string): Json | undefined {
-    this.#read.add(name)
-    return own(this.value, name) ?? undefined
+    const value = own(this.value, name)
+    this.#read.set(name, value)
+    return value ?? undefined
   }
 
   /** Accepts fields that ask for nothing, or for what Starling does anyway. */
@@ -148,8 +151,7 @@ export class Fields {
   /** Reports all that was not read, here and below. */
   finish(restricts = false): void {
     const isStrict = restricts || this.#restricts
-    for (const name of Object.keys(this.value)) {
-      if (this.#read.has(name) || !this.has(name)) continue
+    for (const name of unreadIn(this.value, Object.fromEntries(this.#read))) {
       if (isStrict) this.refuse(name, 'is not possible: Starling cannot enforce it; remove it')
       else this.warn(name, 'is ignored: it has no meaning in Starling')
     }
@@ -189,9 +191,4 @@ export class Fields {
 
 function isText(value: Json): value is string {
   return typeof value === 'string'
-}
-
-function isEmpty(value: Json | undefined): boolean {
-  if (value === undefined || value === null || value === '') return true
-  return typeof value === 'object' && Object.keys(value).length === 0
 }
