@@ -1,4 +1,7 @@
-/** The text of a door's document is compressed JSON. Any member can write one, so nothing in it is taken on trust. */
+/**
+ * The documents in which compatibility APIs keep what a client must get back verbatim. The text of one is compressed
+ * JSON. Any node can write a document, so its text is checked before it is used.
+ */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { check, type Schema } from '../../../protocol/base/schema.ts'
 
@@ -10,11 +13,12 @@ const unpackedBytesMax = 7 * 1024 * 1024
  */
 const valuesMax = 300_000
 
-/** Returns undefined if the content is too large to be unpacked again. */
-export function pack(content: object): string | undefined {
+/** Returns undefined if the content is too large to be unpacked again, or its text is longer than `lengthMax`. */
+export function pack(content: object, lengthMax = Infinity): string | undefined {
   const json = Buffer.from(JSON.stringify(content))
-  const isTooLarge = json.length > unpackedBytesMax || hasTooManyValues(json)
-  return isTooLarge ? undefined : deflateRawSync(json).toString('base64')
+  if (json.length > unpackedBytesMax || hasTooManyValues(json)) return undefined
+  const text = deflateRawSync(json).toString('base64')
+  return text.length <= lengthMax ? text : undefined
 }
 
 /** Returns undefined if the text is damaged, expands too far, or has content of another form. */

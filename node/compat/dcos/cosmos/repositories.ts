@@ -1,4 +1,5 @@
 /** The repositories in the format of the Universe that an admin has added. Their list is one replicated document. */
+
 import { Readable } from 'node:stream'
 import {
   anything,
@@ -16,6 +17,7 @@ import {
 import { callerOf, requireRole, requireWholeCluster } from '../../../api/auth/caller.ts'
 import { shown } from '../../../features/artifacts/sources/download.ts'
 import { readBytes } from '../../../http/body.ts'
+import { commandOf } from '../../shared/commit.ts'
 import { bodyOf, type Call, read } from '../http/call.ts'
 import { fields, longText, word, words } from '../schema/parts.ts'
 import { request } from '../store/commit.ts'
@@ -89,7 +91,7 @@ async function change(call: Call, next: (all: readonly Repository[]) => Reposito
   requireWholeCluster(callerOf(call.request))
   const all = next(repositoriesOf(call))
   const documents = [put(call.backend.view(), 'cosmos', 'repositories', { all })]
-  await request(call, { type: 'write-together', documents, steps: [], copies: null })
+  await request(call, commandOf([{ documents }]))
   return listRepositories(call)
 }
 

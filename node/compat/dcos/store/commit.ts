@@ -1,10 +1,12 @@
 /** Checks what a request has planned against the rights of its caller, and writes it. */
+
 import type { Command, Problem } from '../../../../protocol/contract/request.ts'
 import { cycleOf } from '../../../../protocol/placement/job/dependencies.ts'
 import { callerOf, requireCovered } from '../../../api/auth/caller.ts'
 import { needsAdmission } from '../../../api/auth/gate.ts'
 import { requireJobAllowed } from '../../../api/auth/job-reach.ts'
 import { fromCore } from '../../../http/problem.ts'
+import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import { doubtsOf } from '../../shared/steward.ts'
 import { warn } from '../../shared/warning-headers.ts'
 import type { Call } from '../http/call.ts'
@@ -27,8 +29,8 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
     const cycle = cycleOf(job, (id) => submitted.get(id) ?? view.job(id)?.spec)
     if (cycle) throw invalidField('dependencies', `These lead in a circle: ${cycle}.`)
   }
-  const commands = batchesOf(changes).map(commandOf)
-  const foreseen = commands.map((each) => view.foresee(each)).find(Boolean)
+  const commands = batchesOf(changes).map((each) => commandOf(each))
+  const foreseen = foresee(view, commands)
   if (foreseen !== undefined) throw refusalOf(foreseen, true)
   warn(
     call,
@@ -39,7 +41,8 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
     call,
     doubtsOf(call).map((text) => ({ path: '', text })),
   )
-  for (const [i, command] of commands.entries()) await request(call, command, i === 0)
+  const refused = await writeInOrder(call.backend, commands, call.request.headers)
+  if (refused !== undefined) throw refusalOf(refused.problem, refused.isFirst)
   const sweep = sweepOf(siteOf(call))
   if (sweep !== undefined) await call.backend.request(sweep)
 }
@@ -67,22 +70,14 @@ function batchesOf(changes: readonly Change[]): Change[][] {
   return batches
 }
 
-export function commandOf(changes: readonly Change[]): Command {
-  const documents = changes.flatMap((each) => each.documents)
-  const steps = changes.flatMap((each) => each.steps)
-  return { type: 'write-together', documents, steps, copies: null }
-}
-
-/**
- * Resolves with the id of what the command has made. Throws what the core has refused. `isFirst` says that nothing of
- * the request is written yet.
- */
-export async function request(call: Call, command: Command, isFirst = false): Promise<string> {
+/** Resolves with the id of what the command has made. Throws what the core has refused. */
+export async function request(call: Call, command: Command): Promise<string> {
   const reply = await call.backend.request(command, call.request.headers)
-  if (!reply.ok) throw refusalOf(reply.problem, isFirst)
+  if (!reply.ok) throw refusalOf(reply.problem, false)
   return reply.id
 }
 
+/** `isFirst` says that nothing of the request is written yet, so it can begin again. */
 function refusalOf(problem: Problem, isFirst: boolean): Error {
   if (isFirst && problem.code === 'version-mismatch') return new Overtaken()
   if (problem.code !== 'invalid') return fromCore(problem)

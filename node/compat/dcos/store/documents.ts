@@ -89,9 +89,8 @@ export function put<C extends object>(
   const held = view.record(kinds.document.key(name))
   const ifStamp = held?.body ? held.stamp : 0
   if (content === null) return { name, body: null, ifStamp }
-  const text = pack(content)
-  if (text !== undefined && text.length <= limits.documentLength)
-    return { name, body: { text }, ifStamp }
+  const text = pack(content, limits.documentLength)
+  if (text !== undefined) return { name, body: { text }, ifStamp }
   const { earlier = [] } = content
   if (earlier.length === 0)
     throw new Refusal(413, `The definition of /${id} is too large. Move long texts into files.`)

@@ -1,6 +1,8 @@
 /** A job can be stopped from any side, and its document here stays. So each write takes some old ones away. */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
+import { commandOf } from '../../shared/commit.ts'
 import type { Site } from './site.ts'
 
 /** A stopped job can be started again for an hour, and then it finds its document. */
@@ -19,5 +21,5 @@ export function sweepOf(site: Site): Command | undefined {
   const documents = litter
     .slice(0, sweptTogether)
     .map(({ name, stamp }) => ({ name, body: null, ifStamp: stamp }))
-  return { type: 'write-together', documents, steps: [], isRewording: true, copies: null }
+  return commandOf([{ documents }], true)
 }

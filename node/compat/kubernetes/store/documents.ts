@@ -76,8 +76,7 @@ export function parseDocumentName(document: string): (Named & { plural: string }
 
 /** The answer leaves room for `relabelled`, which is added when the content is written. */
 export function fitsOneRecord(content: Content): boolean {
-  const packed = pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER })
-  return packed !== undefined && packed.length <= partLength - 64
+  return pack({ ...content, relabelled: Number.MAX_SAFE_INTEGER }, partLength - 64) !== undefined
 }
 
 function partNames(id: string, count: number): string[] {

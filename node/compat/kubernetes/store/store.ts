@@ -1,7 +1,9 @@
 /** Where requests get the state of the cluster, and have their changes written. */
-import type { Command, Problem } from '../../../../protocol/contract/request.ts'
+
+import type { Problem } from '../../../../protocol/contract/request.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { giveVolume } from '../../../api/volumes.ts'
+import { commandOf, foresee, writeInOrder } from '../../shared/commit.ts'
 import type { Wish } from '../rbac/rules.ts'
 import type { Correction } from './align.ts'
 import { Documents } from './documents.ts'
@@ -43,17 +45,15 @@ export class Store {
   async commit(plan: Plan | Correction, isDryRun = false): Promise<Problem | undefined> {
     const { documents = [], steps = [], after = [], gifts = [] } = plan
     const isRewording = 'isRewording' in plan && plan.isRewording
-    const batch: Command = { type: 'write-together', documents, steps, isRewording, copies: null }
-    const foreseen = isDryRun || gifts.length > 0 ? this.#backend.view().foresee(batch) : undefined
+    const batch = commandOf([plan], isRewording)
+    const foreseen =
+      isDryRun || gifts.length > 0 ? foresee(this.#backend.view(), [batch]) : undefined
     if (isDryRun || foreseen !== undefined) return foreseen
     for (const { volume, job } of gifts) {
       const reply = await giveVolume(this.#backend, volume, job)
       if (!reply.ok) return reply.problem
     }
-    for (const command of documents.length + steps.length > 0 ? [batch, ...after] : after) {
-      const reply = await this.#backend.request(command)
-      if (!reply.ok) return reply.problem
-    }
-    return undefined
+    const commands = documents.length + steps.length > 0 ? [batch, ...after] : after
+    return (await writeInOrder(this.#backend, commands))?.problem
   }
 }
