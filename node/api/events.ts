@@ -3,10 +3,10 @@
 import type { Notification } from '../../protocol/contract/effect.ts'
 import { shownEvent } from '../../protocol/contract/shown.ts'
 import { httpLimits } from '../base/limits.ts'
+import { beginEvents } from '../http/event-stream.ts'
 import { flag, name, oneOf, wholeNumber } from '../http/parameter.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route } from '../http/route.ts'
-import { begin } from '../http/stream.ts'
 import { callerOf } from './auth/caller.ts'
 import { seesEvent } from './auth/visible.ts'
 import type { AgentEvent, Backend } from './backend.ts'
@@ -66,7 +66,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
           (job === undefined || event.job === job) &&
           (nodeId === undefined || event.nodeId === nodeId) &&
           (type === undefined || event.type === type)
-        begin(reply, 200, { 'content-type': 'text/event-stream; charset=utf-8' })
+        beginEvents(reply)
         const follower = { response: reply.raw, wants }
         reply.raw.write('retry: 2000\n\n')
         feed.replay(follower, lastIdOf(request.headers['last-event-id']), tail)

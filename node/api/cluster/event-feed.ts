@@ -6,10 +6,12 @@
  * The id of an event is `<life>.<number>`. Numbers begin with 1 at each start of the agent, and the life, drawn at
  * random at the start, shows whether a client's number is from before a restart.
  */
+
 import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { Fifo } from '../../base/fifo.ts'
 import { httpLimits } from '../../base/limits.ts'
+import { EventClients, push } from '../../http/event-stream.ts'
 import type { AgentEvent } from '../backend.ts'
 
 /** An event as clients see it. */
@@ -28,8 +30,7 @@ export interface Follower {
 export class EventFeed {
   readonly #life = randomBytes(4).toString('hex')
   readonly #present: (event: AgentEvent) => { type: string; [field: string]: unknown }
-  readonly #keepAlive: NodeJS.Timeout
-  readonly #followers = new Set<Follower>()
+  readonly #followers: EventClients<Follower>
   /** Frames are made when they are sent, because most events are never read. */
   readonly #ring = new Fifo<PublicEvent>()
 
@@ -38,11 +39,11 @@ export class EventFeed {
     keepAliveMs: number,
   ) {
     this.#present = present
-    this.#keepAlive = setInterval(() => this.#toAll(': keep-alive\n\n'), keepAliveMs).unref()
+    this.#followers = new EventClients({ keepAliveMs })
   }
 
   get isFull(): boolean {
-    return this.#followers.size >= httpLimits.eventClients
+    return this.#followers.isFull
   }
 
   publish(event: AgentEvent): void {
@@ -50,10 +51,10 @@ export class EventFeed {
     const shown = { id: `${this.#life}.${event.id}`, at: event.at, type, ...fields }
     this.#ring.push(shown)
     if (this.#ring.length > httpLimits.eventsKept) this.#ring.shift()
-    const following = [...this.#followers].filter((follower) => follower.wants(shown))
+    const following = this.#followers.all.filter((follower) => follower.wants(shown))
     if (following.length === 0) return
     const frame = frameOf(shown.id, type, shown)
-    for (const follower of following) this.#write(follower, frame)
+    for (const { response } of following) push(response, frame)
   }
 
   /** Sends the events that came after `lastId`, or the last `tail` ones where there is no `lastId`. */
@@ -63,41 +64,27 @@ export class EventFeed {
       events.filter(follower.wants).map((event) => frameOf(event.id, event.type, event))
     if (lastId === undefined) {
       const frames = tail === 0 ? [] : wanted(kept).slice(-tail)
-      return this.#write(follower, frames.join(''))
+      return push(follower.response, frames.join(''))
     }
     const seen = kept.findIndex(({ id }) => id === lastId)
     const missed = seen < 0 && !this.#isJustBefore(lastId, kept[0])
     const gap = missed ? frameOf(undefined, 'gap', { type: 'gap', after: lastId }) : ''
-    this.#write(follower, gap + wanted(kept.slice(seen + 1)).join(''))
+    push(follower.response, gap + wanted(kept.slice(seen + 1)).join(''))
   }
 
   follow(follower: Follower): void {
     this.#followers.add(follower)
-    follower.response.once('close', () => this.#followers.delete(follower))
   }
 
   close(): void {
-    clearInterval(this.#keepAlive)
-    for (const { response } of this.#followers) response.end()
+    this.#followers.stop()
+    for (const { response } of this.#followers.all) response.end()
   }
 
   #isJustBefore(lastId: string, first: PublicEvent | undefined): boolean {
     const [life, number] = lastId.split('.')
     if (life !== this.#life) return false
     return first === undefined || first.id === `${life}.${Number(number) + 1}`
-  }
-
-  #toAll(frame: string): void {
-    for (const follower of this.#followers) this.#write(follower, frame)
-  }
-
-  #write(follower: Follower, frame: string): void {
-    const { response } = follower
-    if (frame === '' || response.writableEnded) return
-    response.write(frame)
-    if (response.writableLength <= httpLimits.eventClientBytes) return
-    this.#followers.delete(follower)
-    response.destroy()
   }
 }
 

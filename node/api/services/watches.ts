@@ -2,28 +2,26 @@
  * Clients that follow a service. Each gets it as it is now, and again after each change. All of it is sent each time,
  * so a client that comes back has missed nothing.
  */
+import type { ServerResponse } from 'node:http'
 import type { FastifyReply } from 'fastify'
-import { httpLimits } from '../../base/limits.ts'
+import { beginEvents, EventClients, push } from '../../http/event-stream.ts'
 import { RequestProblem } from '../../http/problem.ts'
-import { begin } from '../../http/stream.ts'
 import type { Backend } from '../backend.ts'
 
 interface Watch {
   readonly name: string
-  readonly reply: FastifyReply
+  readonly response: ServerResponse
   /** What the client has got last. */
   sent: string
 }
 
 /** Changes come in groups, and to read all services of a large cluster takes some milliseconds. */
 const gatherMs = 100
-const keepAliveMs = 15_000
 
 export class ServiceWatches {
   readonly #backend: Pick<Backend, 'subscribe'>
   readonly #read: () => (name: string) => object
-  readonly #watches = new Set<Watch>()
-  #stop: (() => void) | undefined
+  readonly #watches = new EventClients<Watch>({ start: () => this.#follow() })
 
   /** `read` returns a function that shows services as they are now. All of them are read at once. */
   constructor(backend: Pick<Backend, 'subscribe'>, read: () => (name: string) => object) {
@@ -32,18 +30,11 @@ export class ServiceWatches {
   }
 
   add(name: string, reply: FastifyReply): FastifyReply {
-    if (this.#watches.size >= httpLimits.eventClients)
+    if (this.#watches.isFull)
       throw new RequestProblem('overloaded', 'too many clients follow services already')
-    begin(reply, 200, { 'content-type': 'text/event-stream; charset=utf-8' })
-    const watch = { name, reply, sent: '' }
+    const watch = { name, response: reply.raw, sent: '' }
     this.#watches.add(watch)
-    this.#stop ??= this.#follow()
-    reply.raw.once('close', () => {
-      this.#watches.delete(watch)
-      if (this.#watches.size > 0) return
-      this.#stop?.()
-      this.#stop = undefined
-    })
+    beginEvents(reply)
     this.#tell([watch])
     return reply
   }
@@ -53,31 +44,25 @@ export class ServiceWatches {
     let timer: NodeJS.Timeout | undefined
     const look = () => {
       timer = undefined
-      this.#tell([...this.#watches])
+      this.#tell(this.#watches.all)
     }
     const unsubscribe = this.#backend.subscribe(() => {
       timer ??= setTimeout(look, gatherMs)
     })
-    const keepAlive = setInterval(() => {
-      for (const { reply } of this.#watches) reply.raw.write(': keep-alive\n\n')
-    }, keepAliveMs)
     return () => {
       unsubscribe()
       clearTimeout(timer)
-      clearInterval(keepAlive)
     }
   }
 
   #tell(watches: readonly Watch[]): void {
     const show = this.#read()
     for (const watch of watches) {
-      const { name, reply, sent } = watch
+      const { name, response, sent } = watch
       const text = JSON.stringify(show(name))
       if (text === sent) continue
       watch.sent = text
-      reply.raw.write(`event: service\ndata: ${text}\n\n`)
-      // A client that reads too slowly is disconnected, and may come back.
-      if (reply.raw.writableLength > httpLimits.eventClientBytes) reply.raw.destroy()
+      push(response, `event: service\ndata: ${text}\n\n`)
     }
   }
 }

@@ -1,11 +1,11 @@
 /**
  * `/v2/events`: server-sent events. As in Marathon nothing is kept, so a client reads the state anew when it connects.
  */
+
 import type { ServerResponse } from 'node:http'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../api/auth/caller.ts'
-import { httpLimits } from '../../../base/limits.ts'
-import { begin } from '../../../http/stream.ts'
+import { beginEvents, EventClients, push } from '../../../http/event-stream.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, timeText } from '../http/call.ts'
@@ -14,8 +14,6 @@ import type { Happening } from './happening.ts'
 import { TaskEvents } from './task-events.ts'
 
 const lookEveryMs = 250
-/** Proxies keep a connection on which something comes so often. */
-const keepAliveMs = 15_000
 
 interface Listener {
   readonly response: ServerResponse
@@ -26,9 +24,11 @@ interface Listener {
 
 export class EventStreams {
   readonly #agent: Agent
-  readonly #listeners = new Set<Listener>()
+  readonly #listeners = new EventClients<Listener>({
+    keepAliveText: ':\r\n',
+    start: () => this.#start(),
+  })
   #deployments: DeploymentEvents | undefined
-  #stop: (() => void) | undefined
 
   constructor(agent: Agent) {
     this.#agent = agent
@@ -36,18 +36,13 @@ export class EventStreams {
 
   add({ request, reply, query }: Call) {
     if (request.method === 'HEAD') return reply.type('text/event-stream').send()
-    if (this.#listeners.size >= httpLimits.eventClients)
+    if (this.#listeners.isFull)
       throw new Refusal(503, 'Too many clients follow the events of this agent. Ask another one.')
-    this.#stop ??= this.#start()
     const caller = callerOf(request)
     const sees = (id: string) => covers(caller, id)
     const listener = { response: reply.raw, types: query.getAll('event_type'), sees }
-    begin(reply, 200, { 'content-type': 'text/event-stream; charset=utf-8' })
     this.#listeners.add(listener)
-    reply.raw.once('close', () => {
-      this.#listeners.delete(listener)
-      if (this.#listeners.size === 0) this.close()
-    })
+    beginEvents(reply)
     const fieldsFor = () => ({ remoteAddress: request.raw.socket.remoteAddress })
     this.#tell([{ eventType: 'event_stream_attached', fieldsFor }], [listener])
     return reply
@@ -63,9 +58,7 @@ export class EventStreams {
   }
 
   close(): void {
-    this.#stop?.()
-    this.#stop = undefined
-    this.#deployments = undefined
+    this.#listeners.stop()
   }
 
   #start(): () => void {
@@ -75,23 +68,18 @@ export class EventStreams {
     const unsubscribe = backend.subscribe(({ notification }) =>
       this.#find((view) => tasks.of(view, notification)),
     )
-    const keepAlive = () => {
-      for (const { response } of this.#listeners) response.write(':\r\n')
-    }
-    const timers = [
-      setInterval(() => this.look(), lookEveryMs),
-      setInterval(keepAlive, keepAliveMs),
-    ]
+    const timer = setInterval(() => this.look(), lookEveryMs)
     return () => {
       unsubscribe()
-      timers.forEach(clearInterval)
+      clearInterval(timer)
+      this.#deployments = undefined
     }
   }
 
   #find(find: (view: ClusterView) => Happening[]): void {
     const { backend, onError } = this.#agent
     try {
-      this.#tell(find(backend.view()), this.#listeners)
+      this.#tell(find(backend.view()), this.#listeners.all)
     } catch (error) {
       onError(error, 'the events of Marathon')
     }
@@ -104,9 +92,8 @@ export class EventStreams {
       for (const { eventType, fieldsFor } of happenings) {
         const fields = (types.length === 0 || types.includes(eventType)) && fieldsFor(sees)
         const data = fields && JSON.stringify({ ...fields, eventType, timestamp })
-        if (data) response.write(`event: ${eventType}\r\ndata: ${data}\r\n\r\n`)
+        if (data) push(response, `event: ${eventType}\r\ndata: ${data}\r\n\r\n`)
       }
-      if (response.writableLength > httpLimits.eventClientBytes) response.destroy()
     }
   }
 }

@@ -1,6 +1,8 @@
 /** The answer to a SUBSCRIBE: events in RecordIO, for as long as both sides stay. */
+
 import type { ServerResponse } from 'node:http'
 import type { FastifyReply } from 'fastify'
+import { isOpen, onClose, push } from '../../../http/event-stream.ts'
 import { begin } from '../../../http/stream.ts'
 import type { Codec, MediaType } from './codec.ts'
 import { acceptedBy } from './negotiate.ts'
@@ -25,19 +27,16 @@ export class EventStream<Event> {
   }
 
   get isOpen(): boolean {
-    return !this.#response.writableEnded && !this.#response.destroyed
+    return isOpen(this.#response)
   }
 
   /** Each event is one chunk of HTTP, since some clients take a chunk for a record. A closed stream drops it. */
   send(event: Event): void {
     if (!this.isOpen) return
-    if (this.#response.writableLength > unsentBytesMax + this.#largestBytes) {
-      this.#response.destroy()
-      return
-    }
     const record = recordOf(this.#codec.encode(event, this.#type))
+    // Only what waited before this event counts against the client.
+    push(this.#response, record, unsentBytesMax + this.#largestBytes + record.length)
     this.#largestBytes = Math.max(this.#largestBytes, record.length)
-    this.#response.write(record)
   }
 
   /** Ends the stream behind the events that were sent. */
@@ -45,9 +44,7 @@ export class EventStream<Event> {
     this.#response.end()
   }
 
-  /** Calls the listener once, whichever side ends the stream, and also if the client has gone already. */
   onClose(listener: () => void): void {
-    if (this.#response.closed) queueMicrotask(listener)
-    else this.#response.once('close', listener)
+    onClose(this.#response, listener)
   }
 }
