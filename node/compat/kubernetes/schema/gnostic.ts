@@ -1,82 +1,101 @@
-/**
- * Writes a document of OpenAPI 2 as protobuf, the only form that kubectl reads it in. The numbers are those of
- * `openapiv2/OpenAPIv2.proto` in github.com/google/gnostic-models. Only what our document has is written.
- */
-import { writer } from 'protons-runtime'
+/** Encodes an OpenAPI 2 document as protobuf, the only form in which kubectl reads it. */
+import protobuf from 'protobufjs'
 import { isObject, type Json, type JsonObject } from '../../shared/json.ts'
-import { wireTypes } from './protobuf.ts'
 
-/** A field with its number. It is a text, a message, or not there. */
-type Entry = readonly [number, string | readonly Entry[] | undefined]
+/** The fields of `openapiv2/OpenAPIv2.proto` in github.com/google/gnostic-models that our document uses. */
+const proto = `
+  syntax = "proto3";
+  message Document { string swagger = 1; Info info = 2; Paths paths = 8; Definitions definitions = 9; }
+  message Info { string title = 1; string version = 2; }
+  message Any { string yaml = 2; }
+  message NamedAny { string name = 1; Any value = 2; }
+
+  message Paths { repeated NamedPathItem path = 2; }
+  message NamedPathItem { string name = 1; PathItem value = 2; }
+  message PathItem { Operation patch = 8; }
+  message Operation {
+    repeated string consumes = 7;
+    repeated ParametersItem parameters = 8;
+    Responses responses = 9;
+    repeated NamedAny vendor_extension = 13;
+  }
+  message ParametersItem { Parameter parameter = 1; }
+  message Parameter { NonBodyParameter non_body_parameter = 2; }
+  message NonBodyParameter { QueryParameterSubSchema query_parameter_sub_schema = 3; }
+  message QueryParameterSubSchema { string in = 2; string name = 4; string type = 6; }
+  message Responses { repeated NamedResponseValue response_code = 1; }
+  message NamedResponseValue { string name = 1; ResponseValue value = 2; }
+  message ResponseValue { Response response = 1; }
+  message Response { string description = 1; }
+
+  message Definitions { repeated NamedSchema additional_properties = 1; }
+  message NamedSchema { string name = 1; Schema value = 2; }
+  message Schema {
+    string ref = 1;
+    string format = 2;
+    string description = 4;
+    repeated string required = 19;
+    AdditionalPropertiesItem additional_properties = 21;
+    TypeItem type = 22;
+    ItemsItem items = 23;
+    Properties properties = 25;
+    repeated NamedAny vendor_extension = 31;
+  }
+  message AdditionalPropertiesItem { Schema schema = 1; }
+  message TypeItem { repeated string value = 1; }
+  message ItemsItem { repeated Schema schema = 1; }
+  message Properties { repeated NamedSchema additional_properties = 1; }`
 
 export function encodeOpenApi({ swagger, info, paths, definitions }: JsonObject): Uint8Array {
-  const { title, version } = info as JsonObject
-  return encode([
-    [1, text(swagger)],
-    [2, pair(text(title), text(version))],
-    [8, named(2, paths, ({ patch }) => [[8, operation(patch as JsonObject)]])],
-    [9, named(1, definitions, schema)],
-  ])
-}
-
-function encode(message: readonly Entry[]): Uint8Array {
-  const output = writer()
-  for (const [number, value] of message) {
-    if (value === undefined) continue
-    const bytes = typeof value === 'string' ? Buffer.from(value) : encode(value)
-    output.uint32((number << 3) | wireTypes.bytes).bytes(bytes)
+  const document = {
+    swagger,
+    info,
+    paths: { path: named(paths, ({ patch }) => ({ patch: operationOf(patch as JsonObject) })) },
+    definitions: { additionalProperties: named(definitions, schemaOf) },
   }
-  return output.finish()
+  return protobuf.parse(proto).root.lookupType('Document').encode(document).finish()
 }
 
-const text = (value: Json | undefined) => value as string | undefined
-
-function pair(first: Entry[1], second: Entry[1]): Entry[] {
-  return [
-    [1, first],
-    [2, second],
-  ]
+/** A map is a list of names and values. */
+function named(map: Json | undefined, convert: (value: JsonObject) => object): object[] {
+  return Object.entries(map as JsonObject).map(([name, value]) => ({
+    name,
+    value: convert(value as JsonObject),
+  }))
 }
 
-/** A map is a repeated message of a name and a value. */
-function named(number: number, map: Json | undefined, write: (of: JsonObject) => Entry[]): Entry[] {
-  const entries = Object.entries(map as JsonObject)
-  return entries.map(([name, value]) => [number, pair(name, write(value as JsonObject))])
+/** The value of an extension is YAML text, and JSON is such text. */
+function extensionsOf(object: JsonObject): object[] {
+  return Object.entries(object)
+    .filter(([name]) => name.startsWith('x-'))
+    .map(([name, value]) => ({ name, value: { yaml: JSON.stringify(value) } }))
 }
 
-/** The value of an extension is a text in YAML, and JSON is such a text. */
-function extensions(number: number, of: JsonObject): Entry[] {
-  const found = Object.entries(of).filter(([name]) => name.startsWith('x-'))
-  return found.map(([name, value]) => [number, pair(name, [[2, JSON.stringify(value)]])])
+function operationOf(operation: JsonObject): object {
+  return {
+    consumes: operation.consumes,
+    parameters: (operation.parameters as JsonObject[]).map((queryParameterSubSchema) => ({
+      parameter: { nonBodyParameter: { queryParameterSubSchema } },
+    })),
+    responses: { responseCode: named(operation.responses, (response) => ({ response })) },
+    vendorExtension: extensionsOf(operation),
+  }
 }
 
-function operation(of: JsonObject): Entry[] {
-  const parameters = (of.parameters as JsonObject[]).map(({ name, type }): Entry => {
-    const query: Entry[] = [
-      [2, 'query'],
-      [4, text(name)],
-      [6, text(type)],
-    ]
-    // A ParametersItem has a Parameter, which has a NonBodyParameter, which has the parameter of the query.
-    return [8, [[1, [[2, [[3, query]]]]]]]
-  })
-  const responses = named(1, of.responses, ({ description }) => [[1, [[1, text(description)]]]])
-  const consumes = (of.consumes as string[]).map((type): Entry => [7, type])
-  return [...consumes, ...parameters, [9, responses], ...extensions(13, of)]
-}
-
-function schema(of: JsonObject): Entry[] {
-  const inner = (value: Json | undefined): Entry[1] =>
-    isObject(value) ? [[1, schema(value)]] : undefined
-  return [
-    [1, text(of.$ref)],
-    [2, text(of.format)],
-    [4, text(of.description)],
-    ...((of.required ?? []) as string[]).map((name): Entry => [19, name]),
-    [21, inner(of.additionalProperties)],
-    [22, of.type ? [[1, text(of.type)]] : undefined],
-    [23, inner(of.items)],
-    [25, of.properties ? named(1, of.properties, schema) : undefined],
-    ...extensions(31, of),
-  ]
+function schemaOf(schema: JsonObject): object {
+  const { $ref, format, description, required, additionalProperties, type, items, properties } =
+    schema
+  return {
+    ref: $ref,
+    format,
+    description,
+    required,
+    additionalProperties: isObject(additionalProperties)
+      ? { schema: schemaOf(additionalProperties) }
+      : undefined,
+    type: type && { value: [type] },
+    items: isObject(items) ? { schema: [schemaOf(items)] } : undefined,
+    properties: properties && { additionalProperties: named(properties, schemaOf) },
+    vendorExtension: extensionsOf(schema),
+  }
 }

@@ -2,7 +2,7 @@
  * Reads the bodies that typed clients send since Kubernetes 1.32, such as `kubectl create` and helm. They accept JSON
  * as the answer, so no object is ever written as protobuf.
  */
-import { reader } from 'protons-runtime'
+import protobuf from 'protobufjs/minimal.js'
 import type { Json, JsonObject } from '../../shared/json.ts'
 import { badRequest, StatusError } from './status-error.ts'
 import { type Field, shapeOf, structOf } from './types.ts'
@@ -13,7 +13,7 @@ type Message = ReadonlyMap<number, readonly Value[]>
 
 const magic = Buffer.from('k8s\0')
 const nothing = Buffer.alloc(0)
-export const wireTypes = { varint: 0, bytes: 2 } as const
+const wireTypes = { varint: 0, bytes: 2 } as const
 
 /** The body is the magic and a `runtime.Unknown`: `{1: {1: apiVersion, 2: kind}, 2: the object}`. Throws a 400. */
 export function decodeProtobuf(body: Buffer): JsonObject {
@@ -31,11 +31,12 @@ export function decodeProtobuf(body: Buffer): JsonObject {
 
 function split(message: Value | undefined): Message {
   const fields = new Map<number, Value[]>()
-  const input = reader(bytesOf(message))
+  const input = protobuf.Reader.create(bytesOf(message))
   while (input.pos < input.len) {
     const tag = input.uint32()
     const values = fields.get(tag >>> 3) ?? []
-    if ((tag & 7) === wireTypes.varint) values.push(Number(input.int64()))
+    if ((tag & 7) === wireTypes.varint)
+      values.push(protobuf.util.LongBits.from(input.int64()).toNumber())
     else if ((tag & 7) === wireTypes.bytes) values.push(asBuffer(input.bytes()))
     else throw new Error(`Kubernetes has no field of wire type ${tag & 7}`)
     fields.set(tag >>> 3, values)

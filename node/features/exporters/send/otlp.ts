@@ -1,8 +1,5 @@
-/**
- * Writes logs and spans in OTLP's protobuf, which every receiver reads. The numbers of the fields are those of
- * opentelemetry-proto 1.x: `logs/v1/logs.proto`, `trace/v1/trace.proto` and `common/v1/common.proto`.
- */
-import { type Writer, writer } from 'protons-runtime'
+/** Encodes logs and spans in OTLP's protobuf, which every receiver reads. */
+import protobuf from 'protobufjs'
 import { version } from '../../../base/version.ts'
 
 export const otlpHeaders = { 'content-type': 'application/x-protobuf' }
@@ -31,90 +28,93 @@ export interface Span {
   readonly error?: string | undefined
 }
 
-const wire = { varint: 0, fixed64: 1, bytes: 2 }
-const spanKinds = { internal: 1, server: 2 }
-const errorStatus = 2
-
-function field(out: Writer, number: number, type: keyof typeof wire = 'bytes'): Writer {
-  return out.uint32((number << 3) | wire[type])
-}
-
-function nested(out: Writer, number: number, write: () => void): void {
-  field(out, number).fork()
-  write()
-  out.ldelim()
-}
-
-/** Protobuf allows only valid UTF-8, and a text that was cut may end with half of a character. */
-function writeText(out: Writer, number: number, text: string): void {
-  field(out, number).bytes(Buffer.from(text))
-}
-
-function writeValue(out: Writer, number: number, value: string | number): void {
-  nested(out, number, () => {
-    if (typeof value === 'string') writeText(out, 1, value)
-    else field(out, 3, 'varint').int64(BigInt(value))
-  })
-}
-
-function writeAttributes(out: Writer, number: number, attributes: Attributes): void {
-  for (const [name, value] of Object.entries(attributes))
-    if (value !== undefined)
-      nested(out, number, () => {
-        writeText(out, 1, name)
-        writeValue(out, 2, value)
-      })
-}
-
 export interface Resource<T> {
   readonly attributes: Attributes
   readonly items: readonly T[]
 }
 
-/** Requests with logs and with spans have the same frame around their items. */
-function request<T>(resources: readonly Resource<T>[], write: (out: Writer, item: T) => void) {
-  const out = writer()
-  const writeScope = (items: readonly T[]) => {
-    nested(out, 1, () => {
-      writeText(out, 1, 'starling')
-      writeText(out, 2, version)
-    })
-    for (const item of items) nested(out, 2, () => write(out, item))
+/** The fields that we send of `common.proto`, `logs.proto` and `trace.proto` in opentelemetry-proto 1.x. */
+const { root } = protobuf.parse(`
+  syntax = "proto3";
+  message AnyValue { oneof value { string string_value = 1; int64 int_value = 3; } }
+  message KeyValue { string key = 1; AnyValue value = 2; }
+  message Resource { repeated KeyValue attributes = 1; }
+  message InstrumentationScope { string name = 1; string version = 2; }
+
+  message LogsData { repeated ResourceLogs resource_logs = 1; }
+  message ResourceLogs { Resource resource = 1; repeated ScopeLogs scope_logs = 2; }
+  message ScopeLogs { InstrumentationScope scope = 1; repeated LogRecord log_records = 2; }
+  message LogRecord { fixed64 time_unix_nano = 1; AnyValue body = 5; repeated KeyValue attributes = 6; }
+
+  message TracesData { repeated ResourceSpans resource_spans = 1; }
+  message ResourceSpans { Resource resource = 1; repeated ScopeSpans scope_spans = 2; }
+  message ScopeSpans { InstrumentationScope scope = 1; repeated Span spans = 2; }
+  message Span {
+    bytes trace_id = 1;
+    bytes span_id = 2;
+    string trace_state = 3;
+    bytes parent_span_id = 4;
+    string name = 5;
+    int32 kind = 6;
+    fixed64 start_time_unix_nano = 7;
+    fixed64 end_time_unix_nano = 8;
+    repeated KeyValue attributes = 9;
+    Status status = 15;
   }
-  for (const { attributes, items } of resources)
-    nested(out, 1, () => {
-      nested(out, 1, () => writeAttributes(out, 1, attributes))
-      nested(out, 2, () => writeScope(items))
-    })
-  return out.finish()
-}
+  message Status { string message = 2; int32 code = 3; }`)
+
+const scope = { name: 'starling', version }
+const spanKinds = { internal: 1, server: 2 }
+const errorStatus = 2
 
 export function encodeLogs(resources: readonly Resource<LogRecord>[]): Uint8Array {
-  return request(resources, (out, { at, text, attributes }) => {
-    field(out, 1, 'fixed64').fixed64(at)
-    writeValue(out, 5, text)
-    writeAttributes(out, 6, attributes)
-  })
+  const resourceLogs = resources.map(({ attributes, items }) => ({
+    resource: { attributes: keyValuesOf(attributes) },
+    scopeLogs: [{ scope, logRecords: items.map(logRecordOf) }],
+  }))
+  return root.lookupType('LogsData').encode({ resourceLogs }).finish()
 }
 
-export function encodeSpans(resource: Resource<Span>): Uint8Array {
-  return request([resource], (out, span) => {
-    const { parentId, traceState, error } = span
-    field(out, 1).bytes(Buffer.from(span.traceId, 'hex'))
-    field(out, 2).bytes(Buffer.from(span.spanId, 'hex'))
-    if (traceState !== undefined) writeText(out, 3, traceState)
-    if (parentId !== undefined) field(out, 4).bytes(Buffer.from(parentId, 'hex'))
-    writeText(out, 5, span.name)
-    field(out, 6, 'varint').uint32(spanKinds[span.kind])
-    field(out, 7, 'fixed64').fixed64(nanoseconds(span.start))
-    field(out, 8, 'fixed64').fixed64(nanoseconds(span.end))
-    writeAttributes(out, 9, span.attributes)
-    if (error !== undefined)
-      nested(out, 15, () => {
-        writeText(out, 2, error)
-        field(out, 3, 'varint').uint32(errorStatus)
-      })
-  })
+export function encodeSpans({ attributes, items }: Resource<Span>): Uint8Array {
+  const resource = { attributes: keyValuesOf(attributes) }
+  const resourceSpans = [{ resource, scopeSpans: [{ scope, spans: items.map(spanOf) }] }]
+  return root.lookupType('TracesData').encode({ resourceSpans }).finish()
+}
+
+function logRecordOf({ at, text, attributes }: LogRecord): object {
+  return { timeUnixNano: longOf(at), body: anyValueOf(text), attributes: keyValuesOf(attributes) }
+}
+
+function spanOf(span: Span): object {
+  const { parentId, error } = span
+  return {
+    traceId: Buffer.from(span.traceId, 'hex'),
+    spanId: Buffer.from(span.spanId, 'hex'),
+    traceState: span.traceState?.toWellFormed(),
+    parentSpanId: parentId === undefined ? undefined : Buffer.from(parentId, 'hex'),
+    name: span.name.toWellFormed(),
+    kind: spanKinds[span.kind],
+    startTimeUnixNano: longOf(nanoseconds(span.start)),
+    endTimeUnixNano: longOf(nanoseconds(span.end)),
+    attributes: keyValuesOf(span.attributes),
+    status: error === undefined ? undefined : { message: error.toWellFormed(), code: errorStatus },
+  }
+}
+
+function keyValuesOf(attributes: Attributes): object[] {
+  return Object.entries(attributes).flatMap(([key, value]) =>
+    value === undefined ? [] : { key: key.toWellFormed(), value: anyValueOf(value) },
+  )
+}
+
+/** Protobuf allows only valid UTF-8, and a text that was cut may end with half of a character. */
+function anyValueOf(value: string | number): object {
+  return typeof value === 'string' ? { stringValue: value.toWellFormed() } : { intValue: value }
+}
+
+/** protobufjs takes no bigint, and a number would round the nanoseconds. */
+function longOf(value: bigint): protobuf.Long {
+  return { low: Number(value & 0xffff_ffffn), high: Number(value >> 32n), unsigned: true }
 }
 
 export function nanoseconds(ms: number): bigint {
