@@ -16,7 +16,8 @@ import { AccountTokens } from '../../node/cluster/identity/account-token.ts'
 import { fillProperties } from '../../node/features/artifacts/maven/project.ts'
 import { aliasIn } from '../../node/features/artifacts/sources/conda.ts'
 import { isRest } from '../../node/features/artifacts/sources/download.ts'
-import { mirrorIn } from '../../node/features/artifacts/sources/maven.ts'
+import { ArtifactFailure } from '../../node/features/artifacts/sources/failure.ts'
+import { mirrorIn } from '../../node/features/artifacts/sources/maven-settings.ts'
 import { asDirectory, valueIn } from '../../node/features/artifacts/sources/settings-files.ts'
 import { poolsFileSchema } from '../../node/features/autoscale/pools/config.ts'
 import { itemSchema } from '../../node/features/backup/items.ts'
@@ -109,11 +110,11 @@ function readProperties(text: string): unknown {
   return fillProperties(pairs[0]![1] ?? '', new Map(pairs))
 }
 
-/** A closing tag may have any name, and a short one is read faster. */
 const mirrors = [
-  '<s><mirrors><m><mirrorOf>*,a</><url>a/</>',
-  `<s><mirrors><m><mirrorOf>*</><url/></></><servers><s><username/><password>\${env.A}`,
-].map((text) => text.replaceAll('</>', '</a>'))
+  '<s><mirrors><m><mirrorOf>*,a</mirrorOf><url>a/</url></m></mirrors></s>',
+  `<s><mirrors><m><mirrorOf>*</mirrorOf><url/></m></mirrors>
+    <servers><s><username/><password>\${env.A}</password></s></servers></s>`,
+]
 
 function readMirror(text: string): unknown {
   const mirror = mirrorIn([text], { A: 'a' })
@@ -182,7 +183,7 @@ export const agentTargets: readonly Target[] = [
     (text) => contextOf({ traceparent: text, tracestate: text })?.parentId,
   ),
   ofText('maven-properties', [`a=\${b}.\${c}\nb=\${c}-\${c}\nc=1`], readProperties),
-  ofText('maven-settings', mirrors, readMirror),
+  ofText('maven-settings', mirrors, readMirror, { isRefusal: oneOf(ArtifactFailure) }),
   ofText('condarc', ['a: [b]\nchannel_alias: "https://a/b/" # c\n'], readAlias),
   ofText('npmrc', ['; a\n[global]\nregistry = https://example.com/a \nb=c\n'], (text) =>
     valueIn(text, 'registry'),

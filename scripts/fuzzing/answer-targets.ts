@@ -5,7 +5,7 @@ import { JoinFailure } from '../../node/cluster/network/join/problem.ts'
 import { ArtifactFailure } from '../../node/features/artifacts/sources/failure.ts'
 import { fileIn } from '../../node/features/artifacts/sources/pypi.ts'
 import { listLengthIn, numberIn, queryResultIn } from '../../node/features/autoscale/sources.ts'
-import { readInstances } from '../../node/features/cloud/aws.ts'
+import { readInstances } from '../../node/features/cloud/aws-instances.ts'
 import { readDroplets } from '../../node/features/cloud/digitalocean.ts'
 import { readZones } from '../../node/features/cloud/gce.ts'
 import { filesIn } from '../../node/features/upgrade/release.ts'
@@ -72,8 +72,8 @@ const registryTargets = [
   ),
 ]
 
-const instances =
-  '<a><reservationSet><i><instancesSet><i><privateIpAddress>10.0.0.1</></></></></><nextToken>a</></>'
+const instances = `<a><reservationSet><i><instancesSet><i><privateIpAddress>10.0.0.1</privateIpAddress></i>
+  </instancesSet></i></reservationSet><nextToken>a</nextToken></a>`
 const instance = { tags: { items: ['a'] }, networkInterfaces: [{ networkIP: '10.0.0.1' }] }
 const droplet = {
   status: 'active',
@@ -81,11 +81,9 @@ const droplet = {
 }
 
 const cloudTargets = [
-  ofText(
-    'cloud-aws',
-    [instances.replaceAll('</>', '</i>')],
-    (text) => readInstances(text).addresses[0],
-  ),
+  ofText('cloud-aws', [instances], (text) => readInstances(text).addresses[0], {
+    isRefusal: oneOf(JoinFailure),
+  }),
   ofAnswer(
     'cloud-gce',
     [{ items: { a: { instances: [instance] } }, nextPageToken: 'a' }],

@@ -2,7 +2,7 @@
 import { parse } from 'yaml'
 import { formatKeyring, parseKeyring } from '../../node/cluster/identity/keyring.ts'
 import { parseHostPort } from '../../node/cluster/network/wire/address.ts'
-import { parseXml } from '../../node/features/artifacts/sources/xml.ts'
+import { InvalidXml, parseXml } from '../../node/features/artifacts/sources/xml.ts'
 import { parseJoinToken } from '../../node/features/join/token.ts'
 import { checkPackage, PackageFailure } from '../../node/features/packages/package.ts'
 import { render } from '../../node/features/packages/render.ts'
@@ -127,8 +127,12 @@ export const textTargets: readonly Target[] = [
   },
   ofText(
     'xml',
-    ['<?xml version="1.0"?><!-- a --><a x="1"><b>1 &lt; 2</b><c/><![CDATA[<d>]]></a>'],
+    [
+      '<?xml version="1.0"?><!-- a --><a x="1"><b>1 &lt; 2</b><c/><![CDATA[<d>]]></a>',
+      '<!DOCTYPE a [<!ENTITY b "c">]>\r\n<a>&b;&#228;&#x1F600;</a>',
+    ],
     parseXml,
+    { isRefusal: oneOf(InvalidXml) },
   ),
   ofText('cores', ['0-3,8,10-11'], parseCores),
   ofText('proc-stat', [`7 (a) b) S 1 7 7 0 -1 4194560${' 10'.repeat(43)}`], parseStat),

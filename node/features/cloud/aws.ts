@@ -4,7 +4,6 @@
  */
 import type { Infer } from '../../../protocol/base/schema.ts'
 import { having, unlimitedText } from '../../base/json/shapes.ts'
-import { childOf, parseXml, textOf } from '../artifacts/sources/xml.ts'
 import type { Cloud } from './cloud.ts'
 import { ask, readAnswer, type Service } from './request.ts'
 
@@ -48,6 +47,7 @@ export const aws: Cloud = {
       ...{ 'Filter.1.Name': `tag:${key}`, 'Filter.1.Value.1': value.join('=') },
       ...{ 'Filter.2.Name': 'instance-state-name', 'Filter.2.Value.1': 'running' },
     })
+    const { readInstances } = await import('./aws-instances.ts')
     for (;;) {
       const { addresses, next } = readInstances(await askApi(region, keys, query))
       yield addresses
@@ -55,14 +55,6 @@ export const aws: Cloud = {
       query.set('NextToken', next)
     }
   },
-}
-
-export function readInstances(body: string) {
-  const page = parseXml(body)
-  const addresses = (childOf(page, 'reservationSet')?.children ?? [])
-    .flatMap((reservation) => childOf(reservation, 'instancesSet')?.children ?? [])
-    .flatMap((instance) => textOf(instance, 'privateIpAddress') ?? [])
-  return { addresses, next: textOf(page, 'nextToken') }
 }
 
 async function isEnding(): Promise<boolean> {

@@ -5,7 +5,7 @@
 import { getText } from '../sources/download.ts'
 import { locateMaven } from '../sources/maven.ts'
 import type { Machine } from '../sources/sources.ts'
-import { childOf, type Element, parseXml, textOf } from '../sources/xml.ts'
+import { childOf, type Element, InvalidXml, parseXml, textOf } from '../sources/xml.ts'
 
 export interface Dependency {
   readonly group: string
@@ -87,13 +87,23 @@ export class Projects {
   }
 
   #file(name: string): Promise<Element> {
-    const [group, artifact, version] = name.split(':')
     const known = this.#files.get(name)
     if (known !== undefined) return known
-    const location = locateMaven(`${group}:${artifact}:pom:${version}`, this.#machine)
-    const file = getText(location, this.#machine.env).then(({ text }) => parseXml(text))
+    const file = this.#download(name)
     this.#files.set(name, file)
     return file
+  }
+
+  async #download(name: string): Promise<Element> {
+    const [group, artifact, version] = name.split(':')
+    const location = await locateMaven(`${group}:${artifact}:pom:${version}`, this.#machine)
+    const { text } = await getText(location, this.#machine.env)
+    try {
+      return parseXml(text)
+    } catch (error) {
+      if (!(error instanceof InvalidXml)) throw error
+      throw new Error(`the POM of ${name} is not valid XML: ${error.message}`, { cause: error })
+    }
   }
 }
 

@@ -6,7 +6,7 @@ import { homedir } from 'node:os'
 import { locateConda } from './conda.ts'
 import type { Environment, Location } from './download.ts'
 import { type FindService, locateHdfs } from './hdfs.ts'
-import { locateMaven } from './maven.ts'
+import { locateMaven, mavenPath } from './maven.ts'
 import { locateNpm } from './npm.ts'
 import { locatePypi } from './pypi.ts'
 
@@ -27,7 +27,7 @@ export async function locate(
   machine = thisMachine,
 ): Promise<Location> {
   const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda|hdfs):(.*)$/.exec(source) ?? []
-  if (kind === 'maven') return locateMaven(coordinates, machine)
+  if (kind === 'maven') return await locateMaven(coordinates, machine)
   if (kind === 'npm') return locateNpm(coordinates, machine)
   if (kind === 'conda') return locateConda(coordinates, machine)
   if (kind === 'pypi') return await locatePypi(coordinates, sha256, machine)
@@ -38,11 +38,9 @@ export async function locate(
 /** The name of the file, as far as the source tells. */
 export function fileNameOf(source: string): string {
   const [, kind, coordinates = ''] = /^(maven|pypi|npm|conda|hdfs):(.*)$/.exec(source) ?? []
-  if (kind === 'maven') return locateMaven(coordinates, nowhere).url.split('/').at(-1)!
+  if (kind === 'maven') return mavenPath(coordinates).split('/').at(-1)!
   if (kind === 'pypi') return `${coordinates.replace('==', '-')}.whl`
   if (kind === 'npm') return `${coordinates.replace(/^@/, '').replace(/[/@]/g, '-')}.tgz`
   if (kind === 'conda' || kind === 'hdfs') return coordinates.split('/').at(-1)!
   return new URL(source).pathname.split('/').at(-1) || 'download'
 }
-
-const nowhere: Machine = { env: {}, home: '/nonexistent' }

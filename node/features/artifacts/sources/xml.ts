@@ -1,52 +1,51 @@
-/** Reads the plain XML of Maven's files: elements and text. Attributes mean nothing there, and are left out. */
+/**
+ * Reads the elements and the text of Maven's files and EC2's answers. Attributes are left out. The parser never loads
+ * a DTD or expands the entities that one declares. Load this file with `import()`, so that an idle agent goes without.
+ */
+import { parseXml as parseDocument, XmlElement, XmlError, XmlText } from '@rgrove/parse-xml'
 
 export interface Element {
   readonly name: string
-  text: string
-  readonly children: Element[]
+  readonly text: string
+  readonly children: readonly Element[]
 }
 
-const entities: { readonly [name: string]: string } = {
-  ...{ amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" },
+/** The message gives a position and quotes no text, because `settings.xml` has passwords. */
+export class InvalidXml extends Error {
+  override name = 'InvalidXml'
 }
 
-/**
- * These are comments and declarations, CDATA, closing and opening tags, and the text between them. What is not closed
- * ends with the text. Otherwise its end would be looked for again from each later sign.
- */
-const tokens = new RegExp(
-  [
-    /<!--[\s\S]*?(?:-->|$)|<[?!](?!\[CDATA\[)[^>]*>?/,
-    /<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/,
-    /<\/([^\s>]+)[^>]*>?/,
-    /<([^\s/>]+)([^>]*)>?/,
-    /([^<]+)/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
-  'g',
-)
+/** The configuration of a Maven plugin reaches about 15 levels. */
+const depthMax = 100
 
-/** The root element. What is not closed in order is read as far as it goes. */
+/** Returns the root element. Throws `InvalidXml`. */
 export function parseXml(source: string): Element {
-  const root: Element = { name: '', text: '', children: [] }
-  const open = [root]
-  for (const [, cdata, closed, opened, attributes, text] of source.matchAll(tokens)) {
-    const current = open.at(-1)!
-    if (cdata !== undefined) current.text += cdata
-    else if (text !== undefined) current.text += decode(text)
-    else if (closed !== undefined && open.length > 1) open.pop()
-    else if (opened !== undefined) {
-      const element: Element = { name: opened, text: '', children: [] }
-      current.children.push(element)
-      if (!attributes!.endsWith('/')) open.push(element)
-    }
+  // Templates often leave a blank line before the declaration. The parser takes quadratic time for carriage returns.
+  const text = source.replace(/^\s+(?=<\?xml)/, '').replace(/\r\n?/g, '\n')
+  try {
+    // Maven accepts the entities of HTML, which occur in the names of developers. They stay as they are written.
+    return elementOf(parseDocument(text, { ignoreUndefinedEntities: true }).root!, 1)
+  } catch (error) {
+    if (error instanceof XmlError)
+      throw new InvalidXml(`syntax error at line ${error.line}, column ${error.column}`)
+    // The parser is recursive, and has no limit but the stack.
+    throw error instanceof RangeError ? tooDeep() : error
   }
-  return root.children[0] ?? root
 }
 
-function decode(text: string): string {
-  return text.replace(/&(amp|lt|gt|quot|apos);/g, (_, name: string) => entities[name]!)
+function elementOf({ name, children: nodes }: XmlElement, depth: number): Element {
+  if (depth > depthMax) throw tooDeep()
+  let text = ''
+  const children: Element[] = []
+  for (const node of nodes) {
+    if (node instanceof XmlText) text += node.text
+    else if (node instanceof XmlElement) children.push(elementOf(node, depth + 1))
+  }
+  return { name, text, children }
+}
+
+function tooDeep(): InvalidXml {
+  return new InvalidXml(`elements are nested more than ${depthMax} levels deep`)
 }
 
 export function childOf(element: Element | undefined, ...path: string[]): Element | undefined {
