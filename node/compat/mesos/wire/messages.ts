@@ -2,10 +2,720 @@
  * The messages of Mesos' API v1, in the form that they have in JSON: an enum is its name, bytes are base64, and a
  * number of 64 bits is a number. A field that was not sent is absent, even if it is a list or has a default.
  */
-export type * from './types/executor.ts'
-export type * from './types/parties.ts'
-export type * from './types/resources.ts'
-export type * from './types/scheduler.ts'
-export type * from './types/statuses.ts'
-export type * from './types/tasks.ts'
-export type * from './types/values.ts'
+
+// The small messages that all others are made of.
+
+/** Frameworks, offers, agents, tasks, executors and operations all have ids of this form. */
+export interface Id {
+  value: string
+}
+
+export type Base64 = string
+
+/** A message whose fields Starling does not look at. */
+export type Unread = { [field: string]: unknown }
+
+export interface Uuid {
+  value: Base64
+}
+
+export interface Scalar {
+  value: number
+}
+
+export interface Ranges {
+  range?: { begin: number; end: number }[]
+}
+
+export interface Labels {
+  labels?: Label[]
+}
+
+export interface Label {
+  key: string
+  value?: string
+}
+
+export interface Parameter {
+  key: string
+  value: string
+}
+
+export interface Parameters {
+  parameter?: Parameter[]
+}
+
+export interface DurationInfo {
+  nanoseconds: number
+}
+
+export interface TimeInfo {
+  nanoseconds: number
+}
+
+export interface Address {
+  hostname?: string
+  ip?: string
+  port: number
+}
+
+export interface Url {
+  scheme: string
+  address: Address
+  path?: string
+  query?: Parameter[]
+  fragment?: string
+}
+
+export interface Attribute {
+  name: string
+  type: 'SCALAR' | 'RANGES' | 'SET' | 'TEXT'
+  scalar?: Scalar
+  ranges?: Ranges
+  set?: { item?: string[] }
+  text?: { value: string }
+}
+
+export interface DomainInfo {
+  fault_domain?: { region: { name: string }; zone: { name: string } }
+}
+
+export interface Secret {
+  type?: 'UNKNOWN' | 'REFERENCE' | 'VALUE'
+  reference?: { name: string; key?: string }
+  value?: { data: Base64 }
+}
+
+export interface Credential {
+  principal: string
+  secret?: string
+}
+
+export interface Image {
+  type: 'APPC' | 'DOCKER'
+  appc?: { name: string; id?: string; labels?: Labels }
+  docker?: { name: string; credential?: Credential; config?: Secret }
+  cached?: boolean
+}
+
+// How a framework, an agent and a master describe themselves.
+
+export interface FrameworkInfo {
+  user: string
+  name: string
+  id?: Id
+  failover_timeout?: number
+  checkpoint?: boolean
+  role?: string
+  roles?: string[]
+  hostname?: string
+  principal?: string
+  webui_url?: string
+  capabilities?: {
+    type?:
+      | 'UNKNOWN'
+      | 'REVOCABLE_RESOURCES'
+      | 'TASK_KILLING_STATE'
+      | 'GPU_RESOURCES'
+      | 'SHARED_RESOURCES'
+      | 'PARTITION_AWARE'
+      | 'MULTI_ROLE'
+      | 'RESERVATION_REFINEMENT'
+      | 'REGION_AWARE'
+  }[]
+  labels?: Labels
+  offer_filters?: { [name: string]: OfferFilters }
+}
+
+export interface AgentInfo {
+  hostname: string
+  port?: number
+  resources?: Resource[]
+  attributes?: Attribute[]
+  id?: Id
+  domain?: DomainInfo
+}
+
+export interface MasterInfo {
+  id: string
+  ip: number
+  port: number
+  pid?: string
+  hostname?: string
+  version?: string
+  address?: Address
+  domain?: DomainInfo
+  capabilities?: { type?: 'UNKNOWN' | 'AGENT_UPDATE' | 'AGENT_DRAINING' }[]
+}
+
+// Resources, the offers of them, and what a framework does with an offer.
+
+export interface Resource {
+  provider_id?: Id
+  name: string
+  type: 'SCALAR' | 'RANGES' | 'SET' | 'TEXT'
+  scalar?: Scalar
+  ranges?: Ranges
+  set?: { item?: string[] }
+  role?: string
+  allocation_info?: AllocationInfo
+  reservation?: ReservationInfo
+  reservations?: ReservationInfo[]
+  disk?: DiskInfo
+  revocable?: Unread
+  shared?: Unread
+}
+
+export interface AllocationInfo {
+  role?: string
+}
+
+export interface ReservationInfo {
+  type?: 'UNKNOWN' | 'STATIC' | 'DYNAMIC'
+  role?: string
+  principal?: string
+  labels?: Labels
+}
+
+export interface DiskInfo {
+  persistence?: { id: string; principal?: string }
+  volume?: Volume
+  source?: Unread
+}
+
+export interface Volume {
+  mode: 'RW' | 'RO'
+  container_path: string
+  host_path?: string
+  image?: Image
+  source?: {
+    type?: 'UNKNOWN' | 'DOCKER_VOLUME' | 'HOST_PATH' | 'SANDBOX_PATH' | 'SECRET' | 'CSI_VOLUME'
+    docker_volume?: { driver?: string; name: string; driver_options?: Parameters }
+    host_path?: { path: string; mount_propagation?: MountPropagation }
+    sandbox_path?: { type?: 'UNKNOWN' | 'SELF' | 'PARENT'; path: string }
+    secret?: Secret
+    csi_volume?: Unread
+  }
+}
+
+export interface MountPropagation {
+  mode?: 'UNKNOWN' | 'HOST_TO_CONTAINER' | 'BIDIRECTIONAL'
+}
+
+export interface Offer {
+  id: Id
+  framework_id: Id
+  agent_id: Id
+  hostname: string
+  url?: Url
+  domain?: DomainInfo
+  resources?: Resource[]
+  attributes?: Attribute[]
+  executor_ids?: Id[]
+  unavailability?: Unread
+  allocation_info?: AllocationInfo
+}
+
+export interface OfferOperation {
+  type?:
+    | 'UNKNOWN'
+    | 'LAUNCH'
+    | 'LAUNCH_GROUP'
+    | 'RESERVE'
+    | 'UNRESERVE'
+    | 'CREATE'
+    | 'DESTROY'
+    | 'GROW_VOLUME'
+    | 'SHRINK_VOLUME'
+    | 'CREATE_DISK'
+    | 'DESTROY_DISK'
+  id?: Id
+  launch?: { task_infos?: TaskInfo[] }
+  launch_group?: { executor: ExecutorInfo; task_group: TaskGroupInfo }
+  reserve?: { source?: Resource[]; resources?: Resource[] }
+  unreserve?: { resources?: Resource[] }
+  create?: { volumes?: Resource[] }
+  destroy?: { volumes?: Resource[] }
+  grow_volume?: { volume: Resource; addition: Resource }
+  shrink_volume?: { volume: Resource; subtract: Scalar }
+  create_disk?: Unread
+  destroy_disk?: Unread
+}
+
+export interface Filters {
+  refuse_seconds?: number
+}
+
+export interface OfferFilters {
+  min_allocatable_resources?: { quantities?: { quantities?: { [name: string]: Scalar } }[] }
+}
+
+export interface Request {
+  agent_id?: Id
+  resources?: Resource[]
+}
+
+// What a framework asks to run.
+
+export interface TaskInfo {
+  name: string
+  task_id: Id
+  agent_id: Id
+  resources?: Resource[]
+  executor?: ExecutorInfo
+  command?: CommandInfo
+  container?: ContainerInfo
+  health_check?: HealthCheck
+  check?: CheckInfo
+  kill_policy?: KillPolicy
+  data?: Base64
+  labels?: Labels
+  discovery?: DiscoveryInfo
+  max_completion_time?: DurationInfo
+  limits?: { [name: string]: Scalar }
+}
+
+export interface TaskGroupInfo {
+  tasks?: TaskInfo[]
+}
+
+export interface ExecutorInfo {
+  type?: 'UNKNOWN' | 'DEFAULT' | 'CUSTOM'
+  executor_id: Id
+  framework_id?: Id
+  command?: CommandInfo
+  container?: ContainerInfo
+  resources?: Resource[]
+  name?: string
+  source?: string
+  data?: Base64
+  discovery?: DiscoveryInfo
+  shutdown_grace_period?: DurationInfo
+  labels?: Labels
+}
+
+export interface CommandInfo {
+  uris?: CommandUri[]
+  environment?: Environment
+  shell?: boolean
+  value?: string
+  arguments?: string[]
+  user?: string
+}
+
+export interface CommandUri {
+  value: string
+  executable?: boolean
+  extract?: boolean
+  cache?: boolean
+  output_file?: string
+}
+
+export interface Environment {
+  variables?: Variable[]
+}
+
+export interface Variable {
+  name: string
+  type?: 'UNKNOWN' | 'VALUE' | 'SECRET'
+  value?: string
+  secret?: Secret
+}
+
+export interface ContainerInfo {
+  type: 'DOCKER' | 'MESOS'
+  volumes?: Volume[]
+  hostname?: string
+  docker?: DockerInfo
+  mesos?: { image?: Image }
+  network_infos?: NetworkInfo[]
+  linux_info?: Unread
+  rlimit_info?: Unread
+  tty_info?: Unread
+}
+
+export interface DockerInfo {
+  image: string
+  network?: 'HOST' | 'BRIDGE' | 'NONE' | 'USER'
+  port_mappings?: { host_port: number; container_port: number; protocol?: string }[]
+  privileged?: boolean
+  parameters?: Parameter[]
+  force_pull_image?: boolean
+  volume_driver?: string
+}
+
+export interface NetworkInfo {
+  ip_addresses?: { protocol?: 'IPv4' | 'IPv6'; ip_address?: string }[]
+  name?: string
+  groups?: string[]
+  labels?: Labels
+  port_mappings?: { host_port: number; container_port: number; protocol?: string }[]
+}
+
+export interface HealthCheck {
+  delay_seconds?: number
+  interval_seconds?: number
+  timeout_seconds?: number
+  consecutive_failures?: number
+  grace_period_seconds?: number
+  type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
+  command?: CommandInfo
+  http?: {
+    protocol?: 'IPv4' | 'IPv6'
+    scheme?: string
+    port: number
+    path?: string
+    statuses?: number[]
+  }
+  tcp?: { protocol?: 'IPv4' | 'IPv6'; port: number }
+}
+
+export interface CheckInfo {
+  type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
+  command?: { command: CommandInfo }
+  http?: { port: number; path?: string }
+  tcp?: { port: number }
+  delay_seconds?: number
+  interval_seconds?: number
+  timeout_seconds?: number
+}
+
+export interface KillPolicy {
+  grace_period?: DurationInfo
+}
+
+export interface DiscoveryInfo {
+  visibility: 'FRAMEWORK' | 'CLUSTER' | 'EXTERNAL'
+  name?: string
+  environment?: string
+  location?: string
+  version?: string
+  ports?: Ports
+  labels?: Labels
+}
+
+export interface Ports {
+  ports?: Port[]
+}
+
+export interface Port {
+  number: number
+  name?: string
+  protocol?: string
+  visibility?: 'FRAMEWORK' | 'CLUSTER' | 'EXTERNAL'
+  labels?: Labels
+}
+
+// What has become of tasks and operations.
+
+export interface TaskStatus {
+  task_id: Id
+  state: TaskState
+  message?: string
+  source?: TaskSource
+  reason?: TaskReason
+  data?: Base64
+  agent_id?: Id
+  executor_id?: Id
+  timestamp?: number
+  uuid?: Base64
+  healthy?: boolean
+  check_status?: CheckStatusInfo
+  labels?: Labels
+  container_status?: ContainerStatus
+  unreachable_time?: TimeInfo
+  limitation?: TaskResourceLimitation
+}
+
+export type TaskState =
+  | 'TASK_STAGING'
+  | 'TASK_STARTING'
+  | 'TASK_RUNNING'
+  | 'TASK_KILLING'
+  | 'TASK_FINISHED'
+  | 'TASK_FAILED'
+  | 'TASK_KILLED'
+  | 'TASK_ERROR'
+  | 'TASK_LOST'
+  | 'TASK_DROPPED'
+  | 'TASK_UNREACHABLE'
+  | 'TASK_GONE'
+  | 'TASK_GONE_BY_OPERATOR'
+  | 'TASK_UNKNOWN'
+
+export type TaskSource = 'SOURCE_MASTER' | 'SOURCE_AGENT' | 'SOURCE_EXECUTOR'
+
+export type TaskReason =
+  | 'REASON_COMMAND_EXECUTOR_FAILED'
+  | 'REASON_CONTAINER_LAUNCH_FAILED'
+  | 'REASON_CONTAINER_LIMITATION'
+  | 'REASON_CONTAINER_LIMITATION_DISK'
+  | 'REASON_CONTAINER_LIMITATION_MEMORY'
+  | 'REASON_CONTAINER_PREEMPTED'
+  | 'REASON_CONTAINER_UPDATE_FAILED'
+  | 'REASON_MAX_COMPLETION_TIME_REACHED'
+  | 'REASON_EXECUTOR_REGISTRATION_TIMEOUT'
+  | 'REASON_EXECUTOR_REREGISTRATION_TIMEOUT'
+  | 'REASON_EXECUTOR_TERMINATED'
+  | 'REASON_EXECUTOR_UNREGISTERED'
+  | 'REASON_FRAMEWORK_REMOVED'
+  | 'REASON_GC_ERROR'
+  | 'REASON_INVALID_FRAMEWORKID'
+  | 'REASON_INVALID_OFFERS'
+  | 'REASON_IO_SWITCHBOARD_EXITED'
+  | 'REASON_MASTER_DISCONNECTED'
+  | 'REASON_RECONCILIATION'
+  | 'REASON_RESOURCES_UNKNOWN'
+  | 'REASON_AGENT_DISCONNECTED'
+  | 'REASON_AGENT_DRAINING'
+  | 'REASON_AGENT_REMOVED'
+  | 'REASON_AGENT_REMOVED_BY_OPERATOR'
+  | 'REASON_AGENT_REREGISTERED'
+  | 'REASON_AGENT_RESTARTED'
+  | 'REASON_AGENT_UNKNOWN'
+  | 'REASON_TASK_KILLED_DURING_LAUNCH'
+  | 'REASON_TASK_CHECK_STATUS_UPDATED'
+  | 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
+  | 'REASON_TASK_GROUP_INVALID'
+  | 'REASON_TASK_GROUP_UNAUTHORIZED'
+  | 'REASON_TASK_INVALID'
+  | 'REASON_TASK_UNAUTHORIZED'
+  | 'REASON_TASK_UNKNOWN'
+
+export interface CheckStatusInfo {
+  type?: 'UNKNOWN' | 'COMMAND' | 'HTTP' | 'TCP'
+  command?: { exit_code?: number }
+  http?: { status_code?: number }
+  tcp?: { succeeded?: boolean }
+}
+
+export interface ContainerStatus {
+  container_id?: ContainerId
+  network_infos?: NetworkInfo[]
+  cgroup_info?: Unread
+  executor_pid?: number
+}
+
+export interface ContainerId {
+  value: string
+  parent?: ContainerId
+}
+
+export interface TaskResourceLimitation {
+  resources?: Resource[]
+}
+
+export interface Task {
+  name: string
+  task_id: Id
+  framework_id: Id
+  executor_id?: Id
+  agent_id: Id
+  state: TaskState
+  resources?: Resource[]
+  statuses?: TaskStatus[]
+  status_update_state?: TaskState
+  status_update_uuid?: Base64
+  labels?: Labels
+  discovery?: DiscoveryInfo
+  container?: ContainerInfo
+  health_check?: HealthCheck
+  kill_policy?: KillPolicy
+  user?: string
+  limits?: { [name: string]: Scalar }
+}
+
+export interface OperationStatus {
+  operation_id?: Id
+  state: OperationState
+  message?: string
+  converted_resources?: Resource[]
+  uuid?: Uuid
+  agent_id?: Id
+  resource_provider_id?: Id
+}
+
+export type OperationState =
+  | 'OPERATION_UNSUPPORTED'
+  | 'OPERATION_PENDING'
+  | 'OPERATION_FINISHED'
+  | 'OPERATION_FAILED'
+  | 'OPERATION_ERROR'
+  | 'OPERATION_DROPPED'
+  | 'OPERATION_UNREACHABLE'
+  | 'OPERATION_GONE_BY_OPERATOR'
+  | 'OPERATION_RECOVERING'
+  | 'OPERATION_UNKNOWN'
+
+export interface Operation {
+  framework_id?: Id
+  agent_id?: Id
+  info: OfferOperation
+  latest_status: OperationStatus
+  statuses?: OperationStatus[]
+  uuid: Uuid
+}
+
+// The calls and events of `/api/v1/scheduler`.
+
+export interface SchedulerCall {
+  framework_id?: Id
+  type?:
+    | 'UNKNOWN'
+    | 'SUBSCRIBE'
+    | 'TEARDOWN'
+    | 'ACCEPT'
+    | 'DECLINE'
+    | 'ACCEPT_INVERSE_OFFERS'
+    | 'DECLINE_INVERSE_OFFERS'
+    | 'REVIVE'
+    | 'KILL'
+    | 'SHUTDOWN'
+    | 'ACKNOWLEDGE'
+    | 'ACKNOWLEDGE_OPERATION_STATUS'
+    | 'RECONCILE'
+    | 'RECONCILE_OPERATIONS'
+    | 'MESSAGE'
+    | 'REQUEST'
+    | 'SUPPRESS'
+    | 'UPDATE_FRAMEWORK'
+  subscribe?: {
+    framework_info: FrameworkInfo
+    suppressed_roles?: string[]
+    offer_constraints?: {
+      role_constraints?: {
+        [name: string]: {
+          groups?: {
+            attribute_constraints?: {
+              selector: {
+                pseudoattribute_type?: 'UNKNOWN' | 'HOSTNAME' | 'REGION' | 'ZONE'
+                attribute_name?: string
+              }
+              predicate: {
+                exists?: Unread
+                not_exists?: Unread
+                text_equals?: { value: string }
+                text_not_equals?: { value: string }
+                text_matches?: { regex: string }
+                text_not_matches?: { regex: string }
+              }
+            }[]
+          }[]
+        }
+      }
+    }
+  }
+  accept?: { offer_ids?: Id[]; operations?: OfferOperation[]; filters?: Filters }
+  decline?: { offer_ids?: Id[]; filters?: Filters }
+  accept_inverse_offers?: { inverse_offer_ids?: Id[]; filters?: Filters }
+  decline_inverse_offers?: { inverse_offer_ids?: Id[]; filters?: Filters }
+  revive?: { roles?: string[] }
+  kill?: { task_id: Id; agent_id?: Id; kill_policy?: KillPolicy }
+  shutdown?: { executor_id: Id; agent_id: Id }
+  acknowledge?: { agent_id: Id; task_id: Id; uuid: Base64 }
+  acknowledge_operation_status?: {
+    agent_id?: Id
+    resource_provider_id?: Id
+    uuid: Base64
+    operation_id: Id
+  }
+  reconcile?: { tasks?: { task_id: Id; agent_id?: Id }[] }
+  reconcile_operations?: {
+    operations?: { operation_id: Id; agent_id?: Id; resource_provider_id?: Id }[]
+  }
+  message?: { agent_id: Id; executor_id: Id; data: Base64 }
+  request?: { requests?: Request[] }
+  suppress?: { roles?: string[] }
+  update_framework?: {
+    framework_info: FrameworkInfo
+    suppressed_roles?: string[]
+    offer_constraints?: {
+      role_constraints?: {
+        [name: string]: {
+          groups?: {
+            attribute_constraints?: {
+              selector: {
+                pseudoattribute_type?: 'UNKNOWN' | 'HOSTNAME' | 'REGION' | 'ZONE'
+                attribute_name?: string
+              }
+              predicate: {
+                exists?: Unread
+                not_exists?: Unread
+                text_equals?: { value: string }
+                text_not_equals?: { value: string }
+                text_matches?: { regex: string }
+                text_not_matches?: { regex: string }
+              }
+            }[]
+          }[]
+        }
+      }
+    }
+  }
+}
+
+export interface SchedulerEvent {
+  type?:
+    | 'UNKNOWN'
+    | 'SUBSCRIBED'
+    | 'OFFERS'
+    | 'INVERSE_OFFERS'
+    | 'RESCIND'
+    | 'RESCIND_INVERSE_OFFER'
+    | 'UPDATE'
+    | 'UPDATE_OPERATION_STATUS'
+    | 'MESSAGE'
+    | 'FAILURE'
+    | 'ERROR'
+    | 'HEARTBEAT'
+  subscribed?: { framework_id: Id; heartbeat_interval_seconds?: number; master_info?: MasterInfo }
+  offers?: { offers?: Offer[] }
+  inverse_offers?: { inverse_offers?: Unread[] }
+  rescind?: { offer_id: Id }
+  rescind_inverse_offer?: { inverse_offer_id: Id }
+  update?: { status: TaskStatus }
+  update_operation_status?: { status: OperationStatus }
+  message?: { agent_id: Id; executor_id: Id; data: Base64 }
+  failure?: { agent_id?: Id; executor_id?: Id; status?: number }
+  error?: { message: string }
+}
+
+// The calls and events of `/api/v1/executor`.
+
+export interface ExecutorCall {
+  executor_id: Id
+  framework_id: Id
+  type?: 'UNKNOWN' | 'SUBSCRIBE' | 'UPDATE' | 'MESSAGE' | 'HEARTBEAT'
+  subscribe?: {
+    unacknowledged_tasks?: TaskInfo[]
+    unacknowledged_updates?: { status: TaskStatus }[]
+  }
+  update?: { status: TaskStatus }
+  message?: { data: Base64 }
+}
+
+export interface ExecutorEvent {
+  type?:
+    | 'UNKNOWN'
+    | 'SUBSCRIBED'
+    | 'LAUNCH'
+    | 'LAUNCH_GROUP'
+    | 'KILL'
+    | 'ACKNOWLEDGED'
+    | 'MESSAGE'
+    | 'ERROR'
+    | 'SHUTDOWN'
+    | 'HEARTBEAT'
+  subscribed?: {
+    executor_info: ExecutorInfo
+    framework_info: FrameworkInfo
+    agent_info: AgentInfo
+    container_id?: ContainerId
+  }
+  acknowledged?: { task_id: Id; uuid: Base64 }
+  launch?: { task: TaskInfo }
+  launch_group?: { task_group: TaskGroupInfo }
+  kill?: { task_id: Id; kill_policy?: KillPolicy }
+  message?: { data: Base64 }
+  error?: { message: string }
+}
