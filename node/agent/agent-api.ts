@@ -283,7 +283,7 @@ async function collectProviders(
 }
 
 async function loadRouteSource(backend: Backend): Promise<RouteSource> {
-  return (await import('../compat/kubernetes/translate/ingress/offers.ts')).ingressObjects(backend)
+  return (await import('../compat/kubernetes/store/ingresses.ts')).ingressObjects(backend)
 }
 
 function troublesOf(parts: BackendParts, ingress: IngressMount): string[] {

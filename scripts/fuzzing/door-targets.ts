@@ -23,7 +23,7 @@ import { StatusError } from '../../node/compat/kubernetes/schema/status-error.ts
 import { SpdyServer } from '../../node/compat/kubernetes/streams/spdy.ts'
 import { dictionary, headerReader } from '../../node/compat/kubernetes/streams/spdy-headers.ts'
 import { convertManifest } from '../../node/compat/kubernetes/translate/convert.ts'
-import { readIngress } from '../../node/compat/kubernetes/translate/ingress/ingress.ts'
+import { readIngress } from '../../node/compat/kubernetes/translate/ingress.ts'
 import { convertNomad } from '../../node/compat/nomad/convert.ts'
 import { type Conversion, UnreadableFile } from '../../node/compat/shared/conversion.ts'
 import { Field } from '../../node/compat/shared/field.ts'

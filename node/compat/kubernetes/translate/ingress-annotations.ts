@@ -1,6 +1,6 @@
 /** What the annotations of ingress-nginx, Traefik and cert-manager say about the routes of an Ingress. */
-import { publicEntries } from '../../../../../protocol/routing/traefik-labels.ts'
-import type { Labels, Remark } from '../fields.ts'
+import { publicEntries } from '../../../../protocol/routing/traefik-labels.ts'
+import type { Labels, Remark } from './fields.ts'
 
 export interface Manner {
   /** Fields of a route. They are not checked yet. */

@@ -1,14 +1,14 @@
 /** The routes of the stored Ingress objects of Kubernetes. A backend is a Service, whichever jobs offer that. */
-import type { EndpointView } from '../../../../../protocol/contract/service.ts'
-import { folderOf } from '../../../../../protocol/records/job/job-id.ts'
-import { placeOf, stampIn } from '../../../../../protocol/routing/claims.ts'
-import type { Backend } from '../../../../api/backend.ts'
-import { isOffer, type Offer, type Refused } from '../../../../features/ingress/table/offer.ts'
-import type { OtherOffers, RouteSource, Services } from '../../../../features/ingress/table/read.ts'
-import { type Fields, namedBy } from '../../objects/object.ts'
-import { Documents, documentOf, parseDocumentName, type Stored } from '../../store/documents.ts'
-import { nativeNameOf } from '../names.ts'
-import { readIngress } from './ingress.ts'
+import type { EndpointView } from '../../../../protocol/contract/service.ts'
+import { folderOf } from '../../../../protocol/records/job/job-id.ts'
+import { placeOf, stampIn } from '../../../../protocol/routing/claims.ts'
+import type { Backend } from '../../../api/backend.ts'
+import { isOffer, type Offer, type Refused } from '../../../features/ingress/table/offer.ts'
+import type { OtherOffers, RouteSource, Services } from '../../../features/ingress/table/read.ts'
+import { type Fields, namedBy } from '../objects/object.ts'
+import { readIngress } from '../translate/ingress.ts'
+import { nativeNameOf } from '../translate/names.ts'
+import { Documents, documentOf, parseDocumentName, type Stored } from './documents.ts'
 
 type ByName = ReadonlyMap<string, Stored>
 

@@ -1,12 +1,12 @@
 /** The routes that an Ingress asks for. */
-import { remembered } from '../../../../../protocol/base/remembered.ts'
-import type { RouteSpec } from '../../../../../protocol/records/job/service.ts'
-import { wildcardOver } from '../../../../../protocol/routing/claims.ts'
-import { checkedRoute } from '../../../../../protocol/routing/wish.ts'
-import type { Fields, KubeObject } from '../../objects/object.ts'
-import type { Remark } from '../fields.ts'
-import { jobIdOf } from '../names.ts'
-import { type Manner, readAnnotations } from './annotations.ts'
+import { remembered } from '../../../../protocol/base/remembered.ts'
+import type { RouteSpec } from '../../../../protocol/records/job/service.ts'
+import { wildcardOver } from '../../../../protocol/routing/claims.ts'
+import { checkedRoute } from '../../../../protocol/routing/wish.ts'
+import type { Fields, KubeObject } from '../objects/object.ts'
+import type { Remark } from './fields.ts'
+import { type Manner, readAnnotations } from './ingress-annotations.ts'
+import { jobIdOf } from './names.ts'
 
 export interface IngressRoute {
   readonly field: string
