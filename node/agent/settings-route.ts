@@ -30,6 +30,7 @@ export function settingsRoute(settings: Settings): Route {
   return route({
     method: 'GET',
     path: '/v1/settings',
+    need: { role: 'read', subject: 'shared' },
     summary: 'Get the settings of this agent',
     answers: { 200: { shape: settingsShape } },
     handle: () => ({ items: showSettings(settings) }),

@@ -144,6 +144,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations',
+      need: { role: 'read', subject: 'own' },
       summary: 'List allocations, including recently ended ones',
       query: {
         ...paging,
@@ -158,6 +159,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id',
+      need: { role: 'read', subject: 'allocation' },
       summary: 'Get an allocation',
       answers: { 200: { shape: allocationShape }, ...notFound },
       handle({ params }) {
@@ -170,6 +172,7 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/allocations/:id/stop',
+      need: { role: 'submit', subject: 'allocation' },
       summary: 'Stop an allocation. Its instance is rescheduled',
       query: { kill: flag('End its tasks at once, whatever their `stopGrace` is.') },
       answers: { 200: { shape: writtenShape }, ...notFound },
@@ -186,6 +189,7 @@ function execRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/allocations/:id/exec',
+    need: { role: 'operate', subject: 'inside' },
     summary: `Run a command in a task, over a WebSocket with the protocol ${channelProtocol}`,
     query: {
       task: name('The first task unless given.'),

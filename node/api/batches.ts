@@ -37,6 +37,7 @@ function dispatchRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/dispatch',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Start a run of a scheduled or parameterized job. The run is a job of its own',
     query: copies,
     body: { name: 'Dispatch', schema: dispatchSchema },
@@ -63,6 +64,7 @@ function cancelRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/cancel',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Cancel a batch job, and keep its results and logs',
     query: copies,
     headers: ifMatch,
@@ -117,6 +119,7 @@ function runsRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/runs',
+    need: { role: 'read', subject: 'name' },
     summary: 'List the recent runs of a scheduled or parameterized job, newest first',
     query: paging,
     answers: { 200: { shape: listOf(runShape) }, 404: { shape: problemShape } },

@@ -125,6 +125,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
     route({
       method: 'GET',
       path: '/v1/cluster',
+      need: { role: 'read', subject: 'shared' },
       summary: 'Count nodes by state. The digest is equal on agents that have the same state',
       answers: { 200: { shape: clusterShape } },
       handle() {
@@ -154,6 +155,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
     route({
       method: 'GET',
       path: '/v1/cluster/agents',
+      need: { role: 'read', subject: 'shared' },
       summary: 'List up to 8 other agents, for client failover',
       answers: { 200: { shape: listOf(otherAgentShape) } },
       handle: async () => ({ items: await agents.list(Date.now()) }),
@@ -161,6 +163,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
     route({
       method: 'GET',
       path: '/v1/failures',
+      need: { role: 'read', subject: 'own' },
       summary: 'Count the task failures in each half hour of the last day',
       answers: { 200: { shape: failuresShape } },
       handle: ({ request }) => visibleFailures(callerOf(request), failures.read()),
@@ -224,6 +227,7 @@ function monitoringRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/metrics',
+      need: { role: 'read', subject: 'own' },
       summary: 'Prometheus metrics',
       answers: { 200: { mediaType: 'text/plain' } },
       async handle({ request, reply }) {

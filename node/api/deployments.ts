@@ -54,6 +54,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/deployments',
+      need: { role: 'read', subject: 'own' },
       summary: 'List the latest rolling update of each service',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(deploymentShape) } },
@@ -70,6 +71,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/deployments',
+      need: { role: 'read', subject: 'name' },
       summary: 'List the recent rolling updates of a service, newest first',
       answers: { 200: { shape: listOf(deploymentShape) }, ...notFound },
       handle({ params }) {
@@ -94,6 +96,7 @@ function decisionRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: `/v1/jobs/:id/${verb}`,
+      need: { role: 'submit', subject: 'name' },
       summary,
       query: copies,
       headers: ifMatch,
@@ -121,6 +124,7 @@ function rollbackRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/rollback',
+    need: { role: 'submit', subject: 'rollback' },
     summary: 'Roll back to an earlier version, and keep the current count',
     query: copies,
     headers: ifMatch,

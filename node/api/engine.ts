@@ -66,6 +66,7 @@ export function engineRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/images',
+      need: { role: 'submit', subject: 'shared' },
       summary: 'Inspect an image, for example for its exposed ports',
       query: { image: name('Its name.'), pull: flag('Pull it if the node does not have it.') },
       answers: { 200: { shape: imageShape }, ...problems },
@@ -79,6 +80,7 @@ export function engineRoutes(backend: Backend): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/nodes/:id/engine-volumes/:name',
+      need: { role: 'submit', subject: 'engine-volume' },
       summary: "Delete a Docker volume, and the node's stopped containers that use it",
       answers: { 200: { shape: deletedShape }, ...problems },
       handle: (asked) =>

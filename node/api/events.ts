@@ -45,6 +45,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
     route({
       method: 'GET',
       path: '/v1/events',
+      need: { role: 'read', subject: 'own' },
       summary: 'Stream events as server-sent events. Last-Event-ID resumes a stream',
       query: {
         job: name('Only events of this job.'),

@@ -56,6 +56,7 @@ export function fileRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/files',
+      need: { role: 'operate', subject: 'inside' },
       summary: `Download a path of a running task as a tar archive. ${reportTrailer} names omitted files`,
       query,
       answers: { 200: { mediaType: archiveType }, ...problems },
@@ -78,6 +79,7 @@ export function fileRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/allocations/:id/files',
+      need: { role: 'operate', subject: 'inside' },
       summary: 'Extract a tar archive into a running task',
       query: {
         ...query,

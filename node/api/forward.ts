@@ -30,6 +30,7 @@ export function forwardRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/allocations/:id/forward',
+    need: { role: 'operate', subject: 'inside' },
     summary: `Connect to a TCP port of an instance, over a WebSocket with the protocol ${tunnelProtocol}`,
     query: { port: name('The name of a port of the job, or the number at which a task listens.') },
     answers: {

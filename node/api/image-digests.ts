@@ -153,6 +153,7 @@ export function digestRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path,
+    need: { role: 'admin', subject: 'cluster' },
     summary: 'Resolve an image tag to its digest. Agents without Docker use this',
     query: { source: name('The fields image, pull, credentials and logins of a task, as JSON.') },
     answers: {

@@ -200,6 +200,7 @@ function stateRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs',
+      need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'List jobs',
       query: {
@@ -226,6 +227,7 @@ function stateRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id',
+      need: { role: 'read', subject: 'name' },
       forTasks: true,
       summary: 'Get a job. The ETag, for If-Match, covers its version and its count',
       answers: { 200: { shape: jobShape }, ...notFound },
@@ -239,6 +241,7 @@ function stateRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/allocations',
+      need: { role: 'read', subject: 'name' },
       summary: 'List the allocations of a job, including recently ended ones',
       query: { ...paging, ...stateFilter, node: name('Only those on this node.') },
       answers: { 200: { shape: listOf(allocationShape) }, ...notFound },
@@ -257,6 +260,7 @@ function fileRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/file',
+    need: { role: 'read', subject: 'name' },
     summary: 'Export a job as YAML, without default values',
     query: {
       version: name('This version, in place of the one that runs.'),
@@ -295,6 +299,7 @@ function explainingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/why',
+      need: { role: 'read', subject: 'name' },
       summary:
         'Explain where each instance runs or why it is pending, with the score of each candidate node',
       query: {

@@ -55,6 +55,7 @@ export function logRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/logs',
+      need: { role: 'read', subject: 'name' },
       summary: 'Get the logs of all instances of a job, ordered by time',
       query: { ...query, slot: wholeNumber(0, 999_999_999, 'Only this slot.') },
       answers,
@@ -76,6 +77,7 @@ export function logRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/logs',
+      need: { role: 'read', subject: 'allocation' },
       summary: 'Get the logs of an allocation, ordered by time',
       query,
       answers,

@@ -129,6 +129,7 @@ export function nodeRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes',
+      need: { role: 'read', subject: 'shared' },
       forTasks: true,
       summary: 'List nodes',
       query: { ...paging, state: nodeStates },
@@ -143,6 +144,7 @@ export function nodeRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/:id',
+      need: { role: 'read', subject: 'shared' },
       forTasks: true,
       summary: 'Get a node by its id, its name, or a unique part of its id',
       answers: { 200: { shape: nodeShape }, 404: { shape: problemShape } },
@@ -151,6 +153,7 @@ export function nodeRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/:id/watchers',
+      need: { role: 'read', subject: 'shared' },
       summary:
         'Show which nodes probe a node, and their results. A node that is down is not probed',
       answers: { 200: { shape: listOf(watcherShape) }, 404: { shape: problemShape } },
@@ -204,6 +207,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/drain',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Drain a node. `{"draining": false}` makes it schedulable again',
       query: copies,
       body: drainShape,
@@ -221,6 +225,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/cordon',
+      need: { role: 'operate', subject: 'cluster' },
       summary:
         'Mark a node unschedulable, and keep its instances. `{"cordoned": false}` reverses that',
       query: copies,
@@ -237,6 +242,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/forget',
+      need: { role: 'admin', subject: 'cluster' },
       summary:
         'Remove a lost node from the quorum of singletons. If it still runs, a singleton could run twice',
       query: copies,
@@ -250,6 +256,7 @@ export function nodeChangeRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/nodes/:id/labels',
+      need: { role: 'operate', subject: 'cluster' },
       summary:
         'Set labels of a node; null removes one. Instances whose constraints no longer hold are moved',
       query: copies,

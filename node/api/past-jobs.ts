@@ -69,6 +69,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/history',
+      need: { role: 'read', subject: 'name' },
       summary:
         'List the versions of a job, newest first, including those that lost a concurrent update',
       answers: { 200: { shape: listOf(historyShape) }, ...notFound },
@@ -83,6 +84,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/stopped-jobs',
+      need: { role: 'read', subject: 'own' },
       summary: 'List recently stopped jobs',
       query: paging,
       answers: { 200: { shape: listOf(stoppedShape) } },
@@ -103,6 +105,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/stopped-jobs/:id',
+      need: { role: 'read', subject: 'name' },
       summary: 'Get a stopped job with its last spec',
       answers: { 200: { shape: wholeShape }, ...notFound },
       handle({ params }) {

@@ -129,7 +129,8 @@ export function planRoutes(backend: Backend): Route[] {
     const shown = toPlan(found, nodeNames(view), view.volumes(), sees)
     return { ...shown, notes: [...warnings, ...jobWarnings(view, spec), ...shown.notes] }
   }
-  const common = { method: 'POST', headers: ifMatch, body: jobSpecShape, answers } as const
+  const need = { role: 'read', subject: 'spec' } as const
+  const common = { method: 'POST', need, headers: ifMatch, body: jobSpecShape, answers } as const
   return [
     route({
       ...common,

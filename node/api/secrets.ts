@@ -135,6 +135,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/secrets',
+      need: { role: 'read', subject: 'own' },
       summary: 'List secrets with their authors and times, without values',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(secretShape) } },
@@ -150,6 +151,7 @@ function readingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/secrets/:name',
+      need: { role: 'read', subject: 'name' },
       summary: 'Get the metadata of a secret. The ETag is its version, for If-Match',
       answers: { 200: { shape: secretShape }, 404: problem },
       handle({ params, request, reply }) {
@@ -167,6 +169,7 @@ function setRoute(backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/secrets/:name',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Set a secret. Running tasks keep the value that they started with',
     query: copies,
     headers: { ...ifMatch, ...ifNoneMatch },
@@ -211,6 +214,7 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/secrets/:name',
+    need: { role: 'submit', subject: 'name' },
     summary:
       'Delete a secret. Running tasks keep its value, and new tasks that need it do not start',
     query: copies,

@@ -41,7 +41,6 @@ import { acceptTls, type Credentials } from '../http/tls.ts'
 import { routeUpgrades, wantsUpgrade } from '../http/upgrade.ts'
 import { allocationRoutes } from './allocations.ts'
 import { type Access, Gate, type GateOptions } from './auth/gate.ts'
-import { isAudited, needOf } from './auth/needs.ts'
 import type { Backend } from './backend.ts'
 import { batchRoutes } from './batches.ts'
 import type { EventFeed } from './cluster/event-feed.ts'
@@ -211,6 +210,7 @@ export function allRoutes(backend: Backend, sources: RouteSources): Route[] {
   const openapi = route({
     method: 'GET',
     path: '/openapi.json',
+    need: { role: 'read', subject: 'shared' },
     summary: 'The OpenAPI document',
     answers: { 200: { mediaType: 'application/json' } },
     handle: () => description,
@@ -300,14 +300,7 @@ function register(app: FastifyInstance, of: Route): void {
     query: parameters = {},
     body,
   } = of
-  const need = needOf(of.method, of.path)
-  const access = {
-    open,
-    isLogin: of.isLogin,
-    forTasks,
-    need,
-    isAudited: need && isAudited(of.method, of.path, need),
-  }
+  const access = { open, isLogin: of.isLogin, forTasks, need: of.need, isAudited: isAudited(of) }
   app.route({
     method: of.method,
     url: of.path,
@@ -321,6 +314,12 @@ function register(app: FastifyInstance, of: Route): void {
       return of.handle({ params, query, body: request.body, request, reply })
     },
   })
+}
+
+/** The audit log records writes, and the reads that hand out data: shells, files, volumes and the whole state. */
+function isAudited({ method, need, isAudited: isAuditedRead }: Route): boolean {
+  if (need === undefined || need.role === 'none' || need.role === 'read') return false
+  return method !== 'GET' || need.role === 'operate' || isAuditedRead === true
 }
 
 function explain(error: NodeJS.ErrnoException, host: string, port: number): never {

@@ -97,6 +97,7 @@ export function serviceRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/services',
+      need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'List services and their endpoints, from the replicated state',
       query: { ...paging, folder },
@@ -117,6 +118,7 @@ export function serviceRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/services/http_sd',
+      need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'List TCP endpoints for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
@@ -146,6 +148,7 @@ function serviceRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/services/:name',
+    need: { role: 'read', subject: 'own' },
     forTasks: true,
     summary:
       'Get the endpoints of a service by name, DNS name or virtual IP. Uses the DHT if it answers in time',

@@ -14,6 +14,8 @@ export function snapshotRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/snapshot',
+      need: { role: 'admin', subject: 'cluster' },
+      isAudited: true,
       summary: 'Get the whole state: nodes, jobs with their history, allocations and all records',
       answers: { 200: { mediaType: 'application/json' } },
       endless: true,

@@ -50,6 +50,7 @@ function createRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs',
+    need: { role: 'submit', subject: 'spec' },
     summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
     query: { ...copies, upsert: flag('Replace the job when it is there with another content.') },
     headers: ifMatch,
@@ -73,6 +74,7 @@ function replaceRoute(backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/jobs/:id',
+    need: { role: 'submit', subject: 'spec' },
     summary: 'Replace a job. With If-Match, only that version is replaced',
     query: copies,
     headers: { ...ifMatch, ...ifNoneMatch },
@@ -92,6 +94,7 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/jobs/:id',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Delete a job and stop its instances',
     query: copies,
     headers: ifMatch,
@@ -133,6 +136,7 @@ function scaleRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/scale',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Set the number of instances of a job',
     query: copies,
     headers: ifMatch,

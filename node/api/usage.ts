@@ -91,6 +91,7 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations/:id/stats',
+      need: { role: 'read', subject: 'allocation' },
       summary:
         'Get the current usage of the tasks in millicores and MiB, and with `since` its history',
       query: { since: time('Also what was noted every 30 s since then, for a day at most.') },
@@ -105,6 +106,7 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/usage',
+      need: { role: 'read', subject: 'own' },
       summary: 'Get the current usage of all running allocations, in millicores and MiB',
       query: {
         job: name('Only those of this job.'),
@@ -127,6 +129,7 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/:id/usage',
+      need: { role: 'read', subject: 'shared' },
       summary: 'Get the total usage of the tasks of a node over the last day',
       query: { since: time('Only since then.') },
       answers: { 200: { shape: courseShape }, ...elsewhere },

@@ -105,6 +105,7 @@ function listRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/volumes',
+    need: { role: 'read', subject: 'own' },
     summary: 'List volumes',
     query: { ...paging, folder, job: name('Only those of this job.') },
     answers: { 200: { shape: listOf(volumeShape) } },
@@ -130,6 +131,7 @@ function moveRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/move',
+    need: { role: 'operate', subject: 'volume' },
     summary: 'Move all volumes of an instance to another node. The instance restarts there',
     query: copies,
     body: { name: 'VolumeMove', schema: moveSchema },
@@ -155,6 +157,7 @@ function giveRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/give',
+    need: { role: 'submit', subject: 'gift' },
     summary:
       'Reassign an unused volume to the same instance index of another job, which need not exist yet',
     body: { name: 'VolumeGift', schema: giftSchema },
@@ -218,6 +221,7 @@ function recoverRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/volumes/:id/recover',
+    need: { role: 'operate', subject: 'volume' },
     summary: 'Recover a lost volume from its newest snapshot, if that is intact',
     query: copies,
     answers: {
@@ -244,6 +248,7 @@ function deleteRoute(backend: Backend): Route {
   return route({
     method: 'DELETE',
     path: '/v1/volumes/:id',
+    need: { role: 'submit', subject: 'volume' },
     summary: 'Delete an unused volume and its data',
     query: {
       ...copies,

@@ -65,7 +65,7 @@ function describeRoute(route: Route, refer: (shape: Shape) => Json): Json {
       requestBody: { required: !route.bodyIsOptional, ...describeBody(route.body, refer) },
     }),
     ...(route.upload && { requestBody: { required: true, content: { [route.upload]: {} } } }),
-    ...(route.open && { security: [] }),
+    ...(route.open ? { security: [] } : { 'x-need': route.need }),
     responses: describeAnswers(route.answers, refer),
   }
 }

@@ -1,10 +1,11 @@
 /**
- * Describes a route: its path, its parameters, its answers, and the function that handles it. The server and the
- * OpenAPI document use the same list of routes, so neither can miss one of the other.
+ * Describes a route: its path, its permission, its parameters, its answers, and the function that handles it. The
+ * server and the OpenAPI document use the same list of routes, so neither can miss one of the other.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Schema } from '../../protocol/base/schema.ts'
 import type { UploadType } from './archive.ts'
+import type { Need } from './need.ts'
 import type { ParametersOf, Values } from './parameter.ts'
 
 /** A schema, and its name in the OpenAPI document. */
@@ -31,7 +32,12 @@ export interface Call<P extends ParametersOf> {
   readonly reply: FastifyReply
 }
 
-export interface RouteOf<P extends ParametersOf> {
+/** Each route either states its permission or is open, which means that it needs no token. */
+type Permission =
+  | { readonly need: Need; readonly open?: undefined }
+  | { readonly open: true; readonly need?: undefined }
+
+export type RouteOf<P extends ParametersOf> = Permission & {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
   /** `/v1/jobs/:id` */
   readonly path: string
@@ -45,8 +51,8 @@ export interface RouteOf<P extends ParametersOf> {
   /** Headers that change what is done, and their descriptions. */
   readonly headers?: { readonly [name: string]: string }
   readonly answers: { readonly [status: number]: Answer }
-  /** The route needs no token. */
-  readonly open?: boolean
+  /** It is a read that returns the whole state, so the audit log records it. */
+  readonly isAudited?: true
   /** It is open, and a step on the way to a token. So it is limited for each address, and needs TLS as tokens do. */
   readonly isLogin?: boolean
   /** Tasks may read it with their own tokens. They get the answer without any environment. */

@@ -1,5 +1,5 @@
 /** Generates the reference of the HTTP API from the OpenAPI document of a real agent. */
-import { allRights, needOf } from '../../node/api/auth/needs.ts'
+import type { Need } from '../../node/http/need.ts'
 import { problems } from '../../node/http/problem.ts'
 import { LocalCluster } from '../cluster/cluster.ts'
 import { code, page, table } from './markdown.ts'
@@ -7,8 +7,8 @@ import { code, page, table } from './markdown.ts'
 interface Operation {
   readonly summary: string
   readonly parameters: readonly { readonly name: string; readonly in: string }[]
-  /** An empty list means that the route needs no token. */
-  readonly security?: readonly unknown[]
+  /** It is left out if the route needs no token. */
+  readonly 'x-need'?: Need
 }
 
 interface OpenApi {
@@ -60,10 +60,10 @@ export async function apiReference(): Promise<string> {
 }
 
 function rowOf(method: string, path: string, operation: Operation): string[] {
-  const { summary, parameters, security } = operation
+  const { summary, parameters } = operation
   const names = parameters.filter((each) => each.in !== 'path').map(({ name }) => code(name))
-  const { role } = needOf(method, path.replace(/\{(\w+)\}/g, ':$1')) ?? allRights
-  const lowestRole = security?.length === 0 ? 'no token' : role === 'none' ? 'any token' : role
+  const role = operation['x-need']?.role
+  const lowestRole = role === undefined ? 'no token' : role === 'none' ? 'any token' : role
   return [code(`${method} ${path}`), summary, names.join(', '), lowestRole]
 }
 

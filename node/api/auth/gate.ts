@@ -16,6 +16,7 @@ import { forwardedHeader, isProxied } from '../../base/proxied.ts'
 import { accountsOf } from '../../cluster/identity/account-bundle.ts'
 import { writeForTask } from '../../http/answer-for-task.ts'
 import { isFromThisMachine, isRead, isSameToken, siteRefusal, tokenIn } from '../../http/auth.ts'
+import { allRights, type Need } from '../../http/need.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { wantsUpgrade } from '../../http/upgrade.ts'
 import { findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
@@ -37,7 +38,6 @@ import {
   type TokenSources,
   unauthorized,
 } from './identify.ts'
-import { allRights, type Need } from './needs.ts'
 import { OpenRequests } from './open-requests.ts'
 import { Buckets, Guesses } from './rates.ts'
 import { type Asked, attemptedBy, jobOf, namesOf, requireSubject } from './subjects.ts'

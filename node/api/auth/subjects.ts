@@ -4,6 +4,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../protocol/placement/job/submission.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Subject } from '../../http/need.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { isConfined, requireCovered } from './caller.ts'
 import {
@@ -13,7 +14,6 @@ import {
   requireJobAllowed,
   specOf,
 } from './job-reach.ts'
-import type { Subject } from './needs.ts'
 
 export interface Asked {
   readonly params: { readonly [name: string]: string | undefined }

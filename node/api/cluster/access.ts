@@ -40,6 +40,7 @@ export function accessRoute(backend: Source, keyring: Keyring): Route {
   return route({
     method: 'GET',
     path: '/v1/cluster/access',
+    need: { role: 'none', subject: 'shared' },
     summary: 'Get the CA certificate, the common name and the addresses of the agents',
     answers: { 200: { shape: { name: 'Access', schema: accessSchema } } },
     handle(): ApiAccess {

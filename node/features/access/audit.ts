@@ -42,6 +42,7 @@ export function auditRoute(backend: Backend, log: AuditLog): Route {
   return route({
     method: 'GET',
     path: '/v1/audit',
+    need: { role: 'admin', subject: 'cluster' },
     summary: 'Get the audit log of all nodes, oldest first',
     query: {
       tail: wholeNumber(1, tailMax, `So many of the last ones; ${tailDefault} unless given.`),

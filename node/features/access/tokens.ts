@@ -85,6 +85,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/tokens',
+      need: { role: 'admin', subject: 'own' },
       summary: 'List access tokens. Expired ones are kept for at least a day',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'Token', schema: listedSchema }) } },
@@ -98,6 +99,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/tokens/:id',
+      need: { role: 'admin', subject: 'own' },
       summary: 'Revoke an access token, and all tokens that were created with it',
       query: copies,
       answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },
@@ -112,6 +114,7 @@ export function tokenRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/whoami',
+      need: { role: 'none', subject: 'shared' },
       summary: "Get the permissions of this request's token",
       answers: { 200: { shape: { name: 'Caller', schema: callerSchema } } },
       handle({ request }): ShownCaller {
@@ -126,6 +129,7 @@ function createRoute(backend: Source): Route {
   return route({
     method: 'POST',
     path: '/v1/tokens',
+    need: { role: 'admin', subject: 'own' },
     summary:
       'Create an access token for some folders or the whole cluster. Its value is returned only once',
     query: copies,

@@ -65,6 +65,7 @@ export function adviceRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/advice',
+      need: { role: 'read', subject: 'own' },
       summary: 'Recommend changes for better capacity and resilience',
       answers: { 200: { shape: adviceShape } },
       async handle({ request, reply }) {
@@ -87,6 +88,7 @@ function applyRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/apply-advice',
+    need: { role: 'submit', subject: 'name' },
     summary: 'Set the CPU and memory of a job to its observed usage. No limit is lowered',
     answers: {
       200: { shape: appliedShape },

@@ -116,6 +116,7 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
   return route({
     method: 'GET',
     path: '/v1/artifacts',
+    need: { role: 'read', subject: 'own' },
     summary: 'List stored artifacts, and the files and images that are being downloaded',
     query: { job: name('Only those of this job, on the nodes that have instances of it.') },
     answers: { 200: { shape: holdingsShape }, 404: { shape: problemShape } },
@@ -216,6 +217,7 @@ function removeRoute(backend: Backend, artifacts: Artifacts): Route {
   return route({
     method: 'DELETE',
     path: '/v1/artifacts/:sha256',
+    need: { role: 'operate', subject: 'cluster' },
     summary: 'Delete an artifact from all nodes, unless a job or a volume snapshot uses it',
     answers: { 200: { shape: removedShape }, 409: { shape: problemShape } },
     async handle({ params, request, reply }): Promise<RemovedArtifact> {

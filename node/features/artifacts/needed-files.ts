@@ -29,6 +29,7 @@ export function neededFilesRoute(files: FetchesFiles): Route {
   return route({
     method: 'POST',
     path,
+    need: { role: 'submit', subject: 'shared' },
     summary: 'Prefetch, verify and unpack the artifacts of a task on this node',
     body: neededShape,
     answers: { 200: { shape: fetchedShape }, 422: problem, 502: problem },

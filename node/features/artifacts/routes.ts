@@ -55,6 +55,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
     route({
       method: 'PUT',
       path: '/v1/artifacts/:sha256',
+      need: { role: 'submit', subject: 'shared' },
       summary: 'Upload an artifact. Tasks refer to it by its SHA-256',
       query: copies,
       upload: fileType,
@@ -74,6 +75,7 @@ export function artifactRoutes(artifacts: Artifacts): Route[] {
     route({
       method: 'POST',
       path: '/v1/artifacts/:sha256/fetch',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Download an artifact. The node fetches and streams it if it has no copy',
       body: fetchShape,
       answers: {

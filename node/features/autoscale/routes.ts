@@ -62,6 +62,7 @@ export function autoscaleRoute(backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/jobs/:id/autoscale',
+    need: { role: 'read', subject: 'name' },
     summary: 'Get the load and bounds of an autoscaled job, and the reason for its last change',
     answers: {
       200: { shape: { name: 'Autoscale', schema: autoscaleSchema } },

@@ -31,6 +31,8 @@ export function backupRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/backup',
+      need: { role: 'admin', subject: 'cluster' },
+      isAudited: true,
       summary: 'Export all jobs, variables, secrets and manifests. Secret values stay encrypted',
       answers: { 200: { shape: { name: 'Backup', schema: backupSchema } } },
       handle: (): Backup => ({ format, at: backend.view().time(), items: itemsOf(backend.view()) }),
@@ -38,6 +40,7 @@ export function backupRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/restore',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Restore one item of a backup, unless its name exists',
       body: { name: 'BackupItem', schema: itemSchema },
       answers: {

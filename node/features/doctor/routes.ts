@@ -39,6 +39,7 @@ export function doctorRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/doctor',
+      need: { role: 'admin', subject: 'cluster' },
       summary: `Run diagnostics on up to ${examinedMax} nodes, and suggest fixes`,
       answers: { 200: { shape: { name: 'DoctorReport', schema: reportSchema } } },
       handle: ({ reply }) => examine(sources, signalOf(reply)),
@@ -46,6 +47,7 @@ export function doctorRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: checkupPath,
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Run diagnostics on this node, and test its connectivity to others',
       answers: { 200: { shape: { name: 'Checkup', schema: checkupSchema } } },
       handle: () => checkUp(backend, settings),

@@ -36,6 +36,7 @@ export class OutletMount {
     return route({
       method: 'POST',
       path: '/v1/webhooks/:name/events',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Internal: store the events of a webhook, and report which are settled',
       body: offerShape,
       answers: { 200: { shape: settledShape }, 404: { shape: problemShape } },

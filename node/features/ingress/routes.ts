@@ -62,6 +62,7 @@ export function ingressRoutes(
     route({
       method: 'GET',
       path: '/v1/routes',
+      need: { role: 'read', subject: 'own' },
       summary: 'List the routes of jobs and Ingress objects, with their errors',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf({ name: 'Route', schema: shownSchema }) } },
@@ -81,6 +82,7 @@ export function ingressRoutes(
     route({
       method: 'GET',
       path: '/v1/routes/config',
+      need: { role: 'read', subject: 'cluster' },
       summary:
         'Export the routes and their healthy instances as a proxy configuration, without certificates',
       query: {

@@ -79,6 +79,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'POST',
       path: '/v1/join-tokens',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Create a join token. Its value is returned only once',
       query: copies,
       body: { name: 'JoinTokenWish', schema: wishSchema },
@@ -101,6 +102,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'GET',
       path: '/v1/join-tokens',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'List join tokens, with the nodes that used them',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'JoinToken', schema: listedSchema }) } },
@@ -115,6 +117,7 @@ export function joinTokenRoutes(backend: Source, keys: () => Keys): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/join-tokens/:id',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Revoke a join token. Nodes that used it stay in the cluster',
       query: copies,
       answers: { 200: { shape: writtenShape }, 404: problem, 503: problem, 507: problem },

@@ -21,6 +21,7 @@ export function metricsRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/http_sd',
+      need: { role: 'read', subject: 'shared' },
       forTasks: true,
       summary: 'List agents for Prometheus `http_sd_configs`',
       answers: { 200: { shape: targetGroupsShape } },
@@ -38,6 +39,7 @@ export function metricsRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/nodes/:id/metrics',
+      need: { role: 'read', subject: 'own' },
       forTasks: true,
       summary: 'Get the Prometheus metrics of another node',
       answers: { 200: { mediaType: 'text/plain' }, 404: problem, 502: problem },

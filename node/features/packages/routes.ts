@@ -77,6 +77,7 @@ export function packageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/packages',
+      need: { role: 'read', subject: 'shared' },
       summary: 'List the packages of the catalog, with their options',
       query: paging,
       answers: { 200: { shape: listOf(packageShape) } },
@@ -87,6 +88,7 @@ export function packageRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/packages/:name/plan',
+      need: { role: 'read', subject: 'own' },
       summary: 'Render the jobs of a package with these options (dry run)',
       body: orderShape,
       bodyIsOptional: true,

@@ -55,6 +55,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/quotas',
+      need: { role: 'read', subject: 'own' },
       summary: 'List quotas with their usage, and whether preemption is enabled',
       answers: { 200: { shape: quotasShape } },
       handle({ request }): Quotas {
@@ -65,6 +66,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/quotas/:name',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Replace the quota of a folder. A lower limit stops no running instance',
       query: copies,
       body: { name: 'QuotaSpec', schema: submittedQuotaSchema },
@@ -78,6 +80,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/quotas/:name',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Delete the quota of a folder',
       query: copies,
       answers: { ...written, 404: problem },
@@ -86,6 +89,7 @@ export function quotaRoutes(backend: Backend): Route[] {
     route({
       method: 'PUT',
       path: '/v1/preemption',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Enable or disable preemption',
       query: copies,
       body: { name: 'PreemptionSwitch', schema: switchSchema },

@@ -25,6 +25,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'GET',
       path: '/v1/rebalance',
+      need: { role: 'read', subject: 'cluster' },
       summary: 'Get the progress of the latest rebalance, and the automatic settings',
       answers: { 200: status },
       handle: () => toStatus(backend.view()),
@@ -32,6 +33,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'POST',
       path: '/v1/rebalance/plan',
+      need: { role: 'read', subject: 'cluster' },
       summary: 'List the moves of a rebalance (dry run)',
       body: { name: 'RebalanceOptions', schema: optionsSchema },
       bodyIsOptional: true,
@@ -47,6 +49,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'POST',
       path: '/v1/rebalance',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Start a rebalance. `rebalance` is null if nothing has to move',
       body: { name: 'RebalanceWish', schema: wishSchema },
       bodyIsOptional: true,
@@ -56,6 +59,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/rebalance',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Cancel the rebalance. Moves in progress are completed',
       answers: { 200: status, 404: problem, 503: problem },
       handle: () => write(backend, { type: 'cancel-rebalance', copies: null }),
@@ -70,6 +74,7 @@ function automaticRoutes(backend: Source): Route[] {
     route({
       method: 'PUT',
       path: '/v1/rebalance/automatic',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Enable automatic rebalancing with these options',
       body: { name: 'AutomaticRebalance', schema: policySchema },
       bodyIsOptional: true,
@@ -80,6 +85,7 @@ function automaticRoutes(backend: Source): Route[] {
     route({
       method: 'DELETE',
       path: '/v1/rebalance/automatic',
+      need: { role: 'operate', subject: 'cluster' },
       summary: 'Disable automatic rebalancing',
       answers: { 200: status, 503: problem },
       handle: () => write(backend, { ...automate, policy: null }),

@@ -64,6 +64,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/keyring',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Get the name of the cluster key, and the nodes that do not use it yet',
       answers: { 200: { shape: { name: 'KeyStatus', schema: keyStatusSchema } } },
       handle: () => keyStatus(backend.view(), held),
@@ -71,6 +72,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'POST',
       path: '/v1/keyring/rotate',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Rotate the cluster key, and revoke nodes. Waits up to 20 s for the other nodes',
       body: { name: 'RotationWish', schema: wishSchema },
       bodyIsOptional: true,
@@ -90,6 +92,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'PUT',
       path: '/v1/keyring/lock',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Set whether a node needs a certificate in addition to the cluster key',
       body: { name: 'Lock', schema: lockSchema },
       answers: { 200: { shape: writtenShape }, ...problems, 507: problem },
@@ -102,6 +105,7 @@ export function trustRoutes(sources: Sources): Route[] {
     route({
       method: 'GET',
       path: '/v1/certificates',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'List node certificates and revoked nodes',
       query: paging,
       answers: { 200: { shape: listOf({ name: 'Certificate', schema: certificateSchema }) } },

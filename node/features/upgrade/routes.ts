@@ -30,6 +30,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
     route({
       method: 'GET',
       path: '/v1/upgrade',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Get the version of each node, and the progress of the latest upgrade',
       answers: { 200: status },
       handle: () => present(upgradeIn(backend.view())),
@@ -37,6 +38,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
     route({
       method: 'POST',
       path: '/v1/upgrade',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Upgrade all agents. `upgrade` is null if all reachable agents have that version',
       body: { name: 'UpgradeWish', schema: wishSchema },
       answers: { 200: status, 404: problem, 409: problem, 422: problem, 503: problem },
@@ -46,6 +48,7 @@ export function upgradeRoutes(backend: Source, unreadable: Pick<UnreadableJobs, 
     route({
       method: 'DELETE',
       path: '/v1/upgrade',
+      need: { role: 'admin', subject: 'cluster' },
       summary: 'Cancel the upgrade. Nodes that have started it complete it',
       answers: { 200: status, 404: problem, 503: problem },
       async handle() {

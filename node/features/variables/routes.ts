@@ -51,6 +51,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/variables',
+      need: { role: 'read', subject: 'own' },
       summary: 'List variables, with their values and the jobs that use them',
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(variableShape) } },
@@ -65,6 +66,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/variables/:name',
+      need: { role: 'read', subject: 'name' },
       summary: 'Get a variable',
       answers: { 200: { shape: variableShape }, 404: problem },
       handle({ params, request }) {
@@ -77,6 +79,7 @@ export function variableRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path: '/v1/variables',
+      need: { role: 'submit', subject: 'changes' },
       summary: 'Set variables atomically; null deletes one',
       query: copies,
       body: changesShape,

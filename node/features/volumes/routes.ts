@@ -35,6 +35,7 @@ function archiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'GET',
     path: '/v1/volumes/:id/archive',
+    need: { role: 'operate', subject: 'volume' },
     summary: 'Download a volume as a tar archive. Concurrent writes may make it inconsistent',
     query: {
       force: flag('Also if it is an old copy, whose slot has gone on with another volume.'),
@@ -66,6 +67,7 @@ function restoreRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/volumes/:id/archive',
+    need: { role: 'operate', subject: 'volume' },
     summary: 'Replace the data of an unused volume with a tar archive, plain or gzip',
     upload: archiveType,
     answers: { 200: { shape: copyShape }, 415: problem, ...problems },
@@ -95,6 +97,7 @@ function receiveRoute(transfers: VolumeTransfers, backend: Backend): Route {
   return route({
     method: 'PUT',
     path: '/v1/volume-copies/:id',
+    need: { role: 'admin', subject: 'cluster' },
     summary: 'Internal: receive a volume that moves to this node',
     upload: archiveType,
     answers: { 200: { shape: copyShape }, 415: problem, ...problems },

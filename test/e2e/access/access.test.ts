@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { needOf, needs } from '../../../node/api/auth/needs.ts'
 import { httpLimits } from '../../../node/base/limits.ts'
 import { tunnelProtocol } from '../../../node/http/tunnel.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
@@ -25,9 +24,14 @@ let tokens: Tokens
 /** All routes that need a token, as in `GET /v1/jobs/:id`. */
 let routes: string[]
 let openRoutes: string[]
+/** Those of the OpenAPI document. */
+let paths: Record<string, object>
 
 const idOf = (token: string) => token.split('_')[1]!
-const needFor = (route: string) => needOf(...(route.split(' ') as [string, string]))
+function needFor(route: string) {
+  const [method, path] = route.split(' ')
+  return paths[path.replace(/:(\w+)/g, '{$1}')][method.toLowerCase()]['x-need']
+}
 
 access.before(async () => {
   teams = new Teams()
@@ -42,7 +46,7 @@ access.before(async () => {
   for (const task of [{ env: { KEY: { secret: 'other/key' } } }, {}])
     await teams.must('POST /v1/jobs?upsert=true', { ...container('shop/once', {}, task), count: 0 })
   await teams.must(`DELETE /v1/tokens/${idOf(tokens.revoked)}?w=2`)
-  const { paths } = (await teams.must('GET /openapi.json')).json
+  paths = (await teams.must('GET /openapi.json')).json.paths
   const select = (isOpen: boolean) =>
     Object.keys(paths).flatMap((path) =>
       Object.keys(paths[path])
@@ -55,19 +59,12 @@ access.before(async () => {
 
 access.after(() => teams.cluster.stop())
 
-access(
-  'every route says in node/api/auth/needs.ts what it needs, and no line there is left over',
-  () => {
-    assert.equal(
-      routes.filter((route) => needFor(route) === undefined),
-      [],
-    )
-    assert.equal(
-      [...needs.keys()].filter((route) => !routes.includes(route)),
-      [],
-    )
-  },
-)
+access('every route that needs a token states its permission', () => {
+  assert.equal(
+    routes.filter((route) => needFor(route) === undefined),
+    [],
+  )
+})
 
 access('only health, the schema of jobs and the login need no token', () => {
   const others = openRoutes.filter((route) => !route.includes(' /v1/login'))

@@ -47,6 +47,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
     route({
       method: 'GET',
       path: '/v1/pools',
+      need: { role: 'read', subject: 'cluster' },
       summary: 'List the node pools of this agent, with their missing and empty nodes',
       answers: { 200: { shape } },
       handle: (): ShownPools => {
@@ -58,6 +59,7 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
     route({
       method: 'POST',
       path: '/v1/pools/plan',
+      need: { role: 'read', subject: 'cluster' },
       summary: 'Dry run for the node pools of a file',
       body: fileShape,
       answers: { 200: { shape }, 422: { shape: problemShape } },

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Gate } from '../../../../node/api/auth/gate.ts'
-import type { Need } from '../../../../node/api/auth/needs.ts'
+import type { Need } from '../../../../node/http/need.ts'
 import { RequestProblem } from '../../../../node/http/problem.ts'
 
 export interface Asking {
