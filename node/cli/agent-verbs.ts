@@ -41,8 +41,7 @@ function printVersion(asJson: boolean): void {
 async function checkNamedThings(settings: Settings): Promise<void> {
   const { outlets, pools, oidc, certificate, ingress } = settings
   await (await import('../data/formats/data-format.ts')).readFormat(settings.data)
-  if (pools !== undefined)
-    (await import('../features/autoscale/pools/config.ts')).readPoolsFile(pools)
+  if (pools !== undefined) (await import('../features/pools/config.ts')).readPoolsFile(pools)
   if (outlets !== undefined) (await import('../features/exporters/config.ts')).readOutlets(outlets)
   if (oidc !== undefined) (await import('../api/auth/login/rules.ts')).readLoginSettings(oidc)
   if (certificate !== undefined)

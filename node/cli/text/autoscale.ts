@@ -1,8 +1,8 @@
 /** How the count of a job follows its load, and which machines pools need, for a person. */
 
 import { named } from '../../base/named.ts'
-import type { ShownPools } from '../../features/autoscale/pools/routes.ts'
 import type { Autoscale } from '../../features/autoscale/routes.ts'
+import type { ShownPools } from '../../features/pools/routes.ts'
 import { clockTime, duration, table } from './table.ts'
 
 export function showAutoscale(autoscale: Autoscale, now: number): string {

@@ -1,5 +1,5 @@
 /** The machines that this agent asks for, if it has pools. */
-import type { ShownPools } from '../../features/autoscale/pools/routes.ts'
+import type { ShownPools } from '../../features/pools/routes.ts'
 import { clockTime, counted } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -12,10 +12,10 @@ import {
   refine,
   text,
   withDefault,
-} from '../../../../protocol/base/schema.ts'
-import { poolsFields } from '../../../../protocol/placement/pools/pool.ts'
-import { AgentError } from '../../../base/errors.ts'
-import { readCheckedFile } from '../../../base/yaml-file.ts'
+} from '../../../protocol/base/schema.ts'
+import { poolsFields } from '../../../protocol/placement/pools/pool.ts'
+import { AgentError } from '../../base/errors.ts'
+import { readCheckedFile } from '../../base/yaml-file.ts'
 
 export const poolsFileFields = {
   /** A program with its first arguments. */

@@ -1,12 +1,12 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
-import { PoolKeeper, type PoolStep } from '../../../../protocol/placement/pools/keeper.ts'
-import { type PoolsPlan, planPools } from '../../../../protocol/placement/pools/plan.ts'
-import { timeOf } from '../../../../protocol/placement/pools/pool.ts'
-import type { Backend } from '../../../api/backend.ts'
-import { Chore } from '../../../base/chore.ts'
-import type { Logger } from '../../../base/logger.ts'
-import { withoutOurFiles } from '../../../tasks/runtime/clean-start.ts'
+import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
+import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
+import { timeOf } from '../../../protocol/placement/pools/pool.ts'
+import type { Backend } from '../../api/backend.ts'
+import { Chore } from '../../base/chore.ts'
+import type { Logger } from '../../base/logger.ts'
+import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import type { PoolsFile } from './config.ts'
 
 export interface TakenStep {
