@@ -6,11 +6,9 @@ import type { EffectSink } from './contract/effect.ts'
 import type { Placement } from './placement/placement.ts'
 import { kinds } from './records/kinds.ts'
 import { type NodeBody, troublesMax, withLabels } from './records/node.ts'
+import { behindCondition } from './records/node-conditions.ts'
 import type { Replica } from './replication/replica.ts'
 import type { ReplicaRecord } from './replication/store/record.ts'
-
-const behindTrouble =
-  'it hears other nodes but does not get their records: compare the MTUs, and see whether it is overloaded'
 
 /** One correction outdates all records of earlier lives. Two agents with the same id would go on without end. */
 const correctionsMax = 8
@@ -113,7 +111,7 @@ export class OwnNode {
     const { replica } = this.#parts
     const key = this.#key
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
-    const troubles = [behindTrouble, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
+    const troubles = [behindCondition.message, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
     const body = { ...this.#body, ...clock, ...behind, ...this.#departure } as unknown as Value
     const held = replica.value(key)

@@ -44,7 +44,7 @@ const onError: OnError = (error, request) =>
   process.stderr.write(`${request}: ${(error as Error).stack}\n`)
 const api = createApi(backend, {
   routes: [...adviceRoutes(backend), ...whatIfRoutes(backend)],
-  doors: [kubernetesDoor(backend, onError).serve],
+  plugins: [kubernetesDoor(backend, onError).serve],
   onError,
 })
 backend.server = api

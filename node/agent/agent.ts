@@ -2,14 +2,19 @@
  * An agent: creates its parts, starts them in order, and stops them. Nothing is sent to anybody before the data
  * directory is locked and the core's new epoch is durable.
  */
+
+import { randomBytes, randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { ObservedTask } from '../../protocol/contract/event.ts'
-import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import type { Core } from '../../protocol/core.ts'
+import { type Core, createCore } from '../../protocol/core.ts'
+import { saltWrite } from '../../protocol/epoch.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import { setAsideWrite } from '../../protocol/replication/set-aside.ts'
 import type { TaskAccess } from '../api/auth/task-access.ts'
+import type { Backend } from '../api/backend.ts'
+import type { Context } from '../api/feature.ts'
 import { nodeName } from '../api/find.ts'
 import type { Api } from '../api/server.ts'
 import { Clock } from '../base/clock.ts'
@@ -21,21 +26,18 @@ import type { MachineAddresses } from '../cluster/machine/addresses.ts'
 import { localView } from '../cluster/machine/local-view.ts'
 import type { Network } from '../cluster/network/network.ts'
 import { Recorder, recordFile } from '../cluster/recorder.ts'
+import { DiskWatch } from '../cluster/storage/disk-watch.ts'
 import type { DataDirectory } from '../data/data-directory.ts'
-import { TaskArtifacts } from '../features/artifacts/task-artifacts.ts'
-import { NodeWatch } from '../features/conditions/node-watch.ts'
-import { TaskWatch } from '../features/conditions/task-watch.ts'
-import type { Names } from '../features/discovery/names.ts'
-import { Metrics } from '../features/metrics/metrics.ts'
-import { lingerMs } from '../features/trust/trust.ts'
-import { TaskFiles } from '../features/variables/task-files.ts'
+import { Format1Tasks } from '../data/formats/format-1-tasks.ts'
+import type { InCloud } from '../features/cloud/this-machine.ts'
 import { endTasks, longestStopMs } from '../tasks/own-tasks.ts'
+import { EngineCare } from '../tasks/runtime/docker/care.ts'
 import { hasHostNetwork } from '../tasks/runtime/environment.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
 import { createGuards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
 import { PortTable } from '../tasks/runtime/ports.ts'
-import type { TaskRef } from '../tasks/runtime/runtime.ts'
+import { WorkCare } from '../tasks/runtime/process/work-care.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { AddressNews } from '../tasks/services/address-news.ts'
@@ -44,25 +46,25 @@ import { servicePlaces } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
 import { UsageSampler } from '../tasks/usage/sampler.ts'
 import {
-  type Adapters,
+  type AdapterInit,
   connectAgent,
   createChecks,
-  createDiskParts,
-  createNames,
   createRuntimes,
   createSecrets,
   createTaskAccess,
-  createTrust,
   type NetworkHooks,
 } from './adapters.ts'
 import { createAgentApi } from './agent-api.ts'
-import { beginCore } from './begin-core.ts'
+import { createBackend } from './backend.ts'
+import { FeatureSet } from './feature-set.ts'
+import { createFeatures, type Features } from './features.ts'
 import { listenFailure } from './listen-failure.ts'
 import { joinedAt, reachableUrl } from './node-description.ts'
 import { NodeReporter } from './node-reporter.ts'
 import { Notifications } from './notifications.ts'
+import { OwnConditions } from './own-conditions.ts'
 import { Performer } from './perform.ts'
-import type { Settings } from './settings.ts'
+import { isApiOpen, type Settings } from './settings.ts'
 
 export interface AgentInit {
   readonly settings: Settings
@@ -72,9 +74,14 @@ export interface AgentInit {
   readonly onBug: (error: unknown, record: string) => void
 }
 
+/** Periodic work of the layers below the features. */
+interface Routine {
+  start(): void
+  stop?(): void
+}
+
 export class Agent {
   readonly self: MemberId
-  readonly cluster: string
   readonly #init: AgentInit
   readonly #directory: DataDirectory
   readonly #clock = new Clock()
@@ -84,21 +91,22 @@ export class Agent {
   readonly #secrets: Secrets
   readonly #ports: PortTable
   readonly #runtimes: Runtimes
-  readonly #taskFiles: TaskFiles
-  readonly #checks: CheckMonitor
   readonly #network: Network
-  readonly #names: Names
-  readonly #addressNews: AddressNews
-  readonly #adapters: Adapters
   readonly #taskAccess: TaskAccess
+  readonly #usage: UsageSampler
+  readonly #context: Context
+  readonly #features: Features
+  readonly #featureSet: FeatureSet
+  readonly #conditions: OwnConditions
+  readonly #checks: CheckMonitor
+  readonly #addressNews: AddressNews
+  readonly #format1Tasks: Format1Tasks
   readonly #performer: Performer
   readonly #reporter: NodeReporter
   readonly #claim: IdentityClaim
-  readonly #metrics: Metrics
-  readonly #usage: UsageSampler
-  readonly #nodeWatch: NodeWatch
-  readonly #taskWatch: TaskWatch
+  readonly #routines: readonly Routine[]
   readonly #stopped = Promise.withResolvers<void>()
+  /** Resolves when the view has the stored state. */
   readonly #begun = Promise.withResolvers<void>()
   #core: Core | undefined
   #api: Api | undefined
@@ -107,77 +115,62 @@ export class Agent {
   #isLeaving = false
   #closing: Promise<void> | undefined
 
-  constructor(init: AgentInit, directory: DataDirectory, runtimes: RuntimeFactories) {
+  constructor(
+    init: AgentInit,
+    directory: DataDirectory,
+    runtimes: RuntimeFactories,
+    cloud: InCloud,
+  ) {
     const { settings, logger, machine } = init
+    const view = (): ClusterView => this.view()
     this.#init = init
     this.#directory = directory
     this.self = directory.identity.self
-    this.cluster = directory.keyring.cluster
     this.#driver = this.#createDriver()
-    const shared = { settings, directory, logger, machine, driver: this.#driver }
-    this.#secrets = createSecrets(shared, () => this.view())
+    const adapter: AdapterInit = { settings, directory, logger, machine, driver: this.#driver }
+    this.#secrets = createSecrets(adapter, view)
     this.#ports = new PortTable(settings.ports ? { range: settings.ports } : {})
-    this.#runtimes = createRuntimes(shared, runtimes, {
+    this.#runtimes = createRuntimes(adapter, runtimes, {
       onKindsChanged: (kinds) => this.#onKindsChanged(kinds),
       onFound: (tasks) => this.#adopt(tasks),
-      onEnded: (ref) => this.#taskFiles.forget(ref),
-      onContainerFailed: () => void this.#nodeWatch.lookAtEngine(),
+      onEnded: (ref) => this.#features.variables.taskFiles.forget(ref),
+      onContainerFailed: () => void this.#features.conditions.nodeWatch.lookAtEngine(),
     })
-    const watched = { machine, runtimes: this.#runtimes }
-    this.#nodeWatch = new NodeWatch({ ...watched, onChanged: () => this.#reporter.update() })
-    this.#taskWatch = new TaskWatch({
-      ...watched,
-      view: () => this.view(),
-      tell: (event) => this.#driver.tell(event),
-    })
-    this.#taskFiles = new TaskFiles({
-      ...{ node: this.self, dataDir: settings.data },
-      ...{ secrets: this.#secrets, runtimes: this.#runtimes },
-      ...{ view: () => this.view(), warn: (text) => logger.warn(text) },
-    })
-    this.#checks = createChecks(shared, this.#runtimes, this.#taskFiles, this.#taskWatch)
-    this.#network = connectAgent(shared, this.#networkHooks())
-    const own = {
-      view: () => this.view(),
+    this.#network = connectAgent(adapter, this.#networkHooks())
+    this.#taskAccess = createTaskAccess(adapter, {
+      view,
       api: () => this.#apiUrl,
-      onChanged: () => this.#reporter.update(),
-    }
-    this.#names = createNames(shared, own)
-    this.#taskAccess = createTaskAccess(shared, { ...own, names: this.#names })
-    this.#addressNews = new AddressNews(
-      () => this.view(),
-      (notification) => this.#notifications.publish(notification),
-    )
-    const links = { network: this.#network, names: this.#names }
-    const artifacts = new TaskArtifacts(settings.data, { ...links, view: () => this.view() })
-    const running = { ...links, runtimes: this.#runtimes, artifacts }
-    const around = { ...running, ...own, isReady: () => this.#isReady }
-    const trust = createTrust(shared, { ...around, onRevoked: () => void this.#giveWay(lingerMs) })
-    const adapters = {
-      ...running,
-      trust,
-      secrets: this.#secrets,
-      ...createDiskParts(shared, around),
-    }
-    this.#adapters = adapters
-    this.#performer = this.#createPerformer()
-    this.#claim = new IdentityClaim({
-      identity: directory.identity,
-      data: settings.data,
-      logger,
-      joinedAt: () => joinedAt(settings, machine.advertised, this.peerAddresses),
-      onLost: () => void this.#giveWay(),
+      apiAddress: () => this.#features.discovery.names.apiAddress,
     })
-    const usage = { view: () => this.view(), read: (ref: TaskRef) => this.#runtimes.stats(ref) }
-    this.#usage = new UsageSampler({ ...usage, onRead: (uses) => this.#metrics.look(uses) })
-    const api = { troubles: () => this.#api?.troubles?.() ?? [] }
-    const told = { usage: this.#usage, nodeWatch: this.#nodeWatch, api, core: () => this.#core }
-    this.#reporter = new NodeReporter({ ...shared, ...adapters, ...told })
-    this.#metrics = new Metrics({ ...shared, ...adapters, ...usage, journal: directory.journal })
-  }
-
-  get peerAddresses(): string[] {
-    return this.#network.addresses()
+    this.#usage = new UsageSampler({
+      view,
+      read: (ref) => this.#runtimes.stats(ref),
+      onRead: (uses) => this.#features.metrics.registry.look(uses),
+    })
+    const context = this.#createContext()
+    this.#context = context
+    this.#features = createFeatures(context, settings, cloud)
+    const { metrics, variables, conditions, upgrade } = this.#features
+    this.#featureSet = new FeatureSet(Object.values(this.#features), (err) =>
+      logger.error({ err }, 'a feature failed to stop'),
+    )
+    metrics.registry.add(this.#featureSet.metrics)
+    this.#conditions = new OwnConditions(context, settings, this.#featureSet, () =>
+      this.#core?.view(),
+    )
+    this.#checks = createChecks(context, variables.taskFiles, conditions.taskWatch)
+    this.#addressNews = new AddressNews(view, (each) => this.#notifications.publish(each))
+    this.#format1Tasks = this.#createFormat1Tasks()
+    this.#performer = this.#createPerformer()
+    this.#claim = this.#createClaim()
+    this.#reporter = new NodeReporter({
+      context,
+      settings,
+      conditions: this.#conditions,
+      usage: this.#usage,
+      upgrader: upgrade.upgrader,
+    })
+    this.#routines = this.#createRoutines()
   }
 
   /** Resolves when the agent has left and everything is closed. */
@@ -187,12 +180,7 @@ export class Agent {
 
   /** Why the agent had to end by itself. */
   get failure(): AgentError | undefined {
-    return this.#claim.failure ?? this.#adapters.trust.failure
-  }
-
-  /** Asks the core for a change, as a client of the API would. */
-  request(command: Command): Promise<Reply> {
-    return this.#driver.request(command)
+    return this.#claim.failure ?? this.#features.trust.trust.failure
   }
 
   async start(): Promise<void> {
@@ -201,49 +189,58 @@ export class Agent {
     await this.#listen()
     // Nobody else can have an identity that was made just now.
     if (this.#directory.entries.length > 0) await this.#claim.ask(this.#network)
-    const [tasks] = await Promise.all([this.#runtimes.open(), this.#names.open()])
+    const { names } = this.#features.discovery
+    const [tasks] = await Promise.all([this.#runtimes.open(), names.open()])
     await this.#reporter.readCapacity()
     if (this.failure !== undefined) throw this.failure
-    const { settings } = this.#init
-    this.#core = beginCore(settings, this.#directory, this.#reporter.first(), this.#recorder)
-    await this.#adapters.volumes.tidy()
+    this.#core = this.#createCore()
     await this.#serve()
+    void this.#begun.promise.then(() => this.#featureSet.start())
     this.#driver.start(this.#core)
     this.#adopt(tasks)
-    this.#reporter.start()
-    const { artifacts, secrets, trust, diskChores } = this.#adapters
-    const all = [this.#usage, secrets, this.#names, artifacts, trust, ...diskChores]
-    for (const each of all) each.start()
-    this.#addressNews.start()
     this.#followMachine()
+    for (const routine of this.#routines) routine.start()
+    this.#reporter.update()
     this.#logStart()
+  }
+
+  /** Creates the core from the journal. The flight recorder gets the same input. */
+  #createCore(): Core {
+    const { protocol: config, record } = this.#init.settings
+    const { identity, entries, setAside } = this.#directory
+    const journal = [
+      ...entries,
+      saltWrite(randomInt(2 ** 31)),
+      ...setAside.records.map(setAsideWrite),
+    ]
+    const node = this.#reporter.first()
+    const init = { config, self: this.self, seed: randomInt(2 ** 32), node, news: 'all' } as const
+    this.#recorder.begin(init, journal, record)
+    return createCore({ ...init, seal: this.#recorder.watch(identity.seal), journal })
   }
 
   #followMachine(): void {
     const { machine } = this.#init
     machine.follow((previous) => {
       this.#reporter.update()
-      void this.#taskWatch.lookAtAll()
       // A link from an address that is gone would stay silent until both ends have given it up.
       if (machine.has(previous)) return
       for (const { id } of this.view().nodes())
         if (this.#network.isLinked(id)) this.#network.cut(id)
     })
-    for (const each of [machine, this.#nodeWatch, this.#taskWatch]) each.start()
-    this.#reporter.update()
-    void this.#begun.promise.then(() => this.#taskWatch.lookAtAll())
   }
 
   #logStart(): void {
     const { settings, logger } = this.#init
-    const { self: id, cluster, peerAddresses: peers } = this
-    const [api, runtimes] = [this.#apiUrl, this.#runtimes.kinds()]
-    logger.info({ api, peers, cluster, id, runtimes, data: settings.data }, 'agent is up')
-    this.#logTroubles()
-  }
-
-  #logTroubles(): void {
-    for (const trouble of this.#runtimes.troubles()) this.#init.logger.warn(trouble)
+    const fields = {
+      api: this.#apiUrl,
+      peers: this.#network.addresses(),
+      cluster: this.#directory.keyring.cluster,
+      id: this.self,
+      runtimes: this.#runtimes.kinds(),
+      data: settings.data,
+    }
+    logger.info(fields, 'agent is up')
   }
 
   /**
@@ -271,7 +268,7 @@ export class Agent {
   async #giveWay(afterMs = 0): Promise<void> {
     if (this.#core === undefined) return
     this.#driver.stop()
-    await Promise.all([this.#api?.close(), this.#network.stop(), sleep(afterMs)])
+    await Promise.all([this.#stopServing(), this.#network.stop(), sleep(afterMs)])
     await endTasks(this.view(), this.#runtimes)
     await this.close()
   }
@@ -297,28 +294,28 @@ export class Agent {
 
   async #close(): Promise<void> {
     this.#isLeaving = true
-    this.#reporter.stop()
-    this.#usage.stop()
-    for (const each of [this.#init.machine, this.#nodeWatch, this.#taskWatch]) each.stop()
-    this.#secrets.stop()
-    this.#adapters.artifacts.stop()
-    for (const each of [this.#adapters.trust, ...this.#adapters.diskChores]) each.stop()
-    await this.#api?.close()
+    for (const routine of this.#routines) routine.stop?.()
+    await this.#stopServing()
     this.#driver.stop()
     this.#checks.close()
-    this.#taskFiles.stop()
     await this.#network.stop()
     await this.#runtimes.close()
-    this.#names.close(this.#init.settings.onStop === 'keep' && !this.#adapters.trust.failure)
+    const { discovery, trust } = this.#features
+    discovery.names.close(this.#context.keepsTasks && !trust.trust.failure)
     this.#claim.release()
     await this.#directory.journal.close()
     this.#recorder.close()
     this.#stopped.resolve()
   }
 
+  async #stopServing(): Promise<void> {
+    await this.#featureSet.stop()
+    await this.#api?.close()
+    await this.#features.access.audit.flushed()
+  }
+
   #onKindsChanged(runtimes: readonly string[]): void {
     this.#init.logger.info({ runtimes }, 'runtimes have changed')
-    this.#logTroubles()
     this.#reporter.update()
   }
 
@@ -330,6 +327,7 @@ export class Agent {
         else this.#api.acceptStream(stream)
       },
       onDuplicate: (duplicate) => this.#claim.onDuplicate(duplicate),
+      onNewcomer: (connection, signal) => this.#features.join.answer(connection, signal),
       view: () => (this.#isReady ? this.view() : undefined),
       addressesOf: (member) => this.#core?.view().addressesOf(member) ?? [],
     }
@@ -344,7 +342,6 @@ export class Agent {
         // The epoch is the first thing that is persisted. With it the core begins, in this step.
         if (event.type !== 'persisted' || this.#isReady) return
         this.#isReady = true
-        queueMicrotask(() => this.#metrics.begin())
         this.#begun.resolve()
       },
       onEffects: (effects) => this.#recorder.onStepped(effects),
@@ -352,26 +349,116 @@ export class Agent {
     })
   }
 
+  #createContext(): Context {
+    const { settings, logger, machine } = this.#init
+    return {
+      self: this.self,
+      nodeName: settings.name,
+      dataDir: settings.data,
+      keepsTasks: settings.onStop === 'keep',
+      logger,
+      directory: this.#directory,
+      machine,
+      driver: this.#driver,
+      network: this.#network,
+      runtimes: this.#runtimes,
+      secrets: this.#secrets,
+      backend: this.#createBackend(),
+      view: () => this.view(),
+      isReady: () => this.#isReady,
+      tell: (event) => this.#driver.tell(event),
+      apiUrl: () => this.#apiUrl,
+      joinAddress: () => joinedAt(settings, machine.advertised, this.#network.addresses()),
+      onChanged: () => this.#reporter.update(),
+      onError: (err, request) => logger.error({ err, request }, 'a request failed'),
+      abandon: (afterMs) => void this.#giveWay(afterMs),
+    }
+  }
+
+  #createBackend(): Backend {
+    const { settings, machine } = this.#init
+    return createBackend({
+      self: this.self,
+      settings,
+      localToken: isApiOpen(settings) ? undefined : randomBytes(24).toString('base64url'),
+      driver: this.#driver,
+      network: this.#network,
+      runtimes: this.#runtimes,
+      secrets: this.#secrets,
+      taskAccess: this.#taskAccess,
+      usage: this.#usage,
+      notifications: this.#notifications,
+      features: () => this.#features,
+      view: () => this.view(),
+      ready: () => this.#isReady && !this.#isLeaving,
+      conditions: (scope) => this.#conditions.shown(scope),
+      api: () => reachableUrl(settings, machine.advertised, this.#apiUrl),
+      peerPort: () => Number(this.#context.joinAddress().split(':').at(-1)),
+    })
+  }
+
+  #createClaim(): IdentityClaim {
+    const { directory, dataDir, logger, joinAddress } = this.#context
+    return new IdentityClaim({
+      identity: directory.identity,
+      data: dataDir,
+      logger,
+      joinedAt: joinAddress,
+      onLost: () => void this.#giveWay(),
+    })
+  }
+
+  #createFormat1Tasks(): Format1Tasks {
+    return new Format1Tasks({
+      listed: this.#directory.inherited?.tasks ?? [],
+      view: () => this.view(),
+      request: (command) => this.#driver.request(command),
+    })
+  }
+
+  /** These start before the first write has ended, so that a disk that hangs from the start is noticed. */
+  #createRoutines(): Routine[] {
+    const { settings } = this.#init
+    const { directory, driver, runtimes, machine, logger, view } = this.#context
+    return [
+      this.#reporter,
+      this.#usage,
+      this.#secrets,
+      this.#format1Tasks,
+      this.#addressNews,
+      machine,
+      new DiskWatch({ journal: directory.journal, driver, logger }),
+      new WorkCare(settings.data, view),
+      new EngineCare({ settings, runtimes, logger, view }),
+    ]
+  }
+
   #createPerformer(): Performer {
     const { settings, logger, machine } = this.#init
+    const { artifacts, volumes, variables, discovery } = this.#features
     const local = () => localView(this.view())
     const viewFor = (task: TaskSpec) => (hasHostNetwork(task) ? local() : this.view())
     return new Performer({
       store: this.#directory.journal,
-      ...this.#adapters,
+      network: this.#network,
+      runtimes: this.#runtimes,
+      artifacts: artifacts.artifacts,
+      volumes: volumes.directories,
+      transfers: volumes.transfers,
+      format1Tasks: this.#format1Tasks,
       ports: this.#ports,
       checks: this.#checks,
       node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
-      servicesNear: (job) => servicePlaces(local().services(), job, this.#names.isServing),
+      servicesNear: (job) => servicePlaces(local().services(), job, discovery.names.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),
       awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
       peersOf: (job, task) => peersOf(viewFor(task), job),
       endpointsFor: (job, task) => endpointsFor(viewFor(task), job, task),
       secrets: this.#secrets,
       guards: createGuards(settings.data, this.#clock, logger),
-      taskFiles: this.#taskFiles,
-      resolverFor: (job) => this.#names.resolverFor(job),
+      taskFiles: variables.taskFiles,
+      resolverFor: (job) => discovery.names.resolverFor(job),
       tell: (event) => this.#driver.tell(event),
       reply: (request, reply) => this.#driver.reply(request, reply),
       notify: (notification) => this.#notifications.publish(notification),
@@ -383,13 +470,12 @@ export class Agent {
 
   #followNotifications(): void {
     const nameOf = (member: MemberId) => nodeName(this.view(), member)
-    this.#notifications.subscribe(({ notification }) => {
+    this.#notifications.subscribe((event) => {
+      const { notification } = event
       // If the disk refuses the epoch, reads are answered from the journal meanwhile.
       if (notification.type === 'storage-failed') this.#begun.resolve()
-      this.#metrics.count(notification)
-      this.#names.follow()
+      this.#featureSet.onEvent(event)
       if (notification.type === 'job-changed') this.#addressNews.follow()
-      this.#taskFiles.look()
       logNotification(this.#init.logger, notification, { self: this.self, nameOf })
     })
   }
@@ -404,29 +490,12 @@ export class Agent {
   }
 
   async #serve(): Promise<void> {
-    const { settings, logger, machine } = this.#init
-    const { host, port } = settings.api
-    const parts = {
-      self: this.self,
-      directory: this.#directory,
-      taskAccess: this.#taskAccess,
-      settings,
-      ...this.#adapters,
-      driver: this.#driver,
-      notifications: this.#notifications,
-      metrics: this.#metrics,
-      usage: this.#usage,
-      machine,
-      nodeWatch: this.#nodeWatch,
-      view: () => this.view(),
-      begun: this.#begun.promise,
-      ready: () => this.#isReady && !this.#isLeaving,
-      api: () => reachableUrl(settings, machine.advertised, this.#apiUrl),
-      peerPort: () =>
-        Number(joinedAt(settings, machine.advertised, this.peerAddresses).split(':').at(-1)),
-    }
-    this.#api = createAgentApi(parts, logger)
-    this.#apiUrl = (await this.#api.listen(host, port)).url
+    const { settings } = this.#init
+    const featureSet = this.#featureSet
+    const begun = this.#begun.promise
+    await featureSet.open()
+    this.#api = createAgentApi(this.#context, settings, this.#features, featureSet, begun)
+    this.#apiUrl = (await this.#api.listen(settings.api.host, settings.api.port)).url
   }
 
   view(): ClusterView {
@@ -438,7 +507,7 @@ export class Agent {
     for (const { allocation, ports, running } of tasks)
       if (running) this.#ports.adopt(allocation, ports)
     const unanswered = this.#runtimes.unanswered()
-    if (unanswered.length === 0) this.#taskFiles.keepOnly(tasks)
+    if (unanswered.length === 0) this.#features.variables.taskFiles.keepOnly(tasks)
     this.#driver.tell({ type: 'tasks-observed', tasks, unanswered })
   }
 }

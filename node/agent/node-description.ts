@@ -1,10 +1,12 @@
 /** Describes this node for its record: its name, where it is reached, and what it offers. */
+
 import { isIPv6 } from 'node:net'
 import { usualRange } from '../../protocol/discovery/address-range.ts'
 import type { Condition } from '../../protocol/records/condition.ts'
 import type { Resources } from '../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { ownCommit } from '../base/commit.ts'
+import { messagesOf } from '../base/conditions.ts'
 import { version } from '../base/version.ts'
 import { MachineAddresses, type Place } from '../cluster/machine/addresses.ts'
 import { isLinkLocal, isWildcard } from '../cluster/machine/interfaces.ts'
@@ -71,7 +73,6 @@ export interface Offer {
   readonly capacity: Resources
   readonly runtimes: NodeBody['runtimes']
   readonly policy: NodeBody['policy']
-  readonly troubles: readonly string[]
   readonly keys: readonly string[]
   readonly installation?: NodeBody['installation']
 }
@@ -79,6 +80,7 @@ export interface Offer {
 export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const { advertised: host, bind } = offer.machine
   const [devices, { real }] = [countsOf(settings.offer), cpuOf(settings)]
+  const { conditions } = offer
   const commit = ownCommit()
   return {
     name: settings.name,
@@ -89,8 +91,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     ...(real < offer.capacity.cpu && { realCpu: real }),
     runtimes: offer.runtimes,
     ...(offer.policy && { policy: offer.policy }),
-    ...(offer.troubles.length > 0 && { troubles: offer.troubles }),
-    ...(offer.conditions.length > 0 && { conditions: offer.conditions }),
+    ...(conditions.length > 0 && { conditions, troubles: messagesOf(conditions) }),
     keys: offer.keys,
     hasRoster: true,
     hasQuotas: true,

@@ -9,7 +9,6 @@ import { onUnreadableFile } from '../base/json/note-file.ts'
 import { createLogger, type Logger } from '../base/logger.ts'
 import { after } from '../base/timer.ts'
 import { MachineAddresses } from '../cluster/machine/addresses.ts'
-import { listenedOn } from '../cluster/network/wire/address.ts'
 import { type FetchKey, openDataDirectory } from '../data/data-directory.ts'
 import { withInheritedPolicy } from '../data/formats/open-format.ts'
 import type { InCloud } from '../features/cloud/this-machine.ts'
@@ -76,8 +75,8 @@ export async function runAgent(flags: Flags): Promise<void> {
 
 async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<Agent> {
   const { logger } = init
-  const { labels, spot } = await askCloud(init.settings)
-  const settings = { ...init.settings, labels: { ...labels, ...init.settings.labels } }
+  const cloud = await askCloud(init.settings)
+  const settings = { ...init.settings, labels: { ...cloud.labels, ...init.settings.labels } }
   const directory = await openDataDirectory(settings, keyFetcher(init, askedToEnd))
   const { damage } = directory.journal
   if (damage !== undefined)
@@ -91,17 +90,17 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
   for (const eviction of evictSquatters(settings.data, ports)) logger.warn(eviction)
   const given = { policy: settings.policy, isApiOpen: isApiOpen(settings) }
   const allowing = { ...settings, policy: withInheritedPolicy(given, directory.inherited, logger) }
-  const agent = new Agent({ ...init, settings: allowing }, directory, await loadRuntimes(settings))
+  const agent = new Agent(
+    { ...init, settings: allowing },
+    directory,
+    await loadRuntimes(settings),
+    cloud,
+  )
   try {
     await agent.start()
   } catch (error) {
     await agent.close()
     throw error
-  }
-  if (settings.join.includes('lan')) await answerOnLan(agent, init)
-  if (spot !== undefined) {
-    const { SpotWatch } = await import('../features/cloud/spot-watch.ts')
-    new SpotWatch({ spot, agent, logger, data: settings.data }).start()
   }
   return agent
 }
@@ -132,22 +131,6 @@ function keyFetcher(
     })
     return handover ?? process.exit(0)
   }
-}
-
-async function answerOnLan(agent: Agent, { settings, logger, machine }: AgentInit): Promise<void> {
-  const lan = await import('../features/join/lan.ts')
-  const port = listenedOn(agent.peerAddresses)[0]?.port ?? settings.listen.port
-  const answer = () =>
-    lan
-      .answerOnLan({ cluster: agent.cluster, host: machine.bind, port })
-      .catch(
-        (error) => void logger.warn(`others cannot find this agent with lan: ${error.message}`),
-      )
-  let socket = answer()
-  machine.follow(() => {
-    socket = socket.then((previous) => previous?.close()).then(answer)
-  })
-  await socket
 }
 
 /** Tells systemd that the agent is up, if it waits for that. Node.js has no sockets of the kind that it listens on. */

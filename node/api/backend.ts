@@ -69,12 +69,8 @@ export interface Backend extends TokenSources {
   metrics(): Promise<string>
   /** True once the journal is loaded and the tasks that run are adopted, until the agent begins to leave. */
   ready(): boolean
-  /** For people: what keeps this node from its cluster, or from running the tasks that it should. */
-  troubles(): readonly string[]
-  /** Those of the troubles that have codes. */
-  conditions?(): readonly Condition[]
-  /** These are no troubles of the agent, so only the doctor tells of them. */
-  failingOutlets?(): readonly string[]
+  /** The conditions of this node. Only `admin` includes those that not everybody may see. */
+  conditions(scope?: 'admin'): readonly Condition[]
   /** The URL at which clients reach this agent's API. */
   api(): string
   /** The port at which other agents join this one. */

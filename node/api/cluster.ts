@@ -14,6 +14,7 @@ import {
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import type { Grant } from '../../protocol/records/access-token.ts'
 import { conditionsSchema } from '../../protocol/records/condition.ts'
+import { messagesOf, mostUrgent } from '../base/conditions.ts'
 import { listOf } from '../http/page.ts'
 import { problemShape, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
@@ -58,8 +59,10 @@ const clusterSchema = object({
   servicePathReason: optional(anyText),
   /** Where the ingress of the agent that answers listens, if it has one. */
   ingress: optional(list(anyText, 2)),
-  /** What the agent that answers waits for or cannot do, as in `/readyz`. */
+  /** The messages of the conditions. */
   troubles: list(anyText, troublesMax),
+  /** Those of the agent that answers, as in `/readyz`. Left out if there are none. */
+  conditions: optional(conditionsSchema),
 })
 
 export type Cluster = Infer<typeof clusterSchema>
@@ -109,8 +112,8 @@ const readinessShape: Shape = {
   name: 'Readiness',
   schema: object({
     status: literal('ok', 'degraded'),
+    /** The messages of the conditions. */
     troubles: optional(list(anyText, troublesMax)),
-    /** Those of the troubles that have codes. */
     conditions: optional(conditionsSchema),
   }),
 }
@@ -131,6 +134,7 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
       handle() {
         const view = backend.view()
         const { members, records, tombstones, jobs, rejections, storageFailed } = view.counts()
+        const conditions = mostUrgent(backend.conditions())
         return {
           self: backend.self,
           name: nodeName(view, backend.self),
@@ -148,7 +152,8 @@ export function clusterRoutes(backend: Backend, { failures, agents }: ClusterSou
           storageFailed,
           ...backend.servicePath?.(),
           ...(backend.ingress && { ingress: backend.ingress }),
-          troubles: [...backend.troubles()],
+          troubles: messagesOf(conditions),
+          ...(conditions.length > 0 && { conditions }),
         }
       },
     }),
@@ -214,14 +219,14 @@ function monitoringRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: readinessShape }, 503: { shape: problemShape } },
       open: true,
       handle() {
-        const troubles = backend.troubles()
+        const conditions = mostUrgent(backend.conditions())
+        const troubles = messagesOf(conditions)
         if (!backend.ready()) {
           const detail = ['the agent is starting or leaving', ...troubles].join('; ')
           throw new RequestProblem('not-ready', detail)
         }
         if (troubles.length === 0) return { status: 'ok' }
-        const conditions = backend.conditions?.() ?? []
-        return { status: 'degraded', troubles, ...(conditions.length > 0 && { conditions }) }
+        return { status: 'degraded', troubles, conditions }
       },
     }),
     route({

@@ -17,11 +17,11 @@ import {
 import { shownNode } from '../../protocol/contract/shown.ts'
 import type { NodeView } from '../../protocol/contract/view.ts'
 import type { WatchFinding } from '../../protocol/contract/watch.ts'
-import { conditionsSchema } from '../../protocol/records/condition.ts'
+import { type Condition, conditionsSchema } from '../../protocol/records/condition.ts'
 import { duration, durationMs } from '../../protocol/records/job/duration.ts'
 import { labelChangesSchema } from '../../protocol/records/node.ts'
 import { policySchema } from '../../protocol/records/policy.ts'
-import { clockTrouble } from '../base/clock-trouble.ts'
+import { conditionsOfNode, mergeConditions, messagesOf, mostUrgent } from '../base/conditions.ts'
 import { checkBody } from '../http/body.ts'
 import { listOf, page } from '../http/page.ts'
 import { copies, oneOf, paging } from '../http/parameter.ts'
@@ -63,9 +63,9 @@ export const nodeShape: Shape = {
     addresses: list(anyText, 64),
     labels: textByName,
     runtimes: list(literal('process', 'docker'), 2),
-    /** In words: why a runtime does not answer that the node should have, that its disk is full, or its clock wrong. */
+    /** The messages of its conditions. */
     troubles: list(anyText, troublesMax),
-    /** Those of the troubles that have codes. */
+    /** Left out if there are none. */
     conditions: optional(conditionsSchema),
     /** Where its tasks listen, if that is not `address`, as behind a NAT. */
     bindAddress: optional(anyText),
@@ -95,9 +95,16 @@ export const nodeShape: Shape = {
 export type Node = ReturnType<typeof toNode>
 
 export function toNode(view: NodeView) {
-  const node = shownNode(view)
-  const clock = clockTrouble(view.clockAheadMs)
-  return clock === undefined ? node : { ...node, troubles: [...node.troubles, clock] }
+  return withConditions(view, conditionsOfNode(view))
+}
+
+function withConditions(view: NodeView, all: readonly Condition[]) {
+  const conditions = mostUrgent(all)
+  return {
+    ...shownNode(view),
+    troubles: messagesOf(conditions) as readonly string[],
+    ...(conditions.length > 0 && { conditions: conditions as readonly Condition[] }),
+  }
 }
 
 const watcherShape: Shape = {
@@ -120,10 +127,8 @@ const nodeStates = oneOf(['alive', 'suspect', 'down', 'left'], 'Only nodes in th
 export function nodeRoutes(backend: Backend): Route[] {
   /** The agent that answers knows more of its own node than the record says: whom it refuses, for instance. */
   const present = (view: NodeView): Node => {
-    const node = toNode(view)
-    if (view.id !== backend.self) return node
-    const troubles = new Set([...node.troubles, ...backend.troubles()])
-    return { ...node, troubles: [...troubles].slice(0, troublesMax) }
+    if (view.id !== backend.self) return toNode(view)
+    return withConditions(view, mergeConditions(backend.conditions(), conditionsOfNode(view)))
   }
   return [
     route({

@@ -47,8 +47,12 @@ import type { EventFeed } from './cluster/event-feed.ts'
 import { countFailures } from './cluster/failure-counts.ts'
 import { type ClusterSources, clusterRoutes, otherAgentsOf } from './cluster.ts'
 import { deploymentRoutes } from './deployments.ts'
+import { engineRoutes } from './engine.ts'
 import { createFeed, eventRoutes } from './events.ts'
+import type { Plugin } from './feature.ts'
 import { fileRoutes } from './files.ts'
+import { forwardRoute } from './forward.ts'
+import { digestRoute } from './image-digests.ts'
 import { jobRoutes } from './jobs.ts'
 import { logRoutes } from './logs.ts'
 import { nodeChangeRoutes, nodeRoutes } from './nodes.ts'
@@ -78,10 +82,9 @@ export interface ApiOptions extends GateOptions {
   certificate?: GivenCertificate | undefined
   /** Resolves when the agent has read its records. Until then it would answer as if the cluster were empty. */
   begun?: Promise<void>
-  /** Further routes. */
+  /** Those of the features. */
   routes?: readonly Route[]
-  /** Foreign APIs. They have the same guards, and bodies and errors of their own. */
-  doors?: readonly ((app: FastifyInstance) => Promise<void>)[]
+  plugins?: readonly Plugin[]
 }
 
 export interface ApiAddress {
@@ -91,8 +94,6 @@ export interface ApiAddress {
 }
 
 export interface Api {
-  /** Tells a person what has failed of the work that goes on beside the API. */
-  troubles?(): readonly string[]
   /** Rejects where the host is not loopback and no token is asked for. Port 0 takes any free port. */
   listen(host: string, port: number): Promise<ApiAddress>
   /** Answers a connection from another agent, which the network has authenticated, with the same routes. */
@@ -133,7 +134,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   })
   if (options.begun !== undefined) holdUntil(app, options.begun)
   for (const each of routes) register(app, each)
-  for (const door of options.doors ?? []) app.register(door)
+  for (const plugin of options.plugins ?? []) app.register(plugin)
   serveConsole(app, () => agents.list(Date.now()))
   return {
     async listen(host, port) {
@@ -198,6 +199,9 @@ export function allRoutes(backend: Backend, sources: RouteSources): Route[] {
     ...allocationRoutes(backend),
     ...logRoutes(backend),
     ...fileRoutes(backend),
+    forwardRoute(backend),
+    ...engineRoutes(backend),
+    digestRoute(backend),
     ...usageRoutes(backend),
     ...serviceRoutes(backend),
     ...secretRoutes(backend),

@@ -152,8 +152,7 @@ function logMachineNews(
       if (trouble !== undefined) return logger.warn({ aheadMs }, `${where}${trouble}`)
       return logger.info(`${where}the machine's clock is right again`)
     }
-    case 'task-condition':
-    case 'node-condition': {
+    case 'task-condition': {
       const { member, isActive, reason, type: _, ...fields } = notification
       if (member !== self) return
       return isActive ? logger.warn(fields, reason) : logger.info(fields, `no longer: ${reason}`)

@@ -1,10 +1,12 @@
 /** What the nodes have, how they are and who watches them, and taking one out of use. */
+
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { amountOf } from '../../protocol/records/job/device-amounts.ts'
 import type { LabelChanges } from '../../protocol/records/node.ts'
 import type { Watcher } from '../api/cluster/watchers.ts'
 import type { Node } from '../api/nodes.ts'
 import type { Volume } from '../api/volumes.ts'
+import { conditionsIn } from '../base/conditions.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
@@ -35,7 +37,7 @@ export function addNodes(program: Command): void {
       if (action !== undefined) return await act(client, action, nodes, options)
       const items = await client.list<Node>('/v1/nodes')
       if (options.json) printJson({ items })
-      else print(showNodes(items) + showTroubles(items) + showKeys(items))
+      else print(showNodes(items) + showConditions(items) + showKeys(items))
     })
   reading(program, 'watchers <node>', 'Show which nodes probe a node, and their results').action(
     async (node: string, options: CommonOptions, command: Command) => {
@@ -214,11 +216,13 @@ function showWatchers(watchers: readonly Watcher[]): string {
 }
 
 /** Only of nodes that are alive: what the others said last may no longer be true. */
-function showTroubles(nodes: readonly Node[]): string {
+function showConditions(nodes: readonly Node[]): string {
   const living = nodes.filter(({ state }) => state === 'alive')
   const shared = [...Map.groupBy(living, ({ name }) => name)].filter(([, same]) => same.length > 1)
   const lines = [
-    ...living.flatMap(({ name, troubles }) => troubles.map((trouble) => `${name}: ${trouble}\n`)),
+    ...living.flatMap((node) =>
+      conditionsIn(node).map(({ code, message }) => `${node.name}: ${message} [${code}]\n`),
+    ),
     ...shared.map(
       ([name, same]) =>
         `${name}: ${same.length} nodes have this name; give each its own with --name\n`,

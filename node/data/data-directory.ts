@@ -21,8 +21,8 @@ import { SetAside } from '../cluster/storage/set-aside.ts'
 import { StoreFailure } from '../cluster/storage/store.ts'
 import { detectCopy } from './copied-directory.ts'
 import { type Inherited, readFormat } from './formats/data-format.ts'
+import { FormatConditions } from './formats/format-conditions.ts'
 import { openFormat } from './formats/open-format.ts'
-import { FormatTroubles } from './formats/troubles.ts'
 
 export interface DataDirectorySettings {
   readonly data: string
@@ -43,7 +43,7 @@ export interface DataDirectory {
   readonly keyring: LiveKeyring
   readonly roster: Roster
   readonly setAside: SetAside
-  readonly formats: FormatTroubles
+  readonly formats: FormatConditions
   /** Undefined unless the directory once had format 1. */
   readonly inherited: Inherited | undefined
   /** Name for the control groups of its tasks. */
@@ -77,7 +77,7 @@ export async function openDataDirectory(
     roster.noteJournaled(journaledCertificates(entries))
     const groups = await detectCopy(settings.data, identity.self)
     const setAside = new SetAside(settings.data)
-    const formats = new FormatTroubles(entries)
+    const formats = new FormatConditions(entries)
     const own = { data: settings.data, key: settings.key }
     const inherited = await openFormat(stated, { self: identity.self, entries, own })
     return { journal, entries, keyring, roster, identity, groups, setAside, inherited, formats }

@@ -35,9 +35,9 @@ export interface NodeBody {
   readonly realCpu?: number | undefined
   /** The runtimes that answer now. */
   readonly runtimes: readonly ('process' | 'docker')[]
-  /** Why runtimes that the machine should have do not answer, for a person. */
+  /** The messages of its conditions. Released agents write and read only these. */
   readonly troubles?: readonly string[] | undefined
-  /** Those of its troubles that have codes. Left out if there are none. */
+  /** Left out if there are none. Read them with `conditionsOfNode`. */
   readonly conditions?: readonly Condition[] | undefined
   /** What it lets jobs do. Agents of older releases tell none. */
   readonly policy?: Policy | undefined

@@ -5,6 +5,7 @@
  * The API passes requests about a task on to the node that runs it. Here one backend stands for all nodes, and the
  * connection says for which one it speaks.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { tmpdir } from 'node:os'
 import { type Duplex, duplexPair } from 'node:stream'
@@ -25,6 +26,7 @@ import type { Course, Peak } from '../../node/tasks/usage/history.ts'
 import type { MemberId } from '../../protocol/base/id.ts'
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { Condition } from '../../protocol/records/condition.ts'
 import type { HollowCluster } from './hollow-cluster.ts'
 import { followLogs } from './logs.ts'
 import { cpuSecondsOf, samplesOf, useOf } from './use.ts'
@@ -148,7 +150,7 @@ export class DemoBackend implements Backend {
     return true
   }
 
-  troubles(): readonly string[] {
+  conditions(): readonly Condition[] {
     return []
   }
 

@@ -103,4 +103,17 @@ manual('a wrong command line is noticed', async () => {
   assert.is(faults.filter(Boolean).length, 4, faults.join('\n'))
 })
 
+manual('the walkthrough of a feature quotes the real source', () => {
+  const files = [...globSync('node/features/pools/*.ts'), 'node/agent/features.ts']
+  const squeezed = (text: string) => text.replace(/\s+/g, ' ').trim()
+  const source = squeezed(files.map((file) => readFileSync(file, 'utf8')).join('\n'))
+  const page = readFileSync('docs/internals/contributing.md', 'utf8')
+  const quoted = page
+    .split('```ts')
+    .slice(1)
+    .map((rest) => squeezed(rest.split('```')[0]))
+  assert.is(quoted.length, 4)
+  for (const block of quoted) assert.ok(source.includes(block), block)
+})
+
 manual.run()

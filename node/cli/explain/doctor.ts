@@ -1,10 +1,13 @@
 /** `doctor`: what is wrong with an agent and its cluster, or with a snapshot, and what to do about it. */
+
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
+import type { Condition } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
+import { conditionsIn, type ReportedConditions } from '../../base/conditions.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Ended } from '../../client/failure.ts'
-import { hungDisk } from '../../cluster/storage/disk-watch.ts'
 import type { Finding, Report } from '../../features/doctor/rules/facts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { paint } from '../text/colour.ts'
@@ -38,18 +41,19 @@ async function read(file: string): Promise<Report> {
 }
 
 async function ask(client: Client): Promise<Report> {
-  let troubles: string[] | undefined
+  let conditions: Condition[] | undefined
   let signal = AbortSignal.timeout(readyMs)
   try {
     const { body } = await client.ask({ path: '/readyz', signal })
-    troubles = troublesIn(body)
+    conditions = conditionsOfReadiness(body)
     // The examination would wait for the disk.
-    if (troubles.includes(hungDisk)) return await onlyTroubles(troubles)
+    if (conditions.some(({ code }) => code === nodeConditions.diskHung.code))
+      return await onlyConditions(conditions)
     signal = AbortSignal.timeout(reportMs)
     return (await client.ask({ path: '/v1/doctor', signal })).body as Report
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
-    if (troubles !== undefined) return await onlyTroubles(troubles, error)
+    if (conditions !== undefined) return await onlyConditions(conditions, error)
     const { judgeAbsence, lookForAgent } = await import('./no-agent.ts')
     // The client's own remedy is left out, because the doctor knows a better one.
     const reason = error.message.replace(/^no agent at \S+ (.*?)\. [A-Z].*/s, '$1')
@@ -59,15 +63,15 @@ async function ask(client: Client): Promise<Report> {
   }
 }
 
-function troublesIn(readiness: unknown): string[] {
-  const { status, troubles = [] } = (readiness ?? {}) as { status?: string; troubles?: string[] }
-  if (status === 'ok' || status === 'degraded') return troubles
+function conditionsOfReadiness(body: unknown): Condition[] {
+  const readiness = (body ?? {}) as ReportedConditions & { status?: string }
+  if (readiness.status === 'ok' || readiness.status === 'degraded') return conditionsIn(readiness)
   throw new CommandFailure('it is a web server, but no agent')
 }
 
-/** An agent tells its own troubles to everybody, also if it is older or the token is not an admin's. */
-async function onlyTroubles(troubles: string[], refusal?: CommandFailure): Promise<Report> {
-  const { judgeTrouble } = await import('../../features/doctor/rules/troubles.ts')
+/** An agent shows its own conditions to everybody, also if it is older or the token is not an admin's. */
+async function onlyConditions(conditions: Condition[], refusal?: CommandFailure): Promise<Report> {
+  const { judgeCondition } = await import('../../features/doctor/rules/conditions.ts')
   const unexamined: Finding | undefined = refusal && {
     cause: 'not-examined',
     severity: 'problem',
@@ -75,8 +79,8 @@ async function onlyTroubles(troubles: string[], refusal?: CommandFailure): Promi
     todo: "Run the doctor as root on a node, or with an admin's --token. An agent of an earlier release has none.",
   }
   return {
-    scope: 'Only the troubles that this agent tells everybody have been examined.',
-    findings: troubles.map((each) => judgeTrouble('The agent', each)).concat(unexamined ?? []),
+    scope: 'Only the public conditions of this agent have been examined.',
+    findings: conditions.map((each) => judgeCondition('The agent', each)).concat(unexamined ?? []),
   }
 }
 

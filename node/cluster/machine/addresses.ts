@@ -4,9 +4,11 @@
  * A node has two addresses. Tasks listen on `bind`, and this machine connects to them there. Other machines connect to
  * `advertised`. The two differ only if `--advertise` is a name, or an address that a NAT forwards to this machine.
  */
+
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
-import type { Condition } from '../../../protocol/records/condition.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { Chore } from '../../base/chore.ts'
 import { within } from '../../base/within.ts'
 import { isLoopback } from '../../http/auth.ts'
@@ -88,12 +90,12 @@ export class MachineAddresses extends Chore {
   conditions(): Condition[] {
     if (this.#isGone)
       return [
-        { code: 'address-gone', message: `its address ${this.#bind} is no longer on the machine` },
+        raise(nodeConditions.addressGone, `its address ${this.#bind} is no longer on the machine`),
       ]
     const isStranded = this.#listen === '0.0.0.0' && this.#bind === loopback.address
     if (!isStranded || rankAddresses(this.#all, true).every(isVirtual)) return []
     const message = 'it listens only on IPv4, and the machine has only IPv6 addresses'
-    return [{ code: 'address-family', message }]
+    return [raise(nodeConditions.addressFamily, message)]
   }
 
   async look(): Promise<void> {

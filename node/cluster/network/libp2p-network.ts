@@ -1,4 +1,5 @@
 /** The agent's network on libp2p: creates its parts, and starts and stops them in order. */
+
 import type { Duplex } from 'node:stream'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import type { Connection, MultiaddrConnection, PrivateKey, Stream } from '@libp2p/interface'
@@ -6,6 +7,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { type GossipMesh, sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
+import type { Condition } from '../../../protocol/records/condition.ts'
 import { networkLimits, peerLimits } from '../../base/limits.ts'
 import { ServiceIndex } from './dht.ts'
 import { DuplicateAgents } from './duplicate-agents.ts'
@@ -191,13 +193,10 @@ class Libp2pNetwork implements Network {
     await this.#parts?.join.firstRound
   }
 
-  troubles(): readonly string[] {
-    if (this.#parts?.links.count !== 0) return []
-    return this.#joins.troubles(this.#init.handlers.stoppedAddresses?.())
-  }
-
-  refused(): readonly string[] {
-    return this.#strangers.refused()
+  conditions(): readonly Condition[] {
+    const isAlone = this.#parts?.links.count === 0
+    const joins = isAlone ? this.#joins.conditions(this.#init.handlers.stoppedAddresses?.()) : []
+    return [...joins, ...this.#strangers.conditions()]
   }
 
   async knock(member: MemberId): Promise<boolean> {

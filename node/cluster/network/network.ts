@@ -2,10 +2,12 @@
  * What the agent needs of a network. Member ids are libp2p PeerIds in text form. Messages may be lost, and the
  * protocol repairs that.
  */
+
 import type { Duplex } from 'node:stream'
 import type { MultiaddrConnection, PrivateKey } from '@libp2p/interface'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { GossipMesh } from '../../../protocol/membership/gossip-mesh.ts'
+import type { Condition } from '../../../protocol/records/condition.ts'
 import type { NetworkCounters } from './wire/counters.ts'
 
 export interface NetworkInit {
@@ -60,12 +62,8 @@ export interface Network {
   takeRejections(): string[]
   /** Resolves when somebody is linked, or nobody has answered. A reachable duplicate has been reported by then. */
   joinAttempted(): Promise<void>
-  /** Which addresses cannot be joined while this agent is linked to nobody, for a person. */
-  troubles(): readonly string[]
-  /**
-   * Which agents are refused now, for a person. It must not become part of a record, or strangers could cause writes.
-   */
-  refused(): readonly string[]
+  /** Reports the addresses that a lone agent cannot join, and the agents that it refuses. */
+  conditions(): readonly Condition[]
   /** Whether the member's machine accepts connections where its agent listens. Never rejects. */
   knock(member: MemberId): Promise<boolean>
   /** Announces this node in the DHT as a provider of the service, until `withdraw`. */

@@ -3,7 +3,10 @@
  * its slots and its stewardships, though it can do nothing for them. So the core is paused until the disk answers, and
  * the others take the node for down, as they do with a frozen process.
  */
+
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { Chore } from '../../base/chore.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Journal } from './journal.ts'
@@ -57,8 +60,7 @@ export class DiskWatch extends Chore {
   }
 }
 
-/** The command `doctor` knows a hung disk by this text. */
-export const hungDisk =
+const hungDisk =
   'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
 
 const unwrittenDisk =
@@ -68,19 +70,18 @@ const unwrittenDisk =
 const spentReserve =
   'the disk is full: this agent has used its reserve to start, and will soon refuse changes'
 
-/** What the node's record and `/readyz` both say of the disk. */
-export function storageTroubles(
+const refusingDisk =
+  'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only'
+
+export function storageConditions(
   { journal, setAside }: { readonly journal: Journal; readonly setAside: SetAside },
   view: ClusterView | undefined,
-): string[] {
+): Condition[] {
   // To look for a damaged journal might block the agent.
-  if (journal.isHung) return [hungDisk]
-  if (journal.isUnwritten) return [unwrittenDisk]
-  const refusal = view?.counts().storageFailed
-    ? [
-        'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only',
-      ]
-    : []
-  if (refusal.length === 0 && journal.reserve.isSpent) refusal.push(spentReserve)
-  return [...refusal, ...journal.troubles(), ...setAside.troubles(view)]
+  if (journal.isHung) return [raise(nodeConditions.diskHung, hungDisk)]
+  if (journal.isUnwritten) return [raise(nodeConditions.diskFull, unwrittenDisk)]
+  const others = [...journal.conditions(), ...setAside.conditions(view)]
+  if (view?.counts().storageFailed) return [raise(nodeConditions.diskFull, refusingDisk), ...others]
+  if (journal.reserve.isSpent) return [raise(nodeConditions.diskFull, spentReserve), ...others]
+  return others
 }

@@ -10,10 +10,13 @@
  * The journal remembers its values, which are objects that the core holds anyway. So it writes itself anew if its files
  * are lost while the agent runs.
  */
+
 import { existsSync } from 'node:fs'
 import { rm, utimes, writeFile } from 'node:fs/promises'
 import type { Value } from '../../../protocol/base/value.ts'
 import type { StoreWrite } from '../../../protocol/contract/effect.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import {
   batchOperationsMax,
   type Checked,
@@ -54,7 +57,6 @@ export interface JournalListener {
 }
 
 const reopenMs = 500
-const directoryLost = 'the data directory was deleted or replaced'
 /**
  * A short job costs each agent some ten writes of what others tell of it. An fsync takes 1 to 10 ms, and whatever is
  * urgent would wait for it.
@@ -76,6 +78,12 @@ export async function openJournal(
   const checked = await openChecked(directory, salvage, hasRun)
   await writeFile(pidFile(directory), `${process.pid}\n`).catch(() => undefined)
   return new Journal(directory, checked, reserve)
+}
+
+class DirectoryLost extends StoreFailure {
+  constructor() {
+    super('io', 'the data directory was deleted or replaced')
+  }
 }
 
 export class Journal implements Store {
@@ -132,12 +140,15 @@ export class Journal implements Store {
   }
 
   /** A disk that has lost data once may do it again, so this is told until somebody has looked. */
-  troubles(): string[] {
-    if (this.#failure?.message === directoryLost)
-      return [`${directoryLost}: put it back, or drain this node and let it join anew`]
+  conditions(): Condition[] {
+    if (this.#failure instanceof DirectoryLost) {
+      const message = `${this.#failure.message}: put it back, or drain this node and let it join anew`
+      return [raise(nodeConditions.dataLost, message)]
+    }
     const aside = damagedJournal(this.#directory)
     if (!existsSync(aside)) return []
-    return [`its journal was damaged and has been rebuilt: check the disk, then remove ${aside}`]
+    const message = `its journal was damaged and has been rebuilt: check the disk, then remove ${aside}`
+    return [raise(nodeConditions.journalRebuilt, message)]
   }
 
   async *entries(): AsyncIterable<{ key: string; value: Value }> {
@@ -249,7 +260,7 @@ export class Journal implements Store {
     const isEarly = !this.#isClosed && performance.now() - this.#failedAt < reopenMs
     if (this.#failure && isEarly) throw this.#failure
     // A new journal does not belong into a directory that is another's now, or onto the disk under a mount point.
-    if (inodeOf(this.#directory) !== this.#inode) throw new StoreFailure('io', directoryLost)
+    if (inodeOf(this.#directory) !== this.#inode) throw new DirectoryLost()
     this.#loss ??= await this.#reopen()
     if (this.#loss !== undefined) await this.#rewrite(this.#loss)
     this.#failure = undefined

@@ -2,9 +2,12 @@
  * Remembers across restarts which records the core has crashed over, and decides which are set aside (see
  * protocol/replication/set-aside.ts). One crash may have another cause, so it takes two within an hour.
  */
+
 import { join } from 'node:path'
 import { boolean, type Infer, list, natural, object, text } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { type Suspect, suspectsOf } from '../../../protocol/replication/set-aside.ts'
 import { readNote, writeNote } from '../../base/json/note-file.ts'
 import { agentLimits } from '../../base/limits.ts'
@@ -59,11 +62,12 @@ export class SetAside {
     return this.records.flatMap(({ key, dot }) => (view?.newestDot(key) === dot ? key : []))
   }
 
-  troubles(view: ClusterView | undefined): string[] {
+  conditions(view: ClusterView | undefined): Condition[] {
     const held = this.keysIn(view)
     if (held.length === 0) return []
     const advice = `change or delete that, or remove ${this.#file} and restart the agent to try again`
-    return [`the agent has crashed twice over ${named(held)}, and has set that aside: ${advice}`]
+    const message = `the agent has crashed twice over ${named(held)}, and has set that aside: ${advice}`
+    return [raise(nodeConditions.setAside, message)]
   }
 }
 

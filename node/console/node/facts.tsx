@@ -9,7 +9,7 @@ import { Labels } from './labels.tsx'
 const runtimes = { process: 'processes', docker: 'Docker containers' }
 
 export function Facts({ node }: { node: Node }) {
-  const { id, address, version, clockAheadMs, troubles } = node
+  const { id, address, version, clockAheadMs, conditions = [] } = node
   const runs = node.runtimes.map((runtime) => runtimes[runtime]).join(' and ')
   return (
     <Section title="About it">
@@ -30,12 +30,14 @@ export function Facts({ node }: { node: Node }) {
         <dd>{version === '' ? 'not known yet' : versionInWords(node)}</dd>
         <dt>Id</dt>
         <dd class="mono">{id}</dd>
-        {troubles.length > 0 && (
+        {conditions.length > 0 && (
           <>
-            <dt>Troubles</dt>
+            <dt>Conditions</dt>
             <dd>
-              {troubles.map((trouble) => (
-                <p key={trouble}>{trouble}</p>
+              {conditions.map(({ code, message, remedy }) => (
+                <p key={message}>
+                  <span class="mono">{code}</span>: {message}. <span class="quiet">{remedy}</span>
+                </p>
               ))}
             </dd>
           </>

@@ -1,5 +1,8 @@
 /** Names the live nodes that still have format 1. They and this node cannot place work on each other. */
+
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { named } from '../../base/named.ts'
 import { hasFormat1 } from './format-1.ts'
 
@@ -9,7 +12,7 @@ const freshMs = 2000
 export class MixedFormats {
   #found: { readonly at: number; readonly names: readonly string[] } | undefined
 
-  troubles(view: ClusterView | undefined): string[] {
+  conditions(view: ClusterView | undefined): Condition[] {
     if (view === undefined) return []
     const at = performance.now()
     if (this.#found === undefined || at - this.#found.at >= freshMs) {
@@ -21,9 +24,9 @@ export class MixedFormats {
       this.#found = { at, names: names.sort() }
     }
     if (this.#found.names.length === 0) return []
-    return [
+    const message =
       `the cluster mixes formats: format 1 still runs on ${named([...this.#found.names])}. Tasks go on, but old and ` +
-        'new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now',
-    ]
+      'new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now'
+    return [raise(nodeConditions.mixedFormats, message)]
   }
 }

@@ -2,10 +2,13 @@
  * Finds the records of the journal that this release cannot read. They stay in the journal, but count as absent, so
  * the agent names them in its log and has a trouble for as long as they are the newest of their keys.
  */
+
 import { check, type Issue } from '../../../protocol/base/schema.ts'
 import type { StoreWrite } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { recordKeyIn } from '../../../protocol/replication/journaled-records.ts'
 import { dotName, type ReplicaRecord } from '../../../protocol/replication/store/record.ts'
 import { recordSchema } from '../../../protocol/replication/store/record-schema.ts'
@@ -36,20 +39,21 @@ export class UnreadableRecords {
     if (more > 0) logger.warn({ code, more }, 'more stored records cannot be read')
   }
 
-  troubles(view: Pick<ClusterView, 'newestDot'> | undefined): string[] {
+  conditions(view: Pick<ClusterView, 'newestDot'> | undefined): Condition[] {
     const keys = this.found
       .filter(({ key, dot }) => view !== undefined && view.newestDot(key) === dot)
       .filter(({ key, dot }) => dot === undefined || !isExpectedOfLaterReleases(key))
       .map(({ key }) => key)
     if (keys.length === 0) return []
-    // Everybody can read the troubles of a node, and keys have the names of jobs and secrets in them.
+    // Everybody can read the conditions of a node, and keys have the names of jobs and secrets in them.
     const ofKinds = [...new Set(keys.map((key) => key.split('/', 1)[0]!.slice(0, 64)))]
     const what = `${keys.length} of the kind ${named(ofKinds)}`
-    return [`stored records cannot be read and count as absent: ${what}; the log says which`]
+    const message = `stored records cannot be read and count as absent: ${what}; the log says which`
+    return [raise(nodeConditions.unreadableRecords, message)]
   }
 }
 
-/** A record of an unknown kind harms nothing here, and a job with unknown fields has its own trouble. */
+/** A record of an unknown kind harms nothing here, and a job with unknown fields has its own condition. */
 function isExpectedOfLaterReleases(key: string): boolean {
   return kindOf(key) === undefined || kinds.spec.isKindOf(key)
 }

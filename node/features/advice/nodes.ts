@@ -1,7 +1,7 @@
 /** Nodes that are a risk for what runs there: in trouble, too busy, with a wrong clock, or gone again and again. */
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Node } from '../../api/nodes.ts'
 import type { Use } from '../../api/usage.ts'
-import { clockTrouble } from '../../base/clock-trouble.ts'
 import type { Advice, Observed } from './advice.ts'
 
 /** A machine that is fuller slows down, or ends tasks to get memory. */
@@ -13,7 +13,7 @@ export function adviseOnNodes({ nodes, uses, lapses }: Observed): Advice[] {
   return nodes
     .filter(({ state }) => state === 'alive' || state === 'suspect')
     .flatMap((node) => [
-      ...adviseOnTroubles(node),
+      ...adviseOnConditions(node),
       ...adviseOnHeat(node, usesOf.get(node.name) ?? []),
       ...adviseOnClock(node),
       ...adviseOnLapses(node, lapses.get(node.name) ?? 0),
@@ -21,14 +21,14 @@ export function adviseOnNodes({ nodes, uses, lapses }: Observed): Advice[] {
 }
 
 /** What its agent complains of, such as a full disk or an engine that does not answer. */
-function adviseOnTroubles({ name, troubles, clockAheadMs }: Node): Advice[] {
-  const others = troubles.filter((trouble) => trouble !== clockTrouble(clockAheadMs ?? 0))
-  return others.map((trouble) => ({
+function adviseOnConditions({ name, conditions = [] }: Node): Advice[] {
+  const others = conditions.filter(({ code }) => code !== nodeConditions.clock.code)
+  return others.map(({ message, remedy }) => ({
     kind: 'limited-node',
     node: name,
     say: `${name} can do only a part of its work.`,
-    evidence: `Its agent says: ${trouble}.`,
-    todo: 'Mend that, or drain the node if it takes long.',
+    evidence: `Its agent says: ${message}.`,
+    todo: remedy ?? nodeConditions.unknown.remedy,
   }))
 }
 

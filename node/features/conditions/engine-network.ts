@@ -1,8 +1,10 @@
 /** Tells whether the machine still has what the Docker engine has set up for the network of containers. */
+
 import { readFile } from 'node:fs/promises'
-import type { Condition } from '../../../protocol/records/condition.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { run } from '../../base/run.ts'
 import type { EngineBridge } from '../../tasks/runtime/runtime.ts'
+import { conditions } from './conditions.ts'
 
 export class EngineNetwork {
   /** An engine in another network namespace has a bridge that this agent never sees. */
@@ -12,7 +14,7 @@ export class EngineNetwork {
     const devices = await readFile('/proc/net/dev', 'latin1')
     if (!devices.split('\n').some((line) => line.trim().startsWith(`${name}:`))) {
       const message = `the bridge ${name} of the Docker engine is gone, so containers have no network`
-      return this.#hasSeenBridge ? [{ code: 'engine-bridge-missing', message }] : []
+      return this.#hasSeenBridge ? [raise(conditions.engineBridgeMissing, message)] : []
     }
     this.#hasSeenBridge = true
     if (!hasRules) return []
@@ -20,11 +22,11 @@ export class EngineNetwork {
     if (await areRulesMissing()) {
       const message =
         'the firewall rules of the Docker engine are gone, so containers cannot publish ports'
-      found.push({ code: 'engine-rules-missing', message })
+      found.push(raise(conditions.engineRulesMissing, message))
     }
     if ((await readFile('/proc/sys/net/ipv4/ip_forward', 'latin1')).trim() === '0') {
       const message = 'IP forwarding is off, so other machines do not reach its containers'
-      found.push({ code: 'forwarding-off', message })
+      found.push(raise(conditions.forwardingOff, message))
     }
     return found
   }

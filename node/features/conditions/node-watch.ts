@@ -1,19 +1,15 @@
 /** Examines this machine for conditions that harm the tasks of its node. */
+
 import { readFile } from 'node:fs/promises'
-import {
-  areSameConditions,
-  type Condition,
-  conditionsMax,
-} from '../../../protocol/records/condition.ts'
+import { areSameConditions, type Condition, raise } from '../../../protocol/records/condition.ts'
 import { Chore } from '../../base/chore.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
-import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import type { Runtimes } from '../../tasks/runtime/runtimes.ts'
+import { conditions } from './conditions.ts'
 import { EngineNetwork } from './engine-network.ts'
 import { fullShare, reachedFileLimit } from './file-limit.ts'
 
 export interface NodeWatchInit {
-  readonly machine: Pick<MachineAddresses, 'conditions'>
   readonly runtimes: Pick<Runtimes, 'engine' | 'kinds'>
   onChanged(): void
 }
@@ -25,12 +21,12 @@ const engineEveryMs = 30_000
 /** Tables of the kernel. Each has files with the entries in use and their limit, under /proc/sys. */
 const kernelTables = [
   {
-    code: 'machine-file-limit',
+    kind: conditions.machineFileLimit,
     message: 'the machine has reached its limit of open files',
     files: ['fs/file-nr', 'fs/file-max'],
   },
   {
-    code: 'conntrack-full',
+    kind: conditions.conntrackFull,
     message: 'the connection tracking table of the machine is full, so it drops new connections',
     files: ['net/netfilter/nf_conntrack_count', 'net/netfilter/nf_conntrack_max'],
   },
@@ -50,12 +46,7 @@ export class NodeWatch extends Chore {
   }
 
   conditions(): Condition[] {
-    const all = [...this.#init.machine.conditions(), ...this.#ofEngine, ...this.#ofKernel]
-    return all.slice(0, conditionsMax)
-  }
-
-  troubles(): string[] {
-    return this.conditions().map(({ message }) => message)
+    return [...this.#ofEngine, ...this.#ofKernel]
   }
 
   async look(): Promise<void> {
@@ -84,7 +75,7 @@ export class NodeWatch extends Chore {
         : undefined
       this.#ofEngine = bridge === undefined ? [] : await this.#engineNetwork.conditions(bridge)
     } catch {
-      // An engine that does not answer is a trouble of its own.
+      // An engine that does not answer is a condition of its own.
       return
     }
     if (!areSameConditions(before, this.#ofEngine)) onChanged()
@@ -97,16 +88,16 @@ async function ownFileLimit(): Promise<Condition[]> {
     lacksDescriptors,
   )
   const message = 'the agent has reached its limit of open files'
-  return isReached ? [{ code: 'agent-file-limit', message }] : []
+  return isReached ? [raise(conditions.agentFileLimit, message)] : []
 }
 
 async function fullTables(): Promise<Condition[]> {
   const read = async (file: string): Promise<number> =>
     Number.parseInt(await readFile(`/proc/sys/${file}`, 'latin1').catch(() => ''), 10)
   const full: Condition[] = []
-  for (const { code, message, files } of kernelTables) {
+  for (const { kind, message, files } of kernelTables) {
     const [used, limit] = await Promise.all([read(files[0]), read(files[1])])
-    if (limit > 0 && used >= fullShare * limit) full.push({ code, message })
+    if (limit > 0 && used >= fullShare * limit) full.push(raise(kind, message))
   }
   return full
 }

@@ -14,7 +14,9 @@ import type { JobId } from '../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Logger } from '../../base/logger.ts'
 import { spawn } from '../../base/spawn.ts'
 import { version } from '../../base/version.ts'
@@ -40,8 +42,10 @@ export interface NamesInit {
   readonly api: () => string
   readonly ingressPorts?: NameTable['ingressPorts']
   readonly logger: Logger
-  /** Called when the troubles may have changed. */
+  /** Called when the conditions may have changed. */
   readonly onChanged: () => void
+  /** Called with the requests that the proxy has counted. */
+  readonly onTraffic: (traffic: NonNullable<ToAgent['traffic']>) => void
 }
 
 /** The connections that it passes on are outside of the heap. */
@@ -68,8 +72,6 @@ const restFactor = 20
 const acquaintanceMs = 10_000
 
 export class Names {
-  /** It is told what the proxy counts. */
-  onTraffic: ((traffic: NonNullable<ToAgent['traffic']>) => void) | undefined
   readonly #init: NamesInit
   readonly #command: readonly string[]
   #socket: Socket | undefined
@@ -132,7 +134,7 @@ export class Names {
   get lack(): string | undefined {
     if (this.isServing) return undefined
     const { trouble = 'the process that serves them is starting' } = this.#state
-    return this.#lack ?? trouble.replace(`${noAddresses}: `, '')
+    return this.#lack ?? trouble
   }
 
   /** Must be called when something in the cluster has changed. */
@@ -159,15 +161,13 @@ export class Names {
     return address
   }
 
-  troubles(): readonly string[] {
-    const { trouble } = this.#state
+  conditions(): Condition[] {
+    const trouble = this.#trouble()
     const own = trouble === undefined || this.#init.isLocal() ? [] : [trouble]
-    return [...own, ...this.#otherRanges]
-  }
-
-  /** Whether services have other addresses on other nodes, for a person. */
-  get otherRanges(): readonly string[] {
-    return this.#otherRanges
+    return [
+      ...own.map((each) => raise(nodeConditions.noServiceAddresses, each)),
+      ...this.#otherRanges.map((each) => raise(nodeConditions.serviceRanges, each)),
+    ]
   }
 
   /** With `keepsTasks` they still need the names until the next agent comes. */
@@ -176,6 +176,11 @@ export class Names {
     clearTimeout(this.#timer)
     if (!keepsTasks) this.#socket?.write(toLine({ type: 'goodbye' }))
     this.#socket?.end()
+  }
+
+  #trouble(): string | undefined {
+    const { trouble, isServing } = this.#state
+    return trouble === undefined || isServing ? trouble : `${noAddresses}: ${trouble}`
   }
 
   #tell(): void {
@@ -194,7 +199,6 @@ export class Names {
   #compareRanges({ nodes }: NameTable): void {
     const found = otherRanges(nodes, this.#init.range)
     if (isDeepStrictEqual(found, this.#otherRanges)) return
-    for (const trouble of found) this.#init.logger.warn(trouble)
     this.#otherRanges = found
     this.#init.onChanged()
   }
@@ -249,12 +253,13 @@ export class Names {
   }
 
   #note({ traffic, ...state }: ToAgent): void {
-    if (traffic !== undefined) this.onTraffic?.(traffic)
+    if (traffic !== undefined) this.#init.onTraffic(traffic)
     const isNews = state.trouble !== this.#state.trouble
     this.#state = state
     this.#answered.resolve()
     if (!isNews) return
-    if (state.trouble !== undefined) this.#init.logger.warn(state.trouble)
+    // Otherwise it is a condition, which is logged as such.
+    if (state.trouble !== undefined && this.#init.isLocal()) this.#init.logger.warn(this.#trouble())
     this.#init.onChanged()
   }
 
@@ -291,12 +296,12 @@ export class Names {
       await pause(performance.now() < until ? lookMs : slowLookMs, undefined, { ref: false })
     }
     if (this.#isClosed) return undefined
-    const trouble = `${noAddresses}: ${complaint || 'the process that serves them has ended at once'}`
+    const trouble = complaint || 'the process that serves them has ended at once'
     // An agent of root in a container may not, and then that is how it is meant to be.
     this.#isForbidden = forbidden.test(trouble)
     if (this.#isForbidden) {
       this.#lack = complaint
-      this.#init.logger.info(trouble)
+      this.#init.logger.info(`${noAddresses}: ${trouble}`)
     }
     this.#note({ isServing: false, ...(!this.#isForbidden && { trouble }) })
     return undefined

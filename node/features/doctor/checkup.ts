@@ -1,4 +1,5 @@
 /** An agent examines its own machine, and knocks at other nodes. It measures, and judges nothing. */
+
 import { Resolver } from 'node:dns/promises'
 import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
@@ -7,12 +8,19 @@ import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
 import { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { type Condition, conditionOf } from '../../../protocol/records/condition.ts'
 import type { Backend } from '../../api/backend.ts'
+import { conditionsOfNode, messagesOf } from '../../base/conditions.ts'
 import { knock, knockAtAgent } from '../../cluster/network/knock.ts'
 import { isLoopback } from '../../http/auth.ts'
 import { usualPorts } from '../../tasks/runtime/ports.ts'
 import { runningTasks } from '../../tasks/usage/own-usage.ts'
 import type { IngressSettings } from '../ingress/settings.ts'
-import { type Checkup, examinedMax, type Knock, tasksToldMax } from './rules/facts.ts'
+import {
+  type Checkup,
+  checkupConditionsMax,
+  examinedMax,
+  type Knock,
+  tasksToldMax,
+} from './rules/facts.ts'
 
 export interface OwnSettings {
   readonly ports: readonly [number, number] | undefined
@@ -36,16 +44,17 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
       : askDns(new AddressRange(settings.serviceCidr).resolver),
     readOutgoingPorts(taskPorts),
   ])
+  const conditions = backend.conditions('admin').slice(0, checkupConditionsMax)
   const apartMs = view.apartMs()
   return {
-    troubles: [...backend.troubles(), ...(backend.failingOutlets?.() ?? [])],
-    conditions: backend.conditions?.() ?? [],
+    troubles: messagesOf(conditions),
+    conditions,
     tasks: tasksWithConditions(view),
     digest: view.digest(),
     apartMs: Number.isFinite(apartMs) ? Math.max(0, Math.round(apartMs)) : null,
     upMs: Math.round(performance.now()),
     config: { ...backend.config },
-    hasItsAddress: hasAddress(view.node(view.self)?.body, backend.conditions?.()),
+    hasItsAddress: hasAddress(view.node(view.self)?.body, conditions),
     taskPorts: [...taskPorts],
     ...(outgoingPorts && { outgoingPorts }),
     ...(settings.names === 'auto' && servicePathReason && { namesLack: servicePathReason }),
@@ -59,7 +68,7 @@ export async function checkUp(backend: Backend, settings: OwnSettings): Promise<
  * cluster those that are examined knock at each other.
  */
 export function byUrgency(view: ClusterView): NodeView[] {
-  const isWell = ({ state, body }: NodeView) => state === 'alive' && !body?.troubles
+  const isWell = (node: NodeView) => node.state === 'alive' && conditionsOfNode(node).length === 0
   const members = view.nodes().filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
   return members.sort((a, b) => Number(isWell(a)) - Number(isWell(b)))
 }
@@ -110,7 +119,7 @@ function tasksWithConditions(view: ClusterView): NonNullable<Checkup['tasks']> {
 }
 
 /** A name is not looked for. */
-function hasAddress(node: NodeView['body'], conditions: readonly Condition[] | undefined): boolean {
+function hasAddress(node: NodeView['body'], conditions: readonly Condition[]): boolean {
   if (node === undefined || !isIP(node.host) || isLoopback(node.host)) return true
   return node.bindHost === undefined && conditionOf({ conditions }, 'address-gone') === undefined
 }

@@ -1,5 +1,8 @@
 /** The agent's side of its ingress. It reads the routing table, and tells its processes of each change. */
+
 import { isDeepStrictEqual } from 'node:util'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Backend } from '../../api/backend.ts'
 import type { Logger } from '../../base/logger.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
@@ -18,8 +21,6 @@ export interface IngressInit extends Pick<WorkersInit, 'onTraffic'> {
   readonly logger: Logger
   /** Tasks go on when the agent stops, and so does the ingress for a while. */
   readonly keepsTasks: boolean
-  /** Resolves when the view is there. */
-  readonly begun: Promise<void>
 }
 
 /** Changes come in groups. To read the table takes at most a tenth of the time. */
@@ -58,15 +59,14 @@ export class Ingress {
   /** Rejects with an AgentError if the ingress cannot have its addresses. */
   async open(): Promise<void> {
     await this.#workers.open()
-    void this.#init.begun.then(() => this.#start())
   }
 
   /** Only the first one is told. The log has all. */
-  troubles(): readonly string[] {
+  conditions(): Condition[] {
     return this.#workers
       .troubles()
       .slice(0, 1)
-      .map((trouble) => `the ingress: ${trouble}`)
+      .map((trouble) => raise(nodeConditions.ingress, `the ingress: ${trouble}`))
   }
 
   /** Resolves when the processes have ended, unless they are to go on until the next agent comes. */
@@ -77,7 +77,8 @@ export class Ingress {
     await this.#workers.close(this.#init.keepsTasks)
   }
 
-  #start(): void {
+  /** The view must be there. */
+  start(): void {
     if (this.#closed.signal.aborted) return
     const { backend } = this.#init
     if (this.#workers.hasPredecessors) this.#knowsOthersBy = performance.now() + acquaintanceMs

@@ -81,6 +81,7 @@ export const answerSchema = union('type', {
       advice: sentence,
       isFinal: boolean(),
       isRevoked: optional(boolean()),
+      lacksCertificate: optional(boolean()),
       ...signed,
     },
     open,

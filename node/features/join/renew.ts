@@ -36,5 +36,9 @@ function decide(init: JudgeInit, request: MemberRequest | undefined, binding: Ui
       roster: roster.toHandOver(view),
     } as const
   const { reason, advice } = refusals[standing]
-  return { ...refused(reason, advice), isRevoked: standing === 'revoked' }
+  return {
+    ...refused(reason, advice),
+    isRevoked: standing === 'revoked',
+    lacksCertificate: standing === 'uncertified',
+  }
 }

@@ -20,7 +20,8 @@ export class ConditionFigures {
   }
 
   fill(node: string, conditions: readonly Condition[], uses: readonly TaskUse[]): void {
-    this.#ofNode.fill(conditions.map(({ code }) => ({ node, code })))
+    const codes = new Set(conditions.map(({ code }) => code))
+    this.#ofNode.fill([...codes].map((code) => ({ node, code })))
     this.#ofTasks.fill(
       uses.flatMap((use) =>
         (use.task.conditions ?? []).map(({ code }) => ({ ...labelsOfUse({ ...use, node }), code })),

@@ -1,6 +1,8 @@
 /** The figures that have labels for each job, task or node. They are computed only when somebody asks for them. */
+
 import type { Registry } from 'prom-client'
 import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+import { conditionsOfNode } from '../../base/conditions.ts'
 import { metricLimits } from '../../base/limits.ts'
 import { runningTasks, type TaskUse } from '../../tasks/usage/own-usage.ts'
 import { ConditionFigures } from './condition-figures.ts'
@@ -72,7 +74,7 @@ export class Families {
     this.#uses.fill(uses.map((use) => ({ ...use, node })))
     this.#node.fill(self === undefined ? [] : [self])
     this.#nodesDown.fill(down.slice(0, metricLimits.nodesDown))
-    this.#conditions.fill(node, self?.body?.conditions ?? [], uses)
+    this.#conditions.fill(node, self === undefined ? [] : conditionsOfNode(self), uses)
     this.#leftOut.fill([
       { what: 'jobs', amount: Math.max(0, jobs.length - metricLimits.jobs) },
       { what: 'tasks', amount: Math.max(0, runningTasks(view).length - metricLimits.tasks) },

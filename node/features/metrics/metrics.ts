@@ -6,7 +6,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Notification } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
+import type { Metric } from '../../api/feature.ts'
 import { metricLimits } from '../../base/limits.ts'
 import { version } from '../../base/version.ts'
 import type { Driver } from '../../cluster/driver.ts'
@@ -18,10 +18,8 @@ import {
   runningTasks,
   type TaskUse,
 } from '../../tasks/usage/own-usage.ts'
-import type { Outlet } from '../exporters/send/tally.ts'
 import { EventLoopLag } from './event-loop.ts'
 import { Families } from './families.ts'
-import { quotaRatios } from './job-figures.ts'
 
 export interface MetricSources {
   readonly driver: Driver
@@ -31,7 +29,7 @@ export interface MetricSources {
   view(): ClusterView
 }
 
-type Samples = () => number | { readonly [label: string]: number }
+type Samples = Metric['read']
 
 /** The usual 10 ms wake the process a hundred times a second, which was half of the CPU time of an idle agent. */
 const lagPeriodMs = 1000
@@ -40,7 +38,6 @@ const neverMs = 2 ** 31 - 1
 export class Metrics {
   readonly #registry = new Registry()
   readonly #notifications: Counter
-  readonly #preemptions: Counter
   readonly #sources: MetricSources
   readonly #families: Families
   readonly #lag: EventLoopLag
@@ -54,11 +51,6 @@ export class Metrics {
       labelNames: ['type'],
       registers: [this.#registry],
     })
-    this.#preemptions = new Counter({
-      name: 'starling_preemptions_total',
-      help: 'Instances that this node has stopped to make room for others',
-      registers: [this.#registry],
-    })
     this.#sources = sources
     this.#families = new Families(this.#registry)
     this.#addDriver(sources)
@@ -68,8 +60,6 @@ export class Metrics {
 
   count(notification: Notification): void {
     this.#notifications.inc({ type: notification.type })
-    if (notification.type !== 'allocation-changed' || !isPreemption(notification)) return
-    if (notification.member === this.#sources.view().self) this.#preemptions.inc()
   }
 
   /** What the tasks of this node do is counted from now on. The view has to know already what the journal has told. */
@@ -94,16 +84,12 @@ export class Metrics {
     return await this.#registry.metrics()
   }
 
-  /** An agent without outlets has none of these figures. */
-  addOutlets(outlets: readonly Outlet[]): void {
-    const each = (read: (outlet: Outlet) => number) => () =>
-      Object.fromEntries(outlets.map((outlet) => [outlet.tally.name, read(outlet)]))
-    const [sent, dropped] = [each(({ tally }) => tally.sent), each(({ tally }) => tally.dropped)]
-    const [waiting, failures] = [each((of) => of.waiting), each(({ tally }) => tally.failures)]
-    this.#total('outlet_sent', 'Events, lines or spans that a receiver has taken', sent, 'outlet')
-    this.#total('outlet_dropped', 'Those that were given up', dropped, 'outlet')
-    this.#gauge('outlet_waiting', 'Those that this agent holds', waiting, 'outlet')
-    this.#gauge('outlet_failures', 'Attempts that have failed in a row', failures, 'outlet')
+  /** Registers the metrics of features. */
+  add(metrics: readonly Metric[]): void {
+    for (const { type, name, help, read, label } of metrics) {
+      if (type === 'counter') this.#total(name, help, read, label)
+      else this.#gauge(name, help, read, label)
+    }
   }
 
   #addDriver({ driver, journal }: MetricSources): void {
@@ -146,8 +132,6 @@ export class Metrics {
     this.#gauge('tombstones', 'Tombstones among the records', () => counts().tombstones)
     this.#gauge('jobs', 'Jobs in the cluster', () => counts().jobs)
     this.#gauge('allocations', 'On this node', () => allocationsByState(view()), 'state')
-    const quotas = () => quotaRatios(view())
-    this.#gauge('quota_used_ratio', 'How full the fullest limit of a folder is', quotas, 'folder')
     this.#total('rejections', 'Messages refused', () => counts().rejections, 'reason')
     this.#gauge('storage_failed', '1 while the disk refuses writes or hangs', () =>
       counts().storageFailed || journal.isHung ? 1 : 0,

@@ -25,6 +25,8 @@ export class NodeScaler extends Chore {
   readonly config: PoolsFile
   /** The newest comes last. */
   readonly steps: TakenStep[] = []
+  /** Counts the failed steps since the agent started. */
+  failures = 0
   readonly #backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready'>
   readonly #logger: Pick<Logger, 'info' | 'warn'>
   readonly #keeper: PoolKeeper
@@ -44,10 +46,9 @@ export class NodeScaler extends Chore {
   }
 
   /** A step that is still needed is tried again long before its failure is out of date. */
-  troubles(): string[] {
+  isFailing(): boolean {
     const last = this.steps.at(-1)
-    const isFailing = last?.failure && this.#backend.view().time() - last.at < failureShownMs
-    return isFailing ? ['the hook of --pools fails: `starling pools` at this agent says why'] : []
+    return last?.failure !== undefined && this.#backend.view().time() - last.at < failureShownMs
   }
 
   /** A plan looks at all jobs, so that of a quiet cluster is kept. */
@@ -74,6 +75,7 @@ export class NodeScaler extends Chore {
       else this.#logger.warn(`${text}, and that has failed: ${failure}`)
     }
     if (failure === undefined) return
+    this.failures++
     for (const back of this.#keeper.onFailed(step, performance.now())) await this.#perform(back)
   }
 

@@ -3,8 +3,11 @@
  * rotation names a key that it lacks, and when an agent has turned it away. In the second case the answer also tells it
  * why, if it is no member.
  */
+
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, type ConditionKind, raise } from '../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Logger } from '../../base/logger.ts'
 import { printable } from '../../base/printable.ts'
 import { type Handover, parseHandover } from '../../cluster/identity/handover.ts'
@@ -37,15 +40,17 @@ export class Renewal {
   #isAsking = false
   #questions = 0
   #notBefore = 0
-  #refusal: string | undefined
+  #refusal: { readonly why: string; readonly condition: Condition } | undefined
 
   constructor(init: RenewalInit) {
     this.#init = init
   }
 
-  troubles(): readonly string[] {
+  conditions(): Condition[] {
     const isAlone = this.#init.network.counters().links === 0
-    return this.#refusal !== undefined && (isAlone || this.#lacksKey()) ? [this.#refusal] : []
+    return this.#refusal !== undefined && (isAlone || this.#lacksKey())
+      ? [this.#refusal.condition]
+      : []
   }
 
   /** Lets the next question be asked at once. */
@@ -68,7 +73,7 @@ export class Renewal {
       // The join loop reports the other agents that give no answer.
       if (!holders.includes(source)) return
       const { reason, advice } = joinProblem(error)
-      this.#report(source, `${reason}; ${advice}`)
+      this.#report(source, `${reason}; ${advice}`, nodeConditions.cannotJoin)
     })
     this.#isAsking = false
     this.#notBefore = performance.now() + backOffMs(this.#questions++, pauses)
@@ -97,9 +102,11 @@ export class Renewal {
     if (answer.type === 'refused' && answer.isRevoked && isTrusted) return this.#init.onRevoked()
     const newcomer = this.#asNewcomer()
     const last = newcomer === undefined ? answer : await askForKey(agent, newcomer)
-    if (last.type === 'refused') this.#report(agent, `${last.reason}; ${last.advice}`)
-    else if (newcomer !== undefined) await this.#take(last)
-    else this.#report(agent, unknownAgent)
+    if (last.type === 'refused') {
+      const kind = last.lacksCertificate ? nodeConditions.noCertificate : nodeConditions.cannotJoin
+      this.#report(agent, `${last.reason}; ${last.advice}`, kind)
+    } else if (newcomer !== undefined) await this.#take(last)
+    else this.#report(agent, unknownAgent, nodeConditions.noCertificate)
   }
 
   /**
@@ -118,11 +125,14 @@ export class Renewal {
     await this.#init.onHandover(handover)
   }
 
-  #report({ host, port }: HostPort, why: string): void {
-    const isNew = !this.#refusal?.endsWith(printable(why))
-    const aim = this.#lacksKey() ? "get the cluster's new key from" : 'join'
-    this.#refusal = `cannot ${aim} ${host}:${port}: ${printable(why)}`
-    if (isNew) this.#init.logger.warn(`${this.#refusal}. This agent goes on trying`)
+  #report({ host, port }: HostPort, why: string, kind: ConditionKind): void {
+    const isNew = this.#refusal?.why !== why
+    const detail = `${host}:${port}: ${printable(why)}`
+    const condition = this.#lacksKey()
+      ? raise(nodeConditions.keyMissing, `cannot get the cluster's new key from ${detail}`)
+      : raise(kind, `cannot join ${detail}`)
+    this.#refusal = { why, condition }
+    if (isNew) this.#init.logger.warn(`${condition.message}. This agent goes on trying`)
   }
 }
 

@@ -1,4 +1,5 @@
 /** Describes the keys, the lock and the certificates of the cluster for its admins. */
+
 import { limits } from '../../../protocol/base/limits.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import {
@@ -9,17 +10,17 @@ import {
   object,
   optional,
 } from '../../../protocol/base/schema.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { ClusterView, NodeView } from '../../../protocol/contract/view.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { nodeNames } from '../../api/find.ts'
 import { anyText, memberId, whole } from '../../api/shapes.ts'
+import { conditionsOfNode } from '../../base/conditions.ts'
 import { keyName } from '../../cluster/identity/cluster-key.ts'
 import { formerMax } from '../../cluster/identity/keyring.ts'
 import type { DataDirectory } from '../../data/data-directory.ts'
 import { hasRotated } from './key-steps.ts'
 
 type Held = Pick<DataDirectory, 'keyring' | 'roster'>
-
-export const notSaved = "the cluster's key or the list of revoked nodes is not on the disk"
 
 const names = list(anyText, limits.members)
 
@@ -60,12 +61,13 @@ export function keyStatus(view: ClusterView, { keyring, roster }: Held): KeyStat
     ...{ unfinished: namesOf(true), absent: namesOf(false) },
     unsaved: view
       .nodes()
-      .flatMap(({ id, body }) =>
-        !roster.isRevoked(id) && body?.troubles?.some((each) => each.startsWith(notSaved))
-          ? body.name
-          : [],
-      ),
+      .filter((node) => !roster.isRevoked(node.id) && hasUnsavedKey(node))
+      .map(({ id, body }) => body?.name ?? id),
   }
+}
+
+function hasUnsavedKey(node: NodeView): boolean {
+  return conditionsOfNode(node).some(({ code }) => code === nodeConditions.keyUnsaved.code)
 }
 
 export const certificateSchema = object({

@@ -7,7 +7,9 @@
 import { existsSync } from 'node:fs'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Rotation } from '../../../protocol/records/trust.ts'
 import { Chore } from '../../base/chore.ts'
 import type { AgentError } from '../../base/errors.ts'
@@ -23,7 +25,6 @@ import { type Keys, mergedKeys, nextKeys } from './key-steps.ts'
 import { recorded } from './recorded.ts'
 import { Renewal, type RenewalInit } from './renewal.ts'
 import { Repairs } from './repairs.ts'
-import { notSaved } from './status.ts'
 
 export interface TrustInit extends Pick<RenewalInit, 'directory' | 'view' | 'newcomer'> {
   readonly data: string
@@ -49,7 +50,7 @@ export class Trust extends Chore {
   readonly #repairs: Repairs
   #steppedAt = performance.now()
   #seen: Rotation | undefined
-  #unsaved: string | undefined
+  #unsaved: Condition | undefined
   #failure: AgentError | undefined
 
   constructor(init: TrustInit) {
@@ -78,8 +79,8 @@ export class Trust extends Chore {
     return roster.soundKeys(keyring, this.#init.view().time())
   }
 
-  troubles(): readonly string[] {
-    return [...this.#renewal.troubles(), ...(this.#unsaved === undefined ? [] : [this.#unsaved])]
+  conditions(): Condition[] {
+    return [...this.#renewal.conditions(), ...(this.#unsaved === undefined ? [] : [this.#unsaved])]
   }
 
   async look(): Promise<void> {
@@ -172,9 +173,9 @@ export class Trust extends Chore {
   /** An agent with a full disk goes on with what it has in memory, and fetches that again after a restart. */
   async #noteSaved(saving: Promise<unknown>): Promise<void> {
     await saving.catch((error: Error) => {
-      const trouble = `${notSaved}: ${error.message}`
-      if (this.#unsaved === undefined) this.#init.logger.warn(trouble)
-      this.#unsaved = trouble
+      const message = `the cluster's key or the list of revoked nodes is not on the disk: ${error.message}`
+      if (this.#unsaved === undefined) this.#init.logger.warn(message)
+      this.#unsaved = raise(nodeConditions.keyUnsaved, message)
     })
   }
 

@@ -2,8 +2,11 @@
  * Finds the jobs that this agent cannot read, because a later version has written fields into them that it does not
  * know. Their tasks go on, but this agent neither shows nor places them.
  */
+
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 
 /** The search looks at all keys, so it is made only when a record has changed, and at most this often. */
 const freshMs = 5000
@@ -29,11 +32,12 @@ export class UnreadableJobs {
     return this.#found.ids
   }
 
-  troubles(): string[] {
+  conditions(): Condition[] {
     const setAside = this.#setAside()
     const ids = this.ids().filter((id) => !setAside.includes(kinds.spec.key(id)))
     const named = `${ids.slice(0, namedMax).join(', ')}${ids.length > namedMax ? ' and others' : ''}`
     const advice = 'upgrade this node, or take the new fields out'
-    return ids.length === 0 ? [] : [`only a later version can read and place ${named}: ${advice}`]
+    const message = `only a later version can read and place ${named}: ${advice}`
+    return ids.length === 0 ? [] : [raise(nodeConditions.unreadableJobs, message)]
   }
 }

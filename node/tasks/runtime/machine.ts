@@ -1,7 +1,10 @@
 /** The resources of this machine: what it offers to tasks, and what is taken of its disk. */
+
 import { statfs } from 'node:fs/promises'
 import { availableParallelism, totalmem } from 'node:os'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { millicoresPerCore, type Resources } from '../../../protocol/records/job/resources.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { freeBytes } from '../../base/archive/room.ts'
 import { bytesPerMib } from './runtime.ts'
 
@@ -63,13 +66,14 @@ export class DiskUsage {
     return Math.max(0, this.#freeAtFirst - free)
   }
 
-  /** For a person. It names no figure that changes, as all nodes are told of it. */
-  troubles(): string[] {
-    if (this.#hasNoInodes)
-      return ['the disk of its data has hardly an inode left, so tasks cannot start']
+  /** The messages contain no figure that changes, because they are replicated to all nodes. */
+  conditions(): Condition[] {
+    if (this.#hasNoInodes) {
+      const message = 'the disk of its data has hardly an inode left, so tasks cannot start'
+      return [raise(nodeConditions.diskFull, message)]
+    }
     if (!this.#isFull) return []
-    return [
-      'less than 1 GiB is free on the disk of its data, so it takes no files: make room there',
-    ]
+    const message = 'less than 1 GiB is free on the disk of its data, so it accepts no files'
+    return [raise(nodeConditions.diskLow, message)]
   }
 }

@@ -2,9 +2,12 @@
  * Combines the runtimes of this node: each task goes to the one that its spec names. An engine may come and go, and
  * it may answer for the first time long after the agent has started. What it runs of ours is reported then.
  */
+
 import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { Resources } from '../../../protocol/records/job/resources.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { FilesReport } from '../../base/archive/task.ts'
 import { within } from '../../base/within.ts'
 import { wasNotRunning } from './exit.ts'
@@ -147,18 +150,26 @@ export class Runtimes {
     return this.#entries.filter((each) => !each.isObserved).map((each) => each.runtime.kind)
   }
 
-  /** Tells a person why runtimes are missing that should be there, that the disk is full, and what the policy warns of. */
-  troubles(): string[] {
+  /** Reports runtimes that should be available and are not, and the conditions of devices, the disk and the policy. */
+  conditions(): Condition[] {
     const { required = [] } = this.#options
     const isStalled = performance.now() - this.#stalledAt < stalledMs
-    const missing = this.#entries.flatMap(({ runtime, isAvailable, isObserved }) => {
-      if (isAvailable && runtime.kind === 'docker' && isStalled) return stalled
-      if (isAvailable) return runtime.warnings ?? []
-      if (!(isObserved || runtime.hangs || required.includes(runtime.kind))) return []
-      return runtime.trouble() ?? []
+    const ofRuntimes = this.#entries.flatMap(({ runtime, isAvailable, isObserved }) => {
+      const { kind, hangs, warnings = [] } = runtime
+      if (isAvailable && kind === 'docker' && isStalled)
+        return raise(nodeConditions.engineDead, stalled)
+      if (isAvailable) return warnings.map((each) => raise(nodeConditions.limitsUnavailable, each))
+      const trouble = isObserved || hangs || required.includes(kind) ? runtime.trouble() : undefined
+      if (trouble === undefined) return []
+      const { engineDead, processesUnavailable } = nodeConditions
+      return raise(kind === 'docker' ? engineDead : processesUnavailable, trouble)
     })
-    const open = this.#lender?.troubles(this.kinds().includes('process')) ?? []
-    return [...missing, ...open, ...this.#disk.troubles(), ...(this.policy?.warnings() ?? [])]
+    return [
+      ...ofRuntimes,
+      ...(this.#lender?.conditions(this.kinds().includes('process')) ?? []),
+      ...this.#disk.conditions(),
+      ...(this.policy?.conditions() ?? []),
+    ]
   }
 
   async #poll(): Promise<void> {

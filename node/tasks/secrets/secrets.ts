@@ -2,13 +2,16 @@
  * The secrets of the cluster, as this agent uses them. It opens them for the tasks that name them, at the moment when
  * these start. After a change of the cluster's key it seals them again, so that the old key can be dropped.
  */
+
 import type { AllocationId, MemberId } from '../../../protocol/base/id.ts'
 import { remembered } from '../../../protocol/base/remembered.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView, DocumentView, SecretView } from '../../../protocol/contract/view.ts'
 import { secretNotSet } from '../../../protocol/placement/job/documents.ts'
+import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { OwnValues } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import type { Sealed } from '../../../protocol/records/secret.ts'
 import type { Account, AccountTokens } from '../../cluster/identity/account-token.ts'
 import { authorityCertificate } from '../../cluster/identity/authority.ts'
@@ -30,7 +33,6 @@ export interface SecretsInit {
   readonly accounts?: AccountTokens
   readonly view: () => Pick<ClusterView, 'self' | 'nodes' | 'secret' | 'secrets' | 'documents'>
   readonly request: (command: Command) => Promise<Reply>
-  readonly warn: (text: string) => void
 }
 
 export class Secrets {
@@ -39,7 +41,7 @@ export class Secrets {
   readonly #init: SecretsInit
   #timer: NodeJS.Timeout | undefined
   #isSealing = false
-  #troubles: readonly string[] = []
+  #conditions: readonly Condition[] = []
 
   constructor(init: SecretsInit) {
     this.#init = init
@@ -111,19 +113,18 @@ export class Secrets {
   }
 
   /** Which secrets do not open here, and what to do about it. */
-  troubles(): readonly string[] {
-    return this.#troubles
+  conditions(): readonly Condition[] {
+    return this.#conditions
   }
 
-  /** Notes whether all secrets open, and logs what is new. */
+  /** Checks whether all secrets can be decrypted. */
   look(): void {
     const secrets = this.#init.view().secrets()
     const closed = secrets.filter(({ sealed }) => this.sealer.standingOf(sealed) === 'unknown')
     const [first] = closed
     const others = closed.length > 1 ? ` and ${closed.length - 1} more` : ''
-    const troubles = first ? [`secret ${first.name}${others} ${cannotBeOpened(first)}`] : []
-    if (troubles[0] !== undefined && troubles[0] !== this.#troubles[0]) this.#init.warn(troubles[0])
-    this.#troubles = troubles
+    const message = first && `secret ${first.name}${others} ${cannotBeOpened(first)}`
+    this.#conditions = message === undefined ? [] : [raise(nodeConditions.secretClosed, message)]
   }
 
   /** What is refused, because the secret has just changed for instance, is looked at again the next time. */

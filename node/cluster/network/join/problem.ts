@@ -8,6 +8,8 @@ export interface JoinProblem {
   readonly advice: string
   /** Waiting does not help, so the operator is told at once. */
   readonly isLasting: boolean
+  /** What has answered, if it was no agent of this cluster. */
+  readonly stranger?: Stranger
 }
 
 /** Whoever throws this knows already what to tell the operator. */
@@ -62,7 +64,8 @@ export function joinProblem(error: unknown): JoinProblem {
   if (error instanceof JoinFailure) return problem([error.message, error.advice], false)
   const causes = causesOf(error)
   const refusal = causes.find((each) => each instanceof Refusal)
-  if (refusal !== undefined) return problem(ofStranger[refusal.stranger], true)
+  if (refusal !== undefined)
+    return { ...problem(ofStranger[refusal.stranger], true), stranger: refusal.stranger }
   const code = causes.map((each) => (each as { code?: string }).code ?? '').find(isKnown)
   if (code !== undefined) return problem(ofSystem[code]!, false)
   const names = causes.map(({ name }) => name)
@@ -73,12 +76,6 @@ export function joinProblem(error: unknown): JoinProblem {
   // Noise begins once this agent has accepted the other one's key.
   if (names.includes('EncryptionFailedError')) return problem(hungUp, false)
   return problem(['the connection broke off', 'see what the log of the agent there says'], false)
-}
-
-/** Finds the advice for a line of `JoinReport.troubles`, which has only the reason. */
-export function adviceOnJoining(trouble: string): string | undefined {
-  const known = [...Object.values(ofSystem), ...Object.values(ofStranger), hungUp]
-  return known.find(([reason]) => trouble.includes(`: ${reason}, since `))?.[1]
 }
 
 function problem([reason, advice]: readonly [string, string], isLasting: boolean): JoinProblem {

@@ -4,6 +4,9 @@
  *
  * Its memory is limited by the number of given addresses, and by the number of reasons in problem.ts.
  */
+
+import { type Condition, raise } from '../../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { toHostPort } from '../wire/address.ts'
 import { type JoinProblem, portToJoin } from './problem.ts'
 
@@ -12,8 +15,8 @@ export type Report = (level: 'info' | 'warn', text: string) => void
 /** Agents that are started together find each other within this time. */
 const graceMs = 3000
 const reportAgainMs = 600_000
-/** The API has a place for so many beside other troubles. */
-const troublesMax = 4
+/** The API has a place for so many beside other conditions. */
+const addressesMax = 4
 
 interface Attempt {
   /** This agent is linked to nobody. */
@@ -68,29 +71,32 @@ export class JoinReport {
       this.#report('info', `joined ${address} at last`)
   }
 
-  /** One line for each address that was reported, and not too many. One that leads to a `stopped` member is no trouble. */
-  troubles(stopped: readonly string[] = []): string[] {
+  /** One condition for each reported address, up to a limit. An address of a `stopped` node is left out. */
+  conditions(stopped: readonly string[] = []): Condition[] {
     const places = new Set(stopped.map(toHostPort))
     const isStopped = ({ targets, problem }: FailedAddress): boolean =>
       !problem.isLasting && targets.some((target) => places.has(toHostPort(target)))
     const reported = [...this.#failed].filter(
       ([, each]) => each.reported.size > 0 && !isStopped(each),
     )
-    const lines = reported.map(([address, { problem, since }]) => {
+    const all = reported.map(([address, { problem, since }]) => {
+      const { reason, advice } = problem
       const time = new Date(since).toISOString().replace(/\.\d+/, '')
-      return `cannot join ${address}: ${problem.reason}, since ${time}`
+      const remedy = `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`
+      const message = `cannot join ${address}: ${reason}, since ${time}`
+      return raise(nodeConditions.cannotJoin, message, remedy)
     })
-    if (lines.length <= troublesMax) return lines
-    const rest = lines.length - troublesMax + 1
-    return [...lines.slice(0, troublesMax - 1), `cannot join ${rest} more addresses either`]
+    if (all.length <= addressesMax) return all
+    const rest = `cannot join ${all.length - addressesMax + 1} more addresses either`
+    return [...all.slice(0, addressesMax - 1), raise(nodeConditions.cannotJoin, rest)]
   }
 
   async #explain(
     address: string,
-    { reason, advice }: JoinProblem,
+    { reason, advice, stranger }: JoinProblem,
     isAlone: boolean,
   ): Promise<void> {
-    const port = reason.includes('HTTP') ? await portToJoin(address) : undefined
+    const port = stranger === 'http' ? await portToJoin(address) : undefined
     const text =
       port === undefined
         ? `cannot join ${address}: ${reason}; ${advice}`

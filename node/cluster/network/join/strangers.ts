@@ -2,7 +2,10 @@
  * Tells the operator which agents were refused: once for each host and reason, and then rarely. While they go on
  * trying, the API of this agent tells of them, too.
  */
+
 import type { Multiaddr } from '@multiformats/multiaddr'
+import { type Condition, raise } from '../../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { toHostPort } from '../wire/address.ts'
 import type { Stranger } from '../wire/refusal.ts'
 import type { Report } from './report.ts'
@@ -52,14 +55,15 @@ export class StrangerReport {
     this.#refused.delete(hostOf(address) ?? '')
   }
 
-  /** One line, however many there are, since anybody who reaches the port can cause it. */
-  refused(now = Date.now()): string[] {
+  /** One condition, however many are refused, since anybody who reaches the port can cause it. */
+  conditions(now = Date.now()): Condition[] {
     const [first, ...others] = this.#present(now)
     if (first === undefined) return []
     const [host, { since, explanation }] = first
     const more = others.length > 0 ? ' and others' : ''
     const time = new Date(since).toISOString().replace(/\.\d+/, '')
-    return [`an agent from ${host}${more} is refused since ${time}: ${explanation}`]
+    const message = `an agent from ${host}${more} is refused since ${time}: ${explanation}`
+    return [raise(nodeConditions.stranger, message)]
   }
 
   #present(now: number) {

@@ -1,6 +1,8 @@
 /** These rules compare the nodes with each other, and judge the cluster as a whole. */
 
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { entriesOf } from '../../../../protocol/records/policy.ts'
+import { conditionsIn } from '../../../base/conditions.ts'
 import { named } from '../../../base/named.ts'
 import { hasRotated } from '../../trust/key-steps.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
@@ -117,8 +119,9 @@ function namesakes(facts: Facts): Finding[] {
 
 /** An agent that is still trying to join knows nothing of the lock of its cluster. */
 function lock({ isLocked, nodes }: Facts): Finding[] {
-  const troubles = nodes.length === 1 ? (nodes[0]!.checkup?.troubles ?? []) : []
-  if (isLocked !== false || troubles.some((each) => each.startsWith('cannot join '))) return []
+  const joining: string[] = [nodeConditions.cannotJoin.code, nodeConditions.noCertificate.code]
+  const conditions = nodes.length === 1 ? conditionsIn(nodes[0]!.checkup ?? {}) : []
+  if (isLocked !== false || conditions.some(({ code }) => joining.includes(code))) return []
   return [
     warning(
       'unlocked',

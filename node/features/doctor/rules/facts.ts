@@ -15,7 +15,7 @@ import {
 } from '../../../../protocol/base/schema.ts'
 import type { AllocationView, JobView, NodeView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
-import { conditionsSchema } from '../../../../protocol/records/condition.ts'
+import { conditionSchema, conditionsSchema } from '../../../../protocol/records/condition.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../../../protocol/records/trust.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
@@ -25,6 +25,8 @@ import { knockResults } from '../../../cluster/network/knock.ts'
 export const examinedMax = 32
 
 export const tasksToldMax = 32
+
+export const checkupConditionsMax = 64
 
 /** A rule about jobs names at most this many. */
 export const findingsMax = 32
@@ -48,9 +50,9 @@ const knockSchema = object(
 /** What one agent finds on its machine, and from there. */
 export const checkupSchema = object(
   {
-    troubles: list(words, 64),
-    /** Those of the troubles that have codes. */
-    conditions: optional(conditionsSchema),
+    /** The messages of the conditions, for released agents. */
+    troubles: list(words, checkupConditionsMax),
+    conditions: optional(list(conditionSchema, checkupConditionsMax)),
     /** The running tasks of the node that have conditions. */
     tasks: optional(
       list(

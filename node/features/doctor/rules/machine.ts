@@ -1,39 +1,26 @@
 /** These rules judge each living node by what it tells of its own machine. */
+
 import type { Condition } from '../../../../protocol/records/condition.ts'
-import { clockTrouble } from '../../../base/clock-trouble.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
+import { conditionsIn, conditionsOfNode, mergeConditions } from '../../../base/conditions.ts'
 import { judgeCondition, judgeTaskCondition } from './conditions.ts'
 import type { Finding, Patient } from './facts.ts'
 import { forEach, living, problem, type Rule, warning } from './rule.ts'
-import { judgeTrouble } from './troubles.ts'
 
-export const machineRules: readonly Rule[] = [conditions, troubles, tasks, names, portRanges].map(
-  (judge) => forEach(living, judge),
+export const machineRules: readonly Rule[] = [conditions, tasks, names, portRanges].map((judge) =>
+  forEach(living, judge),
 )
 
 /** A new agent waits up to 10 s for the others before it serves names, and a busy machine needs as long again. */
 const namesStartMs = 20_000
 
-function troublesOf({ body, checkup, clockAheadMs }: Patient): string[] {
-  const all = [body?.troubles ?? [], checkup?.troubles ?? [], clockTrouble(clockAheadMs) ?? []]
-  return [...new Set(all.flat())]
-}
-
-/** Each code gives one finding. The checkup is newer than the node's record, so its message counts. */
 function conditions(node: Patient, name: string): Finding[] {
-  const byCode = new Map(conditionsOf(node).map((condition) => [condition.code, condition]))
-  return [...byCode.values()].map((condition) => judgeCondition(name, condition))
+  return conditionsOf(node).map((condition) => judgeCondition(name, condition))
 }
 
-function conditionsOf({ body, checkup }: Patient): Condition[] {
-  return [...(body?.conditions ?? []), ...(checkup?.conditions ?? [])]
-}
-
-/** An agent repeats its conditions among its troubles, for readers that know no codes. Those copies are left out. */
-function troubles(node: Patient, name: string): Finding[] {
-  const copies = new Set(conditionsOf(node).map(({ message }) => message))
-  return troublesOf(node)
-    .filter((trouble) => !copies.has(trouble))
-    .map((trouble) => judgeTrouble(name, trouble))
+/** The checkup is newer than the node's record. */
+function conditionsOf(node: Patient): Condition[] {
+  return mergeConditions(conditionsIn(node.checkup ?? {}), conditionsOfNode(node))
 }
 
 function tasks({ checkup }: Patient, name: string): Finding[] {
@@ -45,9 +32,10 @@ function tasks({ checkup }: Patient, name: string): Finding[] {
 function names(node: Patient, name: string): Finding | undefined {
   if (node.checkup === undefined || node.checkup.upMs < namesStartMs) return undefined
   const { namesLack, dns } = node.checkup
-  if (namesLack !== undefined && !troublesOf(node).some((each) => each.endsWith(namesLack)))
+  const { code } = nodeConditions.noServiceAddresses
+  if (namesLack !== undefined && !conditionsOf(node).some((each) => each.code === code))
     return warning(
-      'no-service-addresses',
+      code,
       `Services have no names and addresses on ${name}: ${namesLack}.`,
       'Run its agent as root on Linux, with ip, nsenter and unshare. Or start it with --service-discovery off.',
     )

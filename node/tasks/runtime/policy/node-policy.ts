@@ -2,6 +2,7 @@
  * The policy of this node, as its own settings have it. The runtimes ask it just before each start, so no record that
  * others write can widen it. It never stops a task: one that an earlier agent has started goes on, with a warning.
  */
+
 import { stat } from 'node:fs/promises'
 import { keysFor } from '../../../../protocol/placement/fit/policy/image-keys.ts'
 import { pathOf } from '../../../../protocol/placement/fit/policy/paths.ts'
@@ -11,6 +12,8 @@ import {
   isIsolating,
   type Wish,
 } from '../../../../protocol/placement/fit/policy/rules.ts'
+import { type Condition, raise } from '../../../../protocol/records/condition.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { entriesOf, type Policy, usual } from '../../../../protocol/records/policy.ts'
 import { Isolation } from '../isolation/isolation.ts'
 import { RuntimeFailure, type TaskRef, taskKey } from '../runtime.ts'
@@ -183,26 +186,29 @@ export class NodePolicy {
   }
 
   /** Says if the machine cannot isolate, and each reason for which running tasks could not start again. */
-  warnings(): string[] {
+  conditions(): Condition[] {
+    const found: Condition[] = []
+    if (this.#trouble !== undefined)
+      found.push(raise(nodeConditions.processesUnavailable, this.#trouble))
+    if (this.#stillPlain.size > 0) {
+      const message =
+        `processes are isolated here, except ${this.#stillPlain.size} from before (the log says which); ` +
+        '`starling restart JOB` isolates them'
+      found.push(raise(nodeConditions.processesUnisolated, message))
+    }
     const groups = [...Map.groupBy(this.#tolerated, ([, refusal]) => refusal)]
-    const warnings = groups.slice(0, warningsMax).map(([refusal, tasks]) => {
-      // Everybody can read the troubles of a node, so they name no job.
+    for (const [refusal, tasks] of groups.slice(0, warningsMax)) {
+      // Everybody can read the conditions of a node, so they name no job.
       const who = tasks.length === 1 ? 'a task goes' : `${tasks.length} tasks go`
-      return `${who} on, but could not start here again (the log says which): ${refusal}`
-    })
+      const message = `${who} on, but could not start here again (the log says which): ${refusal}`
+      found.push(raise(nodeConditions.policyViolated, message))
+    }
     const left = groups.slice(warningsMax).flatMap(([, tasks]) => tasks).length
-    const more = `${left} more of the running tasks could not start here again, by other rules of the policy`
-    const plain =
-      `processes are isolated here, except ${this.#stillPlain.size} from before (the log says which); ` +
-      '`starling restart JOB` isolates them'
-    return [
-      this.#trouble ?? [],
-      this.#stillPlain.size > 0 ? plain : [],
-      warnings,
-      left > 0 ? more : [],
-    ]
-      .flat()
-      .map((text) => text.slice(0, 4096))
+    if (left > 0) {
+      const message = `${left} more of the running tasks could not start here again, by other rules of the policy`
+      found.push(raise(nodeConditions.policyViolated, message))
+    }
+    return found
   }
 }
 

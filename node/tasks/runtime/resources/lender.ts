@@ -1,7 +1,10 @@
 /** Lends GPUs, devices and cores to the tasks of this node, and says what each task gets and what it is kept from. */
+
 import { join } from 'node:path'
+import { type Condition, raise } from '../../../../protocol/records/condition.ts'
 import { ownCores } from '../../../../protocol/records/job/device-amounts.ts'
 import { takenByTask } from '../../../../protocol/records/job/resources.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { type Lent, RuntimeFailure, type TaskRef, type TaskStart, taskKey } from '../runtime.ts'
 import { canFence } from './fence.ts'
 import { machineCores, type Offer, type Unit } from './offer.ts'
@@ -81,16 +84,20 @@ export class Lender {
     })
   }
 
-  troubles(hasProcesses = true): string[] {
+  conditions(hasProcesses = true): Condition[] {
+    const found: Condition[] = []
     const [first] = [...this.#tables.values()].flatMap((table) => table.withdrawn())
-    const all = [
-      first &&
-        `a task still has ${first.unit}, which is no longer offered: \`stop --allocation ${first.holder.allocation}\``,
-      hasProcesses &&
-        !this.#canFence &&
-        'a process can open devices that it was not given: run the agent as root, or with --processes none',
-    ]
-    return all.filter((each) => typeof each === 'string')
+    if (first !== undefined) {
+      const command = `stop --allocation ${first.holder.allocation}`
+      const message = `a task still has ${first.unit}, which is no longer offered: \`${command}\``
+      found.push(raise(nodeConditions.deviceWithdrawn, message))
+    }
+    if (hasProcesses && !this.#canFence) {
+      const message =
+        'a process can open devices that it was not given: run the agent as root, or with --processes none'
+      found.push(raise(nodeConditions.devicesUnprotected, message))
+    }
+    return found
   }
 
   forget(allocation: string): void {

@@ -1,6 +1,8 @@
 /** The settings by which an operator says what the node offers beyond its CPU and memory. */
+
 import { existsSync, globSync, realpathSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
+import { type Condition, raise } from '../../../../protocol/records/condition.ts'
 import {
   deviceKind,
   deviceKindsMax,
@@ -8,6 +10,7 @@ import {
   ownCores,
 } from '../../../../protocol/records/job/device-amounts.ts'
 import { millicoresPerCore } from '../../../../protocol/records/job/resources.ts'
+import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { AgentError } from '../../../base/errors.ts'
 import type { Given } from '../../../base/given.ts'
 import { coresIn, machineCores, type Offer, parseCores, type Unit } from './offer.ts'
@@ -56,11 +59,11 @@ export function readResources(
   }
 }
 
-export function deviceTroubles({ missingDevices: [first] }: ResourceSettings): string[] {
+export function deviceConditions({ missingDevices: [first] }: ResourceSettings): Condition[] {
   if (first === undefined) return []
-  return [
-    `--devices names ${first}, which the machine lacked when the agent started: mend that, and restart the agent`,
-  ]
+  const remedy = 'add it, and restart the agent'
+  const message = `--devices names ${first}, which the machine lacked when the agent started: ${remedy}`
+  return [raise(nodeConditions.deviceMissing, message)]
 }
 
 /** The millicores that there are, and those that are offered. Cores that tasks can have to themselves count once. */

@@ -5,6 +5,12 @@ import { OwnLife } from '../../../../node/cluster/network/wire/life.ts'
 import { bytes, hostPort, introduce, member, type TestMember, until } from './members.ts'
 
 const replacement = suite('network/key-replacement')
+
+const reported = ({ network }, code) =>
+  network
+    .conditions()
+    .filter((each) => each.code === code)
+    .map(({ message }) => message)
 const running: TestMember[] = []
 const [old, fresh] = [1, 2].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Array, Uint8Array]
 
@@ -44,10 +50,13 @@ for (const [one, other] of [
 replacement('a key that was removed is refused', async () => {
   const a = await add(1, [fresh])
   const b = await add(2, [old], [hostPort(a)])
-  await until('it was refused', () => b.network.troubles().length > 0)
-  assert.match(b.network.troubles()[0]!, /it has another cluster's key/)
+  await until('it was refused', () => reported(b, 'cannot-join').length > 0)
+  assert.match(reported(b, 'cannot-join')[0]!, /it has another cluster's key/)
   assert.is(a.network.counters().links, 0)
-  assert.match(a.network.refused()[0]!, /an agent from 127.0.0.1 is refused since .* join-command/)
+  assert.match(
+    reported(a, 'stranger')[0]!,
+    /an agent from 127.0.0.1 is refused since .* join-command/,
+  )
 })
 
 replacement(
@@ -59,7 +68,7 @@ replacement(
     a.network.keepLinks([b.id])
     await until('two are linked', () => a.network.isLinked(b.id))
     a.network.keepLinks([b.id, behind.id])
-    await until('it is refused', () => a.network.refused().length > 0)
+    await until('it is refused', () => reported(a, 'stranger').length > 0)
     assert.match(a.reports.join(), /a stranger from 127.0.0.1 was refused: it has another cluster/)
   },
 )
@@ -67,8 +76,8 @@ replacement(
 replacement('a member that still uses the removed key is told so', async () => {
   const a = await add(1, [fresh])
   const b = await add(2, [old, fresh], [hostPort(a)])
-  await until('it was refused', () => b.network.troubles().length > 0)
-  assert.match(b.network.troubles()[0]!, /may not accept this agent's key any more/)
+  await until('it was refused', () => reported(b, 'cannot-join').length > 0)
+  assert.match(reported(b, 'cannot-join')[0]!, /may not accept this agent's key any more/)
 })
 
 replacement('a copy of an agent is known as such, whichever key it uses', () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { DiskWatch, storageTroubles } from '../../../../node/cluster/storage/disk-watch.ts'
+import { DiskWatch, storageConditions } from '../../../../node/cluster/storage/disk-watch.ts'
 import { type Journal, openJournal } from '../../../../node/cluster/storage/journal.ts'
 import { SetAside } from '../../../../node/cluster/storage/set-aside.ts'
 import { until } from '../../tasks/runtime/fixture.ts'
@@ -37,9 +37,18 @@ function withJournal(run: (bed: Bed) => Promise<void>): () => Promise<void> {
     const driver = { pause: tell('pause'), resume: tell('resume') }
     const logger = { error: tell('error'), warn: tell('warn'), info: tell('info') }
     const watch = new DiskWatch({ journal, driver, logger })
-    const troubles = () => storageTroubles({ journal, setAside: new SetAside(data) }, undefined)
+    const troubles = () => storageConditions({ journal, setAside: new SetAside(data) }, undefined)
     try {
-      await run({ data, journal, watch, told, troubles: () => troubles().join() })
+      await run({
+        data,
+        journal,
+        watch,
+        told,
+        troubles: () =>
+          troubles()
+            .map(({ code, message }) => `${code}: ${message}`)
+            .join(),
+      })
     } finally {
       await journal.close()
       for (const each of [data, `${data}-copy`]) rmSync(each, { recursive: true, force: true })
@@ -72,7 +81,7 @@ for (const harm of [
       await journal.write([{ key: 'after', value: 3 }])
       assert.equal(await keysOnDisk(data), ['after', 'log', 'table'])
       assert.equal(told, ['error'])
-      assert.match(troubles(), 'its journal was damaged')
+      assert.match(troubles(), 'journal-rebuilt: its journal was damaged')
     }),
   )
 

@@ -88,7 +88,12 @@ const cases: [string, Partial<Observed>][] = [
   ['uneven-spread', { allocations: runningOn('n1', 'n1') }],
   [
     'limited-node',
-    { nodes: [nodeNamed('n1', { troubles: ['its disk is full'] }), nodeNamed('n2')] },
+    {
+      nodes: [
+        nodeNamed('n1', { conditions: [{ code: 'disk-full', message: 'its disk is full' }] }),
+        nodeNamed('n2'),
+      ],
+    },
   ],
   ['hot-node', { uses: [{ node: 'n1', job: 'web', cpu: 100, memory: 7900 } as Use] }],
   ['clock-off', { nodes: [nodeNamed('n1', { clockAheadMs: -90_000 }), nodeNamed('n2')] }],

@@ -110,6 +110,17 @@ const cases: [what: string, Illness, ...causes: string[]][] = [
     },
     'address-gone',
   ],
+  [
+    'the code of a condition counts, not its message',
+    {
+      body: {
+        troubles: ['the ingress: x'],
+        conditions: [{ code: 'later', message: 'the ingress: x' }],
+      },
+    },
+    'later',
+  ],
+  ['a node gets no records', { body: { isBehind: true } }, 'replication-stalled'],
   ['a trouble is unknown', says('the moon is full'), 'trouble'],
   ['an agent is not root', { checkup: { namesLack: 'no root' } }, 'no-service-addresses'],
   ['DNS is dropped', { checkup: { dns: { ...dns, answers: false } } }, 'dns-blocked'],

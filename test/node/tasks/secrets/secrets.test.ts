@@ -1,6 +1,8 @@
 /** How an agent opens secrets for tasks, and seals them again after a change of the key. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { messagesOf } from '../../../../node/base/conditions.ts'
 import { keyName } from '../../../../node/cluster/identity/cluster-key.ts'
 import { type Keyring, newKeyring } from '../../../../node/cluster/identity/keyring.ts'
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
@@ -33,7 +35,6 @@ function agent(
     return { id, state, body: { keys } } as unknown as NodeView
   })
   const asked: Command[] = []
-  const warned: string[] = []
   const made = new Secrets({
     keyring: { cluster: 'x', ...keyring },
     view: () => ({
@@ -47,9 +48,8 @@ function agent(
       asked.push(command)
       return { ok: true, created: false, id: name, version: null, copies: 1 } satisfies Reply
     },
-    warn: (text) => warned.push(text),
   })
-  return { made, asked, warned, sealer: new Sealer(keyring) }
+  return { made, asked, sealer: new Sealer(keyring) }
 }
 
 function failureOf(act: () => unknown): string {
@@ -75,14 +75,17 @@ secrets('are opened for the tasks that name them, or it is said why not', () => 
 })
 
 secrets('that do not open are reported, once', () => {
-  const { made, warned } = agent('b', ring([fresh]), old)
+  const { made } = agent('b', ring([fresh]), old)
   made.look()
   made.look()
-  assert.match(made.troubles().join(), /^secret shop\/db cannot be opened on this node/)
-  assert.equal(warned, made.troubles())
+  assert.match(
+    messagesOf(made.conditions()).join(),
+    /^secret shop\/db cannot be opened on this node/,
+  )
+  assert.is(made.conditions()[0].code, 'secret-closed')
   const able = agent('b', ring([fresh], [old]), old)
   able.made.look()
-  assert.equal([able.made.troubles(), able.warned], [[], []])
+  assert.equal(able.made.conditions(), [])
 })
 
 const rules: [

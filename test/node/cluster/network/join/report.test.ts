@@ -1,7 +1,9 @@
 /** What is said of joins that fail, and how often. */
+
 import { multiaddr } from '@multiformats/multiaddr'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { joinProblem } from '../../../../../node/cluster/network/join/problem.ts'
 import { JoinReport } from '../../../../../node/cluster/network/join/report.ts'
 import { StrangerReport } from '../../../../../node/cluster/network/join/strangers.ts'
@@ -48,7 +50,7 @@ function listener() {
 reports('a passing trouble is told after a while, a lasting one at once, each once', () => {
   const { told, report, fail } = listener()
   fail(ofSystem('ECONNREFUSED'), 0)
-  assert.equal([told, report.troubles()], [[], []])
+  assert.equal([told, messagesOf(report.conditions())], [[], []])
   fail(new Refusal('another-key'), 0)
   for (let i = 0; i < 100; i++) fail(new Refusal('another-key'), 0)
   assert.is(told.length, 1)
@@ -56,11 +58,14 @@ reports('a passing trouble is told after a while, a lasting one at once, each on
     told[0]!,
     /^warn cannot join h:1: it has another cluster's key; start this agent with/,
   )
-  assert.match(report.troubles()[0]!, /^cannot join h:1: it has another cluster's key, since 2/)
+  assert.match(
+    messagesOf(report.conditions())[0]!,
+    /^cannot join h:1: it has another cluster's key, since 2/,
+  )
   report.onJoined('h:1')
   report.onJoined('h:1')
   assert.equal(told.slice(1), ['info joined h:1 at last'])
-  assert.equal(report.troubles(), [])
+  assert.equal(messagesOf(report.conditions()), [])
 })
 
 reports('with others linked it is told quietly', () => {
@@ -74,8 +79,8 @@ reports('troubles are few, however many addresses were given', () => {
   const problem = joinProblem(new Refusal('ssh'))
   for (let i = 0; i < 50; i++)
     report.onFailed(`h:${i}`, problem, { isAlone: true, since: Date.now() })
-  assert.is(report.troubles().length, 4)
-  assert.match(report.troubles().at(-1)!, 'cannot join 47 more addresses')
+  assert.is(messagesOf(report.conditions()).length, 4)
+  assert.match(messagesOf(report.conditions()).at(-1)!, 'cannot join 47 more addresses')
 })
 
 reports('a stranger is told of once for each host, whatever its port, and rarely again', () => {
@@ -88,12 +93,12 @@ reports('a stranger is told of once for each host, whatever its port, and rarely
   assert.is(told.length, 2)
   assert.match(told[0]!, "a stranger from 10.0.0.1 was refused: it has another cluster's key")
   assert.match(
-    report.refused(100).join(),
+    messagesOf(report.conditions(100)).join(),
     /^an agent from 10.0.0.1 and others is refused since 1970/,
   )
   report.onMember(multiaddr('/ip4/10.0.0.1/tcp/1'))
-  assert.match(report.refused(100).join(), /^an agent from 10.0.0.2 is refused/)
-  assert.equal(report.refused(1_000_000), [], 'it has given up')
+  assert.match(messagesOf(report.conditions(100)).join(), /^an agent from 10.0.0.2 is refused/)
+  assert.equal(messagesOf(report.conditions(1_000_000)), [], 'it has given up')
   from('10.0.0.1', 40_000, 3_600_000)
   assert.is(told.length, 3)
   report.onStranger(multiaddr('/ip4/10.0.0.3/tcp/1'), 'http')

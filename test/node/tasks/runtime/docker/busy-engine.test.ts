@@ -1,4 +1,5 @@
 /** An engine that is slow to answer, or away for a moment, is still this node's engine. */
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type ServerResponse } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -7,6 +8,7 @@ import { inspect } from 'node:util'
 import type Docker from 'dockerode'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { createDockerRuntime } from '../../../../../node/tasks/runtime/docker/docker.ts'
 import { connectDocker } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
@@ -90,7 +92,10 @@ test('one ping without an answer takes no work away', () =>
     const answered = engine.pings
     for (const response of engine.held) response.end('OK')
     await until(() => engine.pings >= answered + 3, 'it answers again')
-    assert.equal([changes, runtimes.kinds(), runtimes.troubles()], [[], ['docker'], []])
+    assert.equal(
+      [changes, runtimes.kinds(), messagesOf(runtimes.conditions())],
+      [[], ['docker'], []],
+    )
   }, 100))
 
 test('an engine that is restarted keeps its work, one that stays away is told', () =>
@@ -104,10 +109,10 @@ test('an engine that is restarted keeps its work, one that stays away is told', 
     await engine.down()
     await until(() => changes.length > 0, 'it is told')
     assert.equal(runtimes.kinds(), [])
-    assert.match(runtimes.troubles().join(), /the Docker engine does not answer/)
+    assert.match(messagesOf(runtimes.conditions()).join(), /the Docker engine does not answer/)
     await engine.up()
     await until(() => changes.length > 1, 'it is back once more')
-    assert.equal([changes, runtimes.troubles()], [['', 'docker'], []])
+    assert.equal([changes, messagesOf(runtimes.conditions())], [['', 'docker'], []])
   }, 300))
 
 test('an engine that is busy does not keep the agent from starting; what it runs is told later', async () => {
@@ -143,7 +148,7 @@ test('an engine that hangs from the start is a trouble, and nothing counts as st
   const runtimes = new Runtimes({ runtimes: [runtime], dataDir })
   try {
     await runtimes.open()
-    assert.match(runtimes.troubles().join(), 'did not answer')
+    assert.match(messagesOf(runtimes.conditions()).join(), 'did not answer')
     const stopped = runtimes.stop({ allocation: 'a', task: 'main' }, 0).catch(({ code }) => code)
     await engine.down()
     assert.is(await stopped, 'engine-unavailable')
@@ -163,7 +168,7 @@ test('an engine that answers pings and no start is a trouble', () =>
     await until(() => engine.held.length > 0, 'the engine is asked')
     engine.held[0]!.destroy()
     assert.is(await failure, 'engine-unavailable')
-    assert.match(runtimes.troubles().join(), 'when it is to start a container')
+    assert.match(messagesOf(runtimes.conditions()).join(), 'when it is to start a container')
   }, 60_000))
 
 test('a request does not describe the connections of others', async () => {

@@ -1,9 +1,11 @@
 /** The parts of a node's policy that need an engine. They are a part of payload.test.ts, and share its engine. */
+
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import * as assert from 'uvu/assert'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { namesAnImage } from '../../../../../node/tasks/runtime/docker/images/nameless.ts'
 import type { TaskStart } from '../../../../../node/tasks/runtime/runtime.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
@@ -70,7 +72,10 @@ testDocker(
       const runtimes = new Runtimes({ runtimes: [runtime], dataDir: '/', policy })
       const [found] = await runtimes.open()
       assert.equal([found?.running, found?.containerId], [true, containerId])
-      assert.match(runtimes.troubles().join(), /^a task goes on.*--host-paths default,\/usr:ro/)
+      assert.match(
+        messagesOf(runtimes.conditions()).join(),
+        /^a task goes on.*--host-paths default,\/usr:ro/,
+      )
       assert.is((await runtimes.start(start)).containerId, containerId)
       assert.is((await runtimes.exec(start, ['true'], 60_000)).exitCode, 0)
       const entries = [

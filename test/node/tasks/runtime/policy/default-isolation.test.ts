@@ -1,10 +1,12 @@
 /** What a node does about processes if nobody has set `--processes`, also when it ran them as root before. */
+
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readSettings } from '../../../../../node/agent/settings.ts'
 import { shareFiles } from '../../../../../node/base/archive/share.ts'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { handOver } from '../../../../../node/tasks/runtime/isolation/own-files.ts'
 import { describePolicy } from '../../../../../node/tasks/runtime/policy/settings.ts'
 import { skipIf } from '../../../../skip.ts'
@@ -45,7 +47,7 @@ for (const [processes, api, user, description] of choices)
       const node = await bed.reopenWith({ policy: readSettings({ processes }, {}).policy, api })
       assert.is(await (await run(bed, 'a'))('id -un'), user)
       assert.match(describePolicy(node.told), description)
-      assert.equal(node.warnings(), [])
+      assert.equal(messagesOf(node.conditions()), [])
     }),
   )
 
@@ -68,7 +70,7 @@ test(
     breakIsolation(bed)
     const node = await bed.reopenWith(closed)
     assert.match(await run(bed, 'a').then(String, String), /policy processes/)
-    assert.match(node.warnings().join(), /cannot be isolated here, so none start/)
+    assert.match(messagesOf(node.conditions()).join(), /cannot be isolated here, so none start/)
   }),
 )
 
@@ -81,7 +83,7 @@ test(
     await says(append)
     for (const init of [closed, { policy: { processes: ['plain'] } }, closed]) {
       const node = await bed.reopenWith(init)
-      assert.is(/except 1 from before/.test(node.warnings().join()), init === closed)
+      assert.is(/except 1 from before/.test(messagesOf(node.conditions()).join()), init === closed)
       node.requireEntry(ref)
       await bed.runtime.stop(ref, 0)
       await run(bed, 'db')

@@ -1,7 +1,9 @@
 /** Which keys an image needs. `scripts/trial.ts signatures` tries the rest with a real cosign. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readSettings } from '../../../../../node/agent/settings.ts'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { repositoryOf } from '../../../../../node/tasks/runtime/docker/images/name.ts'
 import { NodePolicy } from '../../../../../node/tasks/runtime/policy/node-policy.ts'
 import { keysFor } from '../../../../../protocol/placement/fit/policy/image-keys.ts'
@@ -40,7 +42,10 @@ keys(
     const node = new NodePolicy({ policy: policyOf('shop/*=/a,all') })
     for (const value of ['shop/cart', 'nginx'])
       await node.adopt({ allocation: value, task: 'main' }, [{ rule: 'unverified-image', value }])
-    assert.match(node.warnings().join('\n'), /^a task goes on.*image-keys.*shop\/cart.*$/)
+    assert.match(
+      messagesOf(node.conditions()).join('\n'),
+      /^a task goes on.*image-keys.*shop\/cart.*$/,
+    )
   },
 )
 

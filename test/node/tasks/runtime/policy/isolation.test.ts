@@ -1,10 +1,12 @@
 /** Two teams on one node, with real processes. Each attack also runs without isolation, where it has to succeed. */
+
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { SecretFiles } from '../../../../../node/features/variables/secret-files.ts'
 import { NodePolicy } from '../../../../../node/tasks/runtime/policy/node-policy.ts'
 import type { TaskStart } from '../../../../../node/tasks/runtime/runtime.ts'
@@ -30,8 +32,8 @@ const policy = { processes: ['isolated'] }
 async function troublesAt(data: string): Promise<string[]> {
   const tried = new NodePolicy({ policy, own: { data } })
   await tried.open()
-  assert.is(tried.told.processes!.length, 1 - tried.warnings().length)
-  return tried.warnings()
+  assert.is(tried.told.processes!.length, 1 - messagesOf(tried.conditions()).length)
+  return messagesOf(tried.conditions())
 }
 
 const probe = testProcesses()

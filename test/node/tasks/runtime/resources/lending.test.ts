@@ -99,7 +99,7 @@ test('a node warns of a task that has a unit which is no longer offered, until t
   const offer = new Map(nvidia())
   return withNode(offer, 'plain', async (node) => {
     const warning = () =>
-      node.runtimes.troubles().find((each) => each.includes('no longer offered'))
+      node.runtimes.conditions().find(({ code }) => code === 'device-withdrawn')?.message
     await node.start('a', { gpu: 1 })
     offer.set('gpu', offer.get('gpu')!.slice(1))
     await node.restart()

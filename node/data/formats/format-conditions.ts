@@ -1,10 +1,12 @@
-/** What the node's record and `/readyz` both say about formats. */
+/** Reports unreadable records, and nodes that have another data format. */
+
 import type { StoreWrite } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { Condition } from '../../../protocol/records/condition.ts'
 import { MixedFormats } from './mixed-formats.ts'
 import { UnreadableRecords } from './unreadable-records.ts'
 
-export class FormatTroubles {
+export class FormatConditions {
   readonly unreadable: UnreadableRecords
   readonly #mixed = new MixedFormats()
 
@@ -12,7 +14,7 @@ export class FormatTroubles {
     this.unreadable = new UnreadableRecords(entries)
   }
 
-  troubles(view: ClusterView | undefined): string[] {
-    return [...this.unreadable.troubles(view), ...this.#mixed.troubles(view)]
+  conditions(view: ClusterView | undefined): Condition[] {
+    return [...this.unreadable.conditions(view), ...this.#mixed.conditions(view)]
   }
 }

@@ -1,0 +1,119 @@
+/** Gives the HTTP API access to the agent. */
+import type { MemberId } from '../../protocol/base/id.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import type { Condition } from '../../protocol/records/condition.ts'
+import type { DockerSpec } from '../../protocol/records/job/docker.ts'
+import type { TaskAccess } from '../api/auth/task-access.ts'
+import type { Backend } from '../api/backend.ts'
+import { withImages } from '../api/image-digests.ts'
+import { ownCommit } from '../base/commit.ts'
+import { version } from '../base/version.ts'
+import type { Driver } from '../cluster/driver.ts'
+import { apiToken } from '../cluster/identity/cluster-key.ts'
+import type { Network } from '../cluster/network/network.ts'
+import { addressesOf } from '../features/ingress/settings.ts'
+import { readLogins } from '../features/variables/bundles.ts'
+import { checkRecovery } from '../features/volumes/recovery.ts'
+import type { ImageAccess } from '../tasks/runtime/runtime.ts'
+import type { Runtimes } from '../tasks/runtime/runtimes.ts'
+import type { Secrets } from '../tasks/secrets/secrets.ts'
+import type { UsageSampler } from '../tasks/usage/sampler.ts'
+import type { Features } from './features.ts'
+import type { Notifications } from './notifications.ts'
+import type { Settings } from './settings.ts'
+
+export interface BackendInit {
+  readonly self: MemberId
+  readonly settings: Settings
+  /** It is undefined if the API asks for no token. */
+  readonly localToken: string | undefined
+  readonly driver: Driver
+  readonly network: Network
+  readonly runtimes: Runtimes
+  readonly secrets: Secrets
+  readonly taskAccess: TaskAccess
+  readonly usage: UsageSampler
+  readonly notifications: Notifications
+  /** The features are created after the backend, which they use. */
+  features(): Features
+  view(): ClusterView
+  ready(): boolean
+  conditions(scope?: 'admin'): readonly Condition[]
+  api(): string
+  peerPort(): number
+}
+
+export function createBackend(init: BackendInit): Backend {
+  const { settings, localToken, driver, network, runtimes, secrets, usage, features } = init
+  const backend: Backend = {
+    self: init.self,
+    version,
+    commit: ownCommit(),
+    get tokens() {
+      if (localToken === undefined) return undefined
+      return settings.clusterToken === 'off' ? [] : features().trust.trust.soundKeys().map(apiToken)
+    },
+    localToken,
+    accounts: secrets.accounts,
+    jobOfTask: (token) => init.taskAccess.jobOfTask(token),
+    directory: settings.data,
+    config: settings.protocol,
+    sealer: secrets.sealer,
+    view: init.view,
+    request: (command, headers = {}) =>
+      features().exporters.trace(
+        command,
+        headers,
+        () =>
+          withImages(backend, command)?.then((whole) => driver.request(whole)) ??
+          driver.request(command),
+      ),
+    digestOf: (docker) => runtimes.engine?.digestOf(accessTo(docker, init)),
+    logs: (ref, options) => runtimes.logs(ref, options),
+    converse: (ref, session) => runtimes.converse(ref, session),
+    engine: runtimes.engine,
+    copyFrom: (ref, from) => runtimes.copyFrom(ref, from),
+    copyTo: (ref, to) => runtimes.copyTo(ref, to),
+    stats: (ref) => runtimes.stats(ref),
+    resize: runtimes.resize,
+    samples: (ref, since) => usage.samples(ref, since),
+    course: (since) => usage.course(since),
+    peaks: (since) => usage.peaks(since),
+    checkRecovery: (volume, signal) => checkRecovery(backend, volume, signal),
+    openStream: (member, signal) => network.openStream(member, signal),
+    findProviders: (service, timeoutMs) => collectProviders(network, service, timeoutMs),
+    subscribe: (listener) => init.notifications.subscribe(listener),
+    metrics: () => features().metrics.registry.text(),
+    ready: init.ready,
+    conditions: init.conditions,
+    api: init.api,
+    ingress: addressesOf(settings.ingress),
+    peerPort: init.peerPort,
+    servicePath: () => {
+      const { path: servicePath, lack } = features().discovery.names
+      return { servicePath, ...(lack !== undefined && { servicePathReason: lack }) }
+    },
+  }
+  return backend
+}
+
+function accessTo(docker: DockerSpec, { secrets, view }: BackendInit): ImageAccess {
+  const logins = readLogins(docker, ({ name }) => view().secret(name) && secrets.valueOf(name))
+  return { spec: { docker }, ...secrets.loginOf({ docker }), logins }
+}
+
+/** Resolves with the providers that were found until an error or the time limit. Never rejects. */
+async function collectProviders(
+  network: Network,
+  service: string,
+  timeoutMs: number,
+): Promise<MemberId[]> {
+  const found = new Set<MemberId>()
+  try {
+    for await (const member of network.findProviders(service, AbortSignal.timeout(timeoutMs)))
+      found.add(member)
+  } catch {
+    // Providers are hints, so those that were found are enough.
+  }
+  return [...found]
+}

@@ -1,0 +1,81 @@
+/** The list of features. They open and start in this order, and stop in reverse. */
+
+import type { Context, Feature } from '../api/feature.ts'
+import { authorityCertificate } from '../cluster/identity/authority.ts'
+import { dcosDoor } from '../compat/dcos/mount.ts'
+import { kubernetesFeature } from '../compat/kubernetes/feature.ts'
+import { mesosDoor } from '../compat/mesos/mount.ts'
+import { accessFeature } from '../features/access/feature.ts'
+import { adviceFeature } from '../features/advice/feature.ts'
+import { artifactsFeature } from '../features/artifacts/feature.ts'
+import { autoscaleFeature } from '../features/autoscale/feature.ts'
+import { backupFeature } from '../features/backup/feature.ts'
+import { cloudFeature } from '../features/cloud/feature.ts'
+import type { InCloud } from '../features/cloud/this-machine.ts'
+import { conditionsFeature } from '../features/conditions/feature.ts'
+import { discoveryFeature } from '../features/discovery/feature.ts'
+import { doctorFeature } from '../features/doctor/feature.ts'
+import { exportersFeature } from '../features/exporters/feature.ts'
+import { ingressFeature } from '../features/ingress/feature.ts'
+import { portsOf } from '../features/ingress/settings.ts'
+import { joinFeature } from '../features/join/feature.ts'
+import { metricsFeature } from '../features/metrics/feature.ts'
+import { packagesFeature } from '../features/packages/feature.ts'
+import { poolsFeature } from '../features/pools/feature.ts'
+import { quotasFeature } from '../features/quotas/feature.ts'
+import { rebalanceFeature } from '../features/rebalance/feature.ts'
+import { trustFeature } from '../features/trust/feature.ts'
+import { upgradeFeature } from '../features/upgrade/feature.ts'
+import { variablesFeature } from '../features/variables/feature.ts'
+import { volumesFeature } from '../features/volumes/feature.ts'
+import { whatIfFeature } from '../features/what-if/feature.ts'
+import type { Settings } from './settings.ts'
+import { settingsRoute } from './settings-route.ts'
+
+export type Features = ReturnType<typeof createFeatures>
+
+/** A feature needs a variable of its own only if another feature uses it. */
+export function createFeatures(context: Context, settings: Settings, { spot }: InCloud) {
+  const artifacts = artifactsFeature(context)
+  const autoscale = autoscaleFeature(context)
+  const trust = trustFeature(context, settings.joinToken)
+  const kubernetes = kubernetesFeature(context)
+  const ingressPorts = settings.ingress && portsOf(settings.ingress)
+  const { keyring } = context.directory
+  const agent = {
+    backend: context.backend,
+    cluster: keyring.cluster,
+    authority: () => authorityCertificate(keyring.keys[0]),
+    admitJob: kubernetes.admitJob,
+    keepFile: (sha256: string, bytes: Buffer) => artifacts.artifacts.artifacts.put(sha256, bytes),
+    onError: context.onError,
+  }
+  return {
+    metrics: metricsFeature(context),
+    access: accessFeature(context, settings.oidc),
+    settings: { routes: [settingsRoute(settings)] },
+    conditions: conditionsFeature(context),
+    trust,
+    artifacts,
+    volumes: volumesFeature(context, artifacts),
+    variables: variablesFeature(context),
+    autoscale,
+    pools: poolsFeature(context, settings.pools),
+    discovery: discoveryFeature(context, settings, ingressPorts, autoscale),
+    exporters: exportersFeature(context, settings.outlets),
+    ingress: ingressFeature(context, settings.ingress, kubernetes.loadRouteSource, autoscale),
+    join: joinFeature(context, settings, trust),
+    cloud: cloudFeature(context, spot),
+    upgrade: upgradeFeature(context, settings.upgrades, artifacts),
+    advice: adviceFeature(context),
+    backup: backupFeature(context),
+    doctor: doctorFeature(context, settings, kubernetes.loadRouteSource),
+    packages: packagesFeature(context),
+    quotas: quotasFeature(context),
+    rebalance: rebalanceFeature(context),
+    whatIf: whatIfFeature(context),
+    kubernetes,
+    dcos: { plugins: [dcosDoor(agent)] },
+    mesos: { plugins: [mesosDoor(agent)] },
+  } satisfies { readonly [name: string]: Feature }
+}

@@ -1,0 +1,25 @@
+/** The Kubernetes API. */
+import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Caller } from '../../api/auth/caller.ts'
+import type { Context, Feature } from '../../api/feature.ts'
+import type { LoadRouteSource } from '../../features/ingress/table/read.ts'
+import { kubernetesDoor } from './mount.ts'
+
+export interface KubernetesFeature extends Feature {
+  /** Rejects unless the caller may use the service accounts and the node ports of the job. */
+  admitJob(caller: Caller, job: JobSpec): Promise<void>
+  /** Reads the routes of Ingress objects. */
+  readonly loadRouteSource: LoadRouteSource
+}
+
+export function kubernetesFeature({ backend, onError }: Context): KubernetesFeature {
+  const { serve, admitJob } = kubernetesDoor(backend, onError)
+  return {
+    plugins: [serve],
+    admitJob,
+    async loadRouteSource(source) {
+      const { ingressObjects } = await import('./store/ingresses.ts')
+      return ingressObjects(source)
+    },
+  }
+}

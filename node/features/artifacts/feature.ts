@@ -1,0 +1,25 @@
+/** Downloads, stores and shares the files that tasks need. */
+import type { Context, Feature } from '../../api/feature.ts'
+import { holdingRoutes } from './holdings.ts'
+import { neededFilesRoute } from './needed-files.ts'
+import { artifactRoutes } from './routes.ts'
+import { TaskArtifacts } from './task-artifacts.ts'
+
+export interface ArtifactsFeature extends Feature {
+  readonly artifacts: TaskArtifacts
+}
+
+export function artifactsFeature(context: Context): ArtifactsFeature {
+  const { backend, dataDir, runtimes } = context
+  const artifacts = new TaskArtifacts(dataDir, context)
+  return {
+    artifacts,
+    routes: [
+      ...artifactRoutes(artifacts.artifacts),
+      ...holdingRoutes(backend, artifacts.artifacts, runtimes.engine),
+      neededFilesRoute(artifacts),
+    ],
+    start: () => artifacts.start(),
+    stop: () => artifacts.stop(),
+  }
+}

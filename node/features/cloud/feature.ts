@@ -1,0 +1,17 @@
+/** Drains the node when its cloud announces the end of a spot machine. */
+import type { Context, Feature } from '../../api/feature.ts'
+import type { SpotWatch, SpotWatchInit } from './spot-watch.ts'
+
+export function cloudFeature(context: Context, spot: SpotWatchInit['spot'] | undefined): Feature {
+  if (spot === undefined) return {}
+  const { backend: agent, dataDir: data, logger } = context
+  let watch: SpotWatch | undefined
+  return {
+    async open() {
+      const { SpotWatch } = await import('./spot-watch.ts')
+      watch = new SpotWatch({ spot, agent, logger, data })
+    },
+    start: () => watch?.start(),
+    stop: () => watch?.stop(),
+  }
+}

@@ -1,0 +1,44 @@
+/** Serves the DNS names and virtual IPs of services on this node. */
+import { AddressRange } from '../../../protocol/discovery/address-range.ts'
+import type { Context, Feature } from '../../api/feature.ts'
+import { localView } from '../../cluster/machine/local-view.ts'
+import { isLoopback } from '../../http/auth.ts'
+import type { AutoscaleFeature } from '../autoscale/feature.ts'
+import { Names, type NamesInit } from './names.ts'
+
+export interface DiscoverySettings {
+  readonly names: 'auto' | 'off'
+  readonly serviceCidr: string
+}
+
+export interface DiscoveryFeature extends Feature {
+  /** Tasks need it for as long as they run, so the agent opens and closes it together with the runtimes. */
+  readonly names: Names
+}
+
+export function discoveryFeature(
+  context: Context,
+  settings: DiscoverySettings,
+  ingressPorts: NamesInit['ingressPorts'],
+  autoscale: AutoscaleFeature,
+): DiscoveryFeature {
+  const { directory, machine, logger, view, apiUrl, onChanged } = context
+  const names = new Names({
+    isWanted: settings.names === 'auto',
+    isLocal: () => isLoopback(machine.advertised),
+    cluster: directory.keyring.cluster,
+    range: new AddressRange(settings.serviceCidr),
+    view: () => localView(view()),
+    api: apiUrl,
+    ingressPorts,
+    logger,
+    onChanged,
+    onTraffic: (traffic) => autoscale.onTraffic('names', traffic),
+  })
+  return {
+    names,
+    start: () => names.start(),
+    onEvent: () => names.follow(),
+    conditions: () => names.conditions(),
+  }
+}

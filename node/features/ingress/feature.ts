@@ -1,0 +1,30 @@
+/** The ingress. Every agent lists its routes, but only one that runs it loads the proxy's code. */
+import type { Context, Feature } from '../../api/feature.ts'
+import type { AutoscaleFeature } from '../autoscale/feature.ts'
+import type { Ingress } from './ingress.ts'
+import { ingressRoutes } from './routes.ts'
+import type { IngressSettings } from './settings.ts'
+import type { LoadRouteSource } from './table/read.ts'
+
+export function ingressFeature(
+  { backend, logger, keepsTasks }: Context,
+  settings: IngressSettings | undefined,
+  loadRouteSource: LoadRouteSource,
+  { onTraffic }: AutoscaleFeature,
+): Feature {
+  const routes = ingressRoutes(backend, settings, loadRouteSource)
+  if (settings === undefined) return { routes }
+  let ingress: Ingress | undefined
+  return {
+    routes,
+    async open() {
+      const { Ingress } = await import('./ingress.ts')
+      const routeSource = await loadRouteSource(backend)
+      ingress = new Ingress({ backend, logger, settings, routeSource, keepsTasks, onTraffic })
+      await ingress.open()
+    },
+    start: () => ingress?.start(),
+    stop: () => ingress?.close(),
+    conditions: () => ingress?.conditions() ?? [],
+  }
+}

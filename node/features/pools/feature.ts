@@ -1,0 +1,29 @@
+/** Adds and removes the machines of node pools, by calling the operator's hook. */
+import { raise } from '../../../protocol/records/condition.ts'
+import type { Context, Feature } from '../../api/feature.ts'
+import { conditions } from './conditions.ts'
+import { readPoolsFile } from './config.ts'
+import { NodeScaler } from './node-scaler.ts'
+import { poolRoutes } from './routes.ts'
+
+const failing = raise(conditions.hookFailing, 'the hook of --pools fails')
+
+/** Throws an AgentError if the file of `--pools` is invalid. */
+export function poolsFeature({ backend, logger }: Context, file: string | undefined): Feature {
+  if (file === undefined) return { routes: poolRoutes(backend, undefined) }
+  const scaler = new NodeScaler(readPoolsFile(file), backend, logger)
+  return {
+    routes: poolRoutes(backend, scaler),
+    metrics: [
+      {
+        name: 'pool_hook_failures',
+        help: 'Failed steps of node pools',
+        type: 'counter',
+        read: () => scaler.failures,
+      },
+    ],
+    start: () => scaler.start(),
+    stop: () => scaler.stop(),
+    conditions: () => (scaler.isFailing() ? [failing] : []),
+  }
+}

@@ -1,0 +1,35 @@
+/** Replaces this agent with another release when its turn in a cluster upgrade has come. */
+import type { Context, Feature } from '../../api/feature.ts'
+import type { ArtifactsFeature } from '../artifacts/feature.ts'
+import { upgradeRoutes } from './routes.ts'
+import { Upgrader } from './upgrader.ts'
+
+export interface UpgradeFeature extends Feature {
+  readonly upgrader: Upgrader
+}
+
+export function upgradeFeature(
+  context: Context,
+  upgrades: 'auto' | 'off',
+  { artifacts }: ArtifactsFeature,
+): UpgradeFeature {
+  const { backend, directory, logger, view, isReady, onChanged } = context
+  const upgrader = new Upgrader({
+    data: context.dataDir,
+    isAllowed: upgrades === 'auto',
+    setAside: directory.setAside,
+    logger,
+    view,
+    isReady,
+    onChanged,
+    api: context.apiUrl,
+    fetch: (sha256, source, signal) => artifacts.fetch(sha256, source, signal),
+  })
+  return {
+    upgrader,
+    routes: upgradeRoutes(backend, upgrader.unreadableJobs),
+    start: () => upgrader.start(),
+    stop: () => upgrader.stop(),
+    conditions: () => upgrader.unreadableJobs.conditions(),
+  }
+}

@@ -1,0 +1,20 @@
+/** Variables, and the files of tasks that are rendered from variables and secrets. */
+import type { Context, Feature } from '../../api/feature.ts'
+import { variableRoutes } from './routes.ts'
+import { TaskFiles } from './task-files.ts'
+
+export interface VariablesFeature extends Feature {
+  readonly taskFiles: TaskFiles
+}
+
+export function variablesFeature(context: Context): VariablesFeature {
+  const { backend, self, dataDir, secrets, runtimes, logger, view } = context
+  const warn = (text: string): void => logger.warn(text)
+  const taskFiles = new TaskFiles({ node: self, dataDir, secrets, runtimes, view, warn })
+  return {
+    taskFiles,
+    routes: variableRoutes(backend),
+    stop: () => taskFiles.stop(),
+    onEvent: () => taskFiles.look(),
+  }
+}
