@@ -1,10 +1,10 @@
 /** The list of features. They open and start in this order, and stop in reverse. */
 
 import type { Context, Feature } from '../api/feature.ts'
-import { authorityCertificate } from '../cluster/identity/authority.ts'
-import { dcosDoor } from '../compat/dcos/mount.ts'
+import { dcosFeature } from '../compat/dcos/feature.ts'
 import { kubernetesFeature } from '../compat/kubernetes/feature.ts'
-import { mesosDoor } from '../compat/mesos/mount.ts'
+import { mesosFeature } from '../compat/mesos/feature.ts'
+import { agentOf } from '../compat/shared/agent.ts'
 import { accessFeature } from '../features/access/feature.ts'
 import { adviceFeature } from '../features/advice/feature.ts'
 import { artifactsFeature } from '../features/artifacts/feature.ts'
@@ -41,15 +41,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const trust = trustFeature(context, settings.joinToken)
   const kubernetes = kubernetesFeature(context)
   const ingressPorts = settings.ingress && portsOf(settings.ingress)
-  const { keyring } = context.directory
-  const agent = {
-    backend: context.backend,
-    cluster: keyring.cluster,
-    authority: () => authorityCertificate(keyring.keys[0]),
-    admitJob: kubernetes.admitJob,
-    keepFile: (sha256: string, bytes: Buffer) => artifacts.artifacts.artifacts.put(sha256, bytes),
-    onError: context.onError,
-  }
+  const agent = agentOf(context, artifacts, kubernetes.admitJob)
   return {
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc),
@@ -75,7 +67,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     rebalance: rebalanceFeature(context),
     whatIf: whatIfFeature(context),
     kubernetes,
-    dcos: { plugins: [dcosDoor(agent)] },
-    mesos: { plugins: [mesosDoor(agent)] },
+    dcos: dcosFeature(agent),
+    mesos: mesosFeature(agent),
   } satisfies { readonly [name: string]: Feature }
 }

@@ -1,7 +1,11 @@
 /** What a compatibility API needs from the agent that serves it. */
+
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Caller } from '../../api/auth/caller.ts'
 import type { Backend } from '../../api/backend.ts'
+import type { Context } from '../../api/feature.ts'
+import { authorityCertificate } from '../../cluster/identity/authority.ts'
+import type { ArtifactsFeature } from '../../features/artifacts/feature.ts'
 
 export interface Agent {
   readonly backend: Backend
@@ -14,4 +18,19 @@ export interface Agent {
   /** Gives a small file to the cluster, so that no node has to ask its source. */
   keepFile(sha256: string, bytes: Buffer): Promise<void>
   onError(error: unknown, request: string): void
+}
+
+export function agentOf(
+  { backend, directory: { keyring }, onError }: Context,
+  { artifacts }: ArtifactsFeature,
+  admitJob: Agent['admitJob'],
+): Agent {
+  return {
+    backend,
+    cluster: keyring.cluster,
+    authority: () => authorityCertificate(keyring.keys[0]),
+    admitJob,
+    keepFile: (sha256, bytes) => artifacts.artifacts.put(sha256, bytes),
+    onError,
+  }
 }
