@@ -168,7 +168,7 @@ export const httpLimits = {
   pageItemsMax: 10_000,
   /** Events kept for clients that reconnect: 1,024 × 400 B. */
   eventsKept: 1024,
-  /** Clients that follow the events, and what may wait for one before it is dropped: 128 × 256 KiB = 32 MiB. */
+  /** Clients that follow the events, and what may wait for one besides a replay: 128 × 256 KiB = 32 MiB. */
   eventClients: 128,
   eventClientBytes: 256 * kib,
   /** Requests for logs at the same time. One that follows 50 instances takes 2 MiB: 64 × 2 MiB = 128 MiB. */

@@ -11,15 +11,23 @@ export function isOpen(response: ServerResponse): boolean {
   return !response.writableEnded && !response.destroyed
 }
 
-/** Disconnects the client if more than `unsentMax` bytes then wait for it. A closed response drops the chunk. */
+/** The length of the largest chunk that each client was sent. */
+const largestChunks = new WeakMap<ServerResponse, number>()
+
+/**
+ * Disconnects the client if more than `unsentMax` bytes then wait for it, besides its largest chunk. One chunk, such as
+ * a replay, can be above the limit by itself. A closed response drops the chunk.
+ */
 export function push(
   response: ServerResponse,
   chunk: string | Uint8Array,
   unsentMax: number = httpLimits.eventClientBytes,
 ): void {
   if (chunk.length === 0 || !isOpen(response)) return
+  const largest = Math.max(largestChunks.get(response) ?? 0, chunk.length)
+  largestChunks.set(response, largest)
   response.write(chunk)
-  if (response.writableLength > unsentMax) response.destroy()
+  if (response.writableLength > unsentMax + largest) response.destroy()
 }
 
 /** Calls the listener once, whichever side ends the stream, and also if the client has gone already. */

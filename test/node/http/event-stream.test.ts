@@ -82,7 +82,7 @@ streams('a client that is too far behind is disconnected, and the others stay', 
     const other = await subscribe()
     const chunk = 'a'.repeat(64 * 1024)
     for (let i = 0; i < 1024 && isOpen(slow.response); i++) {
-      assert.ok(slow.response.writableLength <= httpLimits.eventClientBytes)
+      assert.ok(slow.response.writableLength <= httpLimits.eventClientBytes + chunk.length)
       push(slow.response, chunk)
     }
     assert.not.ok(isOpen(slow.response))
@@ -91,6 +91,25 @@ streams('a client that is too far behind is disconnected, and the others stay', 
     assert.ok(isOpen(other.response))
     slow.socket.destroy()
     other.socket.destroy()
+  } finally {
+    await close()
+  }
+})
+
+streams('a fast client gets a replay that is larger than the limit, and what follows', async () => {
+  const { subscribe, close } = await serve({})
+  try {
+    const { socket, response } = await subscribe()
+    push(response, 'a'.repeat(4 * httpLimits.eventClientBytes))
+    push(response, 'the next event')
+    assert.ok(isOpen(response))
+    response.end()
+    let text = ''
+    for await (const chunk of socket) {
+      text += chunk
+      if (text.includes('the next event')) break
+    }
+    assert.match(text, 'the next event')
   } finally {
     await close()
   }

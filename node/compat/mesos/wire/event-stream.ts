@@ -15,8 +15,6 @@ export class EventStream<Event> {
   readonly #response: ServerResponse
   readonly #codec: Codec<Event>
   readonly #type: MediaType
-  /** One event can be above the limit by itself, as the state of a large cluster is. */
-  #largestBytes = 0
 
   /** Sends the head of the answer, or throws a refusal with 406. The handler then returns `reply`. */
   constructor(reply: FastifyReply, codec: Codec<Event>, headers: { [name: string]: string } = {}) {
@@ -34,9 +32,7 @@ export class EventStream<Event> {
   send(event: Event): void {
     if (!this.isOpen) return
     const record = recordOf(this.#codec.encode(event, this.#type))
-    // Only what waited before this event counts against the client.
-    push(this.#response, record, unsentBytesMax + this.#largestBytes + record.length)
-    this.#largestBytes = Math.max(this.#largestBytes, record.length)
+    push(this.#response, record, unsentBytesMax)
   }
 
   /** Ends the stream behind the events that were sent. */

@@ -31,7 +31,7 @@ const document = {
   },
 }
 
-/** The encoder of release 0.2.0 wrote this for the document. */
+/** An independent encoder wrote this for the document. */
 const recorded = Buffer.from(
   `CgMyLjASBwoBVBICdjFCURJPCgIvYRJJQkc6A2EvYkIdChsSGRoXEgVxdWVyeSIGZHJ5UnVuMgZzdHJpbmdKDwoNCgMyMDASBgoE
 CgJPS2oQCgN4LWESCRIHInBhdGNoIkpwCm4KAUESaSIEQW4gQZoBBGxpc3SyAQgKBm9iamVjdMoBPwocCgRsaXN0EhSyAQcKBWFy

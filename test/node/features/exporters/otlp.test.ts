@@ -1,4 +1,4 @@
-/** The expected bytes are those that the encoder of release 0.2.0 wrote. */
+/** The expected bytes are those that an independent encoder wrote. */
 import protobuf from 'protobufjs/minimal.js'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
