@@ -1,4 +1,4 @@
-/** `scripts/calibrate`: records how long things take with real agents on this machine, into test/sim/recorded/. */
+/** `scripts/calibrate`: records how long things take with real agents on this machine, into scripts/calibration/recorded/. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { recordDht } from './calibration/dht.ts'
@@ -33,7 +33,7 @@ const recordings: { readonly [what: string]: () => Promise<[file: string, record
 const unknown = positionals.filter((name) => recordings[name] === undefined)
 if (positionals.length === 0) wrongUsage(usage, 'say what to record')
 if (unknown.length > 0) wrongUsage(usage, `${unknown.join(', ')} cannot be recorded`)
-const folder = join(root, 'test/sim/recorded')
+const folder = join(root, 'scripts/calibration/recorded')
 mkdirSync(folder, { recursive: true })
 for (const what of positionals) {
   const [name, recording] = await recordings[what]!()

@@ -10,7 +10,7 @@ import type { Message } from '../../protocol/contract/message.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import type { Replica } from '../../protocol/replication/replica.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
-import { noSeal, Replicas } from '../../test/protocol/worlds/replicas.ts'
+import { noSeal, Replicas } from '../testbed/worlds/replicas.ts'
 import { atMost, type Figure } from './figure.ts'
 
 const author = '12D3KooWRepairRepairRepairRepairRepairRepairRepairRep'

@@ -7,9 +7,9 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { NetBed, whyNoNetBed } from '../../test/e2e/beds/network.ts'
 import { LocalCluster } from '../cluster/cluster.ts'
 import { digestOfKnownFile } from '../testbed/known-file.ts'
+import { NetBed, whyNoNetBed } from '../testbed/netbed.ts'
 import { atMost, type Figure, median } from './figure.ts'
 
 const server = new URL('../testbed/slow-server.ts', import.meta.url).pathname

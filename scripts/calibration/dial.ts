@@ -4,7 +4,7 @@
  * TCP's own handshake, which the proxy answers at once.
  */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
-import { hostPort, member, until } from '../../test/node/cluster/network/members.ts'
+import { hostPort, member, until } from '../testbed/network-members.ts'
 import { machine, quantiles } from './recording.ts'
 
 const delaysMs = [0, 20, 50] as const

@@ -38,7 +38,7 @@ const ofFile = { isRefusal: oneOf(UnreadableFile) }
 const ofKubernetes = { isRefusal: oneOf(StatusError) }
 
 const manifests = () =>
-  files('test/node/compat/kubernetes/translate/manifests/*.yaml')
+  files('scripts/testbed/samples/manifests/*.yaml')
     .filter(({ length }) => length < 6000)
     .map((text) => JSON.stringify(parseAllDocuments(text).flatMap((each) => each.toJS() ?? [])))
 
@@ -235,7 +235,7 @@ export const doorTargets: readonly Target[] = [
   ofText('compose-words', ['sh -c "echo \\"a\\" b" \'c d\' e\\ f'], shellWords),
   ofText(
     'nomad',
-    () => files('test/node/compat/nomad/*.hcl'),
+    () => files('scripts/testbed/samples/*.hcl'),
     (text) => withJobs(convertNomad({ file: 'fuzzed.hcl', text, directory })),
     ofFile,
   ),

@@ -4,7 +4,7 @@
  */
 import { check } from '../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
-import { Agents } from '../../test/protocol/worlds/agents.ts'
+import { Agents } from '../testbed/worlds/agents.ts'
 import { textTargets } from './text-targets.ts'
 
 type Job = { readonly [field: string]: unknown }

@@ -54,7 +54,7 @@ function snapshots(): object[] {
 function traceTarget(name: string, read: (open: Open) => unknown, ...names: string[]): Target {
   const samples = () => {
     const tables = names.map((each) =>
-      files(`test/sim/trace/sample/${each}`)[0]!.trim().split('\n'),
+      files(`scripts/testbed/samples/traces/${each}`)[0]!.trim().split('\n'),
     )
     // A sample has the head and two rows of each file, which is enough for an order and a repeated name.
     const cut = ([head, ...rows]: string[], i: number) =>

@@ -1,7 +1,7 @@
 /** The tasks of a soak: what users ask for, and what really runs, in a container or not. */
 import { readdirSync, readFileSync } from 'node:fs'
 import type { CheckedTask } from '../../sim/checker/checked.ts'
-import { image } from '../../test/node/tasks/runtime/docker/engine.ts'
+import { image } from '../testbed/docker-engine.ts'
 
 /** Three such tasks fill a node, so that admission has something to refuse when nodes are missing. */
 export const taskResources = { cpu: 300, memory: 16 }

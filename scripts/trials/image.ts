@@ -1,8 +1,9 @@
 /** An image that one machine has built runs on all of them, without a registry. Each has an engine of its own. */
-import { NetBed, whyNoNetBed } from '../../test/e2e/beds/network.ts'
-import { said } from '../../test/e2e/command-line.ts'
-import { image, startEngine, whyNoEngine } from '../../test/node/tasks/runtime/docker/engine.ts'
+
 import { LocalCluster, until } from '../cluster/cluster.ts'
+import { said } from '../testbed/client/command-line.ts'
+import { image, startEngine, whyNoEngine } from '../testbed/docker-engine.ts'
+import { NetBed, whyNoNetBed } from '../testbed/netbed.ts'
 
 const machines = 5
 

@@ -5,9 +5,9 @@
 import { randomUUID } from 'node:crypto'
 import { chmodSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { said } from '../../test/e2e/command-line.ts'
-import { runningOf } from '../../test/e2e/shapes.ts'
 import { type LocalAgent, LocalCluster, until } from '../cluster/cluster.ts'
+import { said } from '../testbed/client/command-line.ts'
+import { runningOf } from '../testbed/client/shapes.ts'
 import { type Account, Client } from './client.ts'
 import { findPrimary, startWithoutPrimary, type Whole } from './stale-primary.ts'
 

@@ -2,9 +2,10 @@
  * A server of PostgreSQL that lacks acknowledged rows must not lead, also when all machines have been off, and the one
  * that has these rows does not come back. The rows of the client show at the end whether it did.
  */
-import { said } from '../../test/e2e/command-line.ts'
-import { type AllocationShape, runningOf } from '../../test/e2e/shapes.ts'
+
 import { type LocalAgent, type LocalCluster, until } from '../cluster/cluster.ts'
+import { said } from '../testbed/client/command-line.ts'
+import { type AllocationShape, runningOf } from '../testbed/client/shapes.ts'
 import type { Client } from './client.ts'
 
 export interface Whole {

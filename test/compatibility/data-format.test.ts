@@ -7,7 +7,7 @@ import { openJournal } from '../../node/cluster/storage/journal.ts'
 import { readable } from '../../node/cluster/storage/leveldb/inspect.ts'
 import { dataFormat } from '../../node/data/formats/data-format.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { run, said, starling } from '../e2e/command-line.ts'
+import { run, said, starling } from '../../scripts/testbed/client/command-line.ts'
 
 const formats = suite('compatibility/data-format')
 let cluster: LocalCluster

@@ -8,7 +8,7 @@ import { readRecords } from '../../node/tasks/runtime/task-directory.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { answersOf } from '../../scripts/compatibility/stored/answers.ts'
 import { configMap } from '../../scripts/compatibility/stored/workload.ts'
-import { said, says, simulated } from '../e2e/command-line.ts'
+import { said, says, simulated } from '../../scripts/testbed/client/command-line.ts'
 import { recordedOf, releases, soonAfter, unpack } from './releases.ts'
 
 const boundMs = 60_000

@@ -7,8 +7,8 @@ import * as assert from 'uvu/assert'
 import { stringify } from 'yaml'
 import type { Volume } from '../../node/api/volumes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import { type Source, startSource } from '../node/features/artifacts/nodes.ts'
-import { said, says, starling } from './command-line.ts'
 
 const artifacts = suite('e2e/artifacts')
 let cluster: LocalCluster

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { type ClusterShape, nodes, settles, sleeper } from './shapes.ts'
+import { type ClusterShape, nodes, settles, sleeper } from '../../scripts/testbed/client/shapes.ts'
 
 const clocks = suite('e2e/clocks')
 const minuteMs = 60_000
@@ -41,7 +41,7 @@ clocks('an agent joins with a clock that is five minutes ahead, and holds up nob
   cluster = await LocalCluster.start({ agents: 3, cpu: 2000, memory: 2048 })
   clockFile = join(cluster.directory, 'clock')
   writeFileSync(clockFile, String(5 * minuteMs))
-  const preload = fileURLToPath(new URL('./beds/wrong-clock.ts', import.meta.url))
+  const preload = fileURLToPath(new URL('../../scripts/testbed/wrong-clock.ts', import.meta.url))
   wrong = await cluster.add([], {
     WRONG_CLOCK_FILE: clockFile,
     NODE_OPTIONS: `--no-warnings --import=${preload}`,

@@ -14,7 +14,7 @@ import {
   pidsOf,
   runningOf,
   sleeper,
-} from './shapes.ts'
+} from '../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/cluster')
 let cluster: LocalCluster

@@ -5,8 +5,15 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { root } from '../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says, starling } from './command-line.ts'
-import { type AllocationShape, agree, isRunning, nodes, runningOf, sleeper } from './shapes.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
+import {
+  type AllocationShape,
+  agree,
+  isRunning,
+  nodes,
+  runningOf,
+  sleeper,
+} from '../../scripts/testbed/client/shapes.ts'
 
 const commands = suite('e2e/commands')
 let cluster: LocalCluster

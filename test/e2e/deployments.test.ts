@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { says } from './command-line.ts'
+import { says } from '../../scripts/testbed/client/command-line.ts'
 
 const deployments = suite('e2e/deployments')
 const count = Number(process.env.STARLING_TEST_INSTANCES ?? 12)

@@ -6,9 +6,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { hasEnded, suiteInsideEngine } from './beds/engine.ts'
-import { said, says } from './command-line.ts'
-import { agree, type ClusterShape, type NodeShape } from './shapes.ts'
+import { said, says } from '../../scripts/testbed/client/command-line.ts'
+import { agree, type ClusterShape, type NodeShape } from '../../scripts/testbed/client/shapes.ts'
+import { hasEnded, suiteInsideEngine } from '../../scripts/testbed/inside-engine.ts'
 
 export interface Node extends NodeShape {
   readonly runtimes: readonly string[]

@@ -6,7 +6,18 @@ import { setTimeout } from 'node:timers/promises'
 import type { ContainerInspectInfo } from 'dockerode'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, until } from '../../scripts/cluster/cluster.ts'
-import { allocationsOf, logsOf, submit, type Task } from './allocations.ts'
+import {
+  allocationsOf,
+  logsOf,
+  submit,
+  type Task,
+} from '../../scripts/testbed/client/allocations.ts'
+import {
+  type AllocationShape,
+  isRunning,
+  type JobShape,
+  runningOf,
+} from '../../scripts/testbed/client/shapes.ts'
 import {
   agent,
   boundMs,
@@ -21,7 +32,6 @@ import {
   selfOf,
   sleep,
 } from './docker-cluster.ts'
-import { type AllocationShape, isRunning, type JobShape, runningOf } from './shapes.ts'
 
 interface Why {
   readonly slots: readonly {

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { agree, isRunning, nodes, sleeper } from '../../scripts/testbed/client/shapes.ts'
+import { NetBed, whyNoNetBed } from '../../scripts/testbed/netbed.ts'
 import { type Obstacle, skipIf } from '../skip.ts'
-import { NetBed, whyNoNetBed } from './beds/network.ts'
-import { agree, isRunning, nodes, sleeper } from './shapes.ts'
 
 const patienceMs = 180_000
 const whatToDo =

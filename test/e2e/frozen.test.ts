@@ -13,7 +13,7 @@ import {
   runningOf,
   settles,
   sleeper,
-} from './shapes.ts'
+} from '../../scripts/testbed/client/shapes.ts'
 
 const frozen = suite('e2e/frozen')
 let cluster: LocalCluster

@@ -18,8 +18,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { skipIf } from '../skip.ts'
-import { starling } from './command-line.ts'
+import { starling } from '../../scripts/testbed/client/command-line.ts'
 import {
   agree,
   type ClusterShape,
@@ -29,7 +28,8 @@ import {
   runningOf,
   settles,
   sleeper,
-} from './shapes.ts'
+} from '../../scripts/testbed/client/shapes.ts'
+import { skipIf } from '../skip.ts'
 
 let cluster: LocalCluster
 let folder: string

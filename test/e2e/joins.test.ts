@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert'
 import type { NewJoinToken } from '../../node/features/join/routes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../scripts/cluster/ports.ts'
-import { said } from './command-line.ts'
+import { said } from '../../scripts/testbed/client/command-line.ts'
 
 const joins = suite('e2e/joins')
 const patienceMs = 60_000

@@ -4,9 +4,9 @@ import { Readable } from 'node:stream'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { submit } from './allocations.ts'
-import { said } from './command-line.ts'
-import { agree } from './shapes.ts'
+import { submit } from '../../scripts/testbed/client/allocations.ts'
+import { said } from '../../scripts/testbed/client/command-line.ts'
+import { agree } from '../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/logs')
 let cluster: LocalCluster

@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says, starling } from './command-line.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import {
   type AllocationShape,
   isProcess,
@@ -18,7 +18,7 @@ import {
   pidsOf,
   runningOf,
   sleeper,
-} from './shapes.ts'
+} from '../../scripts/testbed/client/shapes.ts'
 
 const operations = suite('e2e/operations')
 let cluster: LocalCluster

@@ -5,9 +5,16 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import {
+  agree,
+  type ClusterShape,
+  isRunning,
+  nodes,
+  settles,
+  sleeper,
+} from '../../scripts/testbed/client/shapes.ts'
+import { NetBed, whyNoNetBed } from '../../scripts/testbed/netbed.ts'
 import { skipIf } from '../skip.ts'
-import { NetBed, whyNoNetBed } from './beds/network.ts'
-import { agree, type ClusterShape, isRunning, nodes, settles, sleeper } from './shapes.ts'
 
 const partition = skipIf(whyNoNetBed(), suite('e2e/partition'))
 let bed: NetBed

@@ -3,10 +3,15 @@ import { existsSync, rmSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import {
+  type Allocation,
+  allocationsOf,
+  logsOf,
+  submit,
+} from '../../scripts/testbed/client/allocations.ts'
+import { agree, isRunning, type JobShape, runningOf } from '../../scripts/testbed/client/shapes.ts'
 import { limitsHere, noLimits } from '../node/tasks/runtime/fixture.ts'
 import { skipIf } from '../skip.ts'
-import { type Allocation, allocationsOf, logsOf, submit } from './allocations.ts'
-import { agree, isRunning, type JobShape, runningOf } from './shapes.ts'
 
 const e2e = suite('e2e/processes')
 let cluster: LocalCluster

@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says, starling } from './command-line.ts'
-import { runningOf } from './shapes.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
+import { runningOf } from '../../scripts/testbed/client/shapes.ts'
 
 const releases = suite('e2e/releases')
 const patienceMs = 60_000

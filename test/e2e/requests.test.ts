@@ -7,7 +7,7 @@ import { Agent, get } from 'node:http'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import type { AllocationShape } from './shapes.ts'
+import type { AllocationShape } from '../../scripts/testbed/client/shapes.ts'
 
 const requests = suite('e2e/requests')
 const perSecond = Number(process.env.STARLING_TEST_REQUESTS ?? 100)

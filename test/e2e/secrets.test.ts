@@ -18,9 +18,9 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { allocationsOf } from './allocations.ts'
-import { said, says } from './command-line.ts'
-import { runningOf } from './shapes.ts'
+import { allocationsOf } from '../../scripts/testbed/client/allocations.ts'
+import { said, says } from '../../scripts/testbed/client/command-line.ts'
+import { runningOf } from '../../scripts/testbed/client/shapes.ts'
 
 const secrets = suite('e2e/secrets')
 const agentCount = 3

@@ -3,8 +3,8 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { networkLimits } from '../../node/base/limits.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, says } from './command-line.ts'
-import { type AllocationShape, runningOf } from './shapes.ts'
+import { said, says } from '../../scripts/testbed/client/command-line.ts'
+import { type AllocationShape, runningOf } from '../../scripts/testbed/client/shapes.ts'
 
 const services = suite('e2e/services')
 let cluster: LocalCluster

@@ -20,10 +20,19 @@ import type { MemberUpdate } from '../../protocol/membership/member.ts'
 import type { ReplicaRecord } from '../../protocol/replication/store/record.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import {
+  agree,
+  type ClusterShape,
+  digest,
+  isRunning,
+  nodes,
+  settles,
+  sleeper,
+} from '../../scripts/testbed/client/shapes.ts'
+import { keyOf, member, type TestMember } from '../../scripts/testbed/network-members.ts'
 import { Attacker } from '../../scripts/trials/peers/attacker.ts'
 import { attacks } from '../../scripts/trials/peers/attacks.ts'
 import { documentAttacks } from '../../scripts/trials/peers/documents.ts'
-import { keyOf, member, type TestMember } from '../node/cluster/network/members.ts'
 import {
   getsThrough,
   libp2pStranger,
@@ -32,7 +41,6 @@ import {
   type StrangerInit,
   speak,
 } from '../node/cluster/network/stranger.ts'
-import { agree, type ClusterShape, digest, isRunning, nodes, settles, sleeper } from './shapes.ts'
 
 const strangers = suite('e2e/strangers')
 let cluster: LocalCluster

@@ -1,7 +1,7 @@
 /** Runs a real core of one member in virtual time, for parts of the agent that read the view and send commands. */
 import type { Command, Reply } from '../../protocol/contract/request.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
-import { Agents } from '../protocol/worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 export class CoreBehind {
   readonly #agents = new Agents()

@@ -19,8 +19,8 @@ import { slotsWithAddress } from '../../protocol/records/job/service.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { until } from '../../scripts/cluster/cluster.ts'
-import { Agents } from '../protocol/worlds/agents.ts'
-import { toySeal } from '../protocol/worlds/replicas.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
+import { toySeal } from '../../scripts/testbed/worlds/replicas.ts'
 
 const lies = suite('lying records')
 

@@ -4,7 +4,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Config } from '../../protocol/base/config.ts'
 import { Random } from '../../protocol/base/random.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { waitOutQuarantines } from './worlds/quarantine.ts'
 
 const batches = suite('batches')

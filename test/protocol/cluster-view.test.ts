@@ -13,9 +13,9 @@ import { jobVersion } from '../../protocol/placement/job/job.ts'
 import { jobSchema } from '../../protocol/records/job/job.ts'
 import type { NodeBody } from '../../protocol/records/node.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
+import { toySeal } from '../../scripts/testbed/worlds/replicas.ts'
 import { node } from './worlds/machine.ts'
-import { toySeal } from './worlds/replicas.ts'
 
 const view = suite('cluster-view')
 const startMs = 1_700_000_000_000

@@ -1,7 +1,7 @@
 /** The golden conversations about records and slots: who asks whom for what, and what comes of it. */
 import { readdirSync } from 'node:fs'
 import { suite } from 'uvu'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { runTranscript } from './worlds/transcript.ts'
 
 const conversations = suite('conversations')

@@ -6,7 +6,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Command } from '../../protocol/contract/request.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const moments = suite('protocol crash moments')
 const second = 1000

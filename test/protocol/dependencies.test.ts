@@ -1,7 +1,7 @@
 /** Jobs that wait for others, on whole cores. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const dependencies = suite('protocol dependencies')
 const second = 1000

@@ -1,7 +1,7 @@
 /** What an edit of a running job does to its instances. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const edits = suite('edits of a job')
 const second = 1000

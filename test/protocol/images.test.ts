@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Command } from '../../protocol/contract/request.ts'
 import type { ResolvedImages } from '../../protocol/records/job/images.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const images = suite('protocol/images')
 const second = 1000

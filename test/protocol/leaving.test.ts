@@ -2,8 +2,8 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { stampAt } from '../../protocol/base/id.ts'
 import type { Value } from '../../protocol/base/value.ts'
-import { Agents } from './worlds/agents.ts'
-import { makeRecord } from './worlds/replicas.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
+import { makeRecord } from '../../scripts/testbed/worlds/replicas.ts'
 
 const leaving = suite('protocol leaving')
 const second = 1000

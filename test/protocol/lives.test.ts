@@ -1,7 +1,7 @@
 /** Jobs from submission to their end, on whole agents: what runs, and how often. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const lives = suite('lives of jobs')
 

@@ -1,7 +1,7 @@
 /** What people say about nodes while their agents run: cordons and labels. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const nodes = suite('protocol nodes')
 const second = 1000

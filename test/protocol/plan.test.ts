@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../protocol/base/random.ts'
 import type { PlanView } from '../../protocol/contract/plan.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const plans = suite('the plan of a change')
 const second = 1000

@@ -1,7 +1,7 @@
 /** A new version counts once it has proved itself. Until then a slot falls back to the last one that did. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const proving = suite('proving')
 

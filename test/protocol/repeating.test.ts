@@ -3,7 +3,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../protocol/base/random.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { waitOutQuarantines } from './worlds/quarantine.ts'
 
 const repeating = suite('repeating')

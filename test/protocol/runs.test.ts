@@ -1,7 +1,7 @@
 /** What people can see of the runs of a schedule, while they wait and after they have failed. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const runs = suite('runs')
 const second = 1000

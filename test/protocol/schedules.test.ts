@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert'
 import { Random } from '../../protocol/base/random.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
 import { plainTime, timeIn } from '../../protocol/placement/timetable/compact-time.ts'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { seedsOf } from './worlds/seeds.ts'
 
 const schedules = suite('schedules')

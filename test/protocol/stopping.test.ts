@@ -1,7 +1,7 @@
 /** Whether all members have stopped naming an instance before it gets its stop signal, whatever the reason. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const stopping = suite('protocol stopping')
 const second = 1000

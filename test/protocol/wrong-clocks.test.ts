@@ -1,7 +1,7 @@
 /** Whole agents on machines whose clocks are wrong, from the start or from some moment on. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from './worlds/agents.ts'
+import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const clocks = suite('wrong clocks')
 

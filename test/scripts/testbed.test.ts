@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { whyNoEngine } from '../node/tasks/runtime/docker/engine.ts'
+import { whyNoEngine } from '../../scripts/testbed/docker-engine.ts'
 import { skipIf } from '../skip.ts'
 
 const beds = suite('test beds')

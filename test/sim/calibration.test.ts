@@ -1,5 +1,5 @@
 /**
- * The models against recordings of real agents (test/sim/recorded/, made by scripts/calibrate). What is compared
+ * The models against recordings of real agents (scripts/calibration/recorded/, made by scripts/calibrate). What is compared
  * is what the model makes of the parts: the recording gives the delay of one hop, and the model has to arrive at
  * the delivery to all, the duplicates and the mesh by itself. The delays of disks and runtimes are drawn from the
  * recordings, so there it is only checked that they are.
@@ -38,7 +38,12 @@ interface GossipRecording {
 }
 
 function recorded<T>(name: string): T {
-  return JSON.parse(readFileSync(new URL(`recorded/${name}.json`, import.meta.url), 'utf8'))
+  return JSON.parse(
+    readFileSync(
+      new URL(`../../scripts/calibration/recorded/${name}.json`, import.meta.url),
+      'utf8',
+    ),
+  )
 }
 
 function isNear(simulated: number, real: number, what: string): void {

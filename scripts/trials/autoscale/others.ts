@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
-import { said } from '../../../test/e2e/command-line.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { said } from '../../testbed/client/command-line.ts'
 import { patienceMs, say, write } from '../ingress/bed.ts'
 
 async function withCluster(agents: number, work: (cluster: LocalCluster) => Promise<void>) {

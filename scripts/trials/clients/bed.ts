@@ -3,9 +3,9 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
+import { image } from '../../testbed/docker-engine.ts'
 import { StackBed } from '../compose/bed.ts'
 
 /** Each machine has a network of its own, so all can have the usual port. */

@@ -4,15 +4,11 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { NetBed, whyNoNetBed } from '../../../test/e2e/beds/network.ts'
-import type { Ended } from '../../../test/e2e/command-line.ts'
-import {
-  startEngine,
-  type TestEngine,
-  whyNoEngine,
-} from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type ClusterOptions, LocalCluster } from '../../cluster/cluster.ts'
+import type { Ended } from '../../testbed/client/command-line.ts'
+import { startEngine, type TestEngine, whyNoEngine } from '../../testbed/docker-engine.ts'
+import { NetBed, whyNoNetBed } from '../../testbed/netbed.ts'
 
 export class StackBed {
   readonly cluster: LocalCluster

@@ -1,5 +1,5 @@
 /** The files of a stack with stand-in images. Its database and its cache declare no port, as in most real files. */
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
+import { image } from '../../testbed/docker-engine.ts'
 
 const compose = `x-quick: &quick
   stop_grace_period: 1s

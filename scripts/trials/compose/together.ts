@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Node } from '../../../node/api/nodes.ts'
-import { openBrowser } from '../../../test/e2e/console/browser.ts'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { until } from '../../cluster/cluster.ts'
+import { openBrowser } from '../../testbed/browser.ts'
+import { image } from '../../testbed/docker-engine.ts'
 import { StackBed, step } from './bed.ts'
 import { fetching } from './shop.ts'
 

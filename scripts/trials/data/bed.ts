@@ -8,11 +8,11 @@ import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import type { Volume } from '../../../node/api/volumes.ts'
 import type { Values } from '../../../node/features/packages/values.ts'
-import { NetBed } from '../../../test/e2e/beds/network.ts'
-import { runningOf } from '../../../test/e2e/shapes.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { giveDownloads } from '../../cluster/downloads.ts'
+import { runningOf } from '../../testbed/client/shapes.ts'
+import { NetBed } from '../../testbed/netbed.ts'
 
 export const patience = '--timeout 40m'
 

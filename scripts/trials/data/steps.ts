@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { type AllocationShape, runningOf } from '../../../test/e2e/shapes.ts'
 import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { frugalJava } from '../../cluster/frugal-java.ts'
 import { processesWithin } from '../../cluster/task-processes.ts'
+import { type AllocationShape, runningOf } from '../../testbed/client/shapes.ts'
 import { type Bed, eventually, mounts, patience, type System } from './bed.ts'
 
 async function list<T>({ first }: Bed, what: string): Promise<T[]> {

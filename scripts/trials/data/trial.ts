@@ -3,9 +3,9 @@
  * one dies for good, and all packages are upgraded and uninstalled. Their own clients work meanwhile.
  */
 import assert from 'node:assert/strict'
-import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
 import type { LocalAgent } from '../../cluster/cluster.ts'
 import { keepDownloads } from '../../cluster/downloads.ts'
+import { whyNoNetBed } from '../../testbed/netbed.ts'
 import { Client } from '../client.ts'
 import { Bed, eventually, type System } from './bed.ts'
 import { flink } from './flink.ts'

@@ -1,7 +1,7 @@
 /** Apps and a pod in real containers, on one machine that has a network and an engine of its own. */
 import assert from 'node:assert/strict'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { until } from '../../cluster/cluster.ts'
+import { image } from '../../testbed/docker-engine.ts'
 import { StackBed } from '../compose/bed.ts'
 import { patienceMs } from './bed.ts'
 

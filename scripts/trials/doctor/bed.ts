@@ -7,9 +7,9 @@ import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Report } from '../../../node/features/doctor/rules/facts.ts'
-import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
+import { NetBed } from '../../testbed/netbed.ts'
 
 const inCheckout = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 
@@ -49,7 +49,7 @@ export class DoctorBed {
     await this.cluster.add()
     await this.cluster.add([], {
       WRONG_CLOCK_FILE: this.file('clock'),
-      NODE_OPTIONS: `--no-warnings --import=${inCheckout('test/e2e/beds/wrong-clock.ts')}`,
+      NODE_OPTIONS: `--no-warnings --import=${inCheckout('scripts/testbed/wrong-clock.ts')}`,
       DOCKER_HOST: `unix://${this.file('docker.sock')}`,
     })
   }

@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { realpathSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import type { LocalAgent } from '../../cluster/cluster.ts'
+import { image } from '../../testbed/docker-engine.ts'
 
 export const patienceMs = 120_000
 export const results: boolean[] = []

@@ -3,9 +3,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { root } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
+import { NetBed } from '../../testbed/netbed.ts'
 
 /** The roots of the systems stay here for the next trial. */
 const home = join(root, '.starling/install')

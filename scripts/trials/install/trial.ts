@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { root } from '../../cluster/checkout.ts'
+import { startEngine } from '../../testbed/docker-engine.ts'
 import {
   files,
   freshRoot,

@@ -61,7 +61,7 @@ async function tryRefusals(first: Machine, second: Machine, other: Machine): Pro
 async function tryFirewalls(first: Machine, second: Machine): Promise<void> {
   const line = (await first.type('starling join-command')).replace(/--join \S+/, '--join lan')
   writeFileSync(join(second.home, 'ahead'), '86400000')
-  const clock = `WRONG_CLOCK_FILE=ahead NODE_OPTIONS=--import=${root}/test/e2e/beds/wrong-clock.ts`
+  const clock = `WRONG_CLOCK_FILE=ahead NODE_OPTIONS=--import=${root}/scripts/testbed/wrong-clock.ts`
   await Promise.all([first.type(firewall), second.type(firewall)])
   second.start(`env ${clock} ${line}`)
   passed('a firewall in front of the cluster', await second.says(/no answer; .*firewall/))

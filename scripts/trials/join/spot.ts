@@ -1,9 +1,9 @@
 /** A spot machine finds the cluster by a tag of a fake cloud, takes work by its labels, and drains before its end. */
 
-import { said, says } from '../../../test/e2e/command-line.ts'
-import { runningOf, sleeper } from '../../../test/e2e/shapes.ts'
-import { FakeClouds } from '../../../test/node/features/cloud/fake-clouds.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
+import { said, says } from '../../testbed/client/command-line.ts'
+import { runningOf, sleeper } from '../../testbed/client/shapes.ts'
+import { FakeClouds } from '../../testbed/fake-clouds.ts'
 import { passed } from './bed.ts'
 
 export async function trySpot(): Promise<void> {

@@ -1,8 +1,8 @@
 /** Thirty machines join by a loop over one line, and all see each other within ten minutes. */
 import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
-import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
 import { until } from '../../cluster/cluster.ts'
+import { whyNoNetBed } from '../../testbed/netbed.ts'
 import { tryBackup } from './backup.ts'
 import { type Machine, passed, withMachines } from './bed.ts'
 import { tryObstacles } from './obstacles.ts'

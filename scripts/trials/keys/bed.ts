@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { NetBed } from '../../../test/e2e/beds/network.ts'
 import { program } from '../../cluster/checkout.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
+import { NetBed } from '../../testbed/netbed.ts'
 import type { Counts } from './load.ts'
 
 const machines = 5

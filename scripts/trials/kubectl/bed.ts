@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { EngineBed } from '../../../test/e2e/beds/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { type LocalAgent, LocalCluster } from '../../cluster/cluster.ts'
+import type { EngineBed } from '../../testbed/inside-engine.ts'
 
 /** It serves its own name at port 80 if that is free, counts in its log, and repeats what it is told. */
 const standIn = `trap 'exit 0' TERM

@@ -1,7 +1,7 @@
 /** A real kubectl against five agents with a Docker engine. The stories take turns among the agents. */
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { insideEngine } from '../../../test/e2e/beds/engine.ts'
+import { insideEngine } from '../../testbed/inside-engine.ts'
 import { KubectlBed, makeImages, type Outcome } from './bed.ts'
 import { deploymentStories } from './deployments.ts'
 import { afterFailover, failOver } from './failover.ts'

@@ -3,9 +3,9 @@
  * holds their streams is killed.
  */
 import assert from 'node:assert/strict'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
+import { image } from '../../testbed/docker-engine.ts'
 import { type StackBed, step } from '../compose/bed.ts'
 import type { Clients } from './clients.ts'
 import { Board, Framework, type Language, languages, type Planned } from './frameworks.ts'

@@ -1,8 +1,9 @@
 /** What the parts of the trial of outlets share. */
-import { submit } from '../../../test/e2e/allocations.ts'
-import { isRunning } from '../../../test/e2e/shapes.ts'
-import { image } from '../../../test/node/tasks/runtime/docker/engine.ts'
+
 import { until } from '../../cluster/cluster.ts'
+import { submit } from '../../testbed/client/allocations.ts'
+import { isRunning } from '../../testbed/client/shapes.ts'
+import { image } from '../../testbed/docker-engine.ts'
 import type { StackBed } from '../compose/bed.ts'
 import type { Receivers } from './receivers.ts'
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { runningOf } from '../../../test/e2e/shapes.ts'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
+import { runningOf } from '../../testbed/client/shapes.ts'
 import { step } from '../compose/bed.ts'
 import { type Bed, boundMs, note, run, taskOf } from './bed.ts'
 

@@ -1,8 +1,8 @@
 /** A process and a container count, and four receivers have to get each number. */
 import assert from 'node:assert/strict'
-import { submit } from '../../../test/e2e/allocations.ts'
-import type { JobShape } from '../../../test/e2e/shapes.ts'
 import { until } from '../../cluster/cluster.ts'
+import { submit } from '../../testbed/client/allocations.ts'
+import type { JobShape } from '../../testbed/client/shapes.ts'
 import { step } from '../compose/bed.ts'
 import { attribute, type Bed, boundMs, figure, note, on, run, taskOf } from './bed.ts'
 import { host } from './receivers.ts'

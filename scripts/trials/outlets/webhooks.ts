@@ -1,8 +1,8 @@
 /** Events have to arrive once while all is well, and at least once when machines die or are cut off. */
 import assert from 'node:assert/strict'
-import { submit } from '../../../test/e2e/allocations.ts'
-import { runningOf, sleeper } from '../../../test/e2e/shapes.ts'
 import { until } from '../../cluster/cluster.ts'
+import { submit } from '../../testbed/client/allocations.ts'
+import { runningOf, sleeper } from '../../testbed/client/shapes.ts'
 import { step } from '../compose/bed.ts'
 import { type Bed, boundMs, figure, note, on, run, taskOf } from './bed.ts'
 

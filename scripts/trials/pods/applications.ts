@@ -3,10 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { eventually, type Kubectl, patience } from './bed.ts'
 
-const manifests = new URL(
-  '../../../test/node/compat/kubernetes/translate/manifests/',
-  import.meta.url,
-)
+const manifests = new URL('../../testbed/samples/manifests/', import.meta.url)
 
 /** What the real images have built in: their ports, and the names that they call. */
 const builtIn: readonly (readonly [image: RegExp, env: string[]])[] = [

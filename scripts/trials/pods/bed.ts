@@ -3,13 +3,9 @@ import { execFile, execFileSync } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { NetBed } from '../../../test/e2e/beds/network.ts'
-import {
-  image,
-  startEngine,
-  type TestEngine,
-} from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { LocalCluster, until } from '../../cluster/cluster.ts'
+import { image, startEngine, type TestEngine } from '../../testbed/docker-engine.ts'
+import { NetBed } from '../../testbed/netbed.ts'
 
 const run = promisify(execFile)
 const machines = 3

@@ -1,6 +1,7 @@
 /** Pods in real containers on three machines, through a real kubectl. */
-import { whyNoNetBed } from '../../../test/e2e/beds/network.ts'
-import { whyNoEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
+
+import { whyNoEngine } from '../../testbed/docker-engine.ts'
+import { whyNoNetBed } from '../../testbed/netbed.ts'
 import { guestbook, shop } from './applications.ts'
 import { Bed } from './bed.ts'
 import { batch, ownInit, probes, security, services } from './containers.ts'

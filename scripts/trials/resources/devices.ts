@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { dirname } from 'node:path'
 import { machineCores, parseCores } from '../../../node/tasks/runtime/resources/offer.ts'
-import { said, says } from '../../../test/e2e/command-line.ts'
-import { image, startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
-import { makeDevices, opening } from '../../../test/node/tasks/runtime/resources/device-files.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
+import { said, says } from '../../testbed/client/command-line.ts'
+import { makeDevices, opening } from '../../testbed/device-files.ts'
+import { image, startEngine } from '../../testbed/docker-engine.ts'
 import { healthy, patienceMs, remove, report, submit } from './bed.ts'
 
 const runs = {

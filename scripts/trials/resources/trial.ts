@@ -1,5 +1,5 @@
 /** What a node lends to its tasks, and how it keeps them from each other. */
-import { whyNoEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
+import { whyNoEngine } from '../../testbed/docker-engine.ts'
 import { tryDevices } from './devices.ts'
 import { tryLatency } from './latency.ts'
 

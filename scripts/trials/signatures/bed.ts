@@ -3,8 +3,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { image, startEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { until } from '../../cluster/cluster.ts'
+import { image, startEngine } from '../../testbed/docker-engine.ts'
 import { fromConda } from '../clients/bed.ts'
 
 export const [user, password] = ['deploy', 'swordfish']

@@ -1,10 +1,10 @@
 /** A node with `--image-keys` runs what its key has signed, and nothing that only looks like it. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { said, says } from '../../../test/e2e/command-line.ts'
-import { whyNoEngine } from '../../../test/node/tasks/runtime/docker/engine.ts'
 import { type LocalAgent, LocalCluster, until } from '../../cluster/cluster.ts'
 import { freePorts } from '../../cluster/ports.ts'
+import { said, says } from '../../testbed/client/command-line.ts'
+import { whyNoEngine } from '../../testbed/docker-engine.ts'
 import { enterSealedNetwork } from '../../testbed/sealed.ts'
 import { cosignDirectory, type Format, password, RegistryBed, user } from './bed.ts'
 

@@ -16,8 +16,8 @@ import { type Keyring, parseKeyring } from '../../../node/cluster/identity/keyri
 import type { NewJoinToken } from '../../../node/features/join/routes.ts'
 import type { Certificate, KeyStatus } from '../../../node/features/trust/status.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { run } from '../command-line.ts'
-import { sleeper } from '../shapes.ts'
+import { run } from '../../../scripts/testbed/client/command-line.ts'
+import { sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { Intruder } from './intruder.ts'
 
 const nodes = suite('e2e/access/nodes')

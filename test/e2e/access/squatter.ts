@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { run } from '../command-line.ts'
+import { run } from '../../../scripts/testbed/client/command-line.ts'
 import type { Tokens } from './attacks.ts'
 import type { Teams } from './teams.ts'
 

@@ -5,9 +5,9 @@
 import type { Browser, Page } from 'playwright-core'
 import { suite } from 'uvu'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { complaintsOf, openBrowser, whyNoBrowser } from '../../../scripts/testbed/browser.ts'
+import { agree } from '../../../scripts/testbed/client/shapes.ts'
 import { skipIf } from '../../skip.ts'
-import { agree } from '../shapes.ts'
-import { complaintsOf, openBrowser, whyNoBrowser } from './browser.ts'
 
 export let cluster: LocalCluster
 export let page: Page

@@ -1,7 +1,7 @@
 /** Nodes in the browser: taking one out of use and back, and seeing one die. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, sleeper } from '../shapes.ts'
+import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, open, page, press, says } from './bed.ts'
 
 const test = consoleSuite('nodes', async () => {

@@ -1,7 +1,7 @@
 /** What the console says and keeps when its agent falls silent, or tells what the page does not know. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, sleeper } from '../shapes.ts'
+import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, open, page, says } from './bed.ts'
 
 const test = consoleSuite('silence')

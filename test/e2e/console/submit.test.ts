@@ -2,7 +2,7 @@
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, sleeper } from '../shapes.ts'
+import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, end, open, page } from './bed.ts'
 
 const test = consoleSuite('submit', async () => {

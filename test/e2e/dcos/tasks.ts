@@ -2,7 +2,7 @@
 import { createServer } from 'node:http'
 import type { Test } from 'uvu'
 import * as assert from 'uvu/assert'
-import { listening } from '../../node/features/ingress/instances.ts'
+import { listening } from '../../../scripts/testbed/ingress/instances.ts'
 import type { Any, Bed } from './bed.ts'
 import { Framework, scalar } from './framework.ts'
 

@@ -16,9 +16,9 @@ import * as assert from 'uvu/assert'
 import { labelsOf } from '../../../node/features/packages/labels.ts'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { allocationsOf, submit } from '../allocations.ts'
-import { type Ended, starling } from '../command-line.ts'
-import { agree, isRunning, runningOf } from '../shapes.ts'
+import { allocationsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import { type Ended, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { agree, isRunning, runningOf } from '../../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/cp')
 let cluster: LocalCluster

@@ -9,9 +9,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { submit } from '../allocations.ts'
-import { type Ended, starling } from '../command-line.ts'
-import { agree, isRunning, runningOf } from '../shapes.ts'
+import { submit } from '../../../scripts/testbed/client/allocations.ts'
+import { type Ended, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { agree, isRunning, runningOf } from '../../../scripts/testbed/client/shapes.ts'
 
 const e2e = suite('e2e/exec')
 let cluster: LocalCluster

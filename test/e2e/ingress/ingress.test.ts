@@ -7,11 +7,11 @@ import * as assert from 'uvu/assert'
 import { workersOf } from '../../../node/features/ingress/worker/find.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { freePorts, isFree } from '../../../scripts/cluster/ports.ts'
+import { said, says } from '../../../scripts/testbed/client/command-line.ts'
+import { ask } from '../../../scripts/testbed/ingress/clients.ts'
+import { certificateFor } from '../../../scripts/testbed/ingress/instances.ts'
 import { holds, patienceMs, web, write } from '../../../scripts/trials/ingress/bed.ts'
-import { ask } from '../../node/features/ingress/clients.ts'
-import { certificateFor } from '../../node/features/ingress/instances.ts'
 import { needsLinux, skipIf } from '../../skip.ts'
-import { said, says } from '../command-line.ts'
 
 const ingress = skipIf(needsLinux, suite('e2e/ingress'))
 const [http, https] = (await freePorts(2)) as [number, number]

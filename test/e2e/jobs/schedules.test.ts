@@ -9,7 +9,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { said, says, starling } from '../command-line.ts'
+import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
 
 const schedules = suite('e2e/schedules')
 const boundMs = 60_000

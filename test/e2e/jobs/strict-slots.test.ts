@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { isRunning, runningOf, settles } from '../shapes.ts'
+import { isRunning, runningOf, settles } from '../../../scripts/testbed/client/shapes.ts'
 
 const strictSlots = suite('e2e/strict-slots')
 const boundMs = 180_000

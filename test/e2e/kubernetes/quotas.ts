@@ -2,9 +2,9 @@
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { type LocalAgent, until } from '../../../scripts/cluster/cluster.ts'
+import { submit } from '../../../scripts/testbed/client/allocations.ts'
+import { said } from '../../../scripts/testbed/client/command-line.ts'
 import { workload } from '../../../scripts/trials/kubectl/story.ts'
-import { submit } from '../allocations.ts'
-import { said } from '../command-line.ts'
 import { ask, boundMs, done, soon } from './client.ts'
 
 function sleeper(id: string, count: number, cpu: number, more: object = {}) {

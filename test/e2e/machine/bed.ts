@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process'
 import * as assert from 'uvu/assert'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { image, startEngine, type TestEngine } from '../../node/tasks/runtime/docker/engine.ts'
-import { NetBed } from '../beds/network.ts'
+import { image, startEngine, type TestEngine } from '../../../scripts/testbed/docker-engine.ts'
+import { NetBed } from '../../../scripts/testbed/netbed.ts'
 
 export const boundMs = 120_000
 

@@ -11,9 +11,9 @@ import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { type JobShape, runningOf } from '../../../scripts/testbed/client/shapes.ts'
+import { NetBed, whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
 import { skipIf } from '../../skip.ts'
-import { NetBed, whyNoNetBed } from '../beds/network.ts'
-import { type JobShape, runningOf } from '../shapes.ts'
 import { shop } from './shop.ts'
 
 const applications = skipIf(whyNoNetBed(), suite('e2e/names/applications'))

@@ -5,11 +5,11 @@ import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { logsOf, submit } from '../allocations.ts'
-import { suiteInsideEngine } from '../beds/engine.ts'
+import { logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import * as commands from '../../../scripts/testbed/client/command-line.ts'
+import { type AllocationShape, isRunning } from '../../../scripts/testbed/client/shapes.ts'
+import { suiteInsideEngine } from '../../../scripts/testbed/inside-engine.ts'
 import { hasNft, strictFirewall } from '../beds/firewall.ts'
-import * as commands from '../command-line.ts'
-import { type AllocationShape, isRunning } from '../shapes.ts'
 
 const [names, bed] = await suiteInsideEngine('e2e/names/containers')
 const boundMs = 60_000

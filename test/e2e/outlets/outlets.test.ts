@@ -10,9 +10,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { submit } from '../allocations.ts'
-import { starling } from '../command-line.ts'
-import { agree, isRunning, runningOf, sleeper } from '../shapes.ts'
+import { submit } from '../../../scripts/testbed/client/allocations.ts'
+import { starling } from '../../../scripts/testbed/client/command-line.ts'
+import { agree, isRunning, runningOf, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { Receiver } from './receiver.ts'
 
 const e2e = suite('e2e/outlets')

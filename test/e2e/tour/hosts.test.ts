@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { submit } from '../../../scripts/testbed/client/allocations.ts'
+import { said, says } from '../../../scripts/testbed/client/command-line.ts'
+import { isRunning, settles, sleeper } from '../../../scripts/testbed/client/shapes.ts'
+import { NetBed, whyNoNetBed } from '../../../scripts/testbed/netbed.ts'
 import { skipIf } from '../../skip.ts'
-import { submit } from '../allocations.ts'
-import { NetBed, whyNoNetBed } from '../beds/network.ts'
-import { said, says } from '../command-line.ts'
-import { isRunning, settles, sleeper } from '../shapes.ts'
 
 const tour = skipIf(whyNoNetBed(), suite('e2e/tour/hosts'))
 const boundMs = 120_000

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { said, says, starling } from '../command-line.ts'
-import { agree, runningOf } from '../shapes.ts'
+import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { agree, runningOf } from '../../../scripts/testbed/client/shapes.ts'
 
 const tour = suite('e2e/tour/jobs')
 const boundMs = 60_000

@@ -5,9 +5,16 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parseKeyring } from '../../../node/cluster/identity/keyring.ts'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { allocationsOf, submit } from '../allocations.ts'
-import { run, said, says, starling } from '../command-line.ts'
-import { agree, isRolledOut, pidsOf, runningOf, settles, sleeper } from '../shapes.ts'
+import { allocationsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import { run, said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import {
+  agree,
+  isRolledOut,
+  pidsOf,
+  runningOf,
+  settles,
+  sleeper,
+} from '../../../scripts/testbed/client/shapes.ts'
 
 const tour = suite('e2e/tour/nodes')
 const boundMs = 90_000
@@ -37,7 +44,7 @@ tour('a machine joins a locked cluster with a token, and its wrong clock is repo
   await until(() => agree(cluster.agents), 'both know the token', boundMs)
   const clock = join(cluster.directory, 'clock')
   writeFileSync(clock, String(5 * 60_000))
-  const preload = new URL('../beds/wrong-clock.ts', import.meta.url).href
+  const preload = new URL('../../../scripts/testbed/wrong-clock.ts', import.meta.url).href
   const env = { WRONG_CLOCK_FILE: clock, NODE_OPTIONS: `--no-warnings --import=${preload}` }
   await cluster.add(['--join-token', token!], env)
   await cluster.whole()

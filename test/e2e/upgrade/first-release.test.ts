@@ -6,9 +6,15 @@ import * as assert from 'uvu/assert'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { buildCommit } from '../../../scripts/cluster/earlier-commit.ts'
-import { allocationsOf, logsOf, submit } from '../allocations.ts'
-import { said, says } from '../command-line.ts'
-import { agree, isProcess, isRunning, type JobShape, runningOf } from '../shapes.ts'
+import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import { said, says } from '../../../scripts/testbed/client/command-line.ts'
+import {
+  agree,
+  isProcess,
+  isRunning,
+  type JobShape,
+  runningOf,
+} from '../../../scripts/testbed/client/shapes.ts'
 import { upgradeSuite } from './bed.ts'
 
 const { upgrade, engine } = await upgradeSuite('e2e/upgrade/first-release', '6ea7c189')

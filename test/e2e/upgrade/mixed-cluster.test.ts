@@ -14,10 +14,17 @@ import { votersOf } from '../../../protocol/records/voters.ts'
 import { program } from '../../../scripts/cluster/checkout.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { buildCommit } from '../../../scripts/cluster/earlier-commit.ts'
-import { allocationsOf, logsOf, submit } from '../allocations.ts'
-import { said } from '../command-line.ts'
+import { allocationsOf, logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
+import { said } from '../../../scripts/testbed/client/command-line.ts'
+import {
+  agree,
+  isProcess,
+  isRolledOut,
+  isRunning,
+  type JobShape,
+  runningOf,
+} from '../../../scripts/testbed/client/shapes.ts'
 import { done } from '../kubernetes/client.ts'
-import { agree, isProcess, isRolledOut, isRunning, type JobShape, runningOf } from '../shapes.ts'
 import { upgradeSuite } from './bed.ts'
 import { Load } from './load.ts'
 import { everywhere, secret, shellJob, Workload } from './workload.ts'

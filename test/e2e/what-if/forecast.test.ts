@@ -9,9 +9,16 @@ import * as assert from 'uvu/assert'
 import type { Value } from '../../../protocol/base/value.ts'
 import { encodeFrame, type Frame, readFrames } from '../../../protocol/contract/flight-record.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { said, simulated } from '../../../scripts/testbed/client/command-line.ts'
+import {
+  type AllocationShape,
+  agree,
+  isRolledOut,
+  isRunning,
+  nodes,
+  sleeper,
+} from '../../../scripts/testbed/client/shapes.ts'
 import type { Forecast } from '../../../sim/what-if/forecast.ts'
-import { said, simulated } from '../command-line.ts'
-import { type AllocationShape, agree, isRolledOut, isRunning, nodes, sleeper } from '../shapes.ts'
 
 const whatIf = suite('e2e/what-if/forecast')
 let cluster: LocalCluster

@@ -4,9 +4,15 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Prediction, PredictionLine } from '../../../node/features/what-if/shapes.ts'
 import { type LocalAgent, LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
+import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import {
+  isRunning,
+  type JobShape,
+  nodes,
+  runningOf,
+  sleeper,
+} from '../../../scripts/testbed/client/shapes.ts'
 import { Described } from '../../node/api/described.ts'
-import { said, says, starling } from '../command-line.ts'
-import { isRunning, type JobShape, nodes, runningOf, sleeper } from '../shapes.ts'
 
 const whatIf = suite('e2e/what-if/requests')
 let cluster: LocalCluster

@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { presentOf } from '../../../node/api/lines/instances.ts'
-import { Agents } from '../../protocol/worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { bad, good, second } from '../../protocol/worlds/service.ts'
 
 const test = suite('api/present-instances')

@@ -32,7 +32,10 @@ spec:
     spec: { schedulerName: other, containers: [{ name: server, image: nginx }] }
 `
 
-const nomad = readFileSync(new URL('./nomad/shop.nomad.hcl', import.meta.url), 'utf8')
+const nomad = readFileSync(
+  new URL('../../../scripts/testbed/samples/shop.nomad.hcl', import.meta.url),
+  'utf8',
+)
 
 const files: [text: string, ids: string[], comment: RegExp][] = [
   [compose, ['shop/db', 'shop/web'], /^# -:3 services.web.oom_score_adj: .* left out/m],

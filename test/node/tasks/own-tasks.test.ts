@@ -1,7 +1,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { longestStopMs } from '../../../node/tasks/own-tasks.ts'
-import { Agents } from '../../protocol/worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const own = suite('own tasks')
 

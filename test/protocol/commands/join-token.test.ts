@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Command } from '../../../protocol/contract/request.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const tokens = suite('join tokens')
 const [second, hour] = [1000, 3_600_000]

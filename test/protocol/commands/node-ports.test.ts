@@ -1,7 +1,7 @@
 /** Two teams want the same port of the nodes. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const ports = suite('node ports')
 

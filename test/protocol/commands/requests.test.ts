@@ -2,8 +2,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Command } from '../../../protocol/contract/request.ts'
-import { Agents } from '../worlds/agents.ts'
-import { describeReply } from '../worlds/described.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { describeReply } from '../../../scripts/testbed/worlds/described.ts'
 
 const requests = suite('requests')
 

@@ -2,8 +2,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { SecretView } from '../../../protocol/contract/view.ts'
-import { Agents } from '../worlds/agents.ts'
-import { describeReply } from '../worlds/described.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { describeReply } from '../../../scripts/testbed/worlds/described.ts'
 
 const secrets = suite('secrets')
 

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Command, DocumentChange, Step } from '../../../protocol/contract/request.ts'
 import { snapshotRecord } from '../../../protocol/contract/snapshot.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const together = suite('writing together')
 

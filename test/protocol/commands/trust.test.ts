@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import type { Command } from '../../../protocol/contract/request.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../../protocol/records/trust.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const trust = suite('certificates')
 const copies = null

@@ -1,8 +1,8 @@
 /** Variables in a whole cluster: they are set anywhere, and new instances replace those that have an old value. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
-import { describeReply } from '../worlds/described.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { describeReply } from '../../../scripts/testbed/worlds/described.ts'
 
 const variables = suite('variables')
 const second = 1000

@@ -8,7 +8,7 @@ import type { Holder, StreamEvent } from '../../../protocol/frameworks/holder.ts
 import { launching, pinnedJob } from '../../../protocol/frameworks/launch.ts'
 import { frameworkOf, type Task } from '../../../protocol/frameworks/records.ts'
 import { noResources } from '../../../protocol/records/job/resources.ts'
-import { Agents, type AgentsInit } from '../worlds/agents.ts'
+import { Agents, type AgentsInit } from '../../../scripts/testbed/worlds/agents.ts'
 
 const lookMs = 250
 

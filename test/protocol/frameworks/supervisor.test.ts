@@ -14,7 +14,7 @@ import {
 import { noRoom } from '../../../protocol/frameworks/room.ts'
 import { type Status, uuidOf } from '../../../protocol/frameworks/status.ts'
 import { executorLimits, Supervisor } from '../../../protocol/frameworks/supervisor.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const supervisor = suite('frameworks/supervisor')
 

@@ -1,7 +1,7 @@
 /** A node whose disk refuses writes starts nothing that it would have to remember after a power failure. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, members, second, start } from './volume-cluster.ts'
 
 const fullDisk = suite('protocol/placement/full-disk')

@@ -1,7 +1,7 @@
 /** A node that reaches nobody is slow to do what cannot be undone, and does it after a stated wait. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const isolation = suite('protocol/placement/isolation')
 const second = 1000

@@ -10,7 +10,7 @@ import { givenUpRank, Volumes } from '../../../protocol/placement/state/volumes.
 import { OwnVolumes } from '../../../protocol/placement/volumes/own-volumes.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { contextOf } from '../worlds/placement-context.ts'
 import { database, second, someone, start } from './volume-cluster.ts'
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, places, second, someone, start } from './volume-cluster.ts'
 
 const volumes = suite('protocol/placement/lost-volumes')

@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { JobView } from '../../../protocol/contract/view.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const quarantine = suite('protocol/placement/quarantine')
 const second = 1000

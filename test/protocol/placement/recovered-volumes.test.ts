@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import type { Reply } from '../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, places, second, someone, start } from './volume-cluster.ts'
 
 const volumes = suite('protocol/placement/recovered-volumes')

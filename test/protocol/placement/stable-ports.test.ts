@@ -1,7 +1,7 @@
 /** Stable ports in whole clusters: a slot keeps their numbers, wherever it runs. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const ports = suite('protocol/placement/stable-ports')
 const second = 1000

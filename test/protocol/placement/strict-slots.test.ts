@@ -6,7 +6,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { task } from '../worlds/machine.ts'
 
 const strictSlots = suite('protocol/placement/strict-slots')

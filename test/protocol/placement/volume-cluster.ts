@@ -1,6 +1,6 @@
 /** Four members and a job with volumes, for the tests of volumes in whole clusters. */
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 export const second = 1000
 export const members = ['a', 'b', 'c', 'd']

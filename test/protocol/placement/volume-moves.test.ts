@@ -1,7 +1,7 @@
 /** Volumes that go to other nodes, and slots that go on with copies. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, members, places, second, someone, start } from './volume-cluster.ts'
 
 const volumes = suite('protocol/placement/volume-moves')

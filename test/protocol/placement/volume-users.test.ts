@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
-import type { Agents } from '../worlds/agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { seedsOf } from '../worlds/seeds.ts'
 import { checkUsers, database, members, places, second, start } from './volume-cluster.ts'
 

@@ -7,7 +7,7 @@ import {
   optionsSchema,
   type RebalanceOptions,
 } from '../../../protocol/records/rebalance.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 export const second = 1000
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { weightOf } from '../../../protocol/base/memory.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const behind = suite('a member that gets no records')
 

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import { limits } from '../../../protocol/base/limits.ts'
 import { GossipQueue } from '../../../protocol/replication/gossip-queue.ts'
 import { recordSize } from '../../../protocol/replication/store/signature.ts'
-import { makeRecord } from '../worlds/replicas.ts'
+import { makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('gossip queue')
 

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { ReplicationMessage } from '../../../protocol/replication/message.ts'
 import type { Replica } from '../../../protocol/replication/replica.ts'
-import { makeReplica } from '../worlds/replicas.ts'
+import { makeReplica } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const introductions = suite('replication/introduction')
 const now = 1_700_000_000_000

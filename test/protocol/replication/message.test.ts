@@ -12,7 +12,7 @@ import {
   recordSize,
   signedBytes,
 } from '../../../protocol/replication/store/signature.ts'
-import { makeRecord, makeReplica, toySeal } from '../worlds/replicas.ts'
+import { makeRecord, makeReplica, toySeal } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('replication messages')
 

@@ -5,7 +5,7 @@ import type { Value } from '../../../protocol/base/value.ts'
 import type { Persist } from '../../../protocol/contract/effect.ts'
 import { journalKeyOf } from '../../../protocol/replication/journaled-records.ts'
 import { RecordStorage } from '../../../protocol/replication/record-storage.ts'
-import { applyWrites, makeRecord } from '../worlds/replicas.ts'
+import { applyWrites, makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('record storage')
 

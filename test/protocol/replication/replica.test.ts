@@ -5,7 +5,12 @@ import type { Value } from '../../../protocol/base/value.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Replica } from '../../../protocol/replication/replica.ts'
 import type { ReplicaRecord } from '../../../protocol/replication/store/record.ts'
-import { applyWrites, makeRecord, makeReplica, Replicas } from '../worlds/replicas.ts'
+import {
+  applyWrites,
+  makeRecord,
+  makeReplica,
+  Replicas,
+} from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('replica')
 

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import { stampAt } from '../../../protocol/base/id.ts'
 import type { Replica } from '../../../protocol/replication/replica.ts'
-import { makeRecord, makeReplica, Replicas } from '../worlds/replicas.ts'
+import { makeRecord, makeReplica, Replicas } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('tombstones')
 

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import { copiesWanted, WriteConcern } from '../../../protocol/replication/write-concern.ts'
-import { makeRecord } from '../worlds/replicas.ts'
+import { makeRecord } from '../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('write concern')
 

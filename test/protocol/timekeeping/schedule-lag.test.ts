@@ -1,7 +1,7 @@
 /** Schedules on machines that started with clocks two hours ahead, which somebody then sets right. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const lag = suite('schedule lag')
 

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { UpgradeBody } from '../../../protocol/records/upgrade.ts'
 import { progressOf, upgradeIn, upgradeOpenMs } from '../../../protocol/upgrade/progress.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { nodeOf, nodesOf, upgrade } from './nodes.ts'
 
 const progress = suite('the progress of an upgrade')

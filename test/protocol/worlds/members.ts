@@ -7,7 +7,7 @@ import { Random } from '../../../protocol/base/random.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
 import { Membership } from '../../../protocol/membership/membership.ts'
 import type { MembershipMessage } from '../../../protocol/membership/message.ts'
-import { Network } from './network.ts'
+import { Network } from '../../../scripts/testbed/worlds/network.ts'
 
 /** Said all the time, or with every new link: not worth a line. */
 const routine = new Set(['probe', 'ack', 'join', 'member-table'])

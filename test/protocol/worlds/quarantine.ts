@@ -1,5 +1,5 @@
 /** Random power losses can hit one job twice in a row, which quarantines it although it is innocent. */
-import type { Agents } from './agents.ts'
+import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const trialMs = 60_000
 

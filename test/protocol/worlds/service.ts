@@ -1,6 +1,6 @@
 /** A service on four agents that goes from version to version. */
 import * as assert from 'uvu/assert'
-import { Agents } from './agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 export const second = 1000
 export const minute = 60 * second

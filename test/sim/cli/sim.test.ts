@@ -78,7 +78,7 @@ sim('a scenario is run, and told as a table, as JSON and as a page', async () =>
 })
 
 sim('a recorded cluster takes the place of a scenario', async () => {
-  const sample = fileURLToPath(new URL('../trace/sample', import.meta.url))
+  const sample = fileURLToPath(new URL('../../../scripts/testbed/samples/traces', import.meta.url))
   const trace = ['--trace', 'alibaba-gpu-2023', sample, '--speed', '100000']
   const told = await run(...trace, '--json')
   assert.is(told.code, 0, told.err)

@@ -10,7 +10,7 @@ import { gpuCapacityMilli, gpuMilliOf, inflate, withGpus } from '../../../sim/tr
 import { readTrace } from '../../../sim/trace/trace.ts'
 
 const trace = suite('sim/trace')
-const sample = join(import.meta.dirname, 'sample')
+const sample = join(import.meta.dirname, '../../../scripts/testbed/samples/traces')
 const nodes = 'openb_node_list_all_node.csv'
 const pods = 'openb_pod_list_default.csv'
 

@@ -13,7 +13,7 @@ import { accessLimits } from '../../../../node/base/limits.ts'
 import { accessTokenRules } from '../../../../protocol/commands/access-token.ts'
 import type { AccessRole } from '../../../../protocol/records/access-token.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import { statusAt } from './asking.ts'
 
 const gates = suite('the gate')

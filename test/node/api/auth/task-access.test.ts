@@ -9,8 +9,8 @@ import { createSeal } from '../../../../node/cluster/identity/identity.ts'
 import type { TaskStart } from '../../../../node/tasks/runtime/runtime.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
+import { keyOf } from '../../../../scripts/testbed/network-members.ts'
 import { task } from '../../../protocol/worlds/machine.ts'
-import { keyOf } from '../../cluster/network/members.ts'
 
 const access = suite('access of tasks to the API')
 const process = task({ env: {} })

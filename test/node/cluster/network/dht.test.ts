@@ -2,7 +2,12 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { serviceKey } from '../../../../node/cluster/network/dht.ts'
-import { introduce, member, type TestMember, until } from './members.ts'
+import {
+  introduce,
+  member,
+  type TestMember,
+  until,
+} from '../../../../scripts/testbed/network-members.ts'
 
 const dht = suite('network/dht')
 

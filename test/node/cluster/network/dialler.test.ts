@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { networkLimits } from '../../../../node/base/limits.ts'
 import { Dialler } from '../../../../node/cluster/network/dialler.ts'
-import { until } from './members.ts'
+import { until } from '../../../../scripts/testbed/network-members.ts'
 
 const dialler = suite('network/dialler')
 

@@ -12,7 +12,13 @@ import { hello, protocolIds } from '../../../../node/cluster/network/wire/cluste
 import { Counters } from '../../../../node/cluster/network/wire/counters.ts'
 import { encodeFrames, FrameDecoder } from '../../../../node/cluster/network/wire/frame.ts'
 import { timing } from '../../../../node/cluster/network/wire/timing.ts'
-import { bytes, clusterKey, keyOf, member, until } from './members.ts'
+import {
+  bytes,
+  clusterKey,
+  keyOf,
+  member,
+  until,
+} from '../../../../scripts/testbed/network-members.ts'
 
 const direct = suite('network/direct')
 const protocols = protocolIds('test', 'main')

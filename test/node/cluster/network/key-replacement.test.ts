@@ -2,7 +2,14 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { OwnLife } from '../../../../node/cluster/network/wire/life.ts'
-import { bytes, hostPort, introduce, member, type TestMember, until } from './members.ts'
+import {
+  bytes,
+  hostPort,
+  introduce,
+  member,
+  type TestMember,
+  until,
+} from '../../../../scripts/testbed/network-members.ts'
 
 const replacement = suite('network/key-replacement')
 

@@ -3,7 +3,12 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { hostPort, member, type TestMember, until } from './members.ts'
+import {
+  hostPort,
+  member,
+  type TestMember,
+  until,
+} from '../../../../scripts/testbed/network-members.ts'
 
 const kill = suite('network/kill')
 

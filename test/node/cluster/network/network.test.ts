@@ -4,7 +4,15 @@ import * as assert from 'uvu/assert'
 import { networkLimits } from '../../../../node/base/limits.ts'
 import { limits } from '../../../../protocol/base/limits.ts'
 import { denseMesh, sparseMesh } from '../../../../protocol/membership/gossip-mesh.ts'
-import { bytes, hostPort, introduce, keyOf, member, type TestMember, until } from './members.ts'
+import {
+  bytes,
+  hostPort,
+  introduce,
+  keyOf,
+  member,
+  type TestMember,
+  until,
+} from '../../../../scripts/testbed/network-members.ts'
 
 const network = suite('network/network')
 

@@ -5,7 +5,7 @@ import { peerLimits } from '../../../../node/base/limits.ts'
 import { Allowance } from '../../../../node/cluster/network/peers/allowance.ts'
 import { Held } from '../../../../node/cluster/network/peers/dht-guard.ts'
 import { Peers } from '../../../../node/cluster/network/peers/peers.ts'
-import { bytes, introduce, member, until } from './members.ts'
+import { bytes, introduce, member, until } from '../../../../scripts/testbed/network-members.ts'
 
 const peers = suite('node/cluster/network/peers')
 

@@ -8,7 +8,7 @@ import { sweepOf } from '../../../../node/compat/dcos/store/sweep.ts'
 import { appDialect } from '../../../../node/compat/dcos/translate/app.ts'
 import { commandOf } from '../../../../node/compat/shared/commit.ts'
 import type { Command } from '../../../../protocol/contract/request.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import { appOf } from './translated.ts'
 
 const records = suite('doors/dcos/records')

@@ -8,7 +8,10 @@ import { allNotes, UnreadableFile } from '../../../../node/compat/shared/convers
 import { at } from '../compose/project.ts'
 
 const nomad = suite('doors/nomad/convert')
-const shop = readFileSync(new URL('./shop.nomad.hcl', import.meta.url), 'utf8')
+const shop = readFileSync(
+  new URL('../../../../scripts/testbed/samples/shop.nomad.hcl', import.meta.url),
+  'utf8',
+)
 
 function converted(text: string, variables: { [name: string]: string } = {}) {
   const source = {

@@ -14,8 +14,8 @@ import { Router } from '../../../../node/features/ingress/proxy/router.ts'
 import type { EndpointView } from '../../../../protocol/contract/service.ts'
 import { until } from '../../../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../../../scripts/cluster/ports.ts'
-import { ask, seenIn } from '../ingress/clients.ts'
-import { at, listening, mirror, rule } from '../ingress/instances.ts'
+import { ask, seenIn } from '../../../../scripts/testbed/ingress/clients.ts'
+import { at, listening, mirror, rule } from '../../../../scripts/testbed/ingress/instances.ts'
 
 const proxies = suite('node/features/autoscale/proxies')
 const boundMs = 30_000

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert'
 import { readSource } from '../../../../node/features/autoscale/sources.ts'
 import type { ServiceView } from '../../../../protocol/contract/service.ts'
 import type { Source } from '../../../../protocol/records/job/autoscale.ts'
-import { listening } from '../ingress/instances.ts'
+import { listening } from '../../../../scripts/testbed/ingress/instances.ts'
 
 const sources = suite('node/features/autoscale/sources')
 

@@ -8,8 +8,8 @@ import { joinProblem } from '../../../../node/cluster/network/join/problem.ts'
 import { SpotWatch } from '../../../../node/features/cloud/spot-watch.ts'
 import { describeMachine } from '../../../../node/features/cloud/this-machine.ts'
 import { findAgents, searchOf } from '../../../../node/features/join/find.ts'
+import { FakeClouds } from '../../../../scripts/testbed/fake-clouds.ts'
 import { CoreBehind } from '../../core-behind.ts'
-import { FakeClouds } from './fake-clouds.ts'
 
 const clouds = suite('clouds')
 const fake = new FakeClouds()

@@ -10,9 +10,9 @@ import {
 } from '../../../../node/features/discovery/kernel-rules.ts'
 import type { Instance, NameTable } from '../../../../node/features/discovery/table.ts'
 import { usualRange } from '../../../../protocol/discovery/address-range.ts'
+import { whyNoNamespace } from '../../../../scripts/testbed/shell-scripts.ts'
 import { needsNft } from '../../../e2e/beds/firewall.ts'
 import { skipIf } from '../../../skip.ts'
-import { whyNoNamespace } from '../../../testbed.ts'
 
 const kernel = suite('rules of the kernel')
 const footprint = footprintOf(usualRange)

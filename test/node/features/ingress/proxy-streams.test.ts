@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert'
 import { Streams } from '../../../../node/features/ingress/proxy/streams.ts'
 import type { RoutingTable } from '../../../../node/features/ingress/table/table.ts'
 import { freePorts } from '../../../../scripts/cluster/ports.ts'
-import { at, listening, target } from './instances.ts'
+import { at, listening, target } from '../../../../scripts/testbed/ingress/instances.ts'
 
 const ports = suite('ingress ports')
 const [port] = (await freePorts(1)) as [number]

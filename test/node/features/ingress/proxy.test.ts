@@ -16,10 +16,16 @@ import { Router } from '../../../../node/features/ingress/proxy/router.ts'
 import type { Rule } from '../../../../node/features/ingress/table/table.ts'
 import { until } from '../../../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../../../scripts/cluster/ports.ts'
+import { ask, askByHttp2, open, seenIn } from '../../../../scripts/testbed/ingress/clients.ts'
+import { duties, tableOfDuties } from '../../../../scripts/testbed/ingress/duties.ts'
+import {
+  at,
+  certificateFor,
+  listening,
+  mirror,
+  rule,
+} from '../../../../scripts/testbed/ingress/instances.ts'
 import { skipIf } from '../../../skip.ts'
-import { ask, askByHttp2, open, seenIn } from './clients.ts'
-import { duties, tableOfDuties } from './duties.ts'
-import { at, certificateFor, listening, mirror, rule } from './instances.ts'
 
 const proxy = suite('ingress proxy')
 const [http, https] = (await freePorts(2)) as [number, number]

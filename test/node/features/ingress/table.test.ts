@@ -11,7 +11,7 @@ import type { Offer } from '../../../../node/features/ingress/table/offer.ts'
 import { readRoutingTable } from '../../../../node/features/ingress/table/read.ts'
 import { Sealer } from '../../../../node/tasks/secrets/sealer.ts'
 import type { RouteSpec } from '../../../../protocol/records/job/service.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const table = suite('routing table')
 

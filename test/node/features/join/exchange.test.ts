@@ -26,7 +26,12 @@ import { askForKey, type Newcomer } from '../../../../node/features/join/ask.ts'
 import { certifiedName } from '../../../../node/features/join/exchange.ts'
 import { createJoinToken } from '../../../../node/features/join/routes.ts'
 import { type JoinToken, parseJoinToken, pinOf } from '../../../../node/features/join/token.ts'
-import { hostPort, keyOf, member, type TestMember } from '../../cluster/network/members.ts'
+import {
+  hostPort,
+  keyOf,
+  member,
+  type TestMember,
+} from '../../../../scripts/testbed/network-members.ts'
 import { CoreBehind } from '../../core-behind.ts'
 
 const exchange = suite('the exchange of a join token')

@@ -1,7 +1,7 @@
 /** What agents of a small cluster tell Prometheus: whole cores in memory, each with the metrics of its agent. */
 import { Driver } from '../../../../node/cluster/driver.ts'
 import { Metrics } from '../../../../node/features/metrics/metrics.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const members = ['a', 'b', 'c', 'd']
 

@@ -4,7 +4,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { TaskTotals } from '../../../../node/features/metrics/task-totals.ts'
 import { root } from '../../../../scripts/cluster/checkout.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import { MeasuredAgents, type Sample } from './agents.ts'
 
 const tasks = suite('metrics of tasks')

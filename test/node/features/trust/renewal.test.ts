@@ -12,7 +12,7 @@ import { Admissions } from '../../../../node/features/join/admissions.ts'
 import { createJoinToken } from '../../../../node/features/join/routes.ts'
 import { parseJoinToken } from '../../../../node/features/join/token.ts'
 import { Renewal } from '../../../../node/features/trust/renewal.ts'
-import { hostPort, keyOf, member } from '../../cluster/network/members.ts'
+import { hostPort, keyOf, member } from '../../../../scripts/testbed/network-members.ts'
 import { CoreBehind } from '../../core-behind.ts'
 
 const renewal = suite('trust/renewal')

@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { callersIn, untilUncalled } from '../../../../node/tasks/runtime/callers.ts'
+import { whyNoNamespace } from '../../../../scripts/testbed/shell-scripts.ts'
 import { needsLinux, skipIf } from '../../../skip.ts'
-import { whyNoNamespace } from '../../../testbed.ts'
 
 const calling = suite('callers')
 

@@ -1,7 +1,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { UsageSampler } from '../../../../node/tasks/usage/sampler.ts'
-import { Agents } from '../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const sampler = suite('usage sampler')
 

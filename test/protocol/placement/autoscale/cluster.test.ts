@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { JobLoad } from '../../../../protocol/placement/state/message.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const scaling = suite('protocol/placement/autoscale/cluster')
 const second = 1000

@@ -6,7 +6,7 @@ import type { NodeView } from '../../../../protocol/contract/view.ts'
 import { PoolKeeper } from '../../../../protocol/placement/pools/keeper.ts'
 import { planPools } from '../../../../protocol/placement/pools/plan.ts'
 import { type Pools, poolsSchema } from '../../../../protocol/placement/pools/pool.ts'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const pooling = suite('protocol/placement/pools')
 const small = { name: 'small', cpu: 4000, memory: 4096, max: 5 }

@@ -1,7 +1,7 @@
 /** What can run on one node only goes first there, whichever members are the stewards. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const bound = suite('protocol/placement/contention/bound-slots')
 const second = 1000

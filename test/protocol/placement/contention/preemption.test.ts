@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { PlanView } from '../../../../protocol/contract/plan.ts'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import {
   ask,
   batch,

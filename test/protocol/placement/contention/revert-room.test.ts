@@ -1,7 +1,7 @@
 /** A version that asks for less keeps the room and the quota of the old one until it has proved itself. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import { second, setQuota } from './scarce.ts'
 
 const room = suite('protocol/placement/contention/revert-room')

@@ -1,7 +1,7 @@
 /** Whole agents of four cores each, and jobs that want more than that. */
 import * as assert from 'uvu/assert'
 import type { Command, Reply } from '../../../../protocol/contract/request.ts'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 export const second = 1000
 /** So long the tasks go on after they were told to stop. */

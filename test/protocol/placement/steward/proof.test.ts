@@ -1,7 +1,7 @@
 /** When whole agents call a new version successful. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Agents } from '../../worlds/agents.ts'
+import type { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 import { job, running, second, start, submit } from '../contention/scarce.ts'
 
 const proof = suite('protocol/placement/steward/proof')

@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { scheduledRunId } from '../../../../protocol/placement/job/scheduled-run.ts'
-import { Agents } from '../../worlds/agents.ts'
+import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
 
 const witness = suite('the witness of a run')
 const minute = 60_000

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { stampAt } from '../../../../protocol/base/id.ts'
-import { makeRecord, noSeal, Replicas } from '../../worlds/replicas.ts'
+import { makeRecord, noSeal, Replicas } from '../../../../scripts/testbed/worlds/replicas.ts'
 
 const absence = suite('absence')
 

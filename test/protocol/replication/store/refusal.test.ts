@@ -5,7 +5,7 @@ import { stampAt } from '../../../../protocol/base/id.ts'
 import type { Seal } from '../../../../protocol/base/seal.ts'
 import type { Effect } from '../../../../protocol/contract/effect.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
-import { makeRecord, makeReplica, toySeal } from '../../worlds/replicas.ts'
+import { makeRecord, makeReplica, toySeal } from '../../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('records that are refused')
 

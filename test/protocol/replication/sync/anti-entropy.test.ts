@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert'
 import { limits } from '../../../../protocol/base/limits.ts'
 import type { Replica } from '../../../../protocol/replication/replica.ts'
 import type { ReplicaRecord } from '../../../../protocol/replication/store/record.ts'
-import { makeRecord, noSeal, Replicas } from '../../worlds/replicas.ts'
+import { makeRecord, noSeal, Replicas } from '../../../../scripts/testbed/worlds/replicas.ts'
 
 const test = suite('anti-entropy')
 

@@ -21,7 +21,7 @@ import {
   member,
   type TestMember,
   until,
-} from '../members.ts'
+} from '../../../../../scripts/testbed/network-members.ts'
 import {
   getsThrough,
   libp2pStranger,

@@ -5,7 +5,12 @@ import { type Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { introduce, member, type TestMember, until } from '../members.ts'
+import {
+  introduce,
+  member,
+  type TestMember,
+  until,
+} from '../../../../../scripts/testbed/network-members.ts'
 
 const streams = suite('network/stream')
 const mib = 1024 * 1024

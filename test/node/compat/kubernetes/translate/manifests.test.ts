@@ -11,7 +11,7 @@ import { check } from '../../../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../../../protocol/placement/job/submission.ts'
 
 const manifests = suite('doors/kubernetes/translate: public manifests')
-const directory = new URL('./manifests/', import.meta.url)
+const directory = new URL('../../../../../scripts/testbed/samples/manifests/', import.meta.url)
 const outcomes = new URL('./outcomes.txt', import.meta.url)
 
 function outcomeOf(file: string): string {

@@ -11,10 +11,15 @@ import {
   type TaskStart,
 } from '../../../../../node/tasks/runtime/runtime.ts'
 import type { Policy } from '../../../../../protocol/records/policy.ts'
+import {
+  image,
+  startEngine,
+  type TestEngine,
+  whyNoEngine,
+} from '../../../../../scripts/testbed/docker-engine.ts'
 import { enterSealedNetwork } from '../../../../../scripts/testbed/sealed.ts'
 import { skipIf } from '../../../../skip.ts'
 import { type Told, taskSpec } from '../fixture.ts'
-import { image, startEngine, type TestEngine, whyNoEngine } from './engine.ts'
 
 interface Wishes {
   allocation: string

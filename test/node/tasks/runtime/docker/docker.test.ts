@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import * as assert from 'uvu/assert'
 import { Guards } from '../../../../../node/tasks/runtime/guard/guards.ts'
 import type { Runtime } from '../../../../../node/tasks/runtime/runtime.ts'
+import { image, startEngine } from '../../../../../scripts/testbed/docker-engine.ts'
 import { exitOf, main, readAll, until } from '../fixture.ts'
 import {
   agentOn,
@@ -18,7 +19,6 @@ import {
   testDocker,
   withAgent,
 } from './containers.ts'
-import { image, startEngine } from './engine.ts'
 
 testDocker(
   'runs a container to its end, and has its code and its logs',

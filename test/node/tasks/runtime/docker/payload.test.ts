@@ -12,9 +12,9 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import * as assert from 'uvu/assert'
 import { saveImage } from '../../../../../node/tasks/runtime/docker/images/save.ts'
+import { image } from '../../../../../scripts/testbed/docker-engine.ts'
 import { exitOf, main, readAll, until } from '../fixture.ts'
 import { containerStart, docker, engine, test, testDocker, withAgent } from './containers.ts'
-import { image } from './engine.ts'
 import './permission.ts'
 
 testDocker(

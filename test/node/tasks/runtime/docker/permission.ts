@@ -9,8 +9,8 @@ import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { namesAnImage } from '../../../../../node/tasks/runtime/docker/images/nameless.ts'
 import type { TaskStart } from '../../../../../node/tasks/runtime/runtime.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
+import { image } from '../../../../../scripts/testbed/docker-engine.ts'
 import { containerStart, docker, engine, failureOf, testDocker, withAgent } from './containers.ts'
-import { image } from './engine.ts'
 
 const mounting = (job: string, source: string): TaskStart => {
   const wishes = { mounts: [{ source, target: '/m', readOnly: true }] }

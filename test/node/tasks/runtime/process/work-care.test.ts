@@ -6,7 +6,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { WorkCare } from '../../../../../node/tasks/runtime/process/work-care.ts'
 import { taskPaths } from '../../../../../node/tasks/runtime/task-directory.ts'
-import { Agents } from '../../../../protocol/worlds/agents.ts'
+import { Agents } from '../../../../../scripts/testbed/worlds/agents.ts'
 
 const care = suite('runtime/process/work-care')
 const data = mkdtempSync(join(tmpdir(), 'starling-work-'))

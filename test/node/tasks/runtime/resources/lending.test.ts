@@ -18,9 +18,9 @@ import {
 } from '../../../../../node/tasks/runtime/resources/offer.ts'
 import { cpuOf, readResources } from '../../../../../node/tasks/runtime/resources/settings.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
+import { makeDevices, opening } from '../../../../../scripts/testbed/device-files.ts'
 import { skipIf } from '../../../../skip.ts'
 import { limitsHere, main, readAll, taskSpec, until } from '../fixture.ts'
-import { makeDevices, opening } from './device-files.ts'
 
 const test = suite('node/tasks/runtime/resources')
 const dataDir = mkdtempSync(join(tmpdir(), 'starling-lending-'))

@@ -1,6 +1,6 @@
 /** Allocations with all that the API says of how their tasks fare. */
 import * as assert from 'uvu/assert'
-import type { LocalAgent } from '../../scripts/cluster/cluster.ts'
+import type { LocalAgent } from '../../cluster/cluster.ts'
 import type { AllocationShape } from './shapes.ts'
 
 export interface Task {

@@ -11,8 +11,8 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
 import { WebSocketServer } from 'ws'
-import type { Instance } from '../../../../node/features/discovery/table.ts'
-import type { Rule, Target } from '../../../../node/features/ingress/table/table.ts'
+import type { Instance } from '../../../node/features/discovery/table.ts'
+import type { Rule, Target } from '../../../node/features/ingress/table/table.ts'
 
 export interface Seen {
   readonly name: string

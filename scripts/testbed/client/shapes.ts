@@ -1,5 +1,5 @@
 /** What a client reads, and questions that several end-to-end tests ask. */
-import { type LocalAgent, until } from '../../scripts/cluster/cluster.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
 
 export interface AllocationShape {
   readonly id: string

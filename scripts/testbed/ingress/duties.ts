@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { Client, credentials, type StatusObject } from '@grpc/grpc-js'
 import * as assert from 'uvu/assert'
 import { WebSocket } from 'ws'
-import type { RoutingTable } from '../../../../node/features/ingress/table/table.ts'
+import type { RoutingTable } from '../../../node/features/ingress/table/table.ts'
 import { ask, askByHttp2, seenIn } from './clients.ts'
 import { at, chat, grpcEcho, mirror, rule, target } from './instances.ts'
 

@@ -2,8 +2,8 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { requiredInCi } from '../../../../skip.ts'
-import { testbed } from '../../../../testbed.ts'
+import { requiredInCi } from '../../test/skip.ts'
+import { testbed } from './shell-scripts.ts'
 
 export const image = 'local/busybox:1'
 

@@ -3,13 +3,9 @@
 import type { Duplex } from 'node:stream'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
-import { createNetwork } from '../../../../node/cluster/network/libp2p-network.ts'
-import type {
-  Network,
-  NetworkHandlers,
-  NetworkInit,
-} from '../../../../node/cluster/network/network.ts'
-import type { MemberId } from '../../../../protocol/base/id.ts'
+import { createNetwork } from '../../node/cluster/network/libp2p-network.ts'
+import type { Network, NetworkHandlers, NetworkInit } from '../../node/cluster/network/network.ts'
+import type { MemberId } from '../../protocol/base/id.ts'
 
 export const clusterKey = new Uint8Array(32).fill(7)
 

@@ -1,8 +1,8 @@
 /** The real command line against a real agent, as its user meets it. */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
-import { program } from '../../scripts/cluster/checkout.ts'
-import { type LocalAgent, until } from '../../scripts/cluster/cluster.ts'
+import { program } from '../../cluster/checkout.ts'
+import { type LocalAgent, until } from '../../cluster/cluster.ts'
 
 export interface Ended {
   readonly code: number | null

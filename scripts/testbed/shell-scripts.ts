@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 
 export function testbed(name: string, args: readonly string[], timeoutMs: number): void {
-  const file = new URL(`../scripts/testbed/${name}`, import.meta.url).pathname
+  const file = new URL(`./${name}`, import.meta.url).pathname
   const { status, stderr, error } = spawnSync(file, args, {
     timeout: timeoutMs,
     encoding: 'utf8',

@@ -2,9 +2,9 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import { testbed } from '../../testbed.ts'
+import { testbed } from './shell-scripts.ts'
 
-const relay = new URL('./relay.ts', import.meta.url).pathname
+const relay = new URL('./netbed-relay.ts', import.meta.url).pathname
 const netbed = (...args: string[]) => testbed('netbed.sh', args, 30_000)
 
 export class NetBed {

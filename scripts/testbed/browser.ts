@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type Browser, chromium, type Page } from 'playwright-core'
-import { requiredInCi } from '../../skip.ts'
-import { testbed } from '../../testbed.ts'
+import { requiredInCi } from '../../test/skip.ts'
+import { testbed } from './shell-scripts.ts'
 
 /** Why there is no browser here, or undefined. */
 export function whyNoBrowser(): string | undefined {
