@@ -1,4 +1,4 @@
-/** `scripts/calibrate`: records how long things take with real agents on this machine, into scripts/calibration/recorded/. */
+/** `scripts/calibrate`: records the timings of real agents on this machine in scripts/calibration/recorded/. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { recordDht } from './calibration/dht.ts'

@@ -18,12 +18,5 @@ export function skipIf(obstacle: Obstacle, tests: Test): Test {
   return Object.assign(skip, { skip, only: skip, before: hook, after: hook, run: tests.run })
 }
 
-/** For what CI must have. With `STARLING_TEST_CI=1` the obstacle fails the file instead of skipping its tests. */
-export function requiredInCi(obstacle: string | undefined): string | undefined {
-  if (obstacle !== undefined && process.env.STARLING_TEST_CI === '1')
-    throw new Error(`CI must not skip these tests: ${obstacle}`)
-  return obstacle
-}
-
 export const needsLinux: Obstacle = process.platform !== 'linux' && 'it needs Linux'
 export const needsRoot: Obstacle = needsLinux || (process.getuid?.() !== 0 && 'it needs root')

@@ -9,9 +9,9 @@ import { openJournal } from '../../node/cluster/storage/journal.ts'
 import { createDockerRuntime } from '../../node/tasks/runtime/docker/docker.ts'
 import { createProcessRuntime } from '../../node/tasks/runtime/process/process.ts'
 import type { Runtime } from '../../node/tasks/runtime/runtime.ts'
-import { taskSpec } from '../../test/node/tasks/runtime/fixture.ts'
 import { timeFsyncs } from '../benchmark/fsync.ts'
 import { image, startEngine, whyNoEngine } from '../testbed/docker-engine.ts'
+import { taskSpec } from '../testbed/task-spec.ts'
 import { machine, quantiles } from './recording.ts'
 
 const writes = 600

@@ -2,7 +2,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { requiredInCi } from '../../test/skip.ts'
+import { requiredInCi } from './required-in-ci.ts'
 import { testbed } from './shell-scripts.ts'
 
 export const image = 'local/busybox:1'

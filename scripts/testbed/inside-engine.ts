@@ -6,9 +6,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname } from 'node:path'
 import Docker, { type ContainerInspectInfo } from 'dockerode'
-import { suite, type Test } from 'uvu'
 import { inspect } from '../../node/tasks/runtime/docker/engine/engine.ts'
-import { skipIf } from '../../test/skip.ts'
 import { image, startEngine, whyNoEngine } from './docker-engine.ts'
 import { testbed } from './shell-scripts.ts'
 
@@ -42,14 +40,6 @@ export async function insideEngine(
     engine.down()
   }
   return undefined
-}
-
-/** The suite of a test file that needs the engine. Without an engine it skips its tests, and there is no bed. */
-export async function suiteInsideEngine(name: string): Promise<[Test, EngineBed?]> {
-  const bed = await insideEngine(process.argv[1]!)
-  // The process inside has run the tests.
-  if (bed === undefined) process.exit()
-  return 'skipped' in bed ? [skipIf(bed.skipped, suite(name))] : [suite(name), bed]
 }
 
 async function runInside(file: string, socketPath: string, namespace: string): Promise<number> {

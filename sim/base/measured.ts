@@ -1,6 +1,7 @@
 /**
- * How long things take on a real machine with real agents. `scripts/calibrate` recorded them into scripts/calibration/recorded/,
- * and the models draw from these tables. A test compares the tables with the recordings, so that they stay the same.
+ * How long things take on a real machine with real agents. `scripts/calibrate` recorded them into
+ * scripts/calibration/recorded/, and the models draw from these tables. A test compares the tables with the recordings,
+ * so that they stay the same.
  */
 import type { QuantileTable } from './quantile.ts'
 

@@ -28,6 +28,6 @@ export function unpack(release: string, into: string): void {
 export function soonAfter(release: string, cluster: LocalCluster): NodeJS.ProcessEnv {
   const clock = join(cluster.directory, 'clock')
   writeFileSync(clock, String(recordedOf(release).at + 60_000 - Date.now()))
-  const preload = fileURLToPath(new URL('../e2e/beds/wrong-clock.ts', import.meta.url))
+  const preload = fileURLToPath(new URL('../../scripts/testbed/wrong-clock.ts', import.meta.url))
   return { WRONG_CLOCK_FILE: clock, NODE_OPTIONS: `--no-warnings --import=${preload}` }
 }

@@ -8,7 +8,8 @@ import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { said, says } from '../../scripts/testbed/client/command-line.ts'
 import { agree, type ClusterShape, type NodeShape } from '../../scripts/testbed/client/shapes.ts'
-import { hasEnded, suiteInsideEngine } from '../../scripts/testbed/inside-engine.ts'
+import { hasEnded } from '../../scripts/testbed/inside-engine.ts'
+import { suiteInsideEngine } from './beds/engine.ts'
 
 export interface Node extends NodeShape {
   readonly runtimes: readonly string[]

@@ -24,7 +24,8 @@ function fileOf(...tests: string[]): string {
   const imports = [
     "import { existsSync, writeFileSync } from 'node:fs'",
     "import { suite } from 'uvu'",
-    `import { requiredInCi, skipIf } from '${root}test/skip.ts'`,
+    `import { requiredInCi } from '${root}scripts/testbed/required-in-ci.ts'`,
+    `import { skipIf } from '${root}test/skip.ts'`,
   ]
   return [...imports, "const test = suite('made up')", ...tests, 'test.run()'].join('\n')
 }

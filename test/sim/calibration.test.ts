@@ -1,5 +1,5 @@
 /**
- * The models against recordings of real agents (scripts/calibration/recorded/, made by scripts/calibrate). What is compared
+ * The models against recordings of real agents (scripts/calibration/recorded/). What is compared
  * is what the model makes of the parts: the recording gives the delay of one hop, and the model has to arrive at
  * the delivery to all, the duplicates and the mesh by itself. The delays of disks and runtimes are drawn from the
  * recordings, so there it is only checked that they are.

@@ -5,9 +5,10 @@
 import type { Browser, Page } from 'playwright-core'
 import { suite } from 'uvu'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
-import { complaintsOf, openBrowser, whyNoBrowser } from '../../../scripts/testbed/browser.ts'
+import { openBrowser, whyNoBrowser } from '../../../scripts/testbed/browser.ts'
 import { agree } from '../../../scripts/testbed/client/shapes.ts'
 import { skipIf } from '../../skip.ts'
+import { complaintsOf } from './page-checks.ts'
 
 export let cluster: LocalCluster
 export let page: Page

@@ -1,9 +1,9 @@
 /** The page of a job, in a browser: what one decides there happens, its log follows, and a shell answers. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { barriersOf } from '../../../scripts/testbed/browser.ts'
 import { isRunning, runningOf } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, open, page, press, says } from './bed.ts'
+import { barriersOf } from './page-checks.ts'
 
 /** It writes a line that is no HTML, one of a megabyte, and then one after the other. */
 const script = `echo '<img src=x onerror="document.title=1">'; head -c 1000000 /dev/zero | tr '\\0' x; echo

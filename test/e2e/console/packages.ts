@@ -2,9 +2,9 @@
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { barriersOf } from '../../../scripts/testbed/browser.ts'
 import { isRunning, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { cluster, complaints, consoleSuite, open, page, press, says } from './bed.ts'
+import { barriersOf } from './page-checks.ts'
 
 /** Looks like a package that was installed with these options. */
 const labels = {

@@ -1,10 +1,10 @@
 /** Every page of the console, with a real cluster behind it that has some trouble. */
 import * as assert from 'uvu/assert'
 import { until } from '../../../scripts/cluster/cluster.ts'
-import { barriersOf } from '../../../scripts/testbed/browser.ts'
 import { isRunning, runningOf, sleeper } from '../../../scripts/testbed/client/shapes.ts'
 import { Framework } from '../dcos/framework.ts'
 import { cluster, complaints, consoleSuite, page } from './bed.ts'
+import { barriersOf } from './page-checks.ts'
 
 /** It would change the page if it were taken for HTML, and turn it round if the direction of text were obeyed. */
 const hostile = '<img src=x onerror="document.title=1">\u202e\u0007'

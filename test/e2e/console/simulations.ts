@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as assert from 'uvu/assert'
-import { barriersOf } from '../../../scripts/testbed/browser.ts'
 import { simulated } from '../../../scripts/testbed/client/command-line.ts'
 import { cluster, complaints, consoleSuite, page } from './bed.ts'
+import { barriersOf } from './page-checks.ts'
 
 const reportOf = () => join(cluster.directory, 'report')
 

@@ -8,7 +8,7 @@ import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { logsOf, submit } from '../../../scripts/testbed/client/allocations.ts'
 import * as commands from '../../../scripts/testbed/client/command-line.ts'
 import { type AllocationShape, isRunning } from '../../../scripts/testbed/client/shapes.ts'
-import { suiteInsideEngine } from '../../../scripts/testbed/inside-engine.ts'
+import { suiteInsideEngine } from '../beds/engine.ts'
 import { hasNft, strictFirewall } from '../beds/firewall.ts'
 
 const [names, bed] = await suiteInsideEngine('e2e/names/containers')

@@ -1,8 +1,8 @@
 /** What the tests of upgrades need: a Docker engine, and the release in the history of this checkout. */
 import { suite } from 'uvu'
 import { hasCommit } from '../../../scripts/cluster/earlier-commit.ts'
-import { suiteInsideEngine } from '../../../scripts/testbed/inside-engine.ts'
 import { skipIf } from '../../skip.ts'
+import { suiteInsideEngine } from '../beds/engine.ts'
 
 export async function upgradeSuite(name: string, release: string) {
   const [upgrade, bed] = hasCommit(release)

@@ -16,8 +16,8 @@ import type { Effect } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import { sparseMesh } from '../../../protocol/membership/gossip-mesh.ts'
 import { until } from '../../../scripts/cluster/cluster.ts'
+import { taskSpec } from '../../../scripts/testbed/task-spec.ts'
 import { type PerformerUnderTest, performerContract, taskOf } from '../../contract.ts'
-import { taskSpec } from '../tasks/runtime/fixture.ts'
 
 const performers = suite('performer')
 

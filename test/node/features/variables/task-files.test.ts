@@ -6,7 +6,8 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { TaskFiles } from '../../../../node/features/variables/task-files.ts'
 import type { PlacedTask } from '../../../../node/tasks/runtime/environment.ts'
-import { taskSpec, until } from '../../tasks/runtime/fixture.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
+import { until } from '../../tasks/runtime/fixture.ts'
 
 const files = suite('files of tasks')
 

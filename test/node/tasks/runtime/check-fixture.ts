@@ -1,7 +1,8 @@
 import type { AddressInfo, Server, Socket } from 'node:net'
 import type { Exec } from '../../../../node/tasks/runtime/check.ts'
 import type { CheckSpec } from '../../../../protocol/records/job/check.ts'
-import { taskSpec, until } from './fixture.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
+import { until } from './fixture.ts'
 
 export const noExec: Exec = () => Promise.reject(new Error('there is nothing to run it in'))
 

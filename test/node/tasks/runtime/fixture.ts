@@ -19,17 +19,8 @@ import type {
   TaskRef,
   TaskStart,
 } from '../../../../node/tasks/runtime/runtime.ts'
-import { check } from '../../../../protocol/base/schema.ts'
-import { jobSchema } from '../../../../protocol/records/job/job.ts'
-import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
 import type { Policy } from '../../../../protocol/records/policy.ts'
-
-/** As a user would write it; the defaults are the schema's. */
-export function taskSpec(task: object): TaskSpec {
-  const checked = check(jobSchema, { id: 'job', tasks: [{ name: 'main', ...task }] })
-  if (!checked.ok) throw new Error(JSON.stringify(checked.issues))
-  return checked.value.tasks[0]!
-}
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
 
 export interface StartWishes {
   allocation: string

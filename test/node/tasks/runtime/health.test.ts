@@ -12,8 +12,9 @@ import {
 } from '../../../../node/tasks/runtime/health.ts'
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
 import { durationMs } from '../../../../protocol/records/job/duration.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
 import { checkSpec, noExec, withServer } from './check-fixture.ts'
-import { main, taskSpec, until } from './fixture.ts'
+import { main, until } from './fixture.ts'
 
 const test = suite('health')
 

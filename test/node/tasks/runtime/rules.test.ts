@@ -18,7 +18,7 @@ import { offeredMemoryMib } from '../../../../node/tasks/runtime/machine.ts'
 import { parseStat } from '../../../../node/tasks/runtime/process-identity.ts'
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
-import { taskSpec } from './fixture.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
 
 const test = suite('runtime rules')
 

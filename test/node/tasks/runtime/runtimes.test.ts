@@ -6,7 +6,8 @@ import * as assert from 'uvu/assert'
 import { taskEnvironment } from '../../../../node/tasks/runtime/environment.ts'
 import { DiskUsage, machineCapacity } from '../../../../node/tasks/runtime/machine.ts'
 import { Runtimes } from '../../../../node/tasks/runtime/runtimes.ts'
-import { exitOf, main, processStart, taskSpec, until, withProcesses } from './fixture.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
+import { exitOf, main, processStart, until, withProcesses } from './fixture.ts'
 
 const test = suite('runtimes')
 

@@ -9,7 +9,8 @@ import {
 } from '../../../../node/tasks/runtime/environment.ts'
 import type { TaskStart } from '../../../../node/tasks/runtime/runtime.ts'
 import type { TaskSpec } from '../../../../protocol/records/job/task.ts'
-import { exitOf, main, readAll, taskSpec, until, withProcesses } from './fixture.ts'
+import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
+import { exitOf, main, readAll, until, withProcesses } from './fixture.ts'
 
 const test = suite('text is not a program')
 

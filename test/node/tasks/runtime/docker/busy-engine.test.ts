@@ -12,7 +12,8 @@ import { messagesOf } from '../../../../../node/base/conditions.ts'
 import { createDockerRuntime } from '../../../../../node/tasks/runtime/docker/docker.ts'
 import { connectDocker } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
-import { taskSpec, until } from '../fixture.ts'
+import { taskSpec } from '../../../../../scripts/testbed/task-spec.ts'
+import { until } from '../fixture.ts'
 
 const test = suite('busy engine')
 

@@ -18,8 +18,9 @@ import {
   whyNoEngine,
 } from '../../../../../scripts/testbed/docker-engine.ts'
 import { enterSealedNetwork } from '../../../../../scripts/testbed/sealed.ts'
+import { taskSpec } from '../../../../../scripts/testbed/task-spec.ts'
 import { skipIf } from '../../../../skip.ts'
-import { type Told, taskSpec } from '../fixture.ts'
+import type { Told } from '../fixture.ts'
 
 interface Wishes {
   allocation: string

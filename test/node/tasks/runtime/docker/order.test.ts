@@ -8,7 +8,8 @@ import * as assert from 'uvu/assert'
 import { createDockerRuntime } from '../../../../../node/tasks/runtime/docker/docker.ts'
 import { connectDocker, inspect } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
 import { KnownContainers } from '../../../../../node/tasks/runtime/docker/known-containers.ts'
-import { exitOf, main, type Told, taskSpec, until } from '../fixture.ts'
+import { taskSpec } from '../../../../../scripts/testbed/task-spec.ts'
+import { exitOf, main, type Told, until } from '../fixture.ts'
 
 const test = suite('docker order')
 const id = 'c'.repeat(64)

@@ -19,8 +19,9 @@ import {
 import { cpuOf, readResources } from '../../../../../node/tasks/runtime/resources/settings.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
 import { makeDevices, opening } from '../../../../../scripts/testbed/device-files.ts'
+import { taskSpec } from '../../../../../scripts/testbed/task-spec.ts'
 import { skipIf } from '../../../../skip.ts'
-import { limitsHere, main, readAll, taskSpec, until } from '../fixture.ts'
+import { limitsHere, main, readAll, until } from '../fixture.ts'
 
 const test = suite('node/tasks/runtime/resources')
 const dataDir = mkdtempSync(join(tmpdir(), 'starling-lending-'))
