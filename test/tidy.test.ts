@@ -321,4 +321,28 @@ tidy('each file is used by another', () => {
   none(complaints(({ path }) => (entries.test(path) || imported.has(path) ? [] : ['unused'])))
 })
 
+tidy('test → scripts, never back', () => {
+  // These find test files to run them. The recorder runs those of an earlier release's checkout.
+  const runners = /^scripts\/(test\.ts|testing\/|compatibility\/stored\/record-samples\.ts)/
+  const pathIntoTests = /(?:['"`\s=]|\.\/|\}\/|\$\w+\/)test\/[\w*$]|\broot, 'test'/
+  const isComment = /^\s*(\/\*|\*|\/\/|#)/
+  const launchers = globSync('scripts/**/*', { withFileTypes: true })
+    .filter((entry) => entry.isFile() && /^[^.]+(\.sh|\.mjs)?$/.test(entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .map((path) => {
+      const text = readFileSync(path, 'utf8')
+      return { path, text, lines: text.split('\n') }
+    })
+  const scripts = [...sources.filter(({ path }) => path.startsWith('scripts/')), ...launchers]
+  none(
+    complaints((source) => {
+      if (runners.test(source.path))
+        return importsOf(source)
+          .filter(({ target }) => target.startsWith('test/'))
+          .map(({ target }) => `imports ${target}`)
+      return source.lines.filter((line) => !isComment.test(line) && pathIntoTests.test(line))
+    }, scripts),
+  )
+})
+
 tidy.run()
