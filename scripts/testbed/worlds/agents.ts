@@ -13,6 +13,7 @@ import type { Message } from '../../../protocol/contract/message.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import { type Core, createCore } from '../../../protocol/core.ts'
 import type { Resources } from '../../../protocol/records/job/resources.ts'
+import type { NodeBody } from '../../../protocol/records/node.ts'
 import { describeMessage, describeRecord, describeReply, slotOf } from './described.ts'
 import { Network } from './network.ts'
 import { toySeal } from './replicas.ts'
@@ -56,6 +57,12 @@ export interface AgentsInit {
   /** Whether all agents share one machine, and so its ports. */
   isOneMachine?: boolean
   runtimes?: readonly ('process' | 'docker')[]
+  /** With `all`, each core also reports what other members have changed, as a real agent does. */
+  news?: 'all'
+  /** What a member reports about its machine, where that differs from the default. */
+  nodeOf?: (member: MemberId) => Partial<NodeBody>
+  /** Called for each effect just before it is performed. */
+  onEffect?: (member: MemberId, effect: Effect) => void
 }
 
 export class Agents {
@@ -80,11 +87,17 @@ export class Agents {
   readonly #startedAt: number
   readonly #diskMs: number
   readonly #isOneMachine: boolean
+  readonly #news: AgentsInit['news']
+  readonly #nodeOf: AgentsInit['nodeOf']
+  readonly #onEffect: AgentsInit['onEffect']
 
   constructor(init: AgentsInit = {}) {
     const { seed = 1, config = {}, startMs, diskMs = 2, isOneMachine = false } = init
     this.#isOneMachine = isOneMachine
     this.#diskMs = diskMs
+    this.#news = init.news
+    this.#nodeOf = init.nodeOf
+    this.#onEffect = init.onEffect
     this.#runtimes = init.runtimes ?? ['process']
     this.#seed = seed * 1000
     this.config = { ...defaultConfig, ...config }
@@ -193,10 +206,10 @@ export class Agents {
     return this.ask(member, { ...command, spec: { tasks, ...spec }, copies })
   }
 
-  exit(member: MemberId, allocation: string, exitCode: number): void {
-    this.#agent(member).tasks.delete(`${allocation}/main`)
+  exit(member: MemberId, allocation: string, exitCode: number, task = 'main'): void {
+    this.#agent(member).tasks.delete(`${allocation}/${task}`)
     const reason = `exited with ${exitCode}`
-    this.tell(member, { type: 'task-exited', allocation, task: 'main', exitCode, reason })
+    this.tell(member, { type: 'task-exited', allocation, task, exitCode, reason })
   }
 
   /** What runs in truth, wherever: `job.slot@member`, or with another name in place of the slot, sorted. */
@@ -257,6 +270,7 @@ export class Agents {
       self: member,
       seed: ++this.#seed,
       seal: toySeal(member),
+      ...(this.#news && { news: this.#news }),
       journal: [...disk].map(([key, value]) => ({ key, value })),
       node: {
         name: member,
@@ -268,6 +282,7 @@ export class Agents {
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
         hasFrameworks: true,
         ...(this.joining.has(member) && { joins: true }),
+        ...this.#nodeOf?.(member),
       },
     })
   }
@@ -304,6 +319,7 @@ export class Agents {
   }
 
   #perform(member: MemberId, agent: Agent, effect: Effect): void {
+    this.#onEffect?.(member, effect)
     switch (effect.type) {
       case 'persist':
         return this.#persist(member, agent, effect, [])

@@ -6,8 +6,8 @@ import { EventFeed, type Follower } from '../../../node/api/cluster/event-feed.t
 import { httpLimits } from '../../../node/base/limits.ts'
 import type { Notification } from '../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../protocol/contract/shown.ts'
+import { memberNamed } from './cluster.ts'
 import { type Running, startApi, until, webJob } from './fixture.ts'
-import { memberNamed } from './memory-cluster.ts'
 
 const events = suite('events')
 let api: Running
@@ -51,6 +51,11 @@ function storageFailed(code: string): Notification {
   return { type: 'storage-failed', code }
 }
 
+/** Causes one event. */
+function setVariable(name: string): void {
+  api.cluster.apply({ type: 'set-variables', changes: { [name]: 'value' }, copies: null })
+}
+
 const idsOf = (text: string) => [...text.matchAll(/^id: (.*)$/gm)].map(([, id]) => id!)
 
 events('come as they happen, with ids and keep-alives', async () => {
@@ -61,13 +66,13 @@ events('come as they happen, with ids and keep-alives', async () => {
   const data = /event: job-changed\ndata: (.*)\n\n/.exec(reader.text)![1]!
   const { type, job, change, node, id } = JSON.parse(data)
   assert.equal([type, job, change, node], ['job-changed', 'web', 'submitted', 'n1'])
-  assert.is(idsOf(reader.text).at(-1), id)
+  assert.match(reader.text, `id: ${id}\nevent: job-changed\n`)
   await until(() => reader.text.includes(': keep-alive\n\n'), 'a comment came')
   reader.leave()
 })
 
 events('continue after the last id', async () => {
-  for (let i = 0; i < 5; i++) api.cluster.notify(storageFailed(`c${i}`))
+  for (let i = 0; i < 5; i++) setVariable(`c${i}`)
   const all = await follow('?follow=false&tail=5')
   await until(() => all.ended, 'it ends by itself')
   const ids = idsOf(all.text)
@@ -79,7 +84,7 @@ events('continue after the last id', async () => {
 })
 
 events('tell a client of another life that it missed some', async () => {
-  api.cluster.notify(storageFailed('c'))
+  setVariable('c')
   const reader = await follow('?follow=false', { 'last-event-id': 'abcd.7' })
   await until(() => reader.ended, 'it ends by itself')
   assert.match(reader.text, /event: gap\n/)
@@ -89,13 +94,17 @@ events('tell a client of another life that it missed some', async () => {
 events('are filtered by job, node and type', async () => {
   await api.ask('POST', '/v1/jobs', webJob({ id: 'a', count: 2 }))
   await api.ask('POST', '/v1/jobs', webJob({ id: 'b', count: 1 }))
-  const types = async (query: string) => {
+  const read = async (query: string) => {
     const { text } = await api.ask('GET', `/v1/events?follow=false&tail=100&${query}`)
-    return [...text.matchAll(/^event: (.*)$/gm)].map(([, type]) => type)
+    return [...text.matchAll(/^data: (.*)$/gm)].map(([, data]) => JSON.parse(data!))
   }
-  assert.equal(await types('job=b'), ['allocation-changed', 'job-changed'])
-  assert.equal(await types('node=n2'), ['allocation-changed'])
-  assert.equal(await types('type=job-changed'), ['job-changed', 'job-changed'])
+  const all = await read('')
+  const filters = { job: 'b', node: 'n2', type: 'job-changed' }
+  for (const [field, value] of Object.entries(filters)) {
+    const wanted = all.filter((event) => event[field] === value)
+    assert.ok(wanted.length > 0 && wanted.length < all.length, field)
+    assert.equal(await read(`${field}=${value}`), wanted)
+  }
 })
 
 events('close ends those who follow', async () => {

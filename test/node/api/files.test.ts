@@ -10,8 +10,8 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { packFiles } from '../../../node/base/archive/pack.ts'
 import { httpLimits } from '../../../node/base/limits.ts'
+import { TestCluster } from './cluster.ts'
 import { type Running, serve, webJob } from './fixture.ts'
-import { MemoryCluster } from './memory-cluster.ts'
 
 const files = suite('files')
 const directory = mkdtempSync(join(tmpdir(), 'starling-files-'))
@@ -20,7 +20,7 @@ let [near, far]: Running[] = []
 let urls: string[]
 
 files.before(async () => {
-  const cluster = new MemoryCluster(['n1', 'n2'])
+  const cluster = new TestCluster(['n1', 'n2'])
   near = await serve(cluster, 'n1', { requestTimeoutMs: 300 })
   far = await serve(cluster, 'n2', { requestTimeoutMs: 300 })
   await near.ask('POST', '/v1/jobs', webJob())

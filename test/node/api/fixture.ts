@@ -1,8 +1,8 @@
-/** An API over a cluster in memory, on a free port of loopback, and what the tests ask of it. */
+/** The API of a test cluster, on a free port of loopback, and what the tests ask of it. */
 import { duplexPair } from 'node:stream'
-import { type Api, type ApiOptions, createApi } from '../../../node/api/server.ts'
-import { MemoryBackend } from './memory-backend.ts'
-import { MemoryCluster, memberNamed } from './memory-cluster.ts'
+import type { Api, ApiOptions } from '../../../node/api/server.ts'
+import { apiOf, TestBackend } from './backend.ts'
+import { memberNamed, TestCluster } from './cluster.ts'
 
 export interface Asked {
   status: number
@@ -14,8 +14,8 @@ export interface Asked {
 }
 
 export interface Running {
-  cluster: MemoryCluster
-  backend: MemoryBackend
+  cluster: TestCluster
+  backend: TestBackend
   api: Api
   url: string
   /** What the API reported as its own failures. */
@@ -28,22 +28,22 @@ export async function startApi(
   names = ['n1', 'n2', 'n3'],
   options: ApiOptions = {},
 ): Promise<Running> {
-  return serve(new MemoryCluster(names), names[0]!, options)
+  return serve(new TestCluster(names), names[0]!, options)
 }
 
 export async function serve(
-  cluster: MemoryCluster,
+  cluster: TestCluster,
   name: string,
   options: ApiOptions = {},
   token?: string,
   port = 0,
 ): Promise<Running> {
   const failures: unknown[] = []
-  const backend = new MemoryBackend(cluster, name)
+  const backend = new TestBackend(cluster, name)
   backend.tokens = token === undefined ? undefined : [token]
-  const api = createApi(backend, { onError: (error) => failures.push(error), ...options })
+  const api = apiOf(backend, { onError: (error) => failures.push(error), ...options })
   const { url } = await api.listen('127.0.0.1', port)
-  cluster.doors.set(memberNamed(name), async () => {
+  cluster.dialers.set(memberNamed(name), async () => {
     const [near, far] = duplexPair()
     api.acceptStream(far)
     return near

@@ -4,23 +4,23 @@ import { type Duplex, duplexPair } from 'node:stream'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ask } from '../../../node/api/proxy.ts'
+import { memberNamed, TestCluster } from './cluster.ts'
 import { type Running, serve, until, webJob } from './fixture.ts'
-import { MemoryCluster, memberNamed } from './memory-cluster.ts'
 
 const proxy = suite('proxy')
-let cluster: MemoryCluster
+let cluster: TestCluster
 let near: Running
 let far: Running
 /** Of the streams that were opened to the far node. */
 let streams: Duplex[]
 
 proxy.before.each(async () => {
-  cluster = new MemoryCluster(['n1', 'n2', 'n3'])
+  cluster = new TestCluster(['n1', 'n2', 'n3'])
   near = await serve(cluster, 'n1')
   far = await serve(cluster, 'n2', {}, 'secret')
   streams = []
-  const open = cluster.doors.get(memberNamed('n2'))!
-  cluster.doors.set(memberNamed('n2'), async () => {
+  const open = cluster.dialers.get(memberNamed('n2'))!
+  cluster.dialers.set(memberNamed('n2'), async () => {
     streams.push(await open())
     return streams.at(-1)!
   })
@@ -49,7 +49,7 @@ function open(path: string): Promise<{ answer: IncomingMessage; leave: () => voi
 
 proxy('logs and figures of another node', async () => {
   const id = await allocationOn('n2')
-  cluster.write({ allocation: id, task: 'server' }, 'hello from n2')
+  cluster.output.write({ allocation: id, task: 'server' }, 'hello from n2')
   const logs = await near.ask('GET', `/v1/allocations/${id}/logs?tail=1`)
   assert.equal([logs.status, logs.text], [200, 'hello from n2\n'])
   assert.match(logs.headers.get('content-type')!, /^text\/plain/)
@@ -75,13 +75,13 @@ proxy('follows, and stops when the client leaves', async () => {
     text += chunk
   })
   for (const line of ['one', 'two']) {
-    cluster.write({ allocation: id, task: 'server' }, line)
+    cluster.output.write({ allocation: id, task: 'server' }, line)
     await until(() => text.endsWith(`${line}\n`), `${line} came`)
   }
-  const key = `${id}/server`
-  assert.is(cluster.written.listenerCount(key), 1)
+  const followers = () => cluster.output.followers({ allocation: id, task: 'server' })
+  assert.is(followers(), 1)
   leave()
-  await until(() => cluster.written.listenerCount(key) === 0, 'the far node stopped to read')
+  await until(() => followers() === 0, 'the far node stopped to read')
   await until(() => streams[0]!.destroyed, 'the stream is closed')
 })
 
@@ -127,7 +127,7 @@ proxy('an agent that cannot be reached is a 502', async () => {
 
 proxy('a node that is down is not tried', async () => {
   const id = await allocationOn('n2')
-  cluster.setState('n2', 'down')
+  cluster.powerOff('n2')
   const { status, json } = await near.ask('GET', `/v1/allocations/${id}/stats`)
   assert.equal([status, json.code, streams.length], [502, 'unreachable', 0])
   assert.match(json.detail, /node n2 is down/)
@@ -151,7 +151,7 @@ async function codeOfAsk(timeoutMs: number): Promise<string> {
 
 proxy('an agent that does not answer is a 504', async () => {
   const [silent] = duplexPair()
-  cluster.doors.set(memberNamed('n2'), async () => silent)
+  cluster.dialers.set(memberNamed('n2'), async () => silent)
   assert.is(await codeOfAsk(50), 'timed-out')
   await until(() => silent.destroyed, 'the stream is closed')
 })
@@ -162,7 +162,7 @@ proxy('an agent that does not let in is a 504, and its late stream is closed', a
   const door = new Promise<Duplex>((resolve) => {
     letIn = () => resolve(late)
   })
-  cluster.doors.set(memberNamed('n2'), () => door)
+  cluster.dialers.set(memberNamed('n2'), () => door)
   assert.is(await codeOfAsk(50), 'timed-out')
   letIn()
   await until(() => late.destroyed, 'the late stream is closed')
@@ -171,9 +171,7 @@ proxy('an agent that does not let in is a 504, and its late stream is closed', a
 const otherAgents = async () => (await near.ask('GET', '/v1/cluster/agents')).json.items
 
 function moveFar(host: string, api: string): void {
-  const i = cluster.nodes.findIndex(({ body }) => body?.name === 'n2')
-  const node = cluster.nodes[i]!
-  cluster.nodes[i] = { ...node, body: { ...node.body!, host } }
+  cluster.changeNode('n2', { host })
   far.backend.url = api
 }
 
@@ -183,7 +181,7 @@ proxy('tells which other agents answer now, and remembers it', async () => {
   assert.equal(await otherAgents(), [answering])
   assert.equal(await otherAgents(), [answering])
   assert.is(streams.length, 1)
-  cluster.setState('n2', 'down')
+  cluster.powerOff('n2')
   assert.equal(await otherAgents(), [])
 })
 

@@ -5,7 +5,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { describeApi } from '../../../node/http/openapi.ts'
 import { problems } from '../../../node/http/problem.ts'
+import { limits } from '../../../protocol/base/limits.ts'
 import type { ProblemCode } from '../../../protocol/contract/request.ts'
+import { memberNamed, type TestCluster } from './cluster.ts'
 import { type Running, startApi, webJob } from './fixture.ts'
 import { refused } from './refused.ts'
 
@@ -23,8 +25,7 @@ refusals.after(async () => {
 })
 
 function state(): string {
-  const { jobs, allocations, nodes } = api.cluster
-  return JSON.stringify([[...jobs], [...allocations], nodes])
+  return api.cluster.view().digest()
 }
 
 for (const each of refused)
@@ -54,22 +55,52 @@ refusals('405 says what is allowed', async () => {
   assert.is(headers.get('allow'), 'PUT, DELETE, GET')
 })
 
-const refusedByCore: [code: ProblemCode, status: number, retryAfter: string | null][] = [
-  ['too-few-copies', 503, null],
-  ['storage-failed', 507, null],
-  ['overloaded', 503, '1'],
-  ['leaving', 503, '5'],
+interface RefusedByCore {
+  code: ProblemCode
+  status: number
+  retryAfter?: string
+  copies?: number
+  cause(cluster: TestCluster): void
+}
+
+const n1 = memberNamed('n1')
+
+const refusedByCore: RefusedByCore[] = [
+  {
+    code: 'too-few-copies',
+    status: 503,
+    copies: 1,
+    cause: ({ agents }) => agents.powerOff(memberNamed('n2')),
+  },
+  { code: 'storage-failed', status: 507, cause: ({ agents }) => agents.fillDisk(n1, true) },
+  {
+    code: 'overloaded',
+    status: 503,
+    retryAfter: '1',
+    cause({ agents }) {
+      // No time passes, so none of these writes is confirmed.
+      for (let i = 0; i < limits.pendingWrites; i++)
+        agents.ask(n1, { type: 'set-variables', changes: { [`busy${i}`]: 'yes' }, copies: 2 })
+    },
+  },
+  {
+    code: 'leaving',
+    status: 503,
+    retryAfter: '5',
+    cause: ({ agents }) => agents.tell(n1, { type: 'leave-requested', keepTasks: true }),
+  },
 ]
 
-refusals('what the core refuses', async () => {
-  for (const [code, status, retryAfter] of refusedByCore) {
-    api.cluster.failing = { code, detail: 'so it is', copies: 1 }
-    const answer = await api.ask('POST', '/v1/jobs', webJob({ id: 'x' }))
-    assert.equal([answer.status, answer.json.code, answer.json.copies], [status, code, 1])
+for (const { code, status, retryAfter = null, copies, cause } of refusedByCore)
+  refusals(`what the core refuses: ${code}`, async () => {
+    const own = await startApi(['n1', 'n2'])
+    cause(own.cluster)
+    const answer = await own.ask('POST', '/v1/jobs?w=2', webJob())
+    await own.close()
+    assert.equal([answer.status, answer.json.code, answer.json.copies], [status, code, copies])
     assert.is(answer.headers.get('retry-after'), retryAfter)
-  }
-  api.cluster.failing = undefined
-})
+    assert.equal(own.failures, [])
+  })
 
 refusals('logs that are not kept are a 404, an unknown task a 400', async () => {
   const [first] = (await api.ask('GET', '/v1/jobs/web/allocations')).json.items

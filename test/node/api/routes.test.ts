@@ -3,9 +3,9 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { check } from '../../../protocol/base/schema.ts'
 import { snapshotSchema } from '../../../protocol/contract/snapshot.ts'
+import { memberNamed, nameOf } from './cluster.ts'
 import { Described, type Document } from './described.ts'
 import { type Asked, type Running, startApi, webJob } from './fixture.ts'
-import { memberNamed } from './memory-cluster.ts'
 
 const routes = suite('routes')
 let api: Running
@@ -38,9 +38,11 @@ async function call(
 
 routes('POST /v1/jobs makes a job', async () => {
   const made = await call('POST', '/v1/jobs', { body: webJob(), expect: 201 })
-  assert.equal(made.json, { id: 'web', version: '1-0000abcd', copies: 1 })
+  const { version, revision } = api.cluster.view().job('web')!
+  assert.match(version, /^1-[0-9a-f]{8}$/)
+  assert.equal(made.json, { id: 'web', version, copies: 2 })
   assert.is(made.headers.get('location'), '/v1/jobs/web')
-  assert.is(made.headers.get('etag'), '"1-0000abcd+3"')
+  assert.is(made.headers.get('etag'), `"${revision}"`)
   const again = await call('POST', '/v1/jobs', { body: webJob() })
   assert.equal(again.json, made.json)
 })
@@ -65,7 +67,7 @@ routes('POST /v1/jobs?upsert=true replaces', async () => {
   const changed = { body: webJob({ id: 'u', priority: 60 }) }
   await call('POST', '/v1/jobs', { ...changed, expect: 409 })
   const replaced = await call('POST', '/v1/jobs?upsert=true', changed)
-  assert.is(replaced.json.version, '2-0000abcd')
+  assert.match(replaced.json.version, /^2-[0-9a-f]{8}$/)
   await call('DELETE', '/v1/jobs/u')
 })
 
@@ -125,7 +127,8 @@ routes('GET /v1/jobs?brief=true leaves out the specs, and tells what a list show
 
 routes('GET /v1/jobs/:id has the version, and that of the count, as its ETag', async () => {
   const { json, headers } = await call('GET', '/v1/jobs/web')
-  assert.is(headers.get('etag'), `"${json.version}+${json.count}"`)
+  assert.is(headers.get('etag'), `"${api.cluster.view().job('web')!.revision}"`)
+  assert.ok(headers.get('etag')!.startsWith(`"${json.version}+`))
   const { id, type, count, state, running, healthy, waiting } = json
   assert.equal(
     { id, type, count, state, running, healthy, waiting },
@@ -197,33 +200,73 @@ routes('GET /v1/jobs/:id/allocations, /history, /why', async () => {
       [2, 'n3'],
     ],
   )
-  assert.is((await call('GET', '/v1/jobs/web/runs')).json.items[0].node, 'n1')
   const history = (await call('GET', '/v1/jobs/web/history')).json.items
   assert.is(history[0].outcome, 'current')
   assert.is(history[0].node, 'n1')
   const why = (await call('GET', '/v1/jobs/web/why')).json
-  assert.is(why.steward.node, 'n1')
-  assert.is(why.slots[0].candidates[0].score, 12)
+  const known = api.cluster.view().why('web')!
+  assert.is(why.steward.node, nameOf(known.steward!))
+  assert.type(why.slots[0].candidates[0].score, 'number')
+  assert.is(why.slots[0].candidates[0].score, known.slots[0]!.candidates[0]!.score)
 })
 
 routes('GET /v1/deployments and those of one job', async () => {
   const { items } = (await call('GET', '/v1/deployments')).json
   const newest = items.find(({ job }: { job: string }) => job === 'web')
   assert.is(newest.node, 'n1')
-  assert.equal((await call('GET', '/v1/jobs/web/deployments')).json.items, [newest])
+  const own = (await call('GET', '/v1/jobs/web/deployments')).json.items
+  assert.equal(own[0], newest)
+  assert.equal(
+    own.map(({ version }: { version: string }) => version.split('-')[0]),
+    ['2', '1'],
+  )
   assert.equal((await call('GET', '/v1/deployments?folder=shop/')).json.items, [])
   await call('GET', '/v1/jobs/nosuch/deployments', { expect: 404 })
 })
 
-routes('POST /v1/jobs/:id/promote, /pause, /restart, /rollback, /cancel, /dispatch', async () => {
-  for (const verb of ['promote', 'pause', 'resume', 'restart', 'rollback', 'cancel']) {
-    assert.is((await call('POST', `/v1/jobs/web/${verb}`)).json.id, 'web')
+routes('POST /v1/jobs/:id/promote, /pause, /resume, /restart, /rollback', async () => {
+  const job = (command: string) => ({
+    id: 'rolled',
+    count: 2,
+    update: { canary: 1 },
+    tasks: [{ name: 'server', process: { command: [command] } }],
+  })
+  const act = async (verb: string) => {
+    assert.is((await call('POST', `/v1/jobs/rolled/${verb}`)).json.id, 'rolled')
     await call('POST', `/v1/jobs/nosuch/${verb}`, { expect: 404 })
   }
-  await call('POST', '/v1/jobs/web/rollback', { body: { version: 3 }, expect: 422 })
-  await call('POST', '/v1/jobs/web/dispatch', { body: { parameters: { date: 'today' } } })
+  const state = () => api.cluster.view().job('rolled')!.deployment!.state
+  const running = () => api.cluster.agents.running('rolled')
+  api.cluster.submit(job('old'))
+  api.cluster.submit(job('new'))
+  assert.is(state(), 'awaiting-promotion')
+  await act('pause')
+  assert.is(state(), 'paused')
+  await act('resume')
+  await act('promote')
+  assert.equal(running(), ['new', 'new'])
+  await act('rollback')
+  assert.equal(api.cluster.view().job('rolled')!.spec.tasks[0]!.process!.command, ['old'])
+  const { version } = api.cluster.view().job('rolled')!
+  await act('restart')
+  assert.is.not(api.cluster.view().job('rolled')!.version, version)
+  await call('POST', '/v1/jobs/rolled/rollback', { body: { version: 3 }, expect: 422 })
+  await call('DELETE', '/v1/jobs/rolled')
+})
+
+routes('POST /v1/jobs/:id/dispatch and /cancel, GET /v1/jobs/:id/runs', async () => {
+  const tasks = [{ name: 'main', process: { command: ['report'] } }]
+  api.cluster.submit({ id: 'report', type: 'batch', parameters: { required: ['date'] }, tasks })
+  const body = { parameters: { date: 'today' } }
+  const { id } = (await call('POST', '/v1/jobs/report/dispatch', { body, expect: 201 })).json
   await call('POST', '/v1/jobs/nosuch/dispatch', { expect: 404 })
-  await call('POST', '/v1/jobs/web/dispatch', { body: { payload: '?' }, expect: 422 })
+  await call('POST', '/v1/jobs/report/dispatch', { body: { payload: '?' }, expect: 422 })
+  const lastRun = async () => (await call('GET', '/v1/jobs/report/runs')).json.items[0]
+  assert.is((await lastRun()).node, nameOf(api.cluster.running(id)[0]!.member))
+  assert.is((await call('POST', `/v1/jobs/${id}/cancel`)).json.id, id)
+  assert.is((await lastRun()).state, 'cancelled')
+  await call('POST', '/v1/jobs/nosuch/cancel', { expect: 404 })
+  for (const job of [id, 'report']) await call('DELETE', `/v1/jobs/${job}`)
 })
 
 routes('history outlives its job', async () => {
@@ -250,12 +293,21 @@ routes('POST /v1/nodes/:id/drain, and back; cordon, labels and forget', async ()
   assert.is((await call('GET', '/v1/nodes/n2')).json.draining, true)
   await call('POST', '/v1/nodes/n2/drain', { body: { draining: false } })
   assert.is((await call('GET', '/v1/nodes/n2')).json.draining, false)
-  assert.is((await call('POST', '/v1/nodes/n2/forget')).status, 200)
+  assert.not(api.cluster.running('web').some(({ member }) => member === memberNamed('n2')))
+  api.cluster.start('n4')
+  api.cluster.settle()
+  await call('POST', '/v1/nodes/n4/forget', { expect: 409 })
+  api.cluster.powerOff('n4')
+  await call('POST', '/v1/nodes/n4/forget')
 })
 
 routes('GET /v1/allocations, one, its figures and its logs', async () => {
   const { items } = (await call('GET', '/v1/allocations?job=web&node=n1&state=running')).json
-  assert.is(items.length, 1)
+  const here = api.cluster.running('web').filter(({ member }) => member === memberNamed('n1'))
+  assert.equal(
+    items.map(({ id }: { id: string }) => id),
+    here.map(({ body }) => body.id),
+  )
   const { id } = items[0]
   assert.is((await call('GET', `/v1/allocations/${id}`)).json.ports.http, items[0].ports.http)
   assert.is((await call('GET', `/v1/allocations/${id}/stats`)).json.tasks.length, 1)
@@ -266,7 +318,7 @@ routes('GET /v1/allocations, one, its figures and its logs', async () => {
   await call('GET', `/v1/allocations/${id}/files?path=nosuch`, { expect: 404 })
   await call('PUT', `/v1/allocations/${id}/files`, { body: {}, expect: 415 })
   for (const line of ['one', 'two', 'three'])
-    api.cluster.write({ allocation: id, task: 'server' }, line)
+    api.cluster.output.write({ allocation: id, task: 'server' }, line)
   const logs = async (query: string) =>
     (await call('GET', `/v1/allocations/${id}/logs${query}`)).text
   assert.is(await logs(''), 'one\ntwo\nthree\n')
@@ -278,13 +330,14 @@ routes('GET /v1/allocations, one, its figures and its logs', async () => {
 routes('POST /v1/allocations/:id/stop', async () => {
   const { items } = (await call('GET', '/v1/allocations?job=web&node=n3&state=running')).json
   await call('POST', `/v1/allocations/${items[0].id}/stop`)
+  assert.is(api.cluster.running('web').length, 3, 'its slot is placed again')
   assert.is((await call('GET', `/v1/allocations/${items[0].id}`)).json.state, 'complete')
 })
 
 routes('GET /v1/services and one', async () => {
   const { items } = (await call('GET', '/v1/services')).json
   assert.is(items[0].name, 'web')
-  assert.is((await call('GET', '/v1/services/http_sd')).json.length, 2)
+  assert.is((await call('GET', '/v1/services/http_sd')).json.length, 3)
   const { source, endpoints } = (await call('GET', '/v1/services/web')).json
   assert.equal([source, endpoints[0].host], ['replica', '127.0.0.1'])
 })
@@ -297,11 +350,9 @@ routes('PUT and DELETE /v1/secrets/:name, GET /v1/secrets', async () => {
   const [{ at, ...rest }] = listed.json.items
   const { key } = api.backend.sealer
   const node = { node: 'n1', nodeId: memberNamed('n1') }
-  assert.equal(rest, {
-    ...{ name: 'shop/db', version: '2', ...node, key },
-    ...{ standing: 'current', jobs: [] },
-  })
-  assert.ok(Date.now() - at < 60_000)
+  const { version } = api.cluster.view().secret('shop/db')!
+  assert.equal(rest, { name: 'shop/db', version, ...node, key, standing: 'current', jobs: [] })
+  assert.ok(api.cluster.agents.now - at < 60_000)
   for (const value of [7, 'hunter2\0', `hunter2${'x'.repeat(16_384)}`, 'ä'.repeat(8193)]) {
     const refused = await call('PUT', path, { body: { value }, expect: 422 })
     assert.match(refused.json.errors[0].message, /^must (be a string|have at most|not have a null)/)
@@ -329,8 +380,8 @@ routes('a secret is guarded by its ETag, as a job is', async () => {
 
 routes('GET /v1/cluster', async () => {
   const { members, digest, self, name } = (await call('GET', '/v1/cluster')).json
-  assert.equal(members, { alive: 3, suspect: 0, down: 0, left: 0 })
-  assert.is(digest, '0123456789abcdef')
+  assert.equal(members, { alive: 3, suspect: 0, down: 1, left: 0 })
+  assert.is(digest, api.cluster.view().digest())
   assert.equal([self, name], [memberNamed('n1'), 'n1'])
   assert.equal((await call('GET', '/v1/cluster/agents')).json.items, [])
   assert.is((await call('GET', '/v1/failures')).json.periods.length, 48)
@@ -339,28 +390,58 @@ routes('GET /v1/cluster', async () => {
 routes('GET /v1/snapshot holds all', async () => {
   const snapshot = (await call('GET', '/v1/snapshot')).json
   assert.equal(check(snapshotSchema, snapshot).ok && [], [])
-  assert.is(snapshot.records[0].key, 'job/web/spec')
-  assert.is(snapshot.nodes.length, 3)
+  assert.ok(snapshot.records.some(({ key }: { key: string }) => key === 'job/web/spec'))
+  assert.is(snapshot.nodes.length, 4)
   assert.is(snapshot.jobs[0].id, 'web')
   assert.is(snapshot.jobs[0].history.at(-1).field, 'spec')
   assert.ok(snapshot.allocations.length >= 3)
 })
 
 routes('GET, POST and DELETE /v1/volumes', async () => {
-  const [volume] = (await call('GET', '/v1/volumes?job=db')).json.items
-  assert.equal([volume.job, volume.slot, volume.node, volume.state], ['db', 0, 'n1', 'free'])
+  const { cluster } = api
+  const current = async (job: string) => {
+    const { items } = (await call('GET', `/v1/volumes?job=${job}`)).json
+    return items.find(({ state }: { state: string }) => state !== 'left-behind')
+  }
+  cluster.leaveVolumes('db')
+  const volume = await current('db')
+  const node = nameOf(cluster.view().volumes()[0]!.member)
+  assert.equal([volume.job, volume.slot, volume.node, volume.state], ['db', 0, node, 'free'])
   assert.equal((await call('GET', '/v1/volumes?folder=shop')).json.items, [])
-  await call('POST', `/v1/volumes/${volume.id}/move`, { body: { to: 'n2' } })
+  await call('POST', `/v1/volumes/${volume.id}/give`, { body: { job: 'kept' } })
+  assert.is((await current('kept')).id, volume.id)
+  cluster.start('n5')
+  cluster.submit(
+    webJob({
+      id: 'kept',
+      count: 1,
+      services: [],
+      volumes: [{ name: 'data', size: 100, copies: 1 }],
+    }),
+  )
   await call('POST', `/v1/volumes/${volume.id}/move`, { body: { to: 'none' }, expect: 404 })
-  await call('POST', `/v1/volumes/${volume.id}/give`, { body: { job: 'db' } })
-  await call('POST', `/v1/volumes/${volume.id}/recover`)
+  await call('POST', `/v1/volumes/${volume.id}/move`, { body: { to: 'n5' } })
+  const moved = await current('kept')
+  assert.is(moved.node, 'n5')
+  const outcome = { at: cluster.agents.now, archives: ['a'.repeat(64)] }
+  cluster.agents.tell(memberNamed('n5'), { type: 'volume-copied', volume: moved.id, outcome })
+  cluster.settle()
+  cluster.powerOff('n5')
+  await call('POST', `/v1/volumes/${moved.id}/recover`)
+  await call('DELETE', '/v1/jobs/kept')
   await call('DELETE', `/v1/volumes/${volume.id}`)
+  assert.not(
+    cluster
+      .view()
+      .volumes()
+      .some(({ id }) => id === volume.id),
+  )
   await call('DELETE', '/v1/volumes/none', { expect: 404 })
 })
 
 routes('GET /v1/events, /metrics, /healthz, /readyz, and the schemas', async () => {
   assert.match((await call('GET', '/v1/events?follow=false&tail=1')).text, /^event: /m)
-  assert.match((await call('GET', '/metrics')).text, /starling_jobs 1/)
+  assert.match((await call('GET', '/metrics')).text, /^starling_jobs 1$/m)
   assert.equal((await call('GET', '/healthz')).json, { status: 'ok' })
   assert.equal((await call('GET', '/readyz')).json, { status: 'ok' })
   const troubles = ['the Docker engine does not answer']

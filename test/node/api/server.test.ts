@@ -1,17 +1,24 @@
 import { duplexPair } from 'node:stream'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { createApi } from '../../../node/api/server.ts'
 import { httpLimits } from '../../../node/base/limits.ts'
 import { RuntimeFailure } from '../../../node/tasks/runtime/runtime.ts'
+import { apiOf, TestBackend } from './backend.ts'
+import { TestCluster } from './cluster.ts'
 import { askOf, serve, startApi, until, webJob } from './fixture.ts'
-import { MemoryBackend } from './memory-backend.ts'
-import { MemoryCluster } from './memory-cluster.ts'
 
 const server = suite('server')
 
+/** Starts one node with one instance, and returns its task and the path of its allocation. */
+async function startWithTask() {
+  const api = await startApi(['n1'])
+  api.cluster.submit(webJob({ count: 1 }))
+  const task = api.cluster.taskOf('web', 0)
+  return { api, task, path: `/v1/allocations/${task.allocation}` }
+}
+
 server('does not listen beyond this machine without a token', async () => {
-  const api = createApi(new MemoryBackend(new MemoryCluster(['n1']), 'n1'))
+  const api = apiOf(new TestBackend(new TestCluster(['n1']), 'n1'))
   for (const host of ['0.0.0.0', '::', '10.1.2.3']) {
     const failure = await api.listen(host, 0).then(String, String)
     assert.match(failure, /without a token/)
@@ -20,8 +27,8 @@ server('does not listen beyond this machine without a token', async () => {
 })
 
 server('says when its address is taken', async () => {
-  const [first, second] = [await startApi(), new MemoryBackend(new MemoryCluster(['n1']), 'n1')]
-  const api = createApi(second)
+  const first = await startApi()
+  const api = apiOf(new TestBackend(first.cluster, 'n2'))
   const port = Number(new URL(first.url).port)
   const failure = await api.listen('127.0.0.1', port).then(String, (error) => error.code)
   assert.is(failure, 'address-in-use')
@@ -29,16 +36,15 @@ server('says when its address is taken', async () => {
 })
 
 server('a runtime that cannot tell is a 503', async () => {
-  const api = await startApi()
-  await api.ask('POST', '/v1/jobs', webJob())
+  const { api, path } = await startWithTask()
   api.backend.stats = () => Promise.reject(new RuntimeFailure('engine-gone', 'no engine', false))
-  const { status, json } = await api.ask('GET', '/v1/allocations/web.0.00000000/stats')
+  const { status, json } = await api.ask('GET', `${path}/stats`)
   assert.equal([status, json.code, json.detail], [503, 'runtime-failed', 'no engine'])
   await api.close()
 })
 
 server('asks for the token where there is one', async () => {
-  const api = await serve(new MemoryCluster(['n1']), 'n1', {}, 'secret')
+  const api = await serve(new TestCluster(['n1']), 'n1', {}, 'secret')
   const statusWith = async (path: string, authorization?: string) => {
     const headers = authorization === undefined ? {} : { authorization }
     return (await api.ask('GET', path, undefined, headers)).status
@@ -52,7 +58,7 @@ server('asks for the token where there is one', async () => {
   const refused = await api.ask('POST', '/v1/jobs', webJob())
   assert.is(refused.status, 401)
   assert.match(refused.headers.get('www-authenticate')!, /^Bearer/)
-  assert.is(api.cluster.jobs.size, 0)
+  assert.is(api.cluster.view().jobIds().length, 0)
   await api.close()
 })
 
@@ -67,13 +73,12 @@ server('our own failure is a 500 without a stack, and is reported', async () => 
 })
 
 server('a failure while logs are sent is not the agent’s end', async () => {
-  const api = await startApi()
-  await api.ask('POST', '/v1/jobs', webJob())
+  const { api, path } = await startWithTask()
   api.backend.logs = async function* () {
     yield [{ time: 1, stream: 'stdout', position: '', text: 'some' }]
     throw new Error('disk gone')
   }
-  const broken = await api.ask('GET', '/v1/allocations/web.0.00000000/logs').then(
+  const broken = await api.ask('GET', `${path}/logs`).then(
     () => 'whole',
     () => 'broken',
   )
@@ -89,7 +94,7 @@ server('many clients at once', async () => {
   )
   const answers = await Promise.all(submissions)
   assert.ok(answers.every(({ status }) => status === 201))
-  assert.is(api.cluster.jobs.size, 200)
+  assert.is(api.cluster.view().jobIds().length, 200)
   await api.close()
 })
 
@@ -122,11 +127,9 @@ server('further routes are served and described', async () => {
 })
 
 server('closes at once while someone follows logs', async () => {
-  const api = await startApi()
-  await api.ask('POST', '/v1/jobs', webJob())
-  const path = '/v1/allocations/web.0.00000000/logs?follow=true'
-  const following = askOf(api.url, 'GET', path).catch(() => 'ended')
-  await until(() => api.cluster.written.listenerCount('web.0.00000000/server') === 1, 'it follows')
+  const { api, task, path } = await startWithTask()
+  const following = askOf(api.url, 'GET', `${path}/logs?follow=true`).catch(() => 'ended')
+  await until(() => api.cluster.output.followers(task) === 1, 'it follows')
   await api.close()
   assert.is(await following, 'ended')
 })

@@ -3,20 +3,24 @@ import * as assert from 'uvu/assert'
 import { meantService, noService } from '../../../node/api/services/find-service.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { JobView } from '../../../protocol/contract/view.ts'
+import { memberNamed, TestCluster } from './cluster.ts'
 import { serve, webJob } from './fixture.ts'
-import { MemoryCluster, memberNamed } from './memory-cluster.ts'
 
 const services = suite('services')
 
 services('providers that the replica does not know are asked', async () => {
-  const known = new MemoryCluster(['n1', 'n2', 'n3', 'n4'])
-  const other = new MemoryCluster(['n2', 'n1', 'n3', 'n4'])
-  const near = await serve(known, 'n1')
-  const far = await serve(other, 'n2')
-  await far.ask('POST', '/v1/jobs', webJob({ count: 2 }))
-  known.doors.set(memberNamed('n2'), other.doors.get(memberNamed('n2'))!)
-  known.setState('n4', 'down')
-  known.providers.set('web', ['n2', 'n3', 'n4', 'n9'].map(memberNamed))
+  const cluster = new TestCluster(['n1', 'n2', 'n3', 'n4'])
+  const near = await serve(cluster, 'n1')
+  const far = await serve(cluster, 'n2')
+  cluster.powerOff('n4')
+  cluster.cordon('n1')
+  cluster.settle()
+  // The instances start before n1 hears of the job, and before it misses the other nodes.
+  cluster.agents.network.partition([memberNamed('n1')], ['n2', 'n3'].map(memberNamed))
+  cluster.agents.submit(memberNamed('n2'), { ...webJob({ count: 2 }) })
+  cluster.until(() => cluster.view('n2').service('web')?.endpoints.length === 2, 'both run')
+  assert.is(cluster.view('n1').service('web'), undefined)
+  cluster.providers.set('web', ['n2', 'n3', 'n4', 'n9'].map(memberNamed))
   const { status, json } = await near.ask('GET', '/v1/services/web')
   assert.equal([status, json.source], [200, 'dht'])
   assert.equal(
@@ -28,7 +32,7 @@ services('providers that the replica does not know are asked', async () => {
 })
 
 services('the replica answers when the DHT does not', async () => {
-  const cluster = new MemoryCluster(['n1'])
+  const cluster = new TestCluster(['n1'])
   const api = await serve(cluster, 'n1')
   await api.ask('POST', '/v1/jobs', webJob({ count: 1 }))
   let lookups = 0
@@ -45,12 +49,9 @@ services('the replica answers when the DHT does not', async () => {
 })
 
 services('the answer says where it came from, and the nearest instances come first', async () => {
-  const cluster = new MemoryCluster(['n1', 'n2', 'n3'])
+  const cluster = new TestCluster(['n1', 'n2', 'n3'])
   const zones = { n1: 'b', n2: 'a', n3: 'b' }
-  for (const node of cluster.nodes) {
-    const { name } = node.body!
-    node.body = { ...node.body!, labels: { zone: zones[name as keyof typeof zones] } }
-  }
+  for (const [name, zone] of Object.entries(zones)) cluster.changeNode(name, { labels: { zone } })
   const api = await serve(cluster, 'n3')
   await api.ask('POST', '/v1/jobs', webJob({ count: 3 }))
   cluster.providers.set('web', ['n1', 'n2', 'n3'].map(memberNamed))
@@ -63,7 +64,7 @@ services('the answer says where it came from, and the nearest instances come fir
 })
 
 services('who watches one gets it at once, and after each change', async () => {
-  const cluster = new MemoryCluster(['n1', 'n2'])
+  const cluster = new TestCluster(['n1', 'n2'])
   const api = await serve(cluster, 'n1')
   await api.ask('POST', '/v1/jobs', webJob({ count: 1 }))
   assert.is((await api.ask('GET', '/v1/services/other?watch')).status, 404)
@@ -87,7 +88,7 @@ services('who watches one gets it at once, and after each change', async () => {
 })
 
 services('Prometheus gets its targets', async () => {
-  const cluster = new MemoryCluster(['n1'])
+  const cluster = new TestCluster(['n1'])
   const api = await serve(cluster, 'n1')
   await api.ask('POST', '/v1/jobs', webJob({ count: 1 }))
   const { headers, json } = await api.ask('GET', '/v1/services/http_sd')
@@ -136,7 +137,7 @@ services('a service is found by all its names, and whoever names none hears what
 })
 
 services('a service without instances is there, an unknown one is not', async () => {
-  const cluster = new MemoryCluster(['n1'])
+  const cluster = new TestCluster(['n1'])
   const api = await serve(cluster, 'n1')
   await api.ask('POST', '/v1/jobs', webJob({ count: 0 }))
   const { json } = await api.ask('GET', '/v1/services/web')

@@ -6,16 +6,16 @@ import * as assert from 'uvu/assert'
 import type { Use } from '../../../node/api/usage.ts'
 import { adviceRoutes } from '../../../node/features/advice/routes.ts'
 import { RuntimeFailure } from '../../../node/tasks/runtime/runtime.ts'
+import { memberNamed, TestCluster } from './cluster.ts'
 import { type Running, serve, webJob } from './fixture.ts'
-import { MemoryCluster, memberNamed } from './memory-cluster.ts'
 
 const usage = suite('usage')
-let cluster: MemoryCluster
+let cluster: TestCluster
 let near: Running
 let far: Running
 
 usage.before.each(async () => {
-  cluster = new MemoryCluster(['n1', 'n2', 'n3'])
+  cluster = new TestCluster(['n1', 'n2', 'n3'])
   near = await serve(cluster, 'n1')
   far = await serve(cluster, 'n2', {}, 'secret')
   await near.ask('POST', '/v1/jobs', webJob())
@@ -38,7 +38,10 @@ usage('what was noted, also by another node', async () => {
     assert.equal(tasks, [{ name: 'server', cpu: 12.5, memory: 34 }])
     assert.equal(
       samples.map(({ at: _, ...rest }: { at: number }) => rest),
-      Array(2).fill({ task: 'server', cpu: 10, memory: 30 }),
+      [
+        { task: 'server', cpu: 50, memory: 40 },
+        { task: 'server', cpu: 10, memory: 30 },
+      ],
     )
     assert.is((await near.ask('GET', `${path}?since=45s`)).json.samples.length, 1)
   }
@@ -61,6 +64,7 @@ usage('advice is applied to each task when all nodes tell, and no hard limit fal
   await near.close()
   near = await serve(cluster, 'n1', { routes: adviceRoutes(near.backend) })
   const apply = (job: string) => near.ask('POST', `/v1/jobs/${job}/apply-advice`)
+  cluster.cordon('n3')
   await near.ask('POST', '/v1/jobs', { id: 'two', count: 2, tasks })
   const { json } = await apply('two')
   assert.is(json.applied?.length, 1, json.detail)
@@ -93,15 +97,25 @@ usage('of the whole cluster, and who does not answer', async () => {
   const there = async (query: string) =>
     (await near.ask('GET', `/v1/usage?${query}`)).json.items.length
   assert.equal([await there('node=n2'), await there('job=web'), await there('folder=x')], [1, 2, 0])
-  cluster.nodes.find(({ id }) => id === memberNamed('n3'))!.state = 'down'
-  assert.is((await near.ask('GET', '/v1/usage')).json.missing[0].reason, 'it is down')
+})
+
+usage('a node whose agent is away is not asked, and lost instances are left out', async () => {
+  const n3 = memberNamed('n3')
+  cluster.agents.tell(n3, { type: 'leave-requested', keepTasks: true })
+  cluster.until(() => cluster.view().memberState(n3) === 'down', 'n3 is down')
+  assert.equal((await near.ask('GET', '/v1/usage')).json.missing, [
+    { node: 'n3', reason: 'it is down' },
+  ])
+  cluster.cordon('n1')
+  cluster.powerOff('n2')
+  assert.equal((await near.ask('GET', '/v1/usage?node=n2')).json, { items: [], missing: [] })
 })
 
 usage('a node whose answer cannot be read is missing, and one that tells more is not', async () => {
   const ask = async () => (await near.ask('GET', '/v1/usage?node=n2')).json
   const [told] = (await ask()).items
   const answerWith = (body: unknown) =>
-    cluster.doors.set(memberNamed('n2'), async () => {
+    cluster.dialers.set(memberNamed('n2'), async () => {
       const [ours, theirs] = duplexPair()
       createServer((_, response) => response.end(JSON.stringify(body))).emit('connection', theirs)
       return ours
@@ -118,7 +132,7 @@ usage('a node whose answer cannot be read is missing, and one that tells more is
 usage('of all tasks of a node together, also of another', async () => {
   for (const node of ['n1', 'n2']) {
     const { stepMs, samples } = (await near.ask('GET', `/v1/nodes/${node}/usage?since=1h`)).json
-    assert.equal([stepMs, samples.length, samples[0].cpu], [30_000, 2, 10])
+    assert.equal([stepMs, samples.length, samples[1].cpu], [30_000, 2, 10])
   }
   assert.is((await near.ask('GET', '/v1/nodes/n2/usage?since=45s')).json.samples.length, 1)
   assert.is((await near.ask('GET', '/v1/nodes/n9/usage')).status, 404)

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { nameOf } from '../api/cluster.ts'
 import { type Running, serve, startApi, until, webJob } from '../api/fixture.ts'
 import { type Ended, runStarling, startStarling } from './process.ts'
 
@@ -52,19 +53,19 @@ function say(words: string, input = '', env: { [name: string]: string } = {}): P
 cli('run: a file, standard input, again, another content, replaced', async () => {
   const first = await say('run web.yaml')
   assert.equal([first.code, first.err], [0, ''])
-  assert.match(first.out, /^web submitted: version 1-0000abcd/)
-  assert.match((await say('run -', webYaml)).out, /^web is in place, nothing .* 1-0000abcd/)
+  assert.match(first.out, /^web submitted: version 1-[0-9a-f]{8}/)
+  assert.match((await say('run -', webYaml)).out, /^web is in place, nothing .* 1-[0-9a-f]{8}/)
   const other = webYaml.replace('count: 3', 'count: 2')
   const refused = await say('run -', other)
   assert.is(refused.code, 1)
   assert.match(refused.err, /add --yes to do it\n.*web changes.*\n\s*~ +count +3 → 2\n/)
-  assert.is(api.cluster.jobs.get('web')!.count, 3)
-  assert.match((await say('run - --yes', other)).out, /changed: version 2-0000abcd/)
-  assert.is(api.cluster.jobs.get('web')!.count, 2)
-  assert.match((await say('run - --replace', webYaml)).out, /version 3-0000abcd/)
+  assert.is(api.cluster.view().job('web')!.count, 3)
+  assert.match((await say('run - --yes', other)).out, /changed: version 2-[0-9a-f]{8}/)
+  assert.is(api.cluster.view().job('web')!.count, 2)
+  assert.match((await say('run - --replace', webYaml)).out, /version 3-[0-9a-f]{8}/)
   const late = await say('run - --yes --check-version 2', other)
-  assert.equal([late.code, api.cluster.jobs.get('web')!.count], [1, 3])
-  assert.match(late.err, /the version is 3-0000abcd/)
+  assert.equal([late.code, api.cluster.view().job('web')!.count], [1, 3])
+  assert.match(late.err, /the version .*is 3-[0-9a-f]{8}/)
   assert.is((await say('run - --yes --check-version 3', other)).code, 0)
   assert.is((await say('run --id new --check-version 0 -- sleep 1')).code, 0)
 })
@@ -72,7 +73,7 @@ cli('run: a file, standard input, again, another content, replaced', async () =>
 cli('run: words of the command line', async () => {
   const words = 'run --id quick --count 2 --cpu 200 --env A=b=c --port http -- sleep --x 5'
   assert.is((await say(words)).code, 0)
-  const { spec, count } = api.cluster.jobs.get('quick')!
+  const { spec, count } = api.cluster.view().job('quick')!
   const [task] = spec.tasks
   assert.is(count, 2)
   assert.equal(task!.process!.command, ['sleep', '--x', '5'])
@@ -81,7 +82,7 @@ cli('run: words of the command line', async () => {
     [{ A: 'b=c' }, 200, [{ name: 'http' }]],
   )
   assert.is((await say('run --id box --docker nginx:1.27 --port http:80 -- -g x')).code, 0)
-  const [box] = api.cluster.jobs.get('box')!.spec.tasks
+  const [box] = api.cluster.view().job('box')!.spec.tasks
   assert.equal([box!.docker!.image, box!.docker!.args], ['nginx:1.27', ['-g', 'x']])
   assert.equal(box!.ports, [{ name: 'http', container: 80 }])
 })
@@ -89,7 +90,7 @@ cli('run: words of the command line', async () => {
 cli('run: a variable gets the value of a secret', async () => {
   const words = 'run --id app --env A=b --secret PASSWORD=shop/db'
   assert.is((await say(`${words} -- serve`)).code, 0)
-  const [task] = api.cluster.jobs.get('app')!.spec.tasks
+  const [task] = api.cluster.view().job('app')!.spec.tasks
   assert.equal(task!.env, { A: 'b', PASSWORD: { secret: 'shop/db' } })
   const twice = await say(`${words} --env PASSWORD=x -- serve`)
   assert.equal(
@@ -157,13 +158,19 @@ cli('run: a file that cannot be read', async () => {
   assert.match(malformed.err, /line 1, column/)
 })
 
+/** One instance of `web` is lost with its node, and no other node takes it. */
+function loseInstance(): void {
+  api.cluster.cordon('n1', 'n2')
+  api.cluster.powerOff('n3')
+  api.cluster.settle()
+}
+
 cli('run --wait: until all is healthy, or the time is over', async () => {
   const done = await say('run web.json --wait --json')
   assert.is(done.code, 0)
-  assert.is(JSON.parse(done.out).version, '1-0000abcd')
+  assert.is(JSON.parse(done.out).version, api.cluster.view().job('web')!.version)
   assert.match(done.err, /web: 3 of 3 healthy for 10s, 3 running, 0 waiting/)
-  const [first] = api.cluster.liveOf('web')
-  api.cluster.allocations.delete(first!.body.id)
+  loseInstance()
   const late = await say('run web.json --wait --timeout 300ms')
   assert.is(late.code, 1)
   assert.match(late.err, /web: 2 of 3 healthy for 10s, 2 running, 1 waiting/)
@@ -172,7 +179,7 @@ cli('run --wait: until all is healthy, or the time is over', async () => {
 
 cli('run --wait: Ctrl-C ends the waiting, and says what goes on', async () => {
   await say('run web.json')
-  api.cluster.allocations.delete(api.cluster.liveOf('web')[0]!.body.id)
+  loseInstance()
   const child = start(['run', 'web.json', '--wait'])
   let err = ''
   child.stderr!.on('data', (data) => {
@@ -207,19 +214,21 @@ cli('ps, jobs, nodes: aligned tables', async () => {
   const lines = out.trimEnd().split('\n')
   assert.match(lines[0]!, /^ALLOCATION +JOB +SLOT +NODE +STATE +HEALTHY +PORTS +RESTARTS +AGE$/)
   assert.is(lines.length, 4)
-  assert.match(lines[2]!, /^web\.1\.00000001 +web +1 +n2 +running +yes +http:20100 +0 +\d+d\d*h?$/)
+  assert.match(
+    lines[2]!,
+    /^web\.1\.[0-9a-f]{8} +web +1 +n2 +running +yes +http:2000\d +0 +\d+d\d*h?$/,
+  )
   const column = lines[0]!.indexOf('STATE')
   assert.ok(lines.slice(1).every((line) => line.slice(column).startsWith('running')))
   assert.not(out.includes('\u001b'))
-  assert.match((await say('jobs')).out, /^web +service +running +3 +3 +3 +0 +- +1-0000abcd$/m)
-  const alive = /^n1 +alive +127.0.0.1 +0\/4 +0Mi\/8.0Gi +process +zone=a/m
+  assert.match((await say('jobs')).out, /^web +service +running +3 +3 +3 +0 +- +1-[0-9a-f]{8}$/m)
+  const alive = /^n1 +alive +127.0.0.1 +0\.1\/4 +64Mi\/8.0Gi +process +zone=a/m
   assert.match((await say('nodes')).out, alive)
 })
 
 cli('nodes: says what a node cannot run, and why', async () => {
-  const [node] = api.cluster.nodes
   const troubles = ['the Docker engine does not answer: connect ENOENT']
-  api.cluster.nodes[0] = { ...node!, body: { ...node!.body!, runtimes: [], troubles } }
+  api.cluster.changeNode('n1', { runtimes: [], troubles })
   const { out } = await say('nodes')
   assert.match(out, /^n1 +alive .* nothing +zone=a/m)
   assert.match(out, /^n1: the Docker engine does not answer: connect ENOENT$/m)
@@ -244,41 +253,46 @@ cli('--json: what the API says', async () => {
   }
   assert.is(JSON.parse((await say('why web --json')).out).job, 'web')
   assert.is(JSON.parse((await say('services web --json')).out).name, 'web')
-  const events = (await say('events --json --tail 2')).out.trimEnd().split('\n')
-  assert.equal(
-    events.map((line) => JSON.parse(line).type),
-    ['allocation-changed', 'job-changed'],
-  )
+  const events = (await say('events --json --tail 100')).out.trimEnd().split('\n')
+  const types = new Set(events.map((line) => JSON.parse(line).type))
+  assert.ok(types.has('job-changed') && types.has('allocation-changed'))
+  assert.is((await say('events --json --tail 2')).out, `${events.slice(-2).join('\n')}\n`)
 })
 
 cli('scale, stop, drain: and back', async () => {
   await api.ask('POST', '/v1/jobs', webJob())
   assert.is((await say('scale web 5')).out, 'web scaled to 5\n')
-  assert.is(api.cluster.liveOf('web').length, 5)
+  assert.is(api.cluster.running('web').length, 5)
   assert.is((await say('drain n2')).code, 0)
-  assert.ok(api.cluster.nodes[1]!.draining)
+  assert.ok(api.cluster.view().nodes()[1]!.draining)
   assert.match((await say('nodes')).out, /n2 +alive, draining/)
   assert.is((await say('drain n2 --off')).code, 0)
-  assert.not(api.cluster.nodes[1]!.draining)
-  assert.is((await say('stop web.0.00000000 --allocation')).code, 0)
-  assert.is(api.cluster.allocations.get('web.0.00000000')!.state, 'complete')
+  assert.not(api.cluster.view().nodes()[1]!.draining)
+  const { allocation } = api.cluster.taskOf('web', 0)
+  assert.is((await say(`stop ${allocation} --allocation`)).code, 0)
+  assert.is(api.cluster.view().allocation(allocation)!.state, 'complete')
   assert.is((await say('stop web')).out, 'web deleted\n')
-  assert.is(api.cluster.jobs.size, 0)
+  assert.is(api.cluster.view().jobIds().length, 0)
   assert.is((await say('stop web')).code, 1)
 })
 
 cli('why: what each node was missing', async () => {
-  await api.ask('POST', '/v1/jobs', webJob())
-  api.cluster.nodes[1]!.draining = true
+  await api.ask('POST', '/v1/nodes/n2/drain')
+  // Each of the other two nodes has room for one instance.
+  const tasks = [{ name: 'server', process: { command: ['serve'] }, resources: { cpu: 3000 } }]
+  await api.ask('POST', '/v1/jobs', webJob({ tasks, services: [] }))
   const { out } = await say('why web')
-  assert.match(out, /^web: steward n1$/m)
+  assert.match(
+    out,
+    new RegExp(`^web: steward ${nameOf(api.cluster.view().stewardOf('web')!)}$`, 'm'),
+  )
   assert.match(out, /^0 +placed +n1$/m)
-  assert.match(out, /^99 +waiting +-$/m)
-  assert.match(out, /^slot 99, the lowest score first:$/m)
+  assert.match(out, /^2 +waiting +-$/m)
+  assert.match(out, /^slot 2, the lowest score first:$/m)
   assert.match(out, /^n2 +- +draining$/m)
   assert.match((await say('why web 0')).out, /^slot 0, the lowest score first:$/m)
   const { code, err } = await say('why web 7')
-  assert.equal([code, err], [1, 'error: web has no slot 7: its count is 4\n'])
+  assert.equal([code, err], [1, 'error: web has no slot 7: its count is 3\n'])
 })
 
 cli('--wait: until a scale, a stop or a drain has come about, or the time is over', async () => {
@@ -286,7 +300,8 @@ cli('--wait: until a scale, a stop or a drain has come about, or the time is ove
   const scaled = await say('scale web 4 --wait')
   assert.equal([scaled.code, scaled.out], [0, 'web scaled to 4\n'])
   assert.match(scaled.err, /web: 4 of 4 healthy for 10s/)
-  const { member } = api.cluster.liveOf('web')[0]!
+  const { member } = api.cluster.running('web')[0]!
+  api.cluster.cordon('n1', 'n2', 'n3')
   const late = await say(`drain ${member} --wait --timeout 300ms`)
   assert.is(late.code, 1)
   assert.match(
@@ -300,28 +315,25 @@ cli('--wait: until a scale, a stop or a drain has come about, or the time is ove
 })
 
 cli('ps --all: what failed says why', async () => {
-  await api.ask('POST', '/v1/jobs', webJob())
+  await api.ask('POST', '/v1/jobs', webJob({ restart: { attempts: 0 } }))
   assert.not.match((await say('ps')).out, /REASON/)
-  const [first] = api.cluster.liveOf('web')
-  const { body } = first!
-  const failed = { ...body, state: 'failed' as const, reason: 'server: exited with 3\nmore of it' }
-  api.cluster.allocations.set(body.id, { ...first!, state: 'failed', body: failed })
+  const { member, body } = api.cluster.running('web')[0]!
+  const exit = { exitCode: 3, reason: 'exited with 3\nmore of it' }
+  api.cluster.agents.tell(member, { type: 'task-exited', ...api.cluster.taskOf('web', 0), ...exit })
+  api.cluster.settle()
   const { out } = await say('ps --all')
   assert.match(out, /AGE +REASON$/m)
-  assert.match(out, new RegExp(`^${body.id} .* failed .* server: exited with 3$`, 'm'))
+  assert.match(out, new RegExp(`^${body.id} .* failed .* server: .*exited with 3$`, 'm'))
 })
 
 cli('secret and secrets: the value comes from a file or standard input', async () => {
   const file = join(folder, 'password')
   await writeFile(file, 'from a file\n')
   const value = () => {
-    const { name, sealed } = api.cluster.secrets.get('shop/db')!
+    const { name, sealed } = api.cluster.view().secret('shop/db')!
     return api.backend.sealer.open(name, sealed)
   }
-  assert.match(
-    (await say('secrets set shop/db', 'typed\n')).out,
-    /^shop\/db set, known to one node/,
-  )
+  assert.match((await say('secrets set shop/db', 'typed\n')).out, /^shop\/db set, known to 2 nodes/)
   assert.is(value(), 'typed')
   assert.match((await say(`secret set shop/db --file ${file}`)).out, /ends with the line break of/)
   assert.is(value(), 'from a file\n')
@@ -344,12 +356,18 @@ cli('secret and secrets: the value comes from a file or standard input', async (
 cli('history, services, events', async () => {
   await api.ask('POST', '/v1/jobs', webJob())
   await api.ask('POST', '/v1/jobs/web/scale', { count: 2 })
-  assert.match((await say('history web')).out, /n1 +count 2 +1-0000abcd +current/)
+  assert.match((await say('history web')).out, /n1 +count 2 +0-[0-9a-f]{8} +current/)
+  const { address, endpoints } = api.cluster.view().service('web')!
+  const [first, second] = endpoints.map(({ port }) => `127.0.0.1:${port}`)
   assert.match(
     (await say('services')).out,
-    /^web +10\.96\.1\.2 +80 +2\/2 +127.0.0.1:20000, 127.0.0.1:20100$/m,
+    new RegExp(`^web +${address} +80 +2/2 +${first}, ${second}$`, 'm'),
   )
-  assert.match((await say('services web')).out, /^127.0.0.1:20000 +yes +n1 +web.0.00000000/m)
+  const { allocation } = api.cluster.taskOf('web', 0)
+  assert.match(
+    (await say('services web')).out,
+    new RegExp(`^${first} +yes +n1 +${allocation}`, 'm'),
+  )
   assert.match((await say('events --job web')).out, /job-changed +web submitted at n1$/m)
 })
 
@@ -359,20 +377,21 @@ cli('events -f: until it is stopped, also after a restart of the agent', async (
   following.stdout!.on('data', (chunk) => {
     seen += chunk
   })
-  await until(() => api.cluster.events.listenerCount('event') > 0, 'the API listens')
-  const comes = async (type: 'storage-recovered' | 'storage-failed') =>
+  // Nothing tells when the command has connected, so the variable is set until its event comes.
+  let value = 0
+  const comes = async (name: string) =>
     await until(() => {
-      api.cluster.notify(type === 'storage-failed' ? { type, code: 'EIO' } : { type })
-      return seen.includes(type)
-    }, `${type} came`)
-  await comes('storage-recovered')
+      api.cluster.request({ type: 'set-variables', changes: { [name]: `${value++}` }, copies: 1 })
+      return seen.includes(name)
+    }, `${name} came`)
+  await comes('before-restart')
   await api.close()
   const port = Number(new URL(api.url).port)
   const nobody = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1')
   await once(nobody, 'connection')
   await new Promise((resolve) => nobody.close(resolve))
   api = await serve(api.cluster, 'n1', {}, undefined, port)
-  await comes('storage-failed')
+  await comes('after-restart')
   following.kill()
 })
 

@@ -28,9 +28,9 @@ folders('jobs and ps show those of a folder', async () => {
   assert.match((await say('jobs shop/')).out, /^JOB .*\nshop\/cart .*\nshop\/eu\/cart .*\n$/)
   assert.match(
     (await say('ps shop/eu/')).out,
-    /^ALL.*\nshop_eu_cart\.0\.00000002 +shop\/eu\/cart .*\n$/,
+    /^ALL.*\nshop_eu_cart\.0\.[0-9a-f]{8} +shop\/eu\/cart .*\n$/,
   )
-  assert.match((await say('ps shop')).out, /^ALL.*\nshop\.0\.00000000 .*\n$/)
+  assert.match((await say('ps shop')).out, /^ALL.*\nshop\.0\.[0-9a-f]{8} .*\n$/)
   assert.match((await say('jobs shop')).out, /^JOB .*\nshop .*\n$/)
   assert.is((await say('jobs other/')).out, 'no jobs in other/\n')
   assert.is((await say('services other/')).out, 'no services in other/\n')
@@ -83,28 +83,27 @@ folders('whoever names a folder as a job is told what to write', async () => {
 })
 
 folders('stop: a job that has changed since it was shown stays', async () => {
-  const input = api.cluster.request.bind(api.cluster)
-  api.cluster.request = (command) => {
-    if (command.type === 'delete-job' && command.job === 'shop/cart') {
-      const spec = webJob({ id: 'shop/cart', count: 1, priority: 70 })
-      input({ type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: null })
-    }
-    return input(command)
+  // Another client changes the job just before the deletion reaches the core.
+  const request = api.backend.request.bind(api.backend)
+  api.backend.request = (command) => {
+    if (command.type === 'delete-job' && command.job === 'shop/cart')
+      api.cluster.submit(webJob({ id: 'shop/cart', count: 1, priority: 70 }))
+    return request(command)
   }
   const { code, out, err } = await say('stop shop/ --yes')
   assert.equal([code, out], [1, 'shop/eu/cart deleted\n'])
-  assert.match(err, /1 of 2 jobs could not be deleted\n.*the version is 2-/)
-  assert.equal([...api.cluster.jobs.keys()], ['shop', 'shop/cart'])
+  assert.match(err, /1 of 2 jobs could not be deleted\n.*the version .*is 2-/)
+  assert.equal(api.cluster.view().jobIds(), ['shop', 'shop/cart'])
 })
 
 folders('stop: all jobs of a folder, and no other', async () => {
   const unasked = await say('stop shop/')
-  assert.equal([unasked.code, unasked.out, api.cluster.jobs.size], [1, '', 3])
+  assert.equal([unasked.code, unasked.out, api.cluster.view().jobIds().length], [1, '', 3])
   assert.match(unasked.err, /add --yes to do it\n.*JOB.*\n.*shop\/cart/)
   const { code, out, err } = await say('stop shop/ --yes --wait')
   assert.equal([code, out], [0, 'shop/cart deleted\nshop/eu/cart deleted\n'], err)
   assert.match(err, /shop\/: 0 still there/)
-  assert.equal([...api.cluster.jobs.keys()], ['shop'])
+  assert.equal(api.cluster.view().jobIds(), ['shop'])
   const again = await say('stop shop/')
   assert.equal([again.code, again.err], [1, 'error: there is no job in shop/\n'])
 })

@@ -28,7 +28,7 @@ files('each document of a file is a job', async () => {
     plan.out,
     /^one is a new job\n\n *1 instance starts[\s\S]*two is a new job\n\n *2 instances start/,
   )
-  assert.is(api.cluster.jobs.size, 0)
+  assert.is(api.cluster.view().jobIds().length, 0)
   const { code, out } = await say('run -', file)
   assert.is(code, 0)
   assert.match(out, /^one submitted: .*\ntwo submitted: .*\n$/)
@@ -73,7 +73,7 @@ files('no job is submitted if one of them is wrong', async () => {
   for (const [file, complaint] of refused)
     for (const verb of ['run', 'plan']) {
       const { code, out, err } = await say(`${verb} -`, file)
-      assert.equal([code, out, api.cluster.jobs.size], [1, '', 0], `${verb} ${file}`)
+      assert.equal([code, out, api.cluster.view().jobIds().length], [1, '', 0], `${verb} ${file}`)
       assert.match(err, complaint)
     }
 })

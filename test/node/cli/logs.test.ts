@@ -2,6 +2,8 @@
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { TaskRef } from '../../../node/tasks/runtime/runtime.ts'
+import { nameOf, startMs } from '../api/cluster.ts'
 import { type Running, serve, startApi, until, webJob } from '../api/fixture.ts'
 import { type Ended, runStarling, startStarling } from './process.ts'
 
@@ -13,6 +15,8 @@ logs.before.each(async () => {
   api = await startApi()
   others = [await serve(api.cluster, 'n2'), await serve(api.cluster, 'n3')]
   await api.ask('POST', '/v1/jobs', webJob())
+  // The first line is written at 2023-11-14T22:13:40Z.
+  api.cluster.agents.advance(startMs + 20_000 - api.cluster.agents.now)
 })
 
 logs.after.each(async () => {
@@ -28,28 +32,42 @@ function say(words: string): Promise<Ended> {
   return run(words.split(' '))
 }
 
+/** Also finds the task of an instance that has ended. */
+function taskOf(slot: number): TaskRef {
+  return {
+    allocation: api.cluster.view().allocations({ job: 'web' })[slot]!.body.id,
+    task: 'server',
+  }
+}
+
 function write(slot: number, line: string): void {
-  api.cluster.write({ allocation: `web.${slot}.0000000${slot}`, task: 'server' }, line)
+  api.cluster.output.write(taskOf(slot), line)
 }
 
 logs('of an allocation, of a slot, and of a job in the order of time', async () => {
   for (const line of ['a', 'b']) for (const slot of [2, 0, 1]) write(slot, `${line}${slot}`)
-  assert.equal(await say('logs web.0.00000000'), { code: 0, out: 'a0\nb0\n', err: '' })
+  assert.equal(await say(`logs ${taskOf(0).allocation}`), { code: 0, out: 'a0\nb0\n', err: '' })
   assert.is((await say('logs web 1')).out, 'a1\nb1\n')
   const all = '2| a2\n0| a0\n1| a1\n2| b2\n0| b0\n1| b1\n'
   assert.equal(await say('logs web'), { code: 0, out: all, err: '' })
   assert.is((await say('logs web --tail 1')).out, '2| b2\n0| b0\n1| b1\n')
-  assert.is((await say('logs web 2 -t --tail 1')).out, '2023-11-14T22:13:20.003Z b2\n')
+  assert.is((await say('logs web 2 -t --tail 1')).out, '2023-11-14T22:13:40.003Z b2\n')
   const [line] = (await say('logs web 2 --json')).out.split('\n')
   assert.equal(JSON.parse(line!), {
-    ...{ at: 1_700_000_000_000, allocation: 'web.2.00000002', slot: 2, node: 'n3' },
-    ...{ task: 'server', stream: 'stdout', position: '1700000000000', text: 'a2' },
+    at: 1_700_000_020_000,
+    allocation: taskOf(2).allocation,
+    slot: 2,
+    node: 'n3',
+    task: 'server',
+    stream: 'stdout',
+    position: '1700000020000',
+    text: 'a2',
   })
-  assert.is((await say('logs web --since 2023-11-14T22:13:20.005')).out, '1| b1\n')
+  assert.is((await say('logs web --since 2023-11-14T22:13:40.005')).out, '1| b1\n')
   assert.is((await say('logs web -n 1 --since 10000d')).out, '2| b2\n0| b0\n1| b1\n')
-  for (const second of ['2023-11-14 22:13:20', '20231114T221320Z', '2023-11-14 23:13:20+01:00'])
+  for (const second of ['2023-11-14 22:13:40', '20231114T221340Z', '2023-11-14 23:13:40+01:00'])
     assert.is((await run(['logs', 'web', '--since', second])).out, all, second)
-  assert.is((await run(['logs', 'web', '--since', '2023-11-14 22:13:21'])).out, '')
+  assert.is((await run(['logs', 'web', '--since', '2023-11-14 22:13:41'])).out, '')
   const wrong = await say('logs web --since yesterday')
   assert.is(wrong.code, 2)
   assert.match(wrong.err, /must be a time such as/)
@@ -83,15 +101,15 @@ logs('-f: of all instances, also of those that start later', async () => {
   following.stdout!.on('data', (chunk) => {
     seen += chunk
   })
-  const key = 'web.1.00000001/server'
-  await until(() => api.cluster.written.listenerCount(key) > 0, 'it follows')
+  await until(() => api.cluster.output.followers(taskOf(1)) > 0, 'it follows')
   write(1, 'later')
   await until(() => seen === '1 n2| later\n', 'the line came')
   await api.ask('POST', '/v1/jobs/web/scale', { count: 4 })
   write(3, 'new')
-  await until(() => seen === '1 n2| later\n3 n1| new\n', 'the new instance was found')
+  const node = nameOf(api.cluster.running('web')[3]!.member)
+  await until(() => seen === `1 n2| later\n3 ${node}| new\n`, 'the new instance was found')
   following.kill()
-  await until(() => api.cluster.written.listenerCount(key) === 0, 'the agents noticed')
+  await until(() => api.cluster.output.followers(taskOf(1)) === 0, 'the agents noticed')
 })
 
 logs('-f goes on where it was when the agent has been away', async () => {
@@ -112,9 +130,8 @@ logs('-f goes on where it was when the agent has been away', async () => {
 
 logs('a pipe that closes is no failure', async () => {
   const line = 'x'.repeat(1000)
-  for (let i = 0; i < 500; i++)
-    api.cluster.write({ allocation: 'web.0.00000000', task: 'server' }, line)
-  const child = startStarling(['logs', 'web.0.00000000'], { env: { STARLING_API: api.url } })
+  for (let i = 0; i < 500; i++) write(0, line)
+  const child = startStarling(['logs', taskOf(0).allocation], { env: { STARLING_API: api.url } })
   child.stdout!.once('data', () => child.stdout!.destroy())
   const [code, err] = await Promise.all([
     new Promise((resolve) => child.once('exit', resolve)),

@@ -28,9 +28,14 @@ nodes('cordon, uncordon and label', async () => {
     (await say('uncordon n2 n1 n3')).out.replace(/n\d/g, ''),
     ' is in use again\n'.repeat(3),
   )
-  assert.not(api.cluster.nodes.some(({ cordoned }) => cordoned))
+  assert.not(
+    api.cluster
+      .view()
+      .nodes()
+      .some(({ cordoned }) => cordoned),
+  )
   assert.is((await say('label n2 disk=ssd zone-')).code, 0)
-  assert.equal(api.cluster.nodes[1]!.body!.labels, { disk: 'ssd' })
+  assert.equal(api.cluster.view().nodes()[1]!.body!.labels, { disk: 'ssd' })
   const wrong = await say('label n2 disk')
   assert.is(wrong.code, 2)
   assert.match(wrong.err, /"disk" is no label: write KEY=VALUE, or KEY- to take it away/)
@@ -38,6 +43,7 @@ nodes('cordon, uncordon and label', async () => {
 })
 
 nodes('nothing of a volume is lost before somebody has agreed', async () => {
+  api.cluster.leaveVolumes('db')
   const [{ id }] = (await api.ask('GET', '/v1/volumes')).json.items
   const missing = await say(`volume restore ${id} missing.tar`)
   assert.match(missing.err, /^error: missing.tar cannot be read: .*no such file/)
@@ -51,6 +57,7 @@ nodes('nothing of a volume is lost before somebody has agreed', async () => {
 })
 
 nodes('forget says what it does, and asks', async () => {
+  api.cluster.powerOff('n2')
   const asked = await say('nodes forget n2')
   assert.is(asked.code, 1)
   assert.match(asked.err, /n2 no longer counts when strict slots need more than half of the nodes/)
@@ -60,21 +67,24 @@ nodes('forget says what it does, and asks', async () => {
 
 nodes('watchers', async () => {
   const { out } = await say('watchers n2')
-  assert.match(
-    out,
-    /^WATCHER +FINDS +SILENT FOR +DOWN IN\nn1 +answers +0\.1s +-\nn3 +does not tell/,
-  )
+  assert.match(out, /^WATCHER +FINDS +SILENT FOR +DOWN IN\n.*\n.*\n$/)
+  assert.match(out, /^n1 +answers +\d\.\ds +-$/m)
+  assert.match(out, /^n3 +does not tell/m)
   assert.is((await say('watchers n9')).code, 1)
 })
 
 nodes('stop --wait names a node that does not answer, where something may go on', async () => {
-  for (const id of ['web', 'db']) await api.ask('POST', '/v1/jobs', webJob({ id }))
-  const [first] = api.cluster.liveOf('web')
-  const body = { ...first!.body, id: 'lost', job: 'web@20261217T030000Z' }
-  api.cluster.allocations.set(body.id, { ...first!, state: 'lost', body })
+  api.cluster.cordon('n1', 'n2')
+  api.cluster.submit(webJob({ type: 'batch', count: 1, services: [], parameters: {} }))
+  await api.ask('POST', '/v1/jobs/web/dispatch')
+  await api.ask('POST', '/v1/nodes/n1/cordon', { cordoned: false })
+  await api.ask('POST', '/v1/nodes/n3/cordon')
+  api.cluster.submit(webJob({ id: 'db' }))
+  // Only the run of `web` is on this node.
+  api.cluster.powerOff('n3')
   const { code, err } = await say('stop web db --wait')
   assert.is(code, 0)
-  assert.match(err, /: 0 still there; unknown on n\d, which does not answer\n$/)
+  assert.match(err, /: 0 still there; unknown on n3, which does not answer\n$/)
 })
 
 nodes.run()

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Job } from '../../../node/api/jobs.ts'
+import { nameOf } from '../api/cluster.ts'
 import { type Running, startApi } from '../api/fixture.ts'
 import { type Ended, runStarling } from './process.ts'
 
@@ -49,25 +50,35 @@ packages('a new package is installed as it is, and upgraded', async () => {
 })
 
 packages('without room nothing is installed, and that is said at once', async () => {
-  const { plan } = api.cluster
-  const full = { to: undefined, waitsFor: 'no node fits (memory)', fitsNowhere: true } as const
-  api.cluster.plan = (...given) => {
-    const found = plan.apply(api.cluster, given)
-    if ('problem' in found) return found
-    return { ...found, slots: found.slots.map((slot) => ({ ...slot, ...full })) }
+  const { capacity } = api.cluster.view().nodes()[0]!.body!
+  const setMemory = (memory: number) => {
+    for (const name of ['n1', 'n2', 'n3'])
+      api.cluster.changeNode(name, { capacity: { ...capacity, memory } })
   }
+  setMemory(16)
   await refuses('install ./mine.yaml --as other', /no room for other.*\n.*other: no node fits/)
-  api.cluster.plan = plan
-  const secrets = [...api.cluster.secrets.keys()]
-  assert.equal([api.cluster.jobs.has('other'), secrets], [false, ['mine-password']])
+  setMemory(capacity.memory)
+  const secrets = api.cluster
+    .view()
+    .secrets()
+    .map(({ name }) => name)
+  assert.equal([api.cluster.view().jobIds().includes('other'), secrets], [false, ['mine-password']])
 })
 
 packages('data of jobs that have stopped before is deleted only if somebody agrees', async () => {
-  const left = /nobody can be asked.*--yes to do it\n.*before:\n.*1a2b3c4d.data of db\/0 on n1/
+  // No stopped job `db` is on record, so only the name tells whose the volume is.
+  api.cluster.leaveVolumes('earlier')
+  const { id, member } = api.cluster
+    .view()
+    .volumes()
+    .find(({ job }) => job === 'earlier')!
+  api.cluster.apply({ type: 'give-volume', member, volume: id, job: 'db', copies: null })
+  const volume = `${id} of db/0 on ${nameOf(member)}`
+  assert.is((await say('uninstall d --volumes')).out, '', 'it is of another package')
+  const left = new RegExp(`nobody can be asked.*--yes to do it\n.*before:\n.*${volume}`)
   await refuses('uninstall db --volumes', left)
   const { code, out } = await say('uninstall db --volumes --yes')
-  assert.equal([code, out], [0, 'the volume 1a2b3c4d.data of db/0 on n1 is deleted\n'])
-  assert.is((await say('uninstall d --volumes')).out, '', 'it is of another package')
+  assert.equal([code, out], [0, `the volume ${volume} is deleted\n`])
 })
 
 packages('its options are shown, also to programs', async () => {

@@ -1,7 +1,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { TestCluster } from '../api/cluster.ts'
 import { type Running, serve, startApi } from '../api/fixture.ts'
-import { MemoryCluster } from '../api/memory-cluster.ts'
 import { type Ended, runStarling } from './process.ts'
 
 const program = suite('the command line')
@@ -36,7 +36,7 @@ program('where the agent is: options before and after the verb, the environment'
 })
 
 program('a token, where the agent asks for one', async () => {
-  const closed = await serve(new MemoryCluster(['n1']), 'n1', {}, 'secret')
+  const closed = await serve(new TestCluster(['n1']), 'n1', {}, 'secret')
   const there = { STARLING_API: closed.url }
   const refused = await say('jobs', '', there)
   assert.is(refused.code, 1)

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert'
 import { Gate } from '../../../node/api/auth/gate.ts'
 import { hostName, isForeign, isLoopback, isSameToken } from '../../../node/http/auth.ts'
 import { statusAt } from '../api/auth/asking.ts'
-import { MemoryBackend } from '../api/memory-backend.ts'
-import { MemoryCluster } from '../api/memory-cluster.ts'
+import { TestBackend } from '../api/backend.ts'
+import { TestCluster } from '../api/cluster.ts'
 
 const auth = suite('auth')
 
@@ -103,8 +103,9 @@ const cases: Case[] = [
 ]
 
 auth('opens and keeps shut', () => {
+  const cluster = new TestCluster(['n1'])
   for (const { host, tokens, method = 'GET', open = false, headers, expected } of cases) {
-    const backend = Object.assign(new MemoryBackend(new MemoryCluster(['n1']), 'n1'), { tokens })
+    const backend = Object.assign(new TestBackend(cluster, 'n1'), { tokens })
     const gate = Object.assign(new Gate(backend), { host })
     assert.is(
       statusAt(gate, { method, headers, open }),

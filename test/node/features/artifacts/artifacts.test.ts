@@ -8,8 +8,8 @@ import * as assert from 'uvu/assert'
 import { askToFetch } from '../../../../node/features/artifacts/needed-files.ts'
 import { carersOf } from '../../../../node/features/artifacts/peers.ts'
 import { Uploads } from '../../../../node/features/artifacts/uploads.ts'
+import { memberNamed } from '../../api/cluster.ts'
 import { until } from '../../api/fixture.ts'
-import { memberNamed } from '../../api/memory-cluster.ts'
 import { type Node, type Nodes, type Source, startNodes, startSource } from './nodes.ts'
 
 const artifacts = suite('artifacts')
@@ -211,7 +211,7 @@ artifacts('the carer of a file may be gone, and the next one takes its place', a
   nodes = await startNodes(names, names)
   const members = names.map(memberNamed)
   const [first] = carersOf(source.sha256, members)
-  nodes.cluster.doors.delete(first!)
+  nodes.cluster.dialers.delete(first!)
   const others = nodes.all.filter(({ name }) => memberNamed(name) !== first)
   await Promise.all(others.map(obtain))
   for (const node of others) assert.ok(await contentAt(node))
@@ -256,7 +256,7 @@ artifacts('a pushed file is given to other nodes, and any node gets it from them
   assert.is(await first!.artifacts.spread(sha256, 3), 3)
   const kept = await Promise.all(nodes.all.map(contentAt))
   assert.is(kept.filter(Boolean).length, 3)
-  nodes.cluster.doors.delete(memberNamed(first!.name))
+  nodes.cluster.dialers.delete(memberNamed(first!.name))
   for (const node of nodes.all.slice(1)) await node.artifacts.obtain({ sha256 })
   assert.is(source.requests, 0)
 })

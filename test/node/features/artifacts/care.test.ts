@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert'
 import { ArtifactCare, namedIn, surplus } from '../../../../node/features/artifacts/care.ts'
 import { carersOf, isCarer } from '../../../../node/features/artifacts/peers.ts'
 import type { JobView } from '../../../../protocol/contract/view.ts'
-import { memberNamed } from '../../api/memory-cluster.ts'
+import { memberNamed } from '../../api/cluster.ts'
 import { startNodes, startSource } from './nodes.ts'
 
 const care = suite('care for artifacts')
@@ -16,18 +16,24 @@ care('three nodes get a file that a job names, and one more after a loss', async
     await startSource(Buffer.from('content')),
   ]
   const { sha256, url } = source
-  const spec = { tasks: [{ artifacts: [{ sha256, source: url }] }] }
-  const jobs = () => [{ spec, activeSpec: spec }] as unknown as JobView[]
+  const artifacts = [{ sha256, source: url }]
+  nodes.cluster.submit({
+    id: 'web',
+    count: 0,
+    tasks: [{ name: 'main', process: { command: ['serve'] }, artifacts }],
+  })
   const look = async () => {
-    for (const node of nodes.all) await new ArtifactCare({ ...node, jobs }).look()
+    for (const node of nodes.all) {
+      const jobs = () => nodes.cluster.view(node.name).jobs()
+      await new ArtifactCare({ ...node, jobs }).look()
+    }
     const found = await Promise.all(nodes.all.map(({ store }) => store.find(sha256)))
     return names.filter((_, i) => found[i] !== undefined)
   }
   const kept = await look()
   assert.is(kept.length, 3)
   assert.equal(await look(), kept, 'nothing more happens while all are there')
-  nodes.cluster.setState(kept[0]!, 'down')
-  nodes.cluster.doors.delete(memberNamed(kept[0]!))
+  nodes.cluster.powerOff(kept[0]!)
   assert.is((await look()).length, 4)
   assert.is(source.requests, 1)
   source.close()

@@ -10,8 +10,8 @@ import { neededFilesRoute } from '../../../../node/features/artifacts/needed-fil
 import type { Cluster } from '../../../../node/features/artifacts/peers.ts'
 import { artifactRoutes } from '../../../../node/features/artifacts/routes.ts'
 import { ArtifactStore } from '../../../../node/features/artifacts/store.ts'
+import { memberNamed, nameOf, TestCluster } from '../../api/cluster.ts'
 import { type Running, serve } from '../../api/fixture.ts'
-import { MemoryCluster, memberNamed } from '../../api/memory-cluster.ts'
 
 export interface Node {
   readonly name: string
@@ -21,7 +21,7 @@ export interface Node {
 }
 
 export interface Nodes {
-  readonly cluster: MemoryCluster
+  readonly cluster: TestCluster
   readonly all: readonly Node[]
   close(): Promise<void>
 }
@@ -31,7 +31,7 @@ export async function startNodes(
   names: readonly string[],
   reaching: readonly string[],
 ): Promise<Nodes> {
-  const cluster = new MemoryCluster(names)
+  const cluster = new TestCluster(names)
   const directory = mkdtempSync(join(tmpdir(), 'starling-artifacts-'))
   const apis: Running[] = []
   const all: Node[] = []
@@ -40,10 +40,15 @@ export async function startNodes(
     const env = reaching.includes(name) ? {} : { http_proxy: 'http://127.0.0.1:1' }
     const links = {
       self: memberNamed(name),
-      members: () => cluster.nodes.filter(({ state }) => state === 'alive').map(({ id }) => id),
-      nameOf: (member: string) => cluster.nodes.find(({ id }) => id === member)!.body!.name,
+      members: () =>
+        cluster
+          .view(name)
+          .nodes()
+          .filter(({ state }) => state === 'alive')
+          .map(({ id }) => id),
+      nameOf,
       openStream: async (member: string) => {
-        const open = cluster.doors.get(member)
+        const open = cluster.dialers.get(member)
         if (open === undefined) throw new Error('connection refused')
         return await open()
       },

@@ -3,8 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type FoundEndpoint, ServiceLookup } from '../../../../node/tasks/services/lookup.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
-import { MemoryCluster, memberNamed } from '../../api/memory-cluster.ts'
-import { createMemoryView } from '../../api/memory-view.ts'
+import { memberNamed, TestCluster } from '../../api/cluster.ts'
 
 const lookups = suite('services/lookup')
 
@@ -19,19 +18,24 @@ function endpointOn(member: MemberId): FoundEndpoint {
   return { allocation: 'web.0.00000001', job: 'web', member, nodeName: 'far', ...place }
 }
 
-/**
- * One of twenty members, n0, looks for the service. The replica knows `count` instances, on n0 and those that follow.
- * The DHT knows the providers, or does not answer. n5 does not answer either, and n19 is down.
- */
-async function find(count: number, providers?: readonly string[], service = 'web') {
-  const cluster = new MemoryCluster(Array.from({ length: 20 }, (_, i) => `n${i}`))
-  cluster.setState('n19', 'down')
-  const spec = { ...web, count }
-  cluster.request({ type: 'submit-job', spec, mode: 'create', ifMatch: null, copies: null })
+let cluster: TestCluster
+
+/** Twenty members, of which n19 is down. `web` runs on n0 and n1, and `idle` has no instance. */
+lookups.before(() => {
+  cluster = new TestCluster(['n0', 'n1'])
+  cluster.submit({ ...web, count: 2 })
+  cluster.submit({ ...web, id: 'idle', count: 0, services: [{ name: 'idle', port: 'http' }] })
+  for (let i = 2; i < 20; i++) cluster.start(`n${i}`)
+  cluster.until(() => cluster.view().counts().members.alive === 20, 'all have joined')
+  cluster.powerOff('n19')
+})
+
+/** n0 looks for the service. The DHT knows the providers, or does not answer. n5 does not answer either. */
+async function find(service: string, providers?: readonly string[]) {
   const asked: MemberId[] = []
   const lookup = new ServiceLookup({
     self: memberNamed('n0'),
-    view: () => createMemoryView(cluster, memberNamed('n0')),
+    view: () => cluster.view('n0'),
     findProviders: async () => {
       if (providers === undefined) throw new Error('no peers')
       return providers.map(memberNamed)
@@ -49,15 +53,15 @@ async function find(count: number, providers?: readonly string[], service = 'web
 
 lookups('without the DHT the replica answers', async () => {
   const members = ['n0', 'n1'].map(memberNamed)
-  assert.equal(await find(2), { source: 'replica', members, asked: [] })
+  assert.equal(await find('web'), { source: 'replica', members, asked: [] })
 })
 
 lookups('a service that nobody knows is not found', async () => {
-  assert.equal(await find(2, [], 'other'), { source: undefined, members: undefined, asked: [] })
+  assert.equal(await find('other', []), { source: undefined, members: undefined, asked: [] })
 })
 
 lookups('of the providers, those are asked that are there and that the replica lacks', async () => {
-  const { source, members, asked } = await find(2, ['n0', 'n1', 'n4', 'n5', 'n19'])
+  const { source, members, asked } = await find('web', ['n0', 'n1', 'n4', 'n5', 'n19'])
   assert.is(source, 'dht')
   assert.equal(asked, ['n4', 'n5'].map(memberNamed))
   assert.equal(members, ['n0', 'n1', 'n4'].map(memberNamed))
@@ -65,7 +69,7 @@ lookups('of the providers, those are asked that are there and that the replica l
 
 lookups('few are asked, however many provide it', async () => {
   const providers = Array.from({ length: 18 }, (_, i) => `n${i}`)
-  assert.is((await find(0, providers)).asked.length, 8)
+  assert.is((await find('idle', providers)).asked.length, 8)
 })
 
 lookups.run()

@@ -2,7 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { endpointsFor, peersOf } from '../../../../node/tasks/services/peers.ts'
-import { memberNamed } from '../../api/memory-cluster.ts'
+import { memberNamed } from '../../api/cluster.ts'
 
 const test = suite('peers')
 
