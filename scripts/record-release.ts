@@ -11,7 +11,7 @@ import { recordSurface } from './compatibility/surface/record.ts'
 import { enterSealedNetwork } from './testbed/sealed.ts'
 
 const usage = `usage: scripts/record-release COMMIT
-Builds the commit, runs its programs, and writes scripts/compatibility/releases/COMMIT. That takes a few minutes.
+Builds the commit, runs its programs, and writes test/compatibility/releases/COMMIT. That takes a few minutes.
 `
 
 const { positionals } = commandLine(usage, { allowPositionals: true, options: {} })
@@ -23,7 +23,7 @@ const full = execFileSync('git', ['rev-parse', `${given}^{commit}`], {
   encoding: 'utf8',
 })
 const commit = full.slice(0, 8)
-const target = join(root, 'scripts/compatibility/releases', commit)
+const target = join(root, 'test/compatibility/releases', commit)
 if (existsSync(target)) wrongUsage(usage, `${commit} is recorded already, in ${target}`)
 
 enterSealedNetwork()

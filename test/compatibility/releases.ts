@@ -7,7 +7,7 @@ import { root } from '../../scripts/cluster/checkout.ts'
 import type { LocalCluster } from '../../scripts/cluster/cluster.ts'
 import type { Recorded } from '../../scripts/compatibility/stored/record-directory.ts'
 
-const directory = join(root, 'scripts/compatibility/releases')
+const directory = join(root, 'test/compatibility/releases')
 
 export const releases = readdirSync(directory).sort()
 

@@ -10,7 +10,7 @@ import { readSurface } from '../../scripts/compatibility/surface/files.ts'
 import { type Observed, observe } from '../../scripts/compatibility/surface/observe.ts'
 
 const surface = suite('compatibility/surface')
-const recorded = globSync(join(root, 'scripts/compatibility/releases/*/surface')).sort()
+const recorded = globSync(join(root, 'test/compatibility/releases/*/surface')).sort()
 let now: Observed
 
 /**

@@ -8,7 +8,7 @@ import { collectSamples } from './record-samples.ts'
 import { writeSamples } from './samples.ts'
 import { describeSchemas } from './schemas.ts'
 
-/** `checkout` is a built checkout of the release, and `directory` is `scripts/compatibility/releases/<release>`. */
+/** `checkout` is a built checkout of the release, and `directory` is `test/compatibility/releases/<release>`. */
 export async function recordStored(checkout: string, directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true })
   const layout = await layoutOf(checkout)

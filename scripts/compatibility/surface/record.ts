@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { writeSurface } from './files.ts'
 import { observe } from './observe.ts'
 
-/** `checkout` is a built checkout of the release, and `directory` is `scripts/compatibility/releases/<release>`. */
+/** `checkout` is a built checkout of the release, and `directory` is `test/compatibility/releases/<release>`. */
 export async function recordSurface(checkout: string, directory: string): Promise<void> {
   const { surface } = await observe(checkout)
   writeSurface(join(directory, 'surface'), surface)
