@@ -1,4 +1,5 @@
 /** The real API of one node of a test cluster. This is the only place where tests build a Backend or call createApi. */
+
 import { tmpdir } from 'node:os'
 import type { Duplex } from 'node:stream'
 import type { AgentEvent, Backend } from '../../../node/api/backend.ts'
@@ -28,6 +29,7 @@ import type { Config } from '../../../protocol/base/config.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { Condition } from '../../../protocol/records/condition.ts'
 import { memberNamed, type TestCluster } from './cluster.ts'
 
 /** Modelled tasks have no directory, so commands and copies use the one for temporary files. */
@@ -55,7 +57,7 @@ export class TestBackend implements Backend {
   readonly taskToken = `task:web.0.00000000:a:${'t'.repeat(32)}`
   isReady = true
   url = 'http://127.0.0.1:4600'
-  currentTroubles: readonly string[] = []
+  currentConditions: readonly Condition[] = []
   readonly #cluster: TestCluster
   readonly #name: string
 
@@ -141,8 +143,8 @@ export class TestBackend implements Backend {
     return this.isReady
   }
 
-  troubles(): readonly string[] {
-    return this.currentTroubles
+  conditions(): readonly Condition[] {
+    return this.currentConditions
   }
 
   #usageHistory(): UsageHistory {

@@ -445,13 +445,24 @@ routes('GET /v1/events, /metrics, /healthz, /readyz, and the schemas', async () 
   assert.equal((await call('GET', '/healthz')).json, { status: 'ok' })
   assert.equal((await call('GET', '/readyz')).json, { status: 'ok' })
   const troubles = ['the Docker engine does not answer']
-  api.backend.currentTroubles = troubles
-  assert.equal((await call('GET', '/readyz')).json, { status: 'degraded', troubles })
-  api.backend.currentTroubles = []
+  const conditions = [{ code: 'engine-dead', message: troubles[0] }]
+  api.backend.currentConditions = conditions
+  assert.equal((await call('GET', '/readyz')).json, { status: 'degraded', troubles, conditions })
+  api.backend.currentConditions = []
   api.backend.isReady = false
   await call('GET', '/readyz', { expect: 503 })
   api.backend.isReady = true
   for (const path of ['/openapi.json', '/v1/job-schema.json']) await call('GET', path)
+})
+
+routes('a node without Docker refuses requests about images and Docker volumes', async () => {
+  await call('POST', '/v1/nodes/n1/images?image=redis', { expect: 404 })
+  await call('DELETE', '/v1/nodes/n1/engine-volumes/data', { expect: 404 })
+  await call('GET', '/v1/image-digest?source=1', { expect: 400 })
+})
+
+routes('a port of an unknown instance is not forwarded', async () => {
+  await call('GET', '/v1/allocations/none.0.00000000/forward?port=80', { expect: 404 })
 })
 
 routes('HEAD answers where GET does', async () => {

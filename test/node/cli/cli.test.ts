@@ -231,7 +231,7 @@ cli('nodes: says what a node cannot run, and why', async () => {
   api.cluster.changeNode('n1', { runtimes: [], troubles })
   const { out } = await say('nodes')
   assert.match(out, /^n1 +alive .* nothing +zone=a/m)
-  assert.match(out, /^n1: the Docker engine does not answer: connect ENOENT$/m)
+  assert.match(out, /^n1: the Docker engine does not answer: connect ENOENT \[engine-dead\]$/m)
 })
 
 cli('ps: ended ones only when asked for', async () => {
