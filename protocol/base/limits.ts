@@ -175,6 +175,10 @@ export const limits = {
   removalsRemembered: 256,
   /** Why a task ended or an allocation failed: five lines of a terminal, in every member's copy. */
   reasonLength: 400,
+  /** The code and the facts of a reason, as JSON. */
+  causeLength: 2048,
+  /** The items of a fact that is a list. */
+  itemsPerReason: 64,
   /** Services that one member provides: as many as it can run tasks with a port. */
   providedNames: 1000,
 
