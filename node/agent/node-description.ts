@@ -97,6 +97,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasQuotas: true,
     canRebalance: true,
     hasFrameworks: true,
+    hasReasonCodes: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
     host,

@@ -31,6 +31,7 @@ import { forwardUpgrade } from './proxy.ts'
 import {
   anyText,
   memberId,
+  reasonSchema,
   resources,
   signed,
   toWritten,
@@ -55,8 +56,10 @@ const taskSchema = object({
   exitCode: optional(signed),
   /** How it last ended, or why it could not start. */
   reason: optional(anyText),
+  cause: optional(reasonSchema),
   /** Which of its checks does not pass, and what that answers. */
   failingCheck: optional(anyText),
+  failingCheckCause: optional(reasonSchema),
   /** What is wrong with it although it runs. */
   conditions: optional(conditionsSchema),
 })
@@ -93,6 +96,7 @@ export const allocationShape: Shape = {
     failures: integer(0, 1_000_000),
     /** Why it ended, or what it waits for. */
     reason: optional(anyText),
+    cause: optional(reasonSchema),
     /** What a failing check answers, and how its program last ended, until it is proven. */
     trouble: optional(anyText),
     /** What runs before or after its main tasks: `init: migrate runs`. */

@@ -14,7 +14,7 @@ import { problemShape } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import type { Backend } from './backend.ts'
 import { findJob, nodeNames } from './find.ts'
-import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
+import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
 const refused = {
   404: { shape: problemShape },
@@ -90,6 +90,7 @@ const runSchema = object({
   nodeId: optional(memberId),
   /** Why it is not complete, or what it waits for. */
   reason: optional(anyText),
+  cause: optional(reasonSchema),
   /** Two nodes that could not see each other have done the same work. */
   doubled: boolean(),
 })

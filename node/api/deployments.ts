@@ -14,7 +14,7 @@ import { type Route, route, type Shape } from '../http/route.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { findJob, nodeNames } from './find.ts'
-import { anyText, memberId, toWritten, whole, writtenShape } from './shapes.ts'
+import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 
 export const deploymentSchema = object({
   job: anyText,
@@ -25,6 +25,7 @@ export const deploymentSchema = object({
   ),
   /** Why the version has failed. */
   reason: optional(anyText),
+  cause: optional(reasonSchema),
   /** The version that runs again, where this one was reverted. */
   runs: optional(anyText),
   /** The agent that took the version, and when. */

@@ -19,7 +19,15 @@ import type { Backend } from './backend.ts'
 import { scheduleSchema } from './batches.ts'
 import { deploymentSchema } from './deployments.ts'
 import { findJob, findNode, nodeNames, noJob } from './find.ts'
-import { anyText, measured, memberId, resources, textByName, whole } from './shapes.ts'
+import {
+  anyText,
+  measured,
+  memberId,
+  reasonSchema,
+  resources,
+  textByName,
+  whole,
+} from './shapes.ts'
 
 const states = [
   'pending',
@@ -53,6 +61,7 @@ const jobFields = {
   failed: whole,
   /** Why a batch goes no further, if it was cancelled or skipped, or has taken too long. */
   reason: optional(anyText),
+  cause: optional(reasonSchema),
   /** What is wrong with an instance of the newest version. */
   trouble: optional(anyText),
   /** How many slots have such trouble. */
@@ -130,6 +139,7 @@ const whyShape: Shape = {
     steward: nullable(object({ node: anyText, nodeId: memberId })),
     /** Why the roll-out does not go on. */
     note: optional(anyText),
+    cause: optional(reasonSchema),
     /** It is there while the job waits because this node reaches too few others. Unix time at which that ends. */
     isolatedUntil: optional(whole),
     slots: list(
@@ -140,6 +150,7 @@ const whyShape: Shape = {
         nodeId: optional(memberId),
         /** How the slot has failed, or why its node is waited for. */
         reason: optional(anyText),
+        cause: optional(reasonSchema),
         /** Unix time at which the slot is tried again. */
         until: optional(whole),
         candidates: list(
@@ -148,6 +159,7 @@ const whyShape: Shape = {
             nodeId: memberId,
             score: optional(measured),
             refusal: optional(anyText),
+            cause: optional(reasonSchema),
             trouble: optional(anyText),
           }),
           100_000,
@@ -161,25 +173,28 @@ const whyShape: Shape = {
 export type Why = ReturnType<typeof toWhy>
 
 export function toWhy(
-  { job, steward, note, isolatedUntil, slots }: WhyView,
+  { job, steward, note, cause, isolatedUntil, slots }: WhyView,
   nameOf: (member: string) => string,
 ) {
   return {
     job,
     steward: steward === undefined ? null : { node: nameOf(steward), nodeId: steward },
     ...(note !== undefined && { note }),
+    ...(cause && { cause }),
     ...(isolatedUntil !== undefined && { isolatedUntil }),
-    slots: slots.map(({ slot, state, member, reason, until, candidates }) => ({
+    slots: slots.map(({ slot, state, member, reason, cause, until, candidates }) => ({
       slot,
       state,
       ...(member !== undefined && { node: nameOf(member), nodeId: member }),
       ...(reason !== undefined && { reason }),
+      ...(cause && { cause }),
       ...(until !== undefined && { until }),
-      candidates: candidates.map(({ member: nodeId, score, refusal, trouble }) => ({
+      candidates: candidates.map(({ member: nodeId, score, refusal, cause, trouble }) => ({
         node: nameOf(nodeId),
         nodeId,
         ...(score !== undefined && { score }),
         ...(refusal !== undefined && { refusal }),
+        ...(cause && { cause }),
         ...(trouble !== undefined && { trouble }),
       })),
     })),

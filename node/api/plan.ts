@@ -36,7 +36,7 @@ import { nodeNames } from './find.ts'
 import { resolveImages } from './image-digests.ts'
 import { jobWarnings } from './job-warnings.ts'
 import { specWithCount } from './jobs.ts'
-import { anyText, memberId, whole } from './shapes.ts'
+import { anyText, memberId, reasonSchema, whole } from './shapes.ts'
 import { jobSpecShape, specOf } from './submit.ts'
 
 const changesMax = 256
@@ -58,6 +58,7 @@ const slotSchema = object({
   because: optional(anyText),
   /** What it would wait for. */
   waitsFor: optional(anyText),
+  cause: optional(reasonSchema),
   /** Whether it would wait because no node has what it needs. */
   fitsNowhere: optional(boolean()),
   /** The instances that would be stopped on that node. Those in the folders of others have only `because`. */
@@ -215,7 +216,7 @@ function movedTags({ from, to, images }: PlanView) {
 }
 
 function toSlot(
-  { slot, action, from, to, because, waitsFor, fitsNowhere }: PlannedSlot,
+  { slot, action, from, to, because, waitsFor, cause, fitsNowhere }: PlannedSlot,
   isChanged: boolean,
   nameOf: (member: string) => string,
 ) {
@@ -226,6 +227,7 @@ function toSlot(
     ...(to !== undefined && { to: nameOf(to), toId: to }),
     ...(because !== undefined && { because }),
     ...(waitsFor !== undefined && { waitsFor }),
+    ...(cause && { cause }),
     ...(fitsNowhere && { fitsNowhere }),
   }
 }

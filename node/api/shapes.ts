@@ -11,6 +11,7 @@ import {
   text,
 } from '../../protocol/base/schema.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
+import { factSchemas } from '../../protocol/records/reasons.ts'
 import { fromCore } from '../http/problem.ts'
 import type { Shape } from '../http/route.ts'
 
@@ -64,3 +65,9 @@ export function toWritten(reply: Reply): Written {
   const { id, version, copies } = reply
   return { id, version, copies }
 }
+
+/** A reason with its code and facts. docs/reference/codes.md lists them. */
+export const reasonSchema = object(
+  { code: anyText, message: anyText, ...factSchemas },
+  { keepUnknown: true },
+)

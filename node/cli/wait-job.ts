@@ -2,7 +2,7 @@
  * `--wait` for a job: waits until the wanted version of a service has proved itself, or until a batch has ended.
  * Meanwhile it shows what it waits for.
  */
-import { policyWord } from '../../protocol/placement/fit/policy/rules.ts'
+import { answeredReason } from '../../protocol/records/cause.ts'
 import { minHealthyDefault, minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
@@ -148,7 +148,8 @@ async function batchFailure(
     role === 'sidecar' || role === 'last' ? [] : exitCode || [],
   )
   const reason = first?.reason ?? 'no reason is known'
-  const advice = reason.startsWith('lost with ')
+  const isLost = answeredReason('stop', first?.reason, first?.cause)?.code === 'node-lost'
+  const advice = isLost
     ? `look at ${first?.node} before you run it again: its work may still be going on there`
     : `\`starling logs ${id}\` shows its output`
   return new CommandFailure(
@@ -182,8 +183,9 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
 
 /** It is no success if a system job runs nowhere because the nodes forbid it. */
 async function requireAllowed(client: Client, id: string): Promise<void> {
-  const { note } = await client.get<Why>(`${jobPath(id)}/why`)
-  if (note?.startsWith(`${policyWord} `)) throw new CommandFailure(`${id} runs on no node: ${note}`)
+  const { note, cause } = await client.get<Why>(`${jobPath(id)}/why`)
+  if (answeredReason('placement', note, cause)?.code === 'policy-refused')
+    throw new CommandFailure(`${id} runs on no node: ${note}`)
 }
 
 function progress(job: Job, proven: number): string {

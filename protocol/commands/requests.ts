@@ -10,7 +10,10 @@ import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink, Notification } from '../contract/effect.ts'
 import type { Command, Problem, Reply } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
+import { forReceiver } from '../placement/state/message.ts'
 import type { Placed } from '../placement/state/placed.ts'
+import { reasonFields } from '../records/cause.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
 import { reservationsIn } from '../routing/job-claims.ts'
 import { type Accepted, type Facts, type Outcome, refusal } from './command.ts'
@@ -148,15 +151,18 @@ export class Requests {
   }
 
   #stop({ member, body }: Placed, isKill: boolean | undefined, now: Millis, out: EffectSink): void {
-    const reason = 'stopped by a user'
+    const reason: Reason = { code: 'stopped-by-user', message: 'stopped by a user' }
     const message = {
       type: 'stop-request',
       allocation: body.id,
-      reason,
+      ...reasonFields(reason),
       ...(isKill && { isKill }),
     } as const
     if (member === this.#replica.self) this.#placement.host.onStopRequest(message, now, out)
-    else out.push({ type: 'send', to: member, message })
+    else {
+      const receiver = this.#placement.inventory.node(member)
+      out.push({ type: 'send', to: member, message: forReceiver(message, receiver) })
+    }
   }
 }
 

@@ -14,6 +14,7 @@ import type { Value } from '../base/value.ts'
 import type { GossipMesh } from '../membership/gossip-mesh.ts'
 import type { MemberUpdate } from '../membership/member.ts'
 import type { TaskSpec } from '../records/job/task.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Sealed } from '../records/secret.ts'
 import type { EffectFailed } from './event.ts'
 import type { Broadcast, Message, Rejection } from './message.ts'
@@ -251,6 +252,7 @@ export type Notification =
       readonly version: string
       readonly state: 'promoted' | 'successful' | 'failed' | 'quarantined'
       readonly reason: string | null
+      readonly cause?: Reason
     }
   | {
       readonly type: 'allocation-changed'
@@ -260,12 +262,14 @@ export type Notification =
       readonly state: string
       readonly healthy: boolean
       readonly reason: string | null
+      readonly cause?: Reason
     }
   | {
       readonly type: 'slot-waiting'
       readonly job: JobId
       readonly slot: number
       readonly reason: string
+      readonly cause: Reason
     }
   | {
       /** The slot has lost the previous volume, and goes on with this one. */

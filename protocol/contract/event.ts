@@ -4,6 +4,7 @@ import type { JobLoad } from '../placement/state/message.ts'
 import type { Condition } from '../records/condition.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { NodeBody } from '../records/node.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { VolumeCopy } from '../records/volume.ts'
 import type { Broadcast, Message, RejectionReason } from './message.ts'
 import type { Command } from './request.ts'
@@ -79,7 +80,7 @@ export type Event =
       readonly allocation: AllocationId
       readonly task: string
       readonly exitCode: number | null
-      readonly reason: string
+      readonly reason: Reason
     }
   /** `passing` is null while the check has not passed yet and its failures do not count. */
   | {

@@ -3,6 +3,7 @@
 import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
 import type { Images } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
+import type { Reason } from '../records/reasons.ts'
 
 /** What submitting a job would do, by what is known now. */
 export interface PlanView {
@@ -44,6 +45,8 @@ export interface PlannedSlot {
   because: string | undefined
   /** What it would wait for. */
   waitsFor: string | undefined
+  /** `waitsFor` with its code. */
+  cause?: Reason
   /** The instances of other jobs that would be stopped on that node, to make room for it. */
   preempts?: PlannedVictim[]
   /** It waits because no node has what it needs. */

@@ -3,7 +3,14 @@
  * of an agent answers with it, and the simulator writes the same into the timeline of a run.
  */
 import { millisOf } from '../base/id.ts'
-import { isProven, stageOf, type TaskStatus, troubleOf } from '../records/allocation.ts'
+import {
+  failingCheckOf,
+  isProven,
+  stageOf,
+  type TaskStatus,
+  troubleOf,
+} from '../records/allocation.ts'
+import { readReason } from '../records/cause.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { isKind, wholeGpu } from '../records/job/device-amounts.ts'
 import { slotResources } from '../records/job/job.ts'
@@ -85,6 +92,7 @@ export function shownJob(job: JobView, nameOf: NameOf) {
   const schedule = shownSchedule(job, nameOf)
   const explained = {
     ...(reason && { reason }),
+    ...(job.cause && { cause: job.cause }),
     ...(trouble && { trouble }),
     ...(job.images && { images: job.images }),
     ...(job.mixedImages && { mixedImages: job.mixedImages }),
@@ -117,8 +125,12 @@ function shownQuarantine({ reason, members, retryAt }: QuarantineView, nameOf: N
 }
 
 export function shownDeployment(deployment: DeploymentView, nameOf: NameOf) {
-  const { job, version, state, reason, runs, submittedBy, submittedAt } = deployment
-  const more = { ...(reason !== undefined && { reason }), ...(runs !== undefined && { runs }) }
+  const { job, version, state, reason, cause, runs, submittedBy, submittedAt } = deployment
+  const more = {
+    ...(reason !== undefined && { reason }),
+    ...(cause && { cause }),
+    ...(runs !== undefined && { runs }),
+  }
   const taken = { node: nameOf(submittedBy), nodeId: submittedBy, at: submittedAt }
   return { job, version, state, ...more, ...taken }
 }
@@ -153,6 +165,7 @@ export function shownRun(run: RunView, nameOf: NameOf) {
     ...(endedAt !== undefined && { endedAt }),
     ...(member !== undefined && { node: nameOf(member), nodeId: member }),
     ...(reason !== undefined && { reason }),
+    ...(run.cause && { cause: run.cause }),
     doubled: isDoubled,
   }
 }
@@ -164,6 +177,7 @@ export function shownAllocation(
   address?: string,
 ) {
   const [trouble, stage] = state === 'lost' ? [] : [troubleOf(body), stageOf(body)]
+  const cause = readReason('stop', body)
   return {
     id: body.id,
     job: body.job,
@@ -186,28 +200,30 @@ export function shownAllocation(
     ...(body.runningSince !== null && { runningSince: body.runningSince }),
     failures: body.failures,
     ...(body.preemptedFor && { preemptedFor: body.preemptedFor.job }),
-    ...(body.reason !== null && { reason: body.reason }),
+    ...(cause && { reason: cause.message, cause }),
     ...(trouble !== undefined && { trouble }),
     ...(stage !== undefined && { stage }),
   }
 }
 
 /** Fields that are null are left out. */
-function shownTask({ name: task, state, restarts, ...rest }: TaskStatus) {
-  const { startedAt, pid, containerId, exitCode, reason, failingCheck, role } = rest
+function shownTask(task: TaskStatus) {
+  const { name, state, restarts, startedAt, pid, containerId, exitCode, role } = task
+  const cause = readReason('task', task)
+  const failingCheckCause = failingCheckOf(task)
   return {
-    name: task,
+    name,
     ...(role !== undefined && { role }),
     state,
     ...(pid !== null && { pid }),
     ...(containerId !== null && { containerId }),
-    ...(rest.image !== undefined && { image: rest.image }),
+    ...(task.image !== undefined && { image: task.image }),
     ...(exitCode !== null && { exitCode }),
     restarts,
     ...(startedAt !== null && { startedAt }),
-    ...(reason !== null && { reason }),
-    ...(failingCheck !== undefined && { failingCheck }),
-    ...(rest.conditions && { conditions: rest.conditions }),
+    ...(cause && { reason: cause.message, cause }),
+    ...(failingCheckCause && { failingCheck: failingCheckCause.message, failingCheckCause }),
+    ...(task.conditions && { conditions: task.conditions }),
   }
 }
 

@@ -13,6 +13,7 @@ import type { JobSpec } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
 import type { JoinTokenBody } from '../records/join-token.ts'
 import type { NodeBody } from '../records/node.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Sealed, SecretBody } from '../records/secret.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { Claim } from '../routing/claims.ts'
@@ -190,6 +191,8 @@ export interface JobView extends JobCounts {
   schedule?: ScheduleView | undefined
   /** Why a batch goes no further, if it was cancelled or skipped, or has taken too long. */
   reason?: string | undefined
+  /** `reason` with its code. */
+  cause?: Reason | undefined
   /** What is wrong with an instance of the newest version, or how it has failed, until its slot has proved itself. */
   trouble?: string | undefined
   /** How many slots have such trouble. */
@@ -248,6 +251,8 @@ export interface RunView {
   member: MemberId | undefined
   /** Why it is not complete. */
   reason: string | undefined
+  /** `reason` with its code. */
+  cause?: Reason | undefined
   /** Two members have done the same work of it. That happens only if they could not see each other. */
   isDoubled: boolean
 }
@@ -270,6 +275,8 @@ export interface DeploymentView {
     | 'replaced'
   /** Why it has failed. */
   reason?: string | undefined
+  /** `reason` with its code. */
+  cause?: Reason | undefined
   /** The version that runs instead. */
   runs?: string | undefined
   submittedBy: MemberId
@@ -294,6 +301,8 @@ export interface WhyView {
   steward: MemberId | undefined
   /** Why a roll-out does not go on. */
   note: string | undefined
+  /** The code of the note, if that says why instances wait. */
+  cause?: Reason | undefined
   /** Set while the job waits because this member reaches too few others: when it goes on without them. */
   isolatedUntil?: Millis | undefined
   slots: WhySlot[]
@@ -307,6 +316,8 @@ export interface WhySlot {
   state: 'placed' | 'placing' | 'waiting' | 'queued' | 'complete' | 'failed' | 'backing-off'
   /** What it waits for, if that is no free node: how it failed, or a node that is suspect or away. */
   reason?: string | undefined
+  /** `reason` with its code. */
+  cause?: Reason | undefined
   /** When it is tried again, if that is known. */
   until?: Millis | undefined
   /** In the order in which they are asked. */
@@ -319,6 +330,8 @@ export interface WhyCandidate {
   score: number | undefined
   /** What is missing, such as `cpu: needs 2000, 500 free`, `label.zone = a: is b`, `draining` or `down`. */
   refusal: string | undefined
+  /** `refusal` with its code. */
+  cause?: Reason | undefined
   /** The first trouble of a member that fits. It may decline for that reason, which only it can know. */
   trouble?: string
 }

@@ -1,8 +1,9 @@
 /** What the allocation of a task says of it, in the words of Mesos. */
 import type { Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
-import { reasonOf } from '../placement/job/stop-reasons.ts'
 import type { AllocationBody, TaskStatus } from '../records/allocation.ts'
+import { readReason } from '../records/cause.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Task } from './records.ts'
 import type { Status } from './status.ts'
 
@@ -34,7 +35,7 @@ export function newsOf(
   if (isEnding && tellsKilling && task.kill && state() === 'TASK_RUNNING')
     news.push({ state: 'TASK_KILLING' })
   if (part.state === 'exited') {
-    const isStopped = part.reason !== null && part.reason === body.reason && !task.kill
+    const isStopped = wasStopped(part, body) && !task.kill
     news.push((isStopped && overdueEnd(task, part, last, now)) || endOf(task, part, body))
   } else if (state() === 'TASK_RUNNING' && !isEnding) {
     const healthy = healthOf(task, part, body, last, now)
@@ -80,35 +81,46 @@ export function overdueEnd(
 const healthReason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
 const byAgent = { source: 'SOURCE_AGENT' } as const
 
+/** A task that was stopped has a copy of its allocation's reason. One that has failed has a reason of its own. */
+function wasStopped(part: TaskStatus, body: AllocationBody): boolean {
+  return part.reason !== null && part.reason === body.reason
+}
+
 function endOf(task: Task, part: TaskStatus, body: AllocationBody): Told {
-  const { reason, exitCode } = part
-  if (reason === null)
+  const reason = readReason('task', part)
+  if (reason === undefined)
     return {
       state: task.kill ? 'TASK_KILLED' : 'TASK_FINISHED',
       message: 'Command exited with status 0',
     }
-  // A task that was stopped has the reason of its allocation. One that has failed has given its own to that.
-  if (reason === body.reason) return stoppedEnd(task, part, reason)
-  const told = { state: 'TASK_FAILED', message: reason } as const
-  if (reason.includes(': out of memory'))
-    return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
-  // Nobody knows how a process has ended that no agent was watching.
-  if (exitCode === null && /agent (came back|was away|was watching)/.test(reason))
-    return { ...told, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
-  // A start of which nobody knows the outcome is followed by a stop, so it has an exit code, too.
-  if (!/^(exited with|killed by) /.test(reason))
-    return { ...told, ...byAgent, reason: 'REASON_CONTAINER_LAUNCH_FAILED' }
-  const message = `Command ${reason.replace(/^exited with /, 'exited with status ')}`
-  return { ...told, message }
+  if (wasStopped(part, body)) return stoppedEnd(task, part, reason)
+  const failed = { state: 'TASK_FAILED', message: reason.message } as const
+  const exited = `Command exited with status ${part.exitCode}`
+  switch (reason.code) {
+    case 'exited':
+      return { ...failed, message: exited }
+    case 'killed':
+      return { ...failed, message: `Command ${reason.message}` }
+    case 'out-of-memory':
+      return { ...failed, ...byAgent, reason: 'REASON_CONTAINER_LIMITATION_MEMORY' }
+    case 'ended-unobserved':
+      if (part.exitCode !== null)
+        return { ...failed, message: `${exited} while the agent was away` }
+      // Nobody knows how a process has ended that no agent was watching.
+      return { ...failed, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_RESTARTED' }
+    default:
+      // A start of which nobody knows the outcome is followed by a stop, so it has an exit code, too.
+      return { ...failed, ...byAgent, reason: 'REASON_CONTAINER_LAUNCH_FAILED' }
+  }
 }
 
-function stoppedEnd({ kill }: Task, { startedAt }: TaskStatus, message: string): Told {
+function stoppedEnd({ kill }: Task, { startedAt }: TaskStatus, { code, message }: Reason): Told {
   const killed = { state: 'TASK_KILLED', message } as const
   if (kill && startedAt === null) return { ...killed, reason: 'REASON_TASK_KILLED_DURING_LAUNCH' }
   if (kill) return { ...killed, message: 'Command terminated, as the framework has asked' }
-  if (message === reasonOf('leave'))
+  if (code === 'node-leaving')
     return { ...killed, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_REMOVED' }
-  if (message.startsWith('drained from') || message === reasonOf('drain'))
+  if (code === 'drain-deadline' || code === 'drained')
     return { ...killed, ...byAgent, reason: 'REASON_AGENT_DRAINING' }
   return killed
 }

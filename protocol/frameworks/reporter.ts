@@ -5,9 +5,9 @@
  */
 import type { JobId, Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
-import { policyWord } from '../placement/fit/policy/rules.ts'
 import { isEnded } from '../records/allocation.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Reason } from '../records/reasons.ts'
 import { type Change, cancelling } from './changes.ts'
 import { frameworkLimits, frameworkTimes } from './limits.ts'
 import { begunAllocation, newsOf, overdueEnd } from './observe.ts'
@@ -15,11 +15,9 @@ import { frameworkOf, reportOf, type Task } from './records.ts'
 import { reporting } from './report.ts'
 import { isTerminal, type Status } from './status.ts'
 
-const lasting = new RegExp(`^(${policyWord} |runtime:)| is not set`)
-
 export class Reporter {
   /** Why jobs were not admitted. Nobody can tell that any more once they are cancelled. */
-  readonly #refusals = new Map<JobId, string>()
+  readonly #refusals = new Map<JobId, Reason>()
 
   /** What it returns has to be written, and answered, before the next call. */
   changes(view: ClusterView, tasks: readonly Task[]): Change[] {
@@ -76,15 +74,20 @@ export class Reporter {
     }
     if (hasBegun) return { state: 'TASK_GONE', message: 'Its job is gone' } as const
     const refusal = this.#refusals.get(task.job)
-    const message = `The agent has not admitted it: ${refusal ?? 'its job was ended'}`
+    const message = `The agent has not admitted it: ${refusal?.message ?? 'its job was ended'}`
     // Another task of its group has been killed.
     if (refusal === undefined && task.executor !== undefined)
       return { state: 'TASK_KILLED', reason: 'REASON_TASK_KILLED_DURING_LAUNCH' } as const
     // Frameworks try a dropped task again without end, and these do not get better by themselves.
-    if (lasting.test(refusal ?? ''))
+    if (refusal !== undefined && isLasting(refusal))
       return { state: 'TASK_FAILED', reason: 'REASON_CONTAINER_LAUNCH_FAILED', message } as const
     return { state: 'TASK_DROPPED', reason: 'REASON_INVALID_OFFERS', message } as const
   }
+}
+
+function isLasting(refusal: Reason): boolean {
+  if (refusal.code === 'constraint-unmet') return refusal.actual === undefined
+  return ['policy-refused', 'runtime-missing', 'config-missing'].includes(refusal.code)
 }
 
 function told(view: ClusterView, task: Task, news: readonly Status[]): Change | undefined {
@@ -98,10 +101,15 @@ function isGone(view: ClusterView, task: Task, now: Millis): boolean {
 }
 
 /** Returns why the job is given up after it has waited so long for its admission, or undefined if it is not. */
-export function whyTooLate(view: Pick<ClusterView, 'why' | 'self'>, job: JobId, waitedMs: Millis) {
+export function whyTooLate(
+  view: Pick<ClusterView, 'why' | 'self'>,
+  job: JobId,
+  waitedMs: Millis,
+): Reason | undefined {
   if (waitedMs < frameworkTimes.admissionMs) return undefined
   const slot = view.why(job)?.slots[0]
   const own = slot?.candidates.find(({ member }) => member === view.self)
   const isOver = waitedMs >= frameworkTimes.admissionMaxMs
-  return slot?.reason ?? own?.refusal ?? (isOver ? 'it was not placed in time' : undefined)
+  const late: Reason = { code: 'no-node-fits', message: 'it was not placed in time' }
+  return slot?.cause ?? own?.cause ?? (isOver ? late : undefined)
 }

@@ -134,7 +134,7 @@ export class Supervisor {
     if (roomless.some((since) => now > since + executorLimits.shutdownMs)) this.#cause ??= keptTask
     const waitedMs = Math.max(0, ...tasks.map(({ launchedAt }) => now - launchedAt))
     const refusal = own === undefined ? whyTooLate(view, this.#job, waitedMs) : undefined
-    if (refusal !== undefined) this.#cause ??= notAdmitted(refusal)
+    if (refusal !== undefined) this.#cause ??= notAdmitted(refusal.message)
     const hasWorked = this.#wasGivenWork || this.#ranBefore(own)
     if (!hasWorked && tasks.length > 0 && open.length === 0) this.#cause ??= noWork
     const steps = this.#cause && !(own && isEnded(own.state)) ? cancelling(view, this.#job) : []

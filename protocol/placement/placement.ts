@@ -37,6 +37,7 @@ import { Inventory, type InventoryChange } from './state/inventory.ts'
 import { Isolation, type IsolationInit } from './state/isolation.ts'
 import { recordsOfJob } from './state/job-records.ts'
 import type { PlacementMessage, StopRequest } from './state/message.ts'
+import { forReceiver } from './state/message.ts'
 import { ReconnectedMembers } from './state/reconnected-members.ts'
 import { VolumeNotifications } from './state/volume-notifications.ts'
 import { Steward } from './steward/steward.ts'
@@ -203,13 +204,15 @@ export class Placement {
 
   onMessage(from: MemberId, message: PlacementMessage, now: Millis, out: EffectSink): void {
     switch (message.type) {
-      case 'place-request':
+      case 'place-request': {
+        const response = this.host.onPlaceRequest(message, now, out)
         out.push({
           type: 'send',
           to: from,
-          message: this.host.onPlaceRequest(message, now, out),
+          message: forReceiver(response, this.inventory.node(from)),
         })
         return
+      }
       case 'place-response':
         if (message.availability && from !== this.#self)
           this.learn(from, [message.availability], now)
@@ -361,7 +364,7 @@ export class Placement {
     if (isUsed) slotSearch.occupancy.remove(this.#self)
     const refusal = wish && slotSearch.refusalToMove(wish)
     if (refusal)
-      return { refusal: `${inventory.node(wish)?.name ?? wish} cannot take it: ${refusal}` }
+      return { refusal: `${inventory.node(wish)?.name ?? wish} cannot take it: ${refusal.message}` }
     return { to: slotSearch.destinationOf(slot, { member: this.#self }, avoids) }
   }
 

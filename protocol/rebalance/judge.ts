@@ -138,7 +138,8 @@ export class Judge {
 
 function refusalOf({ to, slot }: Move, old: Placed, { job, slotSearch }: JobFacts) {
   const isGone = (placed: Placed) => placed === old && stopsFirst(job)
-  return slotSearch.refusalToMove(to, old) ?? slotSearch.portProblem(to, slot, isGone)
+  const refusal = slotSearch.refusalToMove(to, old) ?? slotSearch.portProblem(to, slot, isGone)
+  return refusal?.message
 }
 
 function toProve(tried: Placed | undefined): string {

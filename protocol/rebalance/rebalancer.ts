@@ -13,6 +13,7 @@ import type { Placed } from '../placement/state/placed.ts'
 import type { Rebalance } from '../placement/state/rebalance.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Reason } from '../records/reasons.ts'
 import {
   marks,
   packMoves,
@@ -112,7 +113,8 @@ export class Rebalancer {
     }
     if (this.#turns?.id !== id) this.#turns = new Turns(id, now)
     const { stops } = this.#init.placement.steward.evaluator
-    const stop = (placed: Placed) => stops.send({ placed, reason: 'not healthy in time' }, now, out)
+    const reason: Reason = { code: 'rebalance-failed', message: 'not healthy in time' }
+    const stop = (placed: Placed) => stops.send({ placed, reason }, now, out)
     const all = this.#turns.review(rebalance, { sources, now, stop })
     if (all !== rebalance.marks)
       this.#init.replica.writeOwn(

@@ -26,6 +26,7 @@ import {
   type Schema,
   text,
 } from '../base/schema.ts'
+import { type Cause, causeSchema, readReason } from './cause.ts'
 import { type Condition, conditionsSchema, disablingCondition } from './condition.ts'
 import { hostPorts } from './host-ports.ts'
 import { type Images, imagesSchema } from './job/images.ts'
@@ -39,6 +40,7 @@ import type { Resources } from './job/resources.ts'
 import { takenSchema } from './job/resources.ts'
 import { isBeside, roleOf, roleSchema, type TaskRole } from './job/role.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import type { Reason } from './reasons.ts'
 import { type Succession, successionSchema } from './rebalance.ts'
 import { volumeIdLength } from './volume.ts'
 import { type LeaseVoters, leaseVotersSchema } from './voters.ts'
@@ -63,8 +65,11 @@ export interface TaskStatus {
   readonly exitCode: number | null
   /** Why it last ended or could not start, for a person. */
   readonly reason: string | null
+  /** The code and the facts of `reason`. Use `readReason` to read it. Older agents do not write it. */
+  readonly cause?: Cause
   /** Which of its checks does not pass, and what that answered, for a person. Older agents do not write it. */
   readonly failingCheck?: string
+  readonly failingCheckCause?: Cause
   /** What is wrong with it although it runs. Left out if nothing is. */
   readonly conditions?: readonly Condition[]
   /** Left out for a main task. */
@@ -125,6 +130,8 @@ export interface AllocationBody {
   readonly runningSince: Millis | null
   /** Why it stops or failed, for a person. */
   readonly reason: string | null
+  /** The code and the facts of `reason`. Use `readReason` to read it. Older agents do not write it. */
+  readonly cause?: Cause
   /** How many earlier allocations of this slot have failed in a row. The steward needs it for the back-off. */
   readonly failures: number
   /** For a batch: how often the work of the slot was begun, by this allocation and by earlier ones. */
@@ -157,10 +164,26 @@ export function isSameNews(
 }
 
 /** The reason for an event. A last task that fails changes no state, so nothing else would tell of it. */
-export function toldReason({ reason, tasks }: AllocationBody): string | null {
+function toldReason({ reason, tasks }: AllocationBody): string | null {
   const failed = tasks.filter((task) => task.role === 'last' && task.reason !== null)
   const notes = failed.map((task) => `${task.name}: ${task.reason}`)
   return notes.length === 0 ? reason : [reason ?? [], notes].flat().join('; ')
+}
+
+/** The `reason` and the `cause` of an event. */
+export function toldReasonFields(body: AllocationBody): {
+  readonly reason: string | null
+  readonly cause?: Reason
+} {
+  const cause = readReason('stop', body)
+  return { reason: toldReason(body), ...(cause && { cause }) }
+}
+
+export function failingCheckOf({
+  failingCheck,
+  failingCheckCause,
+}: TaskStatus): Reason | undefined {
+  return readReason('task', { reason: failingCheck, cause: failingCheckCause })
 }
 
 /** Whether services lead to it. */
@@ -258,7 +281,9 @@ const taskStatusSchema = object(
     containerId: nullable(text({ max: 256 })),
     exitCode: nullable(integer(-2_147_483_648, 4_294_967_295)),
     reason,
+    cause: optional(causeSchema),
     failingCheck: optional(text({ max: 4096 })),
+    failingCheckCause: optional(causeSchema),
     conditions: optional(conditionsSchema),
     role: optional(roleSchema),
     image: optional(text({ max: 256 })),
@@ -293,6 +318,7 @@ const allocationFields: Schema<AllocationBody> = object(
     createdStamp: natural,
     runningSince: nullable(natural),
     reason,
+    cause: optional(causeSchema),
     failures: natural,
     tries: optional(natural),
     nodeLosses: optional(list(natural, nodeLossesMax)),

@@ -15,6 +15,7 @@ import {
   optional,
   text,
 } from '../base/schema.ts'
+import { causeSchema } from './cause.ts'
 
 const open = { keepUnknown: true }
 export const versionName = text({ min: 1, max: 32 })
@@ -51,6 +52,7 @@ const outcomeSchema = object(
     state: literal('promoted', 'failed'),
     /** For a person. */
     reason: nullable(text({ max: 4096 })),
+    cause: optional(causeSchema),
   },
   open,
 )

@@ -51,6 +51,8 @@ export interface NodeBody {
   readonly canRebalance?: boolean | undefined
   /** Its agent reports on the tasks of Mesos frameworks, so its room is offered to them. Older agents do not. */
   readonly hasFrameworks?: boolean | undefined
+  /** Its agent accepts a `cause` in messages. Older agents reject a message with that field. */
+  readonly hasReasonCodes?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -98,6 +100,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     hasQuotas: optional(boolean()),
     canRebalance: optional(boolean()),
     hasFrameworks: optional(boolean()),
+    hasReasonCodes: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

@@ -15,6 +15,7 @@ import {
   optional,
   text,
 } from '../base/schema.ts'
+import { causeSchema } from './cause.ts'
 import { versionName } from './deployment.ts'
 import { jobsMax } from './job/dependencies.ts'
 import { type Moved, movedTime } from './moved-times.ts'
@@ -37,6 +38,7 @@ const runEndSchema = object(
     member: nullable(text({ max: limits.memberIdLength })),
     /** For a person. */
     reason: nullable(text({ max: limits.reasonLength })),
+    cause: optional(causeSchema),
   },
   open,
 )

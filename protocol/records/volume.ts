@@ -20,6 +20,7 @@ import {
 import { hostPorts } from './host-ports.ts'
 import { digestSchema } from './job/artifact.ts'
 import { type Moved, movedTime } from './moved-times.ts'
+import type { Reason } from './reasons.ts'
 
 /** Eight digits, a dot, and the name that the volume has in its job. */
 export const volumeIdLength = 8 + 1 + 63
@@ -152,10 +153,11 @@ function moveFollowedTimes(follows: Followed, moved: Moved): Followed {
 export function excessOf(
   { name, used = 0, isTooFull = false }: Pick<VolumeBody, 'name' | 'used' | 'isTooFull'>,
   size: number,
-): string | undefined {
+): Reason | undefined {
   if (!isTooFull || used <= size) return undefined
   const fault = `the disk of its node is full, and volume ${name} has ${used} MiB in it`
-  return `${fault}, with a size of ${size}: give it a larger size, or make room there`
+  const message = `${fault}, with a size of ${size}: give it a larger size, or make room there`
+  return { code: 'volume-full', message }
 }
 
 /** How many volumes the slot had lost before this one. */

@@ -29,9 +29,11 @@ import { ofSlot } from '../placement/state/placed-list.ts'
 import type { Rebalancer } from '../rebalance/rebalancer.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import { isBackingOff, isComingUp, isEnded, isLive, isProven } from '../records/allocation.ts'
+import { withReason } from '../records/cause.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { noResources } from '../records/job/resources.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
 import { dotName } from '../replication/store/record.ts'
 import { reservationsIn } from '../routing/job-claims.ts'
@@ -208,8 +210,9 @@ function viewAllocation(placed: Placed, isLost: IsLost, sources: Sources): Alloc
   const failure =
     job && failureOfSlot(job, ofSlot(inventory.allocationsOf(job.id), body.slot), sources)
   if (failure !== placed) return { ...asked, state: 'lost', body }
-  const reason = `lost with ${inventory.node(member)?.name ?? member}`
-  return { ...asked, state: 'failed', body: { ...body, healthy: false, reason } }
+  const node = inventory.node(member)?.name ?? member
+  const reason: Reason = { code: 'node-lost', node, message: `lost with ${node}` }
+  return { ...asked, state: 'failed', body: { ...withReason(body, reason), healthy: false } }
 }
 
 /** The allocation with which a slot of a batch has failed for good; undefined while it has not. */
@@ -292,6 +295,7 @@ function viewJob(job: Job, sources: Sources): JobView {
   const waiting = isSkipped ? 0 : Math.max(0, count - live - complete - failed)
   const counted = { live, running, healthy, comingUp, proven, complete, failed, waiting }
   const { version, spec, images } = newestVersionOf(job)
+  const cause = complete >= count ? undefined : (end?.reason ?? skippedReason(job))
   return {
     id: job.id,
     version,
@@ -307,9 +311,14 @@ function viewJob(job: Job, sources: Sources): JobView {
     quarantine: viewQuarantine(job, sources),
     ...counted,
     state: jobState(job, count, { ...counted, begun }, end),
-    reason: complete >= count ? undefined : (end?.reason ?? job.skipped),
+    reason: cause?.message,
+    cause,
     ...(job.spec.type === 'batch' ? { troubled: 0 } : troubleWith(job, present, now)),
   }
+}
+
+function skippedReason({ skipped }: Job): Reason | undefined {
+  return skipped === undefined ? undefined : { code: 'skipped', message: skipped }
 }
 
 function viewQuarantine(job: Job, { placement, now, time }: Sources): JobView['quarantine'] {

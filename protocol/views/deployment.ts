@@ -7,6 +7,7 @@ import { isNotedAsProven, versionOfRelease } from '../placement/job/proven-versi
 import { changedSettings, newValuesOf } from '../placement/job/settings.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { isComingUp, isProven, troubleOf } from '../records/allocation.ts'
+import { readReason } from '../records/cause.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
@@ -31,10 +32,13 @@ export function viewDeployments(
   return submissionsOf(job, replica).map(({ version, author, at }): DeploymentView => {
     const about = { job: job.id, version, submittedBy: author, submittedAt: at }
     if (version === newest.version) return { ...about, ...stateOfNewest(job, present) }
-    const { version: release, state, reason } = outcomes.get(version) ?? {}
+    const outcome = outcomes.get(version)
     // If only a setting has failed, the version was good before.
-    const wasGood = release !== version && proven.has(version)
-    if (state === 'failed' && !wasGood) return { ...about, state, reason: reason ?? undefined }
+    const wasGood = outcome?.version !== version && proven.has(version)
+    if (outcome?.state === 'failed' && !wasGood) {
+      const cause = readReason('deployment', outcome)
+      return { ...about, state: 'failed', reason: cause?.message, cause }
+    }
     return { ...about, state: proven.has(version) ? 'successful' : 'replaced' }
   })
 }
@@ -71,17 +75,19 @@ export function troubleWith(job: Job, present: readonly Placed[], now: Millis): 
 function stateOfNewest(
   job: Job,
   present: readonly Placed[],
-): Pick<DeploymentView, 'state' | 'reason' | 'runs'> {
+): Pick<DeploymentView, 'state' | 'reason' | 'cause' | 'runs'> {
   const { deployment } = job
   const newest = newestVersionOf(job)
   const changed = newValuesOf(changedSettings(job.proven, newest))
   const failure = deployment?.failure
-  const reason = failure && changed ? `with ${changed}: ${failure}` : failure
+  const cause =
+    failure && changed ? { ...failure, message: `with ${changed}: ${failure.message}` } : failure
+  const reason = cause?.message
   if (deployment?.reverted !== undefined) {
     const runs = job.version === newest.version ? undefined : job.version
-    return { state: 'reverted', reason, runs }
+    return { state: 'reverted', reason, cause, runs }
   }
-  if (reason !== undefined) return { state: 'failed', reason }
+  if (reason !== undefined) return { state: 'failed', reason, cause }
   if (isNotedAsProven(job) && !job.proven?.isPartial) return { state: 'successful' }
   if (deployment?.isPaused) return { state: 'paused' }
   return { state: areCanariesHealthy(job, present) ? 'awaiting-promotion' : 'running' }

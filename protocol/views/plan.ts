@@ -18,6 +18,7 @@ import { nextTimes } from '../placement/timetable/timetable.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import type { ResolvedImages } from '../records/job/images.ts'
 import { kinds } from '../records/kinds.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { Replica } from '../replication/replica.ts'
 import type { Timekeeper } from '../timekeeping/timekeeper.ts'
 
@@ -76,16 +77,18 @@ export function viewPlan(
 }
 
 /** No instance is started or replaced before the secrets of the job are set, and the others before it have ended. */
-function awaiting(slot: PlannedSlot, missing: string): PlannedSlot {
+function awaiting(slot: PlannedSlot, missing: Reason): PlannedSlot {
   const { fitsNowhere: _, ...rest } = slot
   const isStarted = slot.action === 'start' || slot.action === 'replace'
-  return isStarted ? { ...rest, to: undefined, waitsFor: missing } : slot
+  return isStarted ? { ...rest, to: undefined, waitsFor: missing.message, cause: missing } : slot
 }
 
 /** How far the others are is left out: they may be submitted together with this one. */
-function comeFirst({ spec }: Job): string {
+function comeFirst({ spec }: Job): Reason {
   const jobs = awaitedBy(spec)
-  return jobs.length === 1 ? `job ${jobs[0]} comes first` : `jobs ${jobs.join(', ')} come first`
+  const message =
+    jobs.length === 1 ? `job ${jobs[0]} comes first` : `jobs ${jobs.join(', ')} come first`
+  return { code: 'waiting-for-job', message }
 }
 
 export function viewRollback(job: string, version: string | null, { requests, now }: Sources) {

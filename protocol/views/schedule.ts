@@ -10,7 +10,9 @@ import { clocksDifferMs, idOfRun } from '../placement/job/scheduled-run.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
 import { nextTimes } from '../placement/timetable/timetable.ts'
 import { isEnded, isLive } from '../records/allocation.ts'
+import { readReason } from '../records/cause.ts'
 import { jobOfRun } from '../records/job/job-id.ts'
+import type { Reason } from '../records/reasons.ts'
 import type { RunRecord } from '../records/runs.ts'
 import { viewMovedAddresses } from './service.ts'
 
@@ -73,8 +75,10 @@ export function viewRuns(id: JobId, sources: Sources, isExplained = false): RunV
     .flatMap((run) => viewRun(run, sources) ?? [])
     .sort((a, b) => b.begunAt - a.begunAt || compareText(a.id, b.id))
   const pending = isExplained ? runs.filter(({ state }) => state === 'pending') : []
-  for (const run of pending.slice(0, explainedMax))
-    run.reason = hindranceOf(sources.why(run.id)) ?? run.reason
+  for (const run of pending.slice(0, explainedMax)) {
+    const hindrance = hindranceOf(sources.why(run.id))
+    if (hindrance !== undefined) Object.assign(run, hindrance)
+  }
   return runs
 }
 
@@ -90,18 +94,20 @@ export function explain(id: JobId, sources: Sources, only?: number): WhyView | u
   const why = { ...found, note: notes.length === 0 ? undefined : notes.join('; ') }
   const pending = viewRuns(id, sources).find(({ state }) => state === 'pending')
   if (pending === undefined) return why
-  const reason = hindranceOf(sources.why(pending.id)) ?? 'it begins soon'
+  const reason = hindranceOf(sources.why(pending.id))?.reason ?? 'it begins soon'
   return { ...why, note: `${why.note}; ${pending.id} is pending: ${reason}` }
 }
 
 /** What the first slot without a node waits for, in one line. */
-function hindranceOf(why: WhyView | undefined): string | undefined {
-  if (why?.note !== undefined) return why.note
+function hindranceOf(why: WhyView | undefined): Pick<RunView, 'reason' | 'cause'> | undefined {
+  if (why?.note !== undefined) return { reason: why.note, cause: why.cause }
   const slot = why?.slots.find(({ member }) => member === undefined)
-  if (slot === undefined || slot.reason !== undefined) return slot?.reason
+  if (slot === undefined) return undefined
+  if (slot.reason !== undefined) return { reason: slot.reason, cause: slot.cause }
   const refusals = slot.candidates.flatMap(({ refusal }) => refusal ?? [])
   if (refusals.length === 0 || refusals.length < slot.candidates.length) return undefined
-  return `it fits on no node (${[...new Set(refusals)].slice(0, 3).join('; ')})`
+  const message = `it fits on no node (${[...new Set(refusals)].slice(0, 3).join('; ')})`
+  return { reason: message, cause: { code: 'no-node-fits', message } }
 }
 
 /** Of a job that is deleted, the runs that have allocations: those may still be stopping. */
@@ -130,14 +136,23 @@ function viewRun(id: JobId, { inventory, viewJob, time, lagMs }: Sources): RunVi
   }
   const state = run.scheduled?.end?.state ?? job.state
   if (isOver(state)) {
-    const reason = run.scheduled?.end?.reason ?? job.reason ?? end.reason ?? undefined
-    return { ...shared, state, endedAt: end.endedAt - lagMs, reason }
+    const noted = run.scheduled?.end && readReason('stop', run.scheduled.end)
+    const cause = noted ?? job.cause ?? readReason('stop', end)
+    return { ...shared, state, endedAt: end.endedAt - lagMs, reason: cause?.message, cause }
   }
   const open = placed.findLast(({ body }) => !isEnded(body.state))
   const hasBegun = job.state !== 'pending' || (open !== undefined && triesOf(open.body) > 0)
   const isAway = open !== undefined && isLive(open.body.state) && job.live === 0
-  const reason = isAway ? 'its node does not answer' : (open?.body.reason ?? undefined)
-  return { ...shared, state: hasBegun ? 'running' : 'pending', endedAt: undefined, reason }
+  const cause: Reason | undefined = isAway
+    ? { code: 'node-suspect', message: 'its node does not answer' }
+    : open && readReason('stop', open.body)
+  return {
+    ...shared,
+    state: hasBegun ? 'running' : 'pending',
+    endedAt: undefined,
+    reason: cause?.message,
+    cause,
+  }
 }
 
 /** A steward may be a little ahead of the time that all agree on. */

@@ -21,6 +21,7 @@ import {
   withDevices,
 } from '../../protocol/records/job/resources.ts'
 import type { TaskSpec } from '../../protocol/records/job/task.ts'
+import type { Reason } from '../../protocol/records/reasons.ts'
 import { containerStart, containerStop, processStart, processStop } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
@@ -286,7 +287,7 @@ export class TaskRuntime {
   #exit(key: string, { allocation, task, ports, isContainer }: RunningTask, code: number): void {
     this.#end(key)
     const { life } = this.#machine
-    const reason = `exited with ${code}`
+    const reason: Reason = { code: 'exited', message: `exited with ${code}` }
     const exited = { type: 'task-exited', allocation, task, exitCode: code, reason } as const
     const wasHeard = this.#machine.tell(life, exited)
     if (!wasHeard) this.counts.unwatched++

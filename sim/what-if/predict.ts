@@ -7,12 +7,14 @@
 import { shownResources } from '../../protocol/contract/shown.ts'
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
+import { describeShortage } from '../../protocol/placement/fit/feasibility.ts'
 import {
   add,
   noResources,
   type Resources,
   withDevices,
 } from '../../protocol/records/job/resources.ts'
+import type { Reason } from '../../protocol/records/reasons.ts'
 import { whatIfLimits as limits } from '../base/limits.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { type Shortfall, Uptime } from '../metrics/uptime.ts'
@@ -183,7 +185,7 @@ function waitingOf(simulator: Simulator): WaitingSlots[] {
   return jobsOf(simulator).flatMap((job) => {
     const byReason = new Map<string, number[]>()
     for (const { slot, reason, candidates } of waitingSlots(job, simulator)) {
-      const because = reason ?? summaryOf(candidates.map(({ refusal }) => refusal))
+      const because = reason ?? summaryOf(candidates.map(({ cause }) => cause))
       byReason.set(because, [...(byReason.get(because) ?? []), slot])
     }
     return [...byReason].map(([because, slots]) => ({ job: job.id, slots, because }))
@@ -191,15 +193,22 @@ function waitingOf(simulator: Simulator): WaitingSlots[] {
 }
 
 /** Writes why no node takes a slot, such as `cpu: needs 2000, 500 free (3 nodes); draining (1 node)`. */
-function summaryOf(refusals: readonly (string | undefined)[]): string {
+function summaryOf(refusals: readonly (Reason | undefined)[]): string {
   const counts = new Map<string, number>()
   for (const refusal of refusals) {
-    const kind = (refusal ?? 'would fit').split(', ')[0]!
+    const kind = kindOf(refusal)
     counts.set(kind, (counts.get(kind) ?? 0) + 1)
   }
   const sorted = [...counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
   const parts = sorted.map(([kind, n]) => `${kind} (${n} ${n === 1 ? 'node' : 'nodes'})`)
   return parts.join('; ') || 'no node is left'
+}
+
+/** A node that lacks several resources counts for the first. */
+function kindOf(refusal: Reason | undefined): string {
+  if (refusal === undefined) return 'would fit'
+  const first = refusal.code === 'insufficient-resources' ? refusal.shortages?.[0] : undefined
+  return first === undefined ? refusal.message : describeShortage(first)
 }
 
 function roomOf(simulator: Simulator): Room {

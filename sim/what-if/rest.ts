@@ -4,6 +4,7 @@
  * again.
  */
 import type { ClusterView, JobView, WhySlot } from '../../protocol/contract/view.ts'
+import type { Reason } from '../../protocol/records/reasons.ts'
 import { doMembersAgree } from '../checker/convergence.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
@@ -71,12 +72,12 @@ function isSettled(job: JobView, simulator: Simulator): boolean {
   if (job.live > job.count) return false
   return waitingSlots(job, simulator).every(
     ({ state, candidates }) =>
-      state === 'waiting' && candidates.every(({ refusal }) => isLasting(refusal)),
+      state === 'waiting' && candidates.every(({ cause }) => isLasting(cause)),
   )
 }
 
-function isLasting(refusal: string | undefined): boolean {
-  return refusal !== undefined && refusal !== 'suspect' && !refusal.startsWith('declined')
+function isLasting(refusal: Reason | undefined): boolean {
+  return refusal !== undefined && refusal.code !== 'node-suspect' && refusal.code !== 'declined'
 }
 
 /** The slots of the job that run nowhere. Only its steward knows which members it is asking, so that one tells. */

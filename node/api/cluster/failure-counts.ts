@@ -5,7 +5,7 @@
  */
 import { type AllocationId, type JobId, type Millis, millisOf } from '../../../protocol/base/id.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
-import { goneReason, isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
+import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
 import {
   type AllocationBody,
   isLive,
@@ -96,7 +96,7 @@ export class FailureCounts {
     const allocation = view.allocation(notification.allocation)
     this.#advance(at)
     if (allocation !== undefined) this.#countRestarts(allocation.body)
-    const wasStopped = isPreemption(notification) || notification.reason === goneReason
+    const wasStopped = isPreemption(notification) || notification.cause?.code === 'job-deleted'
     if (notification.state === 'failed' && !wasStopped) this.#add(notification.job, 1)
     if (!isLive(notification.state as AllocationBody['state']))
       this.#counted.delete(notification.allocation)

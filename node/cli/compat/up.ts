@@ -1,5 +1,6 @@
 /** `up` runs the services of a Compose file as jobs, and brings a stack that runs in line with its file. */
 import type { Command } from 'commander'
+import { answeredReason } from '../../../protocol/records/cause.ts'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
@@ -124,10 +125,14 @@ function planOf(plans: readonly Plan[], { orphans, gifts }: PreparedStack): stri
 
 /** Adds what only the stack knows. A plan is made before `up` sets the secrets, so it would name them as missing. */
 function inStack(plan: Plan, { whereabouts }: StackJob): Plan {
-  const isOwn = (reason = '') => reason.includes(`${folderOf(plan.job)}/compose/`)
-  const slots = plan.slots.map(({ waitsFor, ...slot }) =>
-    waitsFor === undefined || isOwn(waitsFor) ? slot : { ...slot, waitsFor },
-  )
+  const isOwn = (name: string) => name.includes(`${folderOf(plan.job)}/compose/`)
+  const slots = plan.slots.map((slot) => {
+    const { waitsFor, cause, ...withoutWait } = slot
+    const reason = answeredReason('placement', waitsFor, cause)
+    if (reason?.code !== 'config-missing') return slot
+    const { secrets = [], variables = [] } = reason
+    return [...secrets, ...variables].some(isOwn) ? withoutWait : slot
+  })
   const waiting = slots.filter((slot) => 'waitsFor' in slot).length
   const notes = whereabouts === undefined ? plan.notes : [whereabouts, ...plan.notes]
   return { ...plan, slots, notes, allocations: { ...plan.allocations, waiting } }

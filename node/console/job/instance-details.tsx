@@ -1,5 +1,6 @@
 /** One instance: what is wrong with it in the machine's own words, its tasks and checks, and what it has used. */
 import { useMemo } from 'preact/hooks'
+import { answeredReason } from '../../../protocol/records/cause.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import { linkTo, setQuery } from '../data/address.ts'
@@ -83,13 +84,13 @@ function Tasks({ allocation, job }: { allocation: Allocation; job: Job }) {
           </div>
         )),
       )}
-      {tasks.map(({ name, failingCheck }) =>
-        checksOf(job, name).map((check) => (
-          <div key={`${name} ${check}`}>
+      {tasks.map((task) =>
+        checksOf(job, task.name).map(({ type, text }) => (
+          <div key={`${task.name} ${text}`}>
             <dt>Check</dt>
             <dd>
-              <span class="mono">{check}</span>{' '}
-              {failingCheck?.startsWith(`its ${check.split(' ')[0]} check`) ? 'does not pass' : ''}
+              <span class="mono">{text}</span>{' '}
+              {failingCheckType(task) === type ? 'does not pass' : ''}
             </dd>
           </div>
         )),
@@ -124,11 +125,16 @@ function describeTask({ role, state, startedAt, restarts, exitCode }: Allocation
 }
 
 /** `http / every 2s` */
-function checksOf({ spec }: Job, task: string): string[] {
+function failingCheckType(task: Allocation['tasks'][number]): string | undefined {
+  const reason = answeredReason('task', task.failingCheck, task.failingCheckCause)
+  return reason?.code === 'check-failed' ? reason.check : undefined
+}
+
+function checksOf({ spec }: Job, task: string): { type: string; text: string }[] {
   const checks = spec.tasks.find(({ name }) => name === task)?.checks ?? []
   return checks.map(({ type, interval, ...rest }) => {
     const what = 'path' in rest ? ` ${rest.path}` : ''
-    return `${type}${what} every ${interval}`
+    return { type, text: `${type}${what} every ${interval}` }
   })
 }
 

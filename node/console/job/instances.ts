@@ -1,4 +1,5 @@
 /** The instances of a job as its page lists them: what runs, what has failed, and the slots that wait. */
+import { answeredReason } from '../../../protocol/records/cause.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import { duration } from '../data/amounts.ts'
 import type { Slot } from '../jobs/refusals.ts'
@@ -100,8 +101,9 @@ export function readCount(text: string): number | undefined {
 
 /** What somebody has drained or cordoned needs no instance. */
 function isMeantForNode({ node, candidates }: Slot): boolean {
-  const refusal = candidates[0]?.refusal
-  return node !== undefined || (refusal !== 'draining' && refusal !== 'cordoned')
+  const [own] = candidates
+  const code = answeredReason('placement', own?.refusal, own?.cause)?.code
+  return node !== undefined || (code !== 'node-draining' && code !== 'node-cordoned')
 }
 
 /** A slot of a system job that waits has its node as the only candidate. */

@@ -1,4 +1,6 @@
 /** Why a slot is where it is, or nowhere: the nodes that were considered, counted by what speaks against them. */
+import { answeredReason } from '../../../protocol/records/cause.ts'
+import type { Reason, Shortage } from '../../../protocol/records/reasons.ts'
 import type { Why } from '../../api/jobs.ts'
 import { amount, dimensions } from '../data/amounts.ts'
 
@@ -16,12 +18,13 @@ export interface Finding {
 /** Those that fit come first, and then the most frequent refusals. The counts add up to all candidates. */
 export function findingsOf({ candidates, node }: Pick<Slot, 'candidates' | 'node'>): Finding[] {
   const best = node ?? candidates[0]?.node
-  const groups = Map.groupBy(candidates, ({ refusal }) =>
-    refusal === undefined ? 'with room' : wordsOf(refusal),
+  const reasons = candidates.map(({ refusal, cause }) =>
+    answeredReason('placement', refusal, cause),
   )
+  const groups = Map.groupBy(reasons, (reason) => (reason ? wordsOf(reason) : 'with room'))
   return [...groups]
     .map(([say, alike]): Finding => {
-      const refusals = alike.flatMap(({ refusal }) => refusal ?? [])
+      const refusals = alike.filter((reason) => reason !== undefined)
       const fits = refusals.length === 0
       const detail = fits ? `${best} is the best` : detailOf(refusals)
       return { say, detail, count: alike.length, fits }
@@ -41,49 +44,74 @@ export function sayRefusals(slot: Pick<Slot, 'candidates'>): string {
 
 const names: { readonly [resource: string]: string } = { cpu: 'CPU', gpu: 'GPUs' }
 
-const plain: { readonly [refusal: string]: string } = {
-  draining: 'drained',
-  suspect: 'under suspicion',
-  left: 'gone for good',
-  away: 'away for a restart',
+function shortagesOf(refusal: Reason): readonly Shortage[] {
+  return refusal.code === 'insufficient-resources' ? (refusal.shortages ?? []) : []
 }
 
-interface Shortage {
-  /** Or the kind of a device. */
-  readonly dimension: string
-  readonly needs: number
-  readonly free: number
+function wordsOf(refusal: Reason): string {
+  switch (refusal.code) {
+    case 'insufficient-resources': {
+      const short = shortagesOf(refusal).map(({ resource }) => names[resource] ?? resource)
+      return `without enough ${short.join(' and ')}`
+    }
+    case 'runtime-missing':
+      return `without ${refusal.runtime}`
+    case 'constraint-unmet':
+      return ['against', refusal.attribute, refusal.operator, refusal.value ?? []].flat().join(' ')
+    case 'policy-refused':
+      return `against policy ${refusal.setting}`
+    case 'port-taken':
+      return `against port ${refusal.port}`
+    case 'volume-elsewhere':
+    case 'volume-in-use':
+    case 'volume-full':
+      return 'against volume'
+    case 'declined':
+      return 'unwilling'
+    case 'node-draining':
+      return 'drained'
+    case 'node-suspect':
+      return 'under suspicion'
+    case 'node-left':
+      return 'gone for good'
+    case 'node-away':
+      return 'away for a restart'
+    default:
+      return refusal.message
+  }
 }
 
-/** From `cpu: needs 2500, 1100 free, memory: needs 4096, 512 free`, as the agent says it. Empty for other refusals. */
-function readShortages(refusal: string): Shortage[] {
-  return [...refusal.matchAll(/(?:^|, )([\w./-]+): needs ([\d.]+), ([\d.]+) free/g)].map(
-    ([, dimension, needs, free]) => ({
-      dimension: dimension!,
-      needs: Number(needs),
-      free: Number(free),
-    }),
-  )
+function detailOf(refusals: readonly Reason[]): string {
+  const first = refusals[0]!
+  switch (first.code) {
+    case 'insufficient-resources':
+      return describeShortages(refusals.flatMap(shortagesOf))
+    case 'runtime-missing':
+      return `has no ${first.runtime}`
+    case 'constraint-unmet':
+      return `is ${first.actual ?? 'not set'}`
+    case 'policy-refused':
+    case 'declined':
+      return first.detail ?? ''
+    case 'port-taken':
+      return 'is taken by another allocation'
+    case 'volume-elsewhere':
+      return 'it is on another node'
+    case 'volume-in-use':
+      return 'another instance uses it'
+    case 'volume-full':
+      return 'the disk is full'
+    default:
+      return ''
+  }
 }
 
-function wordsOf(refusal: string): string {
-  const short = readShortages(refusal).map(({ dimension }) => names[dimension] ?? dimension)
-  if (short.length > 0) return `without enough ${short.join(' and ')}`
-  const [, runtime] = /^runtime: has no (\w+)$/.exec(refusal) ?? []
-  if (runtime !== undefined) return `without ${runtime}`
-  const [rule = '', reason] = refusal.split(': ')
-  if (reason === undefined) return plain[rule] ?? rule
-  return rule === 'declined' ? 'unwilling' : `against ${rule}`
-}
-
-function detailOf(refusals: readonly string[]): string {
-  const shortages = refusals.flatMap(readShortages)
-  if (shortages.length === 0) return refusals[0]!.split(': ').slice(1).join(': ')
-  return [...Map.groupBy(shortages, ({ dimension }) => dimension)]
-    .map(([dimension, alike]) => {
+function describeShortages(shortages: readonly Shortage[]): string {
+  return [...Map.groupBy(shortages, ({ resource }) => resource)]
+    .map(([resource, alike]) => {
       const free = Math.max(...alike.map((shortage) => shortage.free))
-      const known = dimensions.find((each) => each === dimension)
-      const words = (value: number) => (known ? amount(known, value) : `${value} ${dimension}`)
+      const known = dimensions.find((each) => each === resource)
+      const words = (value: number) => (known ? amount(known, value) : `${value} ${resource}`)
       return `${words(alike[0]!.needs)} asked, ${words(free)} free at most`
     })
     .join('; ')

@@ -1,8 +1,9 @@
 /**
- * Says in words how a task has ended. Shells and Docker report a signal as an exit code of 128 and its number. A
+ * Says how a task has ended. Shells and Docker report a signal as an exit code of 128 and its number. A
  * program that exits with such a code by itself, for instance with 143, means the same by it.
  */
 import { constants } from 'node:os'
+import type { Reason } from '../../../protocol/records/reasons.ts'
 import type { TaskExit } from './runtime.ts'
 
 const signalBase = 128
@@ -23,19 +24,28 @@ export function describeExit(ending: Ending): TaskExit {
   // The kernel may have killed only a child, after which the task went on and succeeded.
   if (!outOfMemory || code === 0) return { exitCode: code, reason: describeCode(code) }
   const limit = memory > 0 ? ` (${memory} MiB)` : ''
-  return { exitCode: code, reason: `${describeCode(code)}: out of memory${limit}` }
+  const message = `${describeCode(code).message}: out of memory${limit}`
+  return {
+    exitCode: code,
+    reason: { code: 'out-of-memory', ...(memory > 0 && { limit: memory }), message },
+  }
 }
 
-function describeCode(code: number | null): string {
-  if (code === null) return 'ended while no agent was watching'
-  if (code <= signalBase || code > signalBase + signalMax) return `exited with ${code}`
+function describeCode(code: number | null): Reason {
+  if (code === null)
+    return { code: 'ended-unobserved', message: 'ended while no agent was watching' }
+  if (code <= signalBase || code > signalBase + signalMax)
+    return { code: 'exited', message: `exited with ${code}` }
   const signal = code - signalBase
   const [name = `signal ${signal}`] =
     Object.entries(constants.signals).find(([, number]) => number === signal) ?? []
-  return `killed by ${name}`
+  return { code: 'killed', signal: name, message: `killed by ${name}` }
 }
 
 /** The exit code after SIGKILL. */
 export const killedCode = signalBase + 9
 /** The outcome of a stop when there was no such task. */
-export const wasNotRunning: TaskExit = { exitCode: null, reason: 'was not running' }
+export const wasNotRunning: TaskExit = {
+  exitCode: null,
+  reason: { code: 'not-running', message: 'was not running' },
+}

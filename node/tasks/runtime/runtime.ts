@@ -7,6 +7,7 @@ import type { AllocationId } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
+import type { Reason } from '../../../protocol/records/reasons.ts'
 import type { FilesReport } from '../../base/archive/task.ts'
 import type { Cgroup } from './cgroup.ts'
 import type { CopyFrom, CopyTo } from './files.ts'
@@ -121,8 +122,7 @@ export interface TaskStarted {
 export interface TaskExit {
   /** null when it is unknown. */
   readonly exitCode: number | null
-  /** For a person: `exited with 1`, `killed by SIGKILL: out of memory (64 MiB)`. */
-  readonly reason: string
+  readonly reason: Reason
 }
 
 export interface Runtime {

@@ -13,6 +13,7 @@ import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isLive } from '../../records/allocation.ts'
+import { reasonFields } from '../../records/cause.ts'
 import { sharesIn } from '../../records/job/device-amounts.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import {
@@ -24,6 +25,7 @@ import {
   subtract,
 } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { refusalToHost } from '../host/admission.ts'
 import type { Host } from '../host/host.ts'
 import { versionOf } from '../job/proven-version.ts'
@@ -66,7 +68,21 @@ interface Claim extends Asked {
 /** A steward counts a consent for `waitingRetryMs`, so the news of the stop has four seconds to reach it. */
 const consentMs = 1000
 
-export const withdrawn = 'room has come free elsewhere'
+/** Older stewards decide by this message. */
+export const withdrawn: Reason = {
+  code: 'preemption-withdrawn',
+  message: 'room has come free elsewhere',
+}
+const noConsent: Reason = {
+  code: 'preemption-refused',
+  message: 'a job that would have to stop needs all of its instances',
+}
+const noAnswer: Reason = {
+  code: 'no-answer',
+  message: 'the steward of a job that would have to stop does not answer',
+}
+const placedElsewhere: Reason = { code: 'request-outdated', message: 'the slot runs elsewhere' }
+const notWanted: Reason = { code: 'request-outdated', message: 'the slot is no longer wanted' }
 
 export class Claims {
   readonly #init: ClaimsInit
@@ -115,8 +131,7 @@ export class Claims {
   onConsent({ claim: id, job, isGiven }: ConsentResponse, now: Millis, out: EffectSink): void {
     const claim = this.#find(id)
     if (claim === undefined || now >= claim.dueAt || !claim.awaited.delete(job)) return
-    if (!isGiven)
-      this.#drop(claim, 'a job that would have to stop needs all of its instances', now, out)
+    if (!isGiven) this.#drop(claim, noConsent, now, out)
     else if (claim.awaited.size === 0) this.#stopVictims(claim, now, out)
   }
 
@@ -136,8 +151,8 @@ export class Claims {
     for (const claim of [...this.#claims.values()]) {
       const free = subtract(add(this.#init.host.ownState().free, this.held), this.#heldBy(waiting))
       const refusal = this.#refusal(claim.request, free, now)
-      if (this.#isPlacedElsewhere(claim)) this.#drop(claim, 'the slot runs elsewhere', now, out)
-      else if (!this.#isWanted(claim)) this.#drop(claim, 'the slot is no longer wanted', now, out)
+      if (this.#isPlacedElsewhere(claim)) this.#drop(claim, placedElsewhere, now, out)
+      else if (!this.#isWanted(claim)) this.#drop(claim, notWanted, now, out)
       else if (refusal === undefined) hasAdmitted = this.#admit(claim, now, out)
       else if (this.#leavingFor(claim).length === 0) this.#drop(claim, refusal, now, out)
       else waiting.push(claim)
@@ -153,8 +168,7 @@ export class Claims {
   onDeadlines(now: Millis, out: EffectSink): void {
     for (const claim of [...this.#claims.values()].filter(({ dueAt }) => now >= dueAt)) {
       if (claim.awaited.size === 0) this.#answer(claim, null, now, out)
-      else
-        this.#drop(claim, 'the steward of a job that would have to stop does not answer', now, out)
+      else this.#drop(claim, noAnswer, now, out)
     }
   }
 
@@ -171,7 +185,8 @@ export class Claims {
       this.#init.rules.overtakes(spec, each.spec),
     )
     if (found !== undefined || lower.length === 0) return found
-    for (const each of lower) this.#drop(each, `${request.job} comes first`, now, out)
+    for (const each of lower)
+      this.#drop(each, { code: 'capacity-held', message: `${request.job} comes first` }, now, out)
     return this.#choose(request, spec, asked, now)
   }
 
@@ -210,7 +225,7 @@ export class Claims {
     return chosen && { chosen, victims: bodies.map(({ body }) => body.id) }
   }
 
-  #refusal(request: PlaceRequest, free: Resources, now: Millis): string | undefined {
+  #refusal(request: PlaceRequest, free: Resources, now: Millis): Reason | undefined {
     const { host, inventory } = this.#init
     return refusalToHost(request, inventory.job(request.job), { ...host.ownState(), free }, now)
   }
@@ -231,7 +246,7 @@ export class Claims {
       const reason = preemptedReason(job, causeOf(rank))
       const allocation = placed.body.id
       host.allocations.roster.get(allocation)?.preempt({ job, slot }, reason, now)
-      host.onStopRequest({ type: 'stop-request', allocation, reason }, now, out)
+      host.onStopRequest({ type: 'stop-request', allocation, ...reasonFields(reason) }, now, out)
       const of = inventory.job(placed.body.job)
       const steward = of && promiseOf(of) > 0 ? stewardOf(of.id) : undefined
       if (steward === undefined || steward === context.self) continue
@@ -255,19 +270,27 @@ export class Claims {
     this.#init.send(from, this.#init.host.onPlaceRequest(request, now, out), out)
   }
 
-  #drop(claim: Claim, reason: string, now: Millis, out: EffectSink): void {
+  #drop(claim: Claim, reason: Reason, now: Millis, out: EffectSink): void {
     this.#claims.delete(keyOf(claim))
     this.#answer(claim, reason, now, out)
   }
 
   /** An answer that accepts the slot and has no record lets the steward wait for `waitingRetryMs`. */
-  #answer(claim: Claim, reason: string | null, now: Millis, out: EffectSink): void {
+  #answer(claim: Claim, reason: Reason | null, now: Millis, out: EffectSink): void {
     const { job, slot, allocation: requested } = claim.request
     const allocation = reason === null ? requested : null
     if (claim.awaited.size === 0)
       claim.dueAt = now + Math.ceil(this.#init.config.waitingRetryMs / 3)
     const availability = this.#init.host.availability(now)
-    const answer = { job, slot, requested, allocation, reason, availability, records: [] }
+    const answer = {
+      job,
+      slot,
+      requested,
+      allocation,
+      ...reasonFields(reason),
+      availability,
+      records: [],
+    }
     this.#init.send(claim.from, { type: 'place-response', ...answer }, out)
   }
 

@@ -5,6 +5,7 @@
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import { readReason } from '../../records/cause.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import type { Host } from '../host/host.ts'
@@ -15,9 +16,10 @@ import type {
   PlacementMessage,
   PlaceResponse,
 } from '../state/message.ts'
+import { forReceiver } from '../state/message.ts'
 import type { PendingPlacement } from '../steward/pending-placements.ts'
 import type { Steward } from '../steward/steward.ts'
-import { Claims, type ClaimsInit, withdrawn } from './claims.ts'
+import { Claims, type ClaimsInit } from './claims.ts'
 import { Permits } from './permits.ts'
 import { Spare } from './promise.ts'
 
@@ -44,7 +46,8 @@ export class Contention {
     this.#steward = steward
     this.#send = (to, message, out) => {
       if (to === context.self) askSelf(message)
-      else out.push({ type: 'send', to, message })
+      else if (message.type !== 'place-response') out.push({ type: 'send', to, message })
+      else out.push({ type: 'send', to, message: forReceiver(message, inventory.node(to)) })
     }
     this.#permits = new Permits(steward.scarcity)
     this.claims = new Claims({
@@ -89,11 +92,11 @@ export class Contention {
    */
   onPlaceResponse(from: MemberId, response: PlaceResponse, now: Millis, out: EffectSink): void {
     const { pending, scarcity } = this.#steward
-    const { requested, allocation, reason } = response
+    const { requested, allocation } = response
     const placement = pending.get(requested)
     if (placement?.member !== from) return
     // That host is not avoided. If the other room is gone, its victims are stopping already, and no others have to.
-    if (reason === withdrawn) {
+    if (readReason('placement', response)?.code === 'preemption-withdrawn') {
       pending.close(placement)
       return this.#steward.retry(now, placement.job)
     }

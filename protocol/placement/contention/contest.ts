@@ -7,6 +7,7 @@ import { limits } from '../../base/limits.ts'
 import { isEnded } from '../../records/allocation.ts'
 import { slotResources } from '../../records/job/job.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
@@ -33,7 +34,7 @@ export class Contest {
   /** These are made when they are first needed, which is never while there is room and no quota. */
   #standing: Standing | undefined
   #coming: Use | undefined
-  #victims: Map<number, string> | undefined
+  #victims: Map<number, Reason> | undefined
   #isHopeless = false
 
   constructor(init: ContestInit, sources: Sources) {
@@ -67,14 +68,15 @@ export class Contest {
   }
 
   /** Says which limit or share the slot would break, or returns undefined. */
-  beyondLimit(slot: number): string | undefined {
+  beyondLimit(slot: number): Reason | undefined {
     const { job, asked } = this.#init
     if (this.#sources.rules.quotasOf(job.id).length === 0) return undefined
     this.#coming ??= [...asked()]
       .filter((each) => each.job === job.id)
       .reduce((sum, each) => plus(sum, this.#growthBy(each.slot)), noUse)
     const limit = beyondLimit(this.#useBy(slot), () => this.#coming!, this.#sources)
-    return limit ?? this.#beyondShare(slot, this.#coming)
+    const message = limit ?? this.#beyondShare(slot, this.#coming)
+    return message === undefined ? undefined : { code: 'quota-exceeded', message }
   }
 
   /** A folder borrows only what it can give back. Otherwise a promise of its jobs would void the shares of others. */
@@ -131,17 +133,20 @@ export class Contest {
   }
 
   /** Says what the slot waits for, if that is a quota, or instances that are stopping for it. */
-  explain(slot: number): string | undefined {
+  explain(slot: number): Reason | undefined {
     return this.awaited(slot) ?? this.beyondLimit(slot)
   }
 
   /** Says why nothing is stopped for a slot that fits nowhere, if people would expect that. */
-  hindrance(slot: number): string | undefined {
+  hindrance(slot: number): Reason | undefined {
     const { slotSearch } = this.#init
     if (!this.mayStopOthers || !slotSearch.search(slot).isEmpty) return undefined
     if (this.preemption(slot).best) return undefined
-    if (!this.standing.hasMetNeeded) return this.#cappedPriority()
-    return 'the instances that could make room are needed for their `update.minHealthy`, or may not be repeated'
+    const message = this.standing.hasMetNeeded
+      ? 'the instances that could make room are needed for their `update.minHealthy`, or may not be repeated'
+      : this.#cappedPriority()
+    if (message === undefined) return undefined
+    return { code: 'no-node-fits', preemptionFailed: true, message }
   }
 
   /** Says so if a quota keeps the job's priority from counting in full. */
@@ -152,23 +157,21 @@ export class Contest {
     return `its priority counts as ${counted}, the most that the quota of its folder allows`
   }
 
-  awaited(slot: number): string | undefined {
+  awaited(slot: number): Reason | undefined {
     this.#victims ??= this.#findVictims()
     return this.#victims.get(slot)
   }
 
-  #findVictims(): Map<number, string> {
+  #findVictims(): Map<number, Reason> {
     const { job, ring } = this.#init
     const { inventory } = this.#sources
-    const found = new Map<number, string>()
+    const found = new Map<number, Reason>()
     for (const member of this.mayStopOthers ? ring.members : [])
       for (const { body } of inventory.allocationsOn(member)) {
         if (body.preemptedFor?.job !== job.id || isEnded(body.state)) continue
         const node = inventory.node(member)?.name ?? member
-        found.set(
-          body.preemptedFor.slot,
-          `other instances are being stopped on ${node} to make room`,
-        )
+        const message = `other instances are being stopped on ${node} to make room`
+        found.set(body.preemptedFor.slot, { code: 'waiting-for-preemption', node, message })
       }
     return found
   }

@@ -15,6 +15,7 @@ import {
   shortage,
   subtract,
 } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { deviceShortage, withChosenGpu } from '../fit/devices.ts'
 import { type Candidate, isMisplaced } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
@@ -38,7 +39,7 @@ export interface Asking {
 /** What is kept from one slot of a job. */
 export class KeptRoom {
   /** Why a member was left out that has room for the slot, for a person. */
-  reason: string | undefined
+  reason: Reason | undefined
   readonly #sources: Sources & { readonly bound: BoundSlots }
   readonly #asking: Asking
   readonly #slot: number
@@ -70,9 +71,10 @@ export class KeptRoom {
     const first = this.#displaced(rivals, candidate)
     if (first === undefined) return false
     const node = candidate.node?.name ?? member
-    this.reason ??= first.forRevert
+    const message = first.forRevert
       ? `${first.job.id} keeps its room on ${node} until its new version has proved itself`
       : `${first.job.id} comes first on ${node}, since it can run only there`
+    this.reason ??= { code: 'capacity-held', message }
     return true
   }
 

@@ -5,11 +5,13 @@
  */
 import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import { canariesOf } from '../job/update-policy.ts'
 import type { Placed } from '../state/placed.ts'
 import type { SlotToReplace, Wait } from '../steward/job-plan.ts'
+import { describeWait } from '../steward/wait-reasons.ts'
 import type { WhyFacts } from '../steward/why.ts'
 import { type Place, Room } from './room.ts'
 
@@ -44,11 +46,14 @@ export function dryRun(job: Job, facts: WhyFacts): PlannedSlot[] {
   ]
   const slots = new Set(known.map(({ slot }) => slot))
   const stuck = allocations.filter(({ body }) => isLive(body.state) && !slots.has(body.slot))
-  const because = plan.explain ?? '`update.minHealthy` lets no more instances stop'
+  const because: Reason = plan.explain ?? {
+    code: 'rollout-waiting',
+    message: '`update.minHealthy` lets no more instances stop',
+  }
   return [
     ...known,
     ...stuck.map(({ member, body }) =>
-      slotOf(body.slot, { action: 'replace', from: member, waitsFor: because }),
+      slotOf(body.slot, { action: 'replace', from: member, ...waitsFor(because) }),
     ),
   ].sort((a, b) => a.slot - b.slot)
 }
@@ -67,14 +72,14 @@ function startAt(slot: number, fate: Fate, place: Place, room: Room): PlannedSlo
 }
 
 function startOf(slot: number, room: Room): PlannedSlot {
-  const waitsFor = room.beyondLimit(slot)
-  if (waitsFor !== undefined) return slotOf(slot, { action: 'start', waitsFor })
+  const quota = room.beyondLimit(slot)
+  if (quota !== undefined) return slotOf(slot, { action: 'start', ...waitsFor(quota) })
   const place = room.orPreempt(room.find(slot), slot)
   const { missing } = place
   if (missing === undefined) return startAt(slot, { action: 'start' }, place, room)
   return slotOf(slot, {
     action: 'start',
-    waitsFor: `no node fits (${missing})`,
+    ...waitsFor(noNodeFits(missing)),
     fitsNowhere: true,
   })
 }
@@ -106,10 +111,10 @@ function replace(
   leaving: Placed[],
   room: Room,
 ): PlannedSlot {
-  const because = cause === 'update' ? undefined : reasonOf(cause)
+  const because = cause === 'update' ? undefined : reasonOf(cause).message
   const fate = { action: 'replace', from: old.member, because } as const
-  const waitsFor = room.beyondLimit(slot)
-  if (waitsFor !== undefined) return slotOf(slot, { ...fate, waitsFor })
+  const quota = room.beyondLimit(slot)
+  if (quota !== undefined) return slotOf(slot, { ...fate, ...waitsFor(quota) })
   const free = stopsOld === 'first' ? undefined : findBeside(old, leaving, room)
   const mayPreempt = free !== undefined && !(stopsOld === 'for-room' && room.fitsInPlaceOf(old))
   const beside = mayPreempt ? room.orPreempt(free, slot) : free
@@ -118,11 +123,11 @@ function replace(
     return startAt(slot, fate, beside, room)
   }
   if (stopsOld === 'when-replaced')
-    return slotOf(slot, { ...fate, waitsFor: noRoomBeside(beside?.missing) })
+    return slotOf(slot, { ...fate, ...waitsFor(noRoomBeside(beside?.missing)) })
   room.free(old)
   const place = room.find(slot)
   if (place.missing === undefined) return startAt(slot, fate, place, room)
-  return slotOf(slot, { ...fate, waitsFor: `no node fits (${place.missing})` })
+  return slotOf(slot, { ...fate, ...waitsFor(noNodeFits(place.missing)) })
 }
 
 /** If there is no room for one more, the slot waits until the instances before it have stopped. */
@@ -133,23 +138,22 @@ function findBeside(old: Placed, leaving: Placed[], room: Room): Place {
   return room.find(old.body.slot, old)
 }
 
-function noRoomBeside(missing: string | undefined): string {
-  return `no node has room for one more instance beside the old one (${missing})`
+function noRoomBeside(missing: string | undefined): Reason {
+  const message = `no node has room for one more instance beside the old one (${missing})`
+  return { code: 'no-node-fits', message }
 }
 
-const reasons: { readonly [reason: string]: string } = {
-  suspect: 'its node does not answer just now',
-  away: 'its node is away for a moment',
-  stopping: 'an earlier instance is stopping',
-  'backing-off': 'it has failed, and is tried again soon',
-  asked: 'a node is being asked to take it',
-  queued: 'as many run as may run at the same time',
-  over: 'the job goes no further',
-  draining: 'it has to leave its node, but it may not be repeated, so it stays until it ends',
+function noNodeFits(missing: string): Reason {
+  return { code: 'no-node-fits', message: `no node fits (${missing})` }
 }
 
-function waiting({ slot, reason }: Wait, allocations: readonly Placed[]): PlannedSlot {
+function waitsFor(cause: Reason): Pick<PlannedSlot, 'waitsFor' | 'cause'> {
+  return { waitsFor: cause.message, cause }
+}
+
+function waiting(wait: Wait, allocations: readonly Placed[]): PlannedSlot {
+  const { slot } = wait
   const held = allocations.findLast(({ body }) => body.slot === slot && isLive(body.state))
   const action = held === undefined ? 'start' : 'keep'
-  return slotOf(slot, { action, from: held?.member, waitsFor: reasons[reason] ?? reason })
+  return slotOf(slot, { action, from: held?.member, ...waitsFor(describeWait(wait)) })
 }

@@ -14,6 +14,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { causeOf } from '../contention/victims.ts'
 import { type Candidate, describeRefusal, portIsTaken, type Refusal } from '../fit/feasibility.ts'
 import { findCandidates } from '../search/candidates.ts'
@@ -45,7 +46,7 @@ class Missing {
   noteRefusal(refusal: Refusal, candidate: Candidate, need: Resources): void {
     const dimension = dimensions.find((each) => each === refusal)
     const free = dimension === undefined ? 0 : candidate.free[dimension]
-    this.note(refusal, describeRefusal(refusal, candidate, need), free)
+    this.note(refusal, describeRefusal(refusal, candidate, need).message, free)
   }
 
   toString(): string {
@@ -82,7 +83,7 @@ export class Room {
       const refusal = slotSearch.refusal(candidate, slot)
       const port = refusal === undefined ? this.#portProblem(member, slot) : undefined
       if (refusal === undefined && port === undefined) return slotSearch.score(candidate, slot)
-      if (refusal === undefined) missing.note(port, port!)
+      if (refusal === undefined) missing.note(port!.message, port!.message)
       else missing.noteRefusal(refusal, candidate, slotSearch.requirements.need)
       return undefined
     }
@@ -98,7 +99,7 @@ export class Room {
     const { best, seen } = this.#facts.contest.preemption(slot)
     this.#budget -= seen
     if (best === undefined) {
-      this.#hindrance ??= this.#facts.contest.hindrance(slot) ?? ''
+      this.#hindrance ??= this.#facts.contest.hindrance(slot)?.message ?? ''
       return { ...place, missing: [place.missing, this.#hindrance].filter(Boolean).join('; ') }
     }
     const { member, victims } = best
@@ -113,7 +114,7 @@ export class Room {
     return this.#facts.slotSearch.fitsInPlaceOf(old)
   }
 
-  beyondLimit(slot: number): string | undefined {
+  beyondLimit(slot: number): Reason | undefined {
     return this.#facts.contest.beyondLimit(slot)
   }
 
@@ -141,7 +142,7 @@ export class Room {
     return this.#gained.get(member) ?? noResources
   }
 
-  #portProblem(member: MemberId, slot: number): string | undefined {
+  #portProblem(member: MemberId, slot: number): Reason | undefined {
     const [port] = this.#ports
     if (port !== undefined && this.#taken.has(member)) return portIsTaken(port)
     return this.#facts.slotSearch.portProblem(member, slot, ({ body }) => this.#gone.has(body.id))

@@ -31,7 +31,8 @@ function fateOn(
   if (held !== undefined) {
     const from = member
     if (!isMeant) {
-      const because = job.count > 0 ? reasonOf(isDraining ? 'drain' : 'constraints') : undefined
+      const because =
+        job.count > 0 ? reasonOf(isDraining ? 'drain' : 'constraints').message : undefined
       return { ...nothing, action: 'stop', from, because }
     }
     if (isCurrent(job, held.body)) return { ...nothing, action: 'keep', from }
@@ -41,6 +42,6 @@ function fateOn(
   const candidate = slotSearch.candidate(member)
   const refusal = slotSearch.refusal(candidate)
   if (refusal === undefined) return { ...nothing, action: 'start', to: member }
-  const waitsFor = describeRefusal(refusal, candidate, slotSearch.requirements.need)
-  return { ...nothing, action: 'start', to: member, waitsFor }
+  const cause = describeRefusal(refusal, candidate, slotSearch.requirements.need)
+  return { ...nothing, action: 'start', to: member, waitsFor: cause.message, cause }
 }

@@ -6,7 +6,6 @@ import {
   amountOf,
   type Devices,
   isKind,
-  ownCores,
   sharedGpuIn,
   sharedGpuKey,
   shareIn,
@@ -15,6 +14,7 @@ import {
   wholeGpu,
 } from '../../records/job/device-amounts.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import type { Shortage } from '../../records/reasons.ts'
 
 export interface FreeGpus {
   /** It is negative if requests that are under way ask for more than there is. */
@@ -81,24 +81,25 @@ function shortKinds(need: Resources, free: Resources, offered: Devices | undefin
     .filter(({ needed, left }) => needed > left)
 }
 
-/** Puts into words all GPUs and devices that are short: `gpu: needs 0.5, 0.25 free`. */
-export function describeDeviceShortages(
+/** Returns all GPUs and devices that are short. */
+export function deviceShortages(
   need: Resources,
   free: Resources,
   offered: Devices | undefined,
-): string[] {
-  const [gpus, share] = [freeGpusOf(free), sharesIn(need.devices)]
-  const [whole, largest] = [Math.max(0, gpus.whole), largestShare(gpus)]
-  const kinds = shortKinds(need, free, offered).map(({ kind, needed, left }) => {
-    const setting = kind === ownCores ? '--cores' : '--devices'
-    const hint = amountOf(offered, kind) === 0 ? ` (its agent offers none with ${setting})` : ''
-    return `${kind}: needs ${needed}, ${left} free${hint}`
-  })
-  return [
-    ...(need.gpu > whole ? [`gpu: needs ${need.gpu}, ${whole} free`] : []),
-    ...(share > largest ? [`gpu: needs ${share / wholeGpu}, ${largest / wholeGpu} free`] : []),
-    ...kinds,
-  ]
+): Shortage[] {
+  const gpus = freeGpusOf(free)
+  const whole = Math.max(0, gpus.whole)
+  const share = sharesIn(need.devices)
+  const largest = largestShare(gpus)
+  const shortages: Shortage[] = []
+  if (need.gpu > whole) shortages.push({ resource: 'gpu', needs: need.gpu, free: whole })
+  if (share > largest)
+    shortages.push({ resource: 'gpu', needs: share / wholeGpu, free: largest / wholeGpu })
+  for (const { kind, needed, left } of shortKinds(need, free, offered)) {
+    const shortage = { resource: kind, needs: needed, free: left }
+    shortages.push(amountOf(offered, kind) === 0 ? { ...shortage, isOffered: false } : shortage)
+  }
+  return shortages
 }
 
 /** Returns the number of the GPU that gives the share. It has to fit into what is free. */

@@ -2,7 +2,7 @@
  * Whether a node may take a slot of a job, and if not, what is missing. The steward checks each candidate with it, and
  * each member checks its own node for system jobs.
  *
- * A refusal is a constant, or the constraint or wish itself. It becomes text only when a person reads it. Otherwise
+ * A refusal is a constant, or the constraint or wish itself. It becomes a `Reason` only when it is reported. Otherwise
  * each waiting slot would format 10,000 sentences on a full cluster of 10,000 nodes.
  */
 
@@ -10,12 +10,14 @@ import type { MemberId, Millis } from '../../base/id.ts'
 import { unreachable } from '../../base/invariant.ts'
 import type { MemberState } from '../../base/member-state.ts'
 import type { Constraint } from '../../records/job/constraint.ts'
+import { ownCores } from '../../records/job/device-amounts.ts'
 import { type JobSpec, slotResources } from '../../records/job/job.ts'
 import { add, type Dimension, type Resources, shortage } from '../../records/job/resources.ts'
 import { keptVolumes, spaceOf } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
+import type { Reason, Shortage } from '../../records/reasons.ts'
 import { attributeOf } from './attribute.ts'
-import { describeDeviceShortages, deviceShortage } from './devices.ts'
+import { deviceShortage, deviceShortages } from './devices.ts'
 import type { GpuKind } from './fragmentation.ts'
 import { countsSlots, type Occupancy } from './occupancy.ts'
 import { matchesGlob } from './policy/glob.ts'
@@ -45,17 +47,26 @@ export interface Candidate {
 }
 
 /** The slot has a volume, and can only be where that is. */
-export const volumeIsElsewhere = 'volume: that of the slot is on another node'
+export const volumeIsElsewhere = {
+  code: 'volume-elsewhere',
+  message: 'volume: that of the slot is on another node',
+} as const
 
 /** That of the slot is here, with more in it than its size, and the disk is full. */
-export const volumeIsTooFull = 'volume: the disk is full, and more is in it than its size'
+export const volumeIsTooFull = {
+  code: 'volume-full',
+  message: 'volume: the disk is full, and more is in it than its size',
+} as const
 
 /** Each node has one volume of the job, and only one slot uses it at a time. */
-export const volumeIsTaken = 'volume: another slot of the job uses that of the node'
+export const volumeIsTaken = {
+  code: 'volume-in-use',
+  message: 'volume: another slot of the job uses that of the node',
+} as const
 
 type Runtime = NodeBody['runtimes'][number]
 export type Refusal =
-  | 'not known yet'
+  | 'unknown'
   | 'suspect'
   | 'down'
   | 'left'
@@ -176,9 +187,9 @@ function unfitness(
   now: Millis,
 ): Refusal | undefined {
   const { state, node, draining, cordoned } = candidate
-  if (state === undefined || (node === undefined && state === 'alive')) return 'not known yet'
+  if (state === undefined || (node === undefined && state === 'alive')) return 'unknown'
   if (state !== 'alive') return state
-  if (node === undefined) return 'not known yet'
+  if (node === undefined) return 'unknown'
   if (draining) return 'draining'
   if (cordoned) return 'cordoned'
   if (node.awayUntil !== null && node.awayUntil > now) return 'away'
@@ -244,20 +255,40 @@ function isLeastFilled(
 }
 
 /** Names all that is short, or somebody who asks for less of the first hears of the next. */
-function describeShortages(first: Refusal, { free, node }: Candidate, need: Resources): string {
-  return (['cpu', 'memory', 'disk'] as const)
+function describeShortages(first: Refusal, { free, node }: Candidate, need: Resources): Reason {
+  const amounts = (['cpu', 'memory', 'disk'] as const)
     .filter((each) => each === first || need[each] > free[each])
-    .map((each) => `${each}: needs ${need[each]}, ${Math.max(0, free[each])} free`)
-    .concat(describeDeviceShortages(need, free, node?.devices))
-    .join(', ')
+    .map((resource) => ({ resource, needs: need[resource], free: Math.max(0, free[resource]) }))
+  const shortages = [...amounts, ...deviceShortages(need, free, node?.devices)]
+  const message = shortages.map(describeShortage).join(', ')
+  return { code: 'insufficient-resources', shortages, message }
 }
 
-/** Puts the refusal in words: `cpu: needs 2000, 500 free`, `label.zone = a: is b`, `draining`. */
-export function describeRefusal(refusal: Refusal, candidate: Candidate, need: Resources): string {
-  if (typeof refusal === 'object')
+/** Returns `gpu: needs 0.5, 0.25 free`. */
+export function describeShortage({ resource, needs, free, isOffered = true }: Shortage): string {
+  const setting = resource === ownCores ? '--cores' : '--devices'
+  const hint = isOffered ? '' : ` (its agent offers none with ${setting})`
+  return `${resource}: needs ${needs}, ${free} free${hint}`
+}
+
+const nodeRefusals = {
+  unknown: { code: 'node-unknown', message: 'not known yet' },
+  suspect: { code: 'node-suspect', message: 'suspect' },
+  down: { code: 'node-down', message: 'down' },
+  left: { code: 'node-left', message: 'left' },
+  draining: { code: 'node-draining', message: 'draining' },
+  cordoned: { code: 'node-cordoned', message: 'cordoned' },
+  away: { code: 'node-away', message: 'away' },
+} as const satisfies { readonly [refusal: string]: Reason }
+
+/** Gives the refusal its code, its facts and a message such as `cpu: needs 2000, 500 free` or `draining`. */
+export function describeRefusal(refusal: Refusal, candidate: Candidate, need: Resources): Reason {
+  if (typeof refusal === 'object') {
+    if ('code' in refusal) return refusal
     return 'rule' in refusal
       ? describeForbidden(refusal, candidate.node!.name, candidate.node!.policy!)
       : describeConstraint(refusal, candidate)
+  }
   switch (refusal) {
     case 'cpu':
     case 'memory':
@@ -267,19 +298,26 @@ export function describeRefusal(refusal: Refusal, candidate: Candidate, need: Re
       return describeShortages(refusal, candidate, need)
     case 'process':
     case 'docker':
-      return `runtime: has no ${refusal}`
+      return { code: 'runtime-missing', runtime: refusal, message: `runtime: has no ${refusal}` }
     default:
-      return refusal
+      return nodeRefusals[refusal]
   }
 }
 
-export function portIsTaken(port: number): string {
-  return `port ${port}: is taken by another allocation`
+export function portIsTaken(port: number): Reason {
+  return { code: 'port-taken', port, message: `port ${port}: is taken by another allocation` }
 }
 
-function describeConstraint(constraint: Constraint, { member, node }: Candidate): string {
-  const value = node && attributeOf(constraint.attribute, member, node)
-  const { attribute, operator, value: wanted } = constraint
-  const rule = wanted === undefined ? operator : `${operator} ${wanted}`
-  return `${attribute} ${rule}: is ${value ?? 'not set'}`
+function describeConstraint(constraint: Constraint, { member, node }: Candidate): Reason {
+  const { attribute, operator, value } = constraint
+  const actual = node && attributeOf(attribute, member, node)
+  const rule = value === undefined ? operator : `${operator} ${value}`
+  return {
+    code: 'constraint-unmet',
+    attribute,
+    operator,
+    ...(value !== undefined && { value }),
+    ...(actual !== undefined && { actual }),
+    message: `${attribute} ${rule}: is ${actual ?? 'not set'}`,
+  }
 }

@@ -14,6 +14,7 @@ import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.t
 import { allocationIdOf } from '../../records/job/job-id.ts'
 import { add, noResources, type Resources, shortage } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
@@ -54,9 +55,9 @@ export interface OwnState {
   /** On all members, by slot and age. */
   allocationsOf(job: JobId): readonly Placed[]
   /** Returns why the job cannot begin, if it names a secret that is not set. */
-  missingDocument(version: JobVersion): string | undefined
+  missingDocument(version: JobVersion): Reason | undefined
   /** Returns why the version may not begin here, if it is quarantined. */
-  quarantineOf(job: JobId, version: JobVersion, now: Millis): string | undefined
+  quarantineOf(job: JobId, version: JobVersion, now: Millis): Reason | undefined
   readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
   readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
 }
@@ -76,40 +77,46 @@ export interface NewSlot extends WantedSlot {
   readonly ended: readonly string[]
 }
 
-/** Returns why this member declines the slot, for a person, or undefined when it takes it. */
+/** Returns why this member declines the slot, or undefined when it takes it. */
 export function refusalToHost(
   wanted: WantedSlot,
   job: Job | undefined,
   own: OwnState,
   now: Millis,
-): string | undefined {
+): Reason | undefined {
   const asked = versionOf(job, wanted.specHash)
   return (
     refusalNow(own) ??
-    (own.isCordoned ? 'cordoned' : undefined) ??
+    (own.isCordoned ? { code: 'node-cordoned', message: 'cordoned' } : undefined) ??
     refusalOfRequest(wanted, asked) ??
     (asked === undefined ? undefined : refusalToBegin(asked, wanted, own, now))
   )
 }
 
 /** Returns why this member takes no slot of any job now. */
-export function refusalNow(own: OwnState): string | undefined {
-  if (own.isLeaving) return 'leaving'
-  if (own.isDraining) return 'draining'
-  if (!own.isSettled) return 'still looking for the tasks of an earlier agent'
-  if (!own.canPersist) return 'cannot write to its disk'
+export function refusalNow(own: OwnState): Reason | undefined {
+  if (own.isLeaving) return { code: 'node-leaving', message: 'leaving' }
+  if (own.isDraining) return { code: 'node-draining', message: 'draining' }
+  if (!own.isSettled)
+    return { code: 'node-starting', message: 'still looking for the tasks of an earlier agent' }
+  if (!own.canPersist) return { code: 'storage-failed', message: 'cannot write to its disk' }
   return undefined
 }
 
 /** Returns what is wrong with the request, as far as this member knows the job. */
-function refusalOfRequest(wanted: WantedSlot, job: Job | undefined): string | undefined {
-  if (job === undefined) return 'job is not known here yet'
-  if (job.spec.type === 'system') return 'a system job is placed by each node for itself'
-  if (job.scheduled?.end !== undefined) return 'that run has ended'
+function refusalOfRequest(wanted: WantedSlot, job: Job | undefined): Reason | undefined {
+  if (job === undefined) return outdated('job is not known here yet')
+  if (job.spec.type === 'system') return outdated('a system job is placed by each node for itself')
+  if (job.scheduled?.end !== undefined) return outdated('that run has ended')
   if (job.isCancelled) return cancelledReason
-  if (wanted.slot >= job.count) return `slot ${wanted.slot} is over the count of ${job.count}`
-  if (!isAllocationId(wanted)) return 'the allocation has the name of another slot'
+  if (wanted.slot >= job.count)
+    return outdated(`slot ${wanted.slot} is over the count of ${job.count}`)
+  if (!isAllocationId(wanted)) return outdated('the allocation has the name of another slot')
   return undefined
+}
+
+function outdated(message: string): Reason {
+  return { code: 'request-outdated', message }
 }
 
 /** Returns why an allocation of the slot cannot begin here now. */
@@ -118,7 +125,7 @@ export function refusalToBegin(
   slot: Pick<WantedSlot, 'job' | 'slot'>,
   own: OwnState,
   now: Millis,
-): string | undefined {
+): Reason | undefined {
   const { spec } = version
   const { free, volumes } = own
   const instances = own.allocationsOf(slot.job)
@@ -154,7 +161,7 @@ export function refusalOfSpec(
   spec: JobSpec,
   own: Pick<OwnState, 'member' | 'node' | 'free' | 'isDraining' | 'hostPorts'>,
   now: Millis,
-): string | undefined {
+): Reason | undefined {
   const requirements = ownRequirements(spec)
   const { member, node, free, isDraining: draining } = own
   const candidate = { member, state: 'alive', node, draining, free } as const
@@ -171,7 +178,7 @@ export function refusalOfSpec(
 function refusalOfPorts(
   wanted: readonly number[],
   own: Pick<OwnState, 'hostPorts'>,
-): string | undefined {
+): Reason | undefined {
   const held = wanted.length === 0 ? noPorts : own.hostPorts()
   const taken = wanted.find((port) => held.has(port))
   return taken === undefined ? undefined : portIsTaken(taken)
@@ -181,8 +188,8 @@ function refusalOfPorts(
  * Returns why a system job that runs here has to stop. A lack of room does not count, because the job has its room
  * already. Neither does an engine that is away for a moment, nor a policy, which only decides what starts.
  */
-export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): string | undefined {
-  if (own.isDraining) return 'the node is draining'
+export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): Reason | undefined {
+  if (own.isDraining) return { code: 'node-draining', message: 'the node is draining' }
   const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'], policy: undefined }
   const free = own.node.capacity
   return refusalOfSpec(spec, { ...own, node, free, hostPorts: () => noPorts }, now)

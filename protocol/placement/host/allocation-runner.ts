@@ -11,10 +11,12 @@ import { invariant } from '../../base/invariant.ts'
 import type { GivenValues } from '../../contract/effect.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { withReason } from '../../records/cause.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reservation } from '../../records/job/reservation.ts'
 import { add, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { LeaseVoters } from '../../records/voters.ts'
 import { StopDelay } from '../job/stop-delay.ts'
 import { haveVanished, isOnTrial, withNodeLoss } from '../quarantine/losses.ts'
@@ -47,9 +49,9 @@ export class AllocationRunner implements Owner {
   readonly #proof: Proof
   readonly #stopDelay = new StopDelay()
   readonly given: GivenValues
-  /** No task is started before this time, and why that is, for a person. */
+  /** No task is started before this time, and why that is. */
   #heldUntil: Millis = 0
-  #heldBecause: string | null = null
+  #heldBecause: Reason | null = null
 
   /** `writtenAt` is the time of the record that an earlier agent has left. */
   constructor(body: AllocationBody, { spec, given }: Version, now: Millis, writtenAt = now) {
@@ -91,7 +93,7 @@ export class AllocationRunner implements Owner {
   }
 
   /** Starts no task before `until`. Another member may have the same slot, and needs time to tell us. */
-  hold(until: Millis, because: string | null = null): void {
+  hold(until: Millis, because: Reason | null = null): void {
     this.#heldUntil = until
     this.#heldBecause = because
   }
@@ -103,7 +105,7 @@ export class AllocationRunner implements Owner {
   }
 
   /** Like `hold`, but an earlier hold that lasts longer stays. */
-  holdAtLeast(until: Millis, because: string): void {
+  holdAtLeast(until: Millis, because: Reason): void {
     this.hold(Math.max(until, this.#heldUntil), because)
   }
 
@@ -149,7 +151,7 @@ export class AllocationRunner implements Owner {
   }
 
   /** Stops it to make room for a slot of another job. */
-  preempt(preemptedFor: { job: string; slot: number }, reason: string, now: Millis): void {
+  preempt(preemptedFor: { job: string; slot: number }, reason: Reason, now: Millis): void {
     if (this.isStopping || this.hasEnded) return
     this.stop({ state: 'complete', reason }, now)
     this.#change({ preemptedFor })
@@ -209,7 +211,7 @@ export class AllocationRunner implements Owner {
     this.#tasks.onStopped(id, exitCode, now)
   }
 
-  onTaskExited(task: string, exitCode: number | null, reason: string, now: Millis): void {
+  onTaskExited(task: string, exitCode: number | null, reason: Reason, now: Millis): void {
     this.#tasks.onExited(task, exitCode, reason, now)
   }
 
@@ -262,8 +264,8 @@ export class AllocationRunner implements Owner {
     else this.#noteUp(step.now)
   }
 
-  #wait(because: string | null): void {
-    if (because !== this.#body.reason) this.#change({ reason: because })
+  #wait(because: Reason | null): void {
+    if ((because?.message ?? null) !== this.#body.reason) this.#explain(because)
   }
 
   /** Returns true when the tasks may start. */
@@ -276,8 +278,10 @@ export class AllocationRunner implements Owner {
     // A runtime that has not told what it runs would answer a stop as if the task had ended.
     if (!(this.#body.isStrict && this.isUnobserved)) this.#tasks.windDown(end, step)
     if (this.#tasks.isOver && !this.#ports.isRequested) this.#end(end, step)
-    else if (this.#body.state !== 'stopping')
-      this.#change({ state: 'stopping', reason: end.reason })
+    else if (this.#body.state !== 'stopping') {
+      this.#change({ state: 'stopping' })
+      this.#explain(end.reason)
+    }
   }
 
   #end({ state, reason }: PlannedEnd, { out }: Step): void {
@@ -290,7 +294,8 @@ export class AllocationRunner implements Owner {
     const { preemptedFor, tries = 0, tasks } = this.#body
     const hasBegun = tries > 0 && tasks.some(({ startedAt }) => startedAt !== null)
     if (preemptedFor && hasBegun && state === 'failed') this.#countTries(-1)
-    this.#change({ state, reason, healthy: false })
+    this.#change({ state, healthy: false })
+    this.#explain(reason)
   }
 
   #noteUp(now: Millis): void {
@@ -310,7 +315,8 @@ export class AllocationRunner implements Owner {
   #onPortsRefused({ code, detail }: EffectFailed, now: Millis): void {
     const isPutOff = code === 'not-durable'
     this.#ports.refuse(isPutOff ? now + notDurableRetryMs : null)
-    if (!isPutOff) this.stop({ state: 'failed', reason: `ports: ${detail}` }, now)
+    if (isPutOff) return
+    this.stop({ state: 'failed', reason: { code: 'port-taken', message: `ports: ${detail}` } }, now)
   }
 
   get #isBatch(): boolean {
@@ -338,6 +344,10 @@ export class AllocationRunner implements Owner {
     const held = this.#body.ports
     const isNews = Object.entries(ports).some(([name, port]) => held[name] !== port)
     if (isNews) this.#change({ ports: { ...held, ...ports } })
+  }
+
+  #explain(reason: Reason | null): void {
+    this.#body = withReason(this.#body, reason)
   }
 
   #change(change: Partial<AllocationBody>): void {

@@ -14,6 +14,7 @@ import type { Random } from '../../base/random.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { Event, TasksObserved } from '../../contract/event.ts'
 import { isEnded } from '../../records/allocation.ts'
+import { readReason, reasonFields } from '../../records/cause.ts'
 import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
@@ -124,7 +125,11 @@ export class Host {
       allocation && this.#recordOf(kinds.allocation.key(this.#context.self, allocation))
     return {
       type: 'place-response',
-      ...{ job, slot, requested, allocation, reason },
+      job,
+      slot,
+      requested,
+      allocation,
+      ...reasonFields(reason),
       availability: this.availability(now),
       records: record ? [record] : [],
     }
@@ -133,7 +138,7 @@ export class Host {
   onStopRequest(request: StopRequest, now: Millis, out: EffectSink): void {
     const runner = this.allocations.roster.get(request.allocation)
     if (isOutdated(request, runner?.body, this.#inventory)) return
-    runner?.stop({ state: 'complete', reason: request.reason }, now)
+    runner?.stop({ state: 'complete', reason: readReason('stop', request) }, now)
     if (request.isKill) runner?.kill()
     this.allocations.touch(request.allocation)
     this.#settle(now, out)

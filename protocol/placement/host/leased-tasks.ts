@@ -1,6 +1,7 @@
 /** Lets the tasks of a strict slot start only with a lease, keeps their guard informed, and ends them without one. */
 import type { Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { isStrict } from '../job/strict.ts'
 import type { Lease, Leases } from '../strict/leases.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
@@ -16,8 +17,8 @@ export function reviewLease(
   runner.needLease(leases.votersOf(body, leases.timeAt(now)))
   const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, leases.timeAt(now))
   if (lease.type === 'held') runner.hold(now)
-  else if (lease.type === 'waiting') runner.hold(now + 1, lease.because)
-  else runner.stop({ state: 'complete', reason: lease.because }, now)
+  else if (lease.type === 'waiting') runner.hold(now + 1, noLease(lease.because))
+  else runner.stop({ state: 'complete', reason: noLease(lease.because) }, now)
   return lease
 }
 
@@ -32,8 +33,12 @@ export function renewLease(
   const { body, hasEnded, mayRun } = runner
   if (hasEnded) return undefined
   const at = now + leases.ask(body, lease, leases.timeAt(now), out)
-  if (lease.type === 'waiting') runner.hold(at, lease.because)
+  if (lease.type === 'waiting') runner.hold(at, noLease(lease.because))
   if (lease.type === 'held' && mayRun)
     out.push({ type: 'extend-lease', allocation: body.id, until: lease.guardedUntil })
   return at
+}
+
+function noLease(message: string | null): Reason | null {
+  return message === null ? null : { code: 'lease-unavailable', message }
 }

@@ -6,6 +6,8 @@ import type { AllocationId } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { TasksObserved } from '../../contract/event.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
+import { withReason } from '../../records/cause.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Orphans } from './orphans.ts'
 
 export class LostRecords {
@@ -34,8 +36,8 @@ export class LostRecords {
   takeFailed(): AllocationBody[] {
     const over = [...this.#lost.values()].filter((body) => !this.#mayRun(body))
     for (const { id } of over) this.#lost.delete(id)
-    const reason = 'the node lost its record'
-    return over.map((body) => ({ ...body, state: 'failed', healthy: false, reason }))
+    const reason: Reason = { code: 'record-lost', message: 'the node lost its record' }
+    return over.map((body) => ({ ...withReason(body, reason), state: 'failed', healthy: false }))
   }
 
   /** An engine may be gone for good, so only a strict slot waits for it. */

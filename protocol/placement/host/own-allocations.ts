@@ -20,6 +20,7 @@ import type { Event, TasksObserved } from '../../contract/event.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { type Resources, shortage, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { settingsOfAllocation, versionOfAllocation } from '../job/allocation-spec.ts'
 import { isLastTry } from '../job/batch.ts'
 import { missingDocument } from '../job/documents.ts'
@@ -185,7 +186,8 @@ export class OwnAllocations {
       this.#refuse(allocation, reason, now)
   }
 
-  #refuse(id: AllocationId, reason: string, now: Millis): void {
+  #refuse(id: AllocationId, message: string, now: Millis): void {
+    const reason: Reason = { code: 'run-refused', message }
     this.#beginRequests.forget(id)
     this.#tell(id, (runner) => runner.stop({ state: 'failed', reason }, now))
   }
@@ -344,7 +346,10 @@ export class OwnAllocations {
     if (runner.mayRun || this.#init.context.canPersist()) return
     const { volumes, runningSince } = runner.body
     if (runner.spec?.type === 'batch' || (volumes !== undefined && runningSince === null))
-      runner.holdAtLeast(now + notDurableRetryMs, 'its node cannot write to its disk')
+      runner.holdAtLeast(now + notDurableRetryMs, {
+        code: 'storage-failed',
+        message: 'its node cannot write to its disk',
+      })
   }
 
   /** To be called once the record says that the work has begun. */

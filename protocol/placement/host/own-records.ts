@@ -12,7 +12,7 @@ import {
   type AllocationBody,
   type AllocationState,
   isSameNews,
-  toldReason,
+  toldReasonFields,
 } from '../../records/allocation.ts'
 import { keptBody } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -84,8 +84,8 @@ export class OwnRecords {
     this.#context.write(key, body as unknown as Value, statesOnTheWay.has(body.state) && !isAwaited)
     if (previous !== undefined && isSameNews(previous, body)) return
     const { id: allocation, job, state, healthy } = body
-    const reason = toldReason(body)
-    const notification = { allocation, job, member: this.#context.self, state, healthy, reason }
+    const told = toldReasonFields(body)
+    const notification = { allocation, job, member: this.#context.self, state, healthy, ...told }
     out.push({ type: 'notify', notification: { type: 'allocation-changed', ...notification } })
   }
 

@@ -2,10 +2,11 @@
 import type { AllocationId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
 import type { Inventory } from '../state/inventory.ts'
-import type { PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
+import type { PlaceRequest, StopRequest } from '../state/message.ts'
 import { givenUpRank } from '../state/volumes.ts'
 import { type OwnState, refusalToHost } from './admission.ts'
 import type { OwnAllocations } from './own-allocations.ts'
@@ -30,7 +31,7 @@ export class PlaceRequests {
     request: PlaceRequest,
     now: Millis,
     out: EffectSink,
-  ): Pick<PlaceResponse, 'allocation' | 'reason'> {
+  ): { readonly allocation: AllocationId | null; readonly reason: Reason | null } {
     const held = this.#heldFor(request)
     if (held !== undefined) return { allocation: held, reason: null }
     const refusal = this.#refusalOf(request, now)
@@ -58,17 +59,21 @@ export class PlaceRequests {
     return done !== undefined && isSame(done.body) ? done.body.id : undefined
   }
 
-  #refusalOf(request: PlaceRequest, now: Millis): string | undefined {
+  #refusalOf(request: PlaceRequest, now: Millis): Reason | undefined {
     const { inventory, allocations, ownState } = this.#init
     // A late copy of a request that was answered before must not run the slot a second time.
-    if (allocations.records.has(request.allocation)) return 'that allocation has ended'
+    if (allocations.records.has(request.allocation))
+      return { code: 'request-outdated', message: 'that allocation has ended' }
     // It would begin with an empty volume, although there is a copy of the one that it has lost.
     const { job, follows } = request
     if (
       follows !== undefined &&
       ![...inventory.volumes.ofJob(job)].some(({ id }) => id === follows)
     )
-      return 'volume: the one that the slot had before is not known here yet'
+      return {
+        code: 'volume-unknown',
+        message: 'volume: the one that the slot had before is not known here yet',
+      }
     return refusalToHost(request, inventory.job(request.job), ownState(), now)
   }
 }

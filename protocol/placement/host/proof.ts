@@ -9,11 +9,13 @@ import { type AllocationBody, isProven, troubleOf } from '../../records/allocati
 import { durationMs } from '../../records/job/duration.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
+import type { Reason } from '../../records/reasons.ts'
 
 /** Why the allocation has failed, with the trouble of one of its tasks. */
-export function notInTime(body: AllocationBody): string {
+export function notInTime(body: AllocationBody): Reason {
   const trouble = troubleOf(body)
-  return `not healthy in time${trouble === undefined ? '' : ` (${trouble})`}`
+  const message = `not healthy in time${trouble === undefined ? '' : ` (${trouble})`}`
+  return { code: 'healthy-deadline', message }
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   shortage,
   subtract,
 } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
 export class Reservations {
@@ -42,21 +43,22 @@ export class Reservations {
   }
 
   /** Returns why an allocation cannot have what the job names in `reserved`. */
-  refusal({ reserved = [], volumes = [] }: JobSpec): string | undefined {
+  refusal({ reserved = [], volumes = [] }: JobSpec): Reason | undefined {
     for (const wanted of reserved) {
       const { job } = wanted
       const holder = this.#holderOf(job)
-      if (holder === undefined || holder.isStopping) return `reservation: ${job} has none here`
+      if (holder === undefined || holder.isStopping) return unavailable(job, 'has none here')
       const kept = least(holder.body.reservation!, holder.spec?.reservation ?? noResources)
       const short = shortage(wanted, subtract(kept, this.#takenOf(job)))
-      if (short !== undefined) return `reservation: ${job} has too little ${short} left`
+      if (short !== undefined) return unavailable(job, `has too little ${short} left`)
     }
     for (const { name, from } of volumes) {
       if (from === undefined) continue
       const id = this.#holderOf(from)?.body.volumes?.[name]
-      if (id === undefined) return `reservation: ${from} has no volume ${name}`
+      if (id === undefined) return unavailable(from, `has no volume ${name}`)
       const user = this.#usersOf(from).find(({ body }) => body.volumes?.[name] === id)
-      if (user !== undefined) return `volume: ${user.body.id} still uses ${name}`
+      if (user !== undefined)
+        return { code: 'volume-in-use', message: `volume: ${user.body.id} still uses ${name}` }
     }
     return undefined
   }
@@ -85,9 +87,15 @@ export class Reservations {
     return { ...body, ...(reservation && { reservation }), ...(reserved && { reserved }), ...ids }
   }
 
-  stopReason({ reserved }: AllocationBody): string | undefined {
+  stopReason({ reserved }: AllocationBody): Reason | undefined {
     const lost = reserved?.find(({ job }) => this.#holderOf(job) === undefined)
-    return lost && `the reservation of ${lost.job} has ended`
+    return (
+      lost && {
+        code: 'reservation-ended',
+        job: lost.job,
+        message: `the reservation of ${lost.job} has ended`,
+      }
+    )
   }
 
   /** What the allocation has to keep, if its job asks for less by now. What others use of it stays until they end. */
@@ -119,4 +127,8 @@ export class Reservations {
 
 function least(a: Resources, b: Resources): Resources {
   return subtract(add(a, b), greatest(a, b))
+}
+
+function unavailable(job: string, what: string): Reason {
+  return { code: 'reservation-unavailable', job, message: `reservation: ${job} ${what}` }
 }

@@ -14,6 +14,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import { Reservations } from './reservations.ts'
 
@@ -57,7 +58,7 @@ export class Roster {
   }
 
   /** Gives back what the allocation need not keep any more. Returns why it has to stop, if it has lost its room. */
-  review(runner: AllocationRunner): string | undefined {
+  review(runner: AllocationRunner): Reason | undefined {
     const [smaller, before] = [this.reservations.shrunk(runner), runner.body.resources]
     if (smaller !== undefined) {
       runner.keep(smaller)

@@ -5,8 +5,15 @@
  */
 import type { MemberId } from '../../base/id.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { isCurrent, type Job } from '../job/job.ts'
-import { changedReason, goneReason, reasonOf, scaledReason } from '../job/stop-reasons.ts'
+import {
+  changedReason,
+  drainDeadlineReason,
+  goneReason,
+  reasonOf,
+  scaledReason,
+} from '../job/stop-reasons.ts'
 import { endOfMove, givesWay } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
 
@@ -16,7 +23,7 @@ export interface SlotFacts {
   /** True if the job was deleted, or if nobody has told us about it for too long. */
   readonly isJobGone: boolean
   /** Why a system job may not run on this node. Undefined when it may. */
-  readonly ineligible: string | undefined
+  readonly ineligible: Reason | undefined
   /** True if it is this node's turn to change to the new version of a system job. */
   readonly isTurn: boolean
   /** The allocation that keeps the slot, among all live ones on present members. It may be this one. */
@@ -32,12 +39,12 @@ export interface SlotFacts {
   /** The name of this node, if it should be empty by now. */
   readonly drainedFrom: string | undefined
   /** Why the batch goes no further, if it does not. */
-  readonly batchEnd: string | undefined
+  readonly batchEnd: Reason | undefined
   /** Why it is not started again after its machine went down, if it is not. */
-  readonly noRestart?: string | undefined
+  readonly noRestart?: Reason | undefined
 }
 
-export function stopReason(body: AllocationBody, facts: SlotFacts): string | undefined {
+export function stopReason(body: AllocationBody, facts: SlotFacts): Reason | undefined {
   const { job } = facts
   if (facts.endsWithAgent) return reasonOf('leave')
   if (facts.isJobGone) return goneReason
@@ -46,13 +53,16 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): string | und
   if (job.spec.type === 'system') return systemStopReason(body, job, facts)
   if (body.slot >= job.count) return scaledReason(job.count)
   if (facts.batchEnd !== undefined) return facts.batchEnd
-  if (facts.drainedFrom !== undefined) return `drained from ${facts.drainedFrom}`
+  if (facts.drainedFrom !== undefined) return drainDeadlineReason(facts.drainedFrom)
   const { winner, begunElsewhere: begun } = facts
-  if (begun !== undefined)
-    return `its work was begun by ${begun.body.id} on ${facts.nameOf(begun.member)}`
+  if (begun !== undefined) return duplicateOf(begun, 'its work was begun', facts)
   if (winner === undefined || !hasLostTo(job, body, winner, facts)) return undefined
-  const other = `its slot is run by ${winner.body.id} on ${facts.nameOf(winner.member)}`
-  return endOfMove(body, winner.body) ?? other
+  return endOfMove(body, winner.body) ?? duplicateOf(winner, 'its slot is run', facts)
+}
+
+function duplicateOf({ member, body }: Placed, what: string, facts: SlotFacts): Reason {
+  const message = `${what} by ${body.id} on ${facts.nameOf(member)}`
+  return { code: 'duplicate', allocation: body.id, message }
 }
 
 function hasLostTo(
@@ -67,9 +77,9 @@ function hasLostTo(
 }
 
 /** A node has one allocation of a system job. It changes to the current version when it is the node's turn. */
-function systemStopReason(body: AllocationBody, job: Job, facts: SlotFacts): string | undefined {
+function systemStopReason(body: AllocationBody, job: Job, facts: SlotFacts): Reason | undefined {
   if (job.count === 0) return scaledReason(0)
-  if (body.slot > 0) return 'a system job has one slot on each node'
+  if (body.slot > 0) return { code: 'duplicate', message: 'a system job has one slot on each node' }
   // A node that may not run the job any more takes no turn: the others would wait for its new allocation.
   if (facts.ineligible !== undefined) return facts.ineligible
   return !isCurrent(job, body) && facts.isTurn ? changedReason : undefined

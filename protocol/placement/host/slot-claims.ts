@@ -7,6 +7,7 @@ import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { deadlineOf, endOfBatch } from '../job/batch-end.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { refusalToRestart, reviewMs } from '../quarantine/gate.ts'
@@ -30,7 +31,7 @@ export interface SlotClaimsInit extends RivalSources {
   readonly quarantines: Quarantines
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */
-    ineligible(spec: JobSpec, now: Millis): string | undefined
+    ineligible(spec: JobSpec, now: Millis): Reason | undefined
     /** Whether the node would have room for this version once the allocation has ended. */
     fitsInstead(spec: JobSpec, body: AllocationBody): boolean
     /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
@@ -74,7 +75,7 @@ export class SlotClaims {
     { body, mayRun }: Pick<AllocationRunner, 'body' | 'mayRun'>,
     ours: readonly AllocationBody[],
     judgement: Judgement,
-  ): string | undefined {
+  ): Reason | undefined {
     const { inventory, context, hooks, quarantines } = this.#init
     const { now } = judgement
     const job = inventory.job(body.job)
@@ -136,7 +137,7 @@ export class SlotClaims {
     return undefined
   }
 
-  #batchEnd(job: Job, { now, judgeAgainAt }: Judgement): string | undefined {
+  #batchEnd(job: Job, { now, judgeAgainAt }: Judgement): Reason | undefined {
     const { context } = this.#init
     const end = endOfBatch(job, (time) => now >= context.toNow(time))
     const deadline = deadlineOf(job)

@@ -5,17 +5,18 @@
  * deadline.
  */
 import { type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import { readReason } from '../../records/cause.ts'
 import { keepDefault } from '../../records/job/batch.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Job } from './job.ts'
 import { scheduleStateOf } from './schedule-state.ts'
 
 export interface BatchEnd {
   readonly state: 'cancelled' | 'failed'
-  /** For a person. */
-  readonly reason: string
+  readonly reason: Reason
 }
 
 /**
@@ -71,23 +72,26 @@ export function deadlineOf({ spec, stamp }: Pick<Job, 'spec' | 'stamp'>): Millis
   return deadline === undefined ? undefined : millisOf(stamp) + durationMs(deadline)
 }
 
-export const cancelledReason = 'the job was cancelled'
+export const cancelledReason: Reason = { code: 'cancelled', message: 'the job was cancelled' }
+
+/** Returns why a run had to stop for another one, if it had to. */
+export function replacedReasonOf({ scheduled, stopped }: Job): Reason | undefined {
+  const message = scheduled?.stopped ?? stopped
+  return message === undefined ? undefined : { code: 'run-replaced', message }
+}
+
+const runEnded: Reason = { code: 'run-refused', message: 'the run has ended' }
 
 /** `isPast` tells whether a time of the records is over. */
 export function endOfBatch(job: Job, isPast: (time: Millis) => boolean): BatchEnd | undefined {
   if (job.spec.type !== 'batch') return undefined
   const ended = job.scheduled?.end
   if (ended !== undefined && ended.state !== 'complete')
-    return { state: ended.state, reason: ended.reason ?? 'the run has ended' }
+    return { state: ended.state, reason: readReason('stop', ended) ?? runEnded }
   if (job.isCancelled)
-    return {
-      state: 'cancelled',
-      reason: job.scheduled?.stopped ?? job.stopped ?? cancelledReason,
-    }
+    return { state: 'cancelled', reason: replacedReasonOf(job) ?? cancelledReason }
   const deadline = deadlineOf(job)
   if (deadline === undefined || !isPast(deadline)) return undefined
-  return {
-    state: 'failed',
-    reason: `the job took longer than its deadline of ${job.spec.batch!.deadline}`,
-  }
+  const message = `the job took longer than its deadline of ${job.spec.batch!.deadline}`
+  return { state: 'failed', reason: { code: 'deadline-exceeded', message } }
 }

@@ -8,16 +8,14 @@ import type { Issue } from '../../base/schema.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import { type After, awaitedBy } from '../../records/job/dependencies.ts'
 import { hasOnlyRuns, type JobSpec } from '../../records/job/job.ts'
+import type { ReasonWith } from '../../records/reasons.ts'
 import type { Placed } from '../state/placed.ts'
 import { completeSlots } from './batch.ts'
 import { awaitedRun } from './earlier-run.ts'
 import { isCurrent, type Job } from './job.ts'
 
-/** Why a job does not begin, for a person. */
-export type AwaitedJob = `waits for job ${string}` | Skipped
-
-/** Why a job never begins, unless one of those before it runs again. */
-export type Skipped = `skipped: ${string}`
+/** Why a job does not begin. One that is skipped never begins, unless one of those before it runs again. */
+export type AwaitedJob = ReasonWith<'waiting-for-job' | 'skipped'>
 
 export type Result = 'succeeded' | 'failed' | 'skipped'
 
@@ -43,17 +41,23 @@ export function awaitedJob(
   if (hasBegun(job, allocations)) return undefined
   for (const id of needs) {
     const reason = whyNotHealthy(id, others)
-    if (reason !== undefined) return `waits for job ${id}${reason}`
+    if (reason !== undefined) return waitsForJob(id, reason)
   }
   return (after && whyNotAfter(job, after, others)) ?? awaitedRun(job, others)
 }
 
 /** The reason for which the job is skipped, without more words. Undefined if it only waits. */
 export function skippedBecause(awaited: AwaitedJob | undefined): string | undefined {
-  return awaited?.startsWith(skipped) ? awaited.slice(skipped.length) : undefined
+  return awaited?.code === 'skipped' ? awaited.detail : undefined
 }
 
-const skipped = 'skipped: ' as const
+function skipped(detail: string): AwaitedJob {
+  return { code: 'skipped', detail, message: `skipped: ${detail}` }
+}
+
+function waitsForJob(job: JobId, how: string): AwaitedJob {
+  return { code: 'waiting-for-job', job, message: `waits for job ${job}${how}` }
+}
 
 function hasBegun(job: Job, allocations: readonly Placed[]): boolean {
   return allocations.some(({ body }) =>
@@ -81,15 +85,15 @@ function whyNotAfter(of: Job, { jobs, when }: After, others: OtherJobs): Awaited
   const over = missing.find(({ result }) => result !== undefined)
   if (over !== undefined && (open === undefined || when === 'all-succeeded')) {
     const ended = over.result === 'skipped' ? 'was skipped' : `has ${over.result}`
-    if (!canBeSkipped(of)) return `waits for job ${over.id}, which ${ended}`
-    return `${skipped}${onlyIf(when, missing.length, over.id)} ${ended}`
+    if (!canBeSkipped(of)) return waitsForJob(over.id, `, which ${ended}`)
+    return skipped(`${onlyIf(when, missing.length, over.id)} ${ended}`)
   }
   const { id, job } = open!
   // The others are deleted some time after their end. What they have decided holds.
-  if (job === undefined && of.skipped !== undefined) return `${skipped}${of.skipped}`
-  if (job === undefined) return `waits for job ${id}, which does not exist`
-  if (hasOnlyRuns(job.spec)) return `waits for job ${id}, ${neverEnds(id)}`
-  return `waits for job ${id} to end`
+  if (job === undefined && of.skipped !== undefined) return skipped(of.skipped)
+  if (job === undefined) return waitsForJob(id, ', which does not exist')
+  if (hasOnlyRuns(job.spec)) return waitsForJob(id, `, ${neverEnds(id)}`)
+  return waitsForJob(id, ' to end')
 }
 
 /** A service waits on until somebody has mended what it needs, and a scheduled run until it is too late for it. */

@@ -6,8 +6,10 @@
 import { type JobId, type Millis, millisOf } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { isProven } from '../../records/allocation.ts'
+import { readReason } from '../../records/cause.ts'
 import type { Outcome } from '../../records/deployment.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
 import { withEnd } from './batch-end.ts'
@@ -28,12 +30,14 @@ export interface Deployment {
   readonly isPaused: boolean
   readonly isPromoted: boolean
   /** Why the version has failed, if it has. */
-  readonly failure: string | undefined
+  readonly failure: Reason | undefined
   /** The version that has failed, if the job runs an earlier one instead. */
   readonly reverted: JobVersion | undefined
   /** When any of this was last changed. */
   readonly changedAt: Millis
 }
+
+const unknownFailure: Reason = { code: 'unknown', message: 'unknown' }
 
 type Records = Pick<PlacementContext, 'read' | 'versions'>
 
@@ -50,7 +54,8 @@ export function deployed(submitted: Job, records: Records): Job {
   const promoted = kinds.promotion.read(promotion?.body ?? null)
   const isPaused = paused?.version === release && paused.paused
   const isPromoted = promoted?.version === release || outcome?.state === 'promoted'
-  const failure = outcome?.state === 'failed' ? (outcome.reason ?? 'unknown') : undefined
+  const failure =
+    outcome?.state === 'failed' ? (readReason('deployment', outcome) ?? unknownFailure) : undefined
   if (paused?.version !== release && !isPromoted && failure === undefined) return job
   const changedAt = Math.max(...[pause, promotion].map((each) => (each ? millisOf(each.stamp) : 0)))
   const deployment = { isPaused, isPromoted, failure, reverted: undefined, changedAt }

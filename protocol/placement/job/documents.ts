@@ -4,15 +4,13 @@ import type { JobSpec } from '../../records/job/job.ts'
 import { bundlesOf, type FileSource, mountedTexts } from '../../records/job/mount.ts'
 import { documentsIn } from '../../records/job/placeholder.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { ReasonWith } from '../../records/reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { JobVersion } from './proven-version.ts'
 import { unknownSettings } from './settings.ts'
 
-/** Why a slot waits, for a person. It names what is missing and says what to do. */
-export type MissingDocument =
-  | `secret ${string} is not set: ${string}`
-  | `variable ${string} is not set: ${string}`
-  | `the earlier value of ${string} is not known here`
+/** Why a slot waits. Its message names what is missing and says what to do. */
+export type MissingDocument = ReasonWith<'config-missing' | 'config-unknown'>
 
 type Tasks = Pick<JobSpec, 'tasks'>
 type Kind = 'secret' | 'var'
@@ -99,28 +97,31 @@ export function missingDocument(
   const isMissing = (key: string) => (records.read(key)?.body ?? null) === null
   const secrets = secretsOf(version.spec).filter((name) => isMissing(kinds.secret.key(name)))
   const variables = variablesOf(version.spec).filter((name) => isMissing(kinds.variable.key(name)))
-  const missing = [...secrets.map(secretNotSet), ...variables.map(variableNotSet)]
-  const unknown = missing.length > 0 ? [] : unknownSettings(version, records)
-  const [first] = [...missing, ...unknown.map(notKnown)]
-  if (first === undefined) return undefined
-  const shown = missing.slice(0, missingShown).join('; ')
-  const others = missing.length - missingShown
-  return (others > 0 ? `${shown}; and ${others} more` : shown || first) as MissingDocument
+  if (secrets.length + variables.length > 0) return configMissing(secrets, variables)
+  const [unknown] = unknownSettings(version, records)
+  if (unknown === undefined) return undefined
+  return { code: 'config-unknown', message: `the earlier value of ${unknown} is not known here` }
+}
+
+function configMissing(allSecrets: string[], allVariables: string[]): MissingDocument {
+  const secrets = allSecrets.slice(0, missingShown)
+  const variables = allVariables.slice(0, missingShown - secrets.length)
+  const parts = [...secrets.map(secretNotSet), ...variables.map(variableNotSet)]
+  const more = allSecrets.length + allVariables.length - parts.length
+  if (more > 0) parts.push(`and ${more} more`)
+  const message = parts.join('; ')
+  return { code: 'config-missing', secrets, variables, ...(more > 0 && { more }), message }
 }
 
 /** A person sees all that is missing at once. */
 const missingShown = 5
 
-export function secretNotSet(name: string): MissingDocument {
+export function secretNotSet(name: string): string {
   return `secret ${name} is not set: \`starling secret set ${name}\` sets it`
 }
 
-export function variableNotSet(name: string): MissingDocument {
+export function variableNotSet(name: string): string {
   return `variable ${name} is not set: \`starling vars set ${name}=VALUE\` sets it`
-}
-
-function notKnown(setting: string): MissingDocument {
-  return `the earlier value of ${setting} is not known here`
 }
 
 /** Whether a task of the job gets the secret or the variable with this key. */

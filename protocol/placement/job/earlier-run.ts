@@ -26,7 +26,13 @@ export function awaitedRun(run: Job, others: OtherJobs): AwaitedJob | undefined 
   const earlier = others
     .runsOf(of.id)
     .find((each) => isOlder(each, run) && isUnderWay(each, others))
-  return earlier && `waits for job ${earlier.id} to end`
+  return (
+    earlier && {
+      code: 'waiting-for-job',
+      job: earlier.id,
+      message: `waits for job ${earlier.id} to end`,
+    }
+  )
 }
 
 function isOlder(a: Job, b: Job): boolean {

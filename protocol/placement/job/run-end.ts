@@ -2,11 +2,15 @@
 import { type Millis, millisOf } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { isEnded } from '../../records/allocation.ts'
+import { readReason, reasonFields, shortened } from '../../records/cause.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { RunEnd } from '../../records/runs.ts'
 import type { Placed } from '../state/placed.ts'
 import { isComplete, triesOf } from './batch.ts'
-import { cancelledReason } from './batch-end.ts'
+import { cancelledReason, replacedReasonOf } from './batch-end.ts'
 import type { Job } from './job.ts'
+
+export const nodeLost: Reason = { code: 'node-lost', message: 'its node was lost' }
 
 /**
  * `time` is the time of the records. It counts for a run that never got as far as an allocation, and for one whose node
@@ -21,15 +25,15 @@ export function endOfRun(run: Job, allocations: readonly Placed[], time: Millis)
   const starts = allocations.flatMap(({ body }) => body.runningSince ?? [])
   const state = isComplete(run, allocations) ? 'complete' : run.isCancelled ? 'cancelled' : 'failed'
   const isLost = state === 'failed' && failed !== undefined && !isEnded(failed.body.state)
-  const why = isLost ? 'its node was lost' : failed?.body.reason
-  const stopped = run.scheduled?.stopped ?? run.stopped
-  const reason = stopped ?? (state === 'cancelled' ? cancelledReason : why) ?? null
+  const why = isLost ? nodeLost : failed && readReason('stop', failed.body)
+  const reason = replacedReasonOf(run) ?? (state === 'cancelled' ? cancelledReason : why)
+  const isExplained = state !== 'complete' && reason !== undefined
   return {
     state,
     endedAt: last === undefined || isLost ? time : millisOf(last.stamp),
     startedAt: starts.length === 0 ? null : Math.min(...starts),
     member: last?.member ?? null,
-    reason: state === 'complete' ? null : (reason?.slice(0, limits.reasonLength) ?? null),
+    ...reasonFields(isExplained ? shortened(reason, limits.reasonLength) : null),
   }
 }
 

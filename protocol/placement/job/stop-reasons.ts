@@ -1,60 +1,81 @@
 /**
- * Why an allocation was stopped on purpose. People read these sentences, and some of them decide something. If the last
- * allocation of a slot made way for a new version, or was no longer wanted, the slot has lost nothing. Then it is not
- * given back the version that it had.
+ * Why an allocation was stopped on purpose, and what placement concludes from that. If the last allocation of a slot
+ * made way for a new version, or was no longer wanted, the slot has lost nothing. Then it is not given back the version
+ * that it had.
+ *
+ * Older agents decide by these messages, so they must not be reworded while such agents can share a cluster with us.
  */
-import type { AllocationBody } from '../../records/allocation.ts'
+import { answeredReason, type ReasonFields, readReason } from '../../records/cause.ts'
+import type { Reason, ReasonCode } from '../../records/reasons.ts'
 
-const madeWay = 'a new version replaces it'
-const preempted = 'preempted for '
-const scaled = 'the job was scaled to '
 /** An allocation of a system job is stopped for this reason when its node changes to the new version. */
-export const changedReason = 'the job was changed'
+export const changedReason: Reason = { code: 'system-job-updated', message: 'the job was changed' }
 
-export const goneReason = 'its job is gone'
+export const goneReason: Reason = { code: 'job-deleted', message: 'its job is gone' }
 
 const reasons = {
-  update: madeWay,
-  drain: 'its node is draining',
-  leave: 'the node is leaving',
-  move: 'its volumes go to another node',
-  rebalance: 'a rebalance moves it to another node',
-  constraints: 'its node no longer meets the constraints of the job',
-} as const
+  update: { code: 'updated', message: 'a new version replaces it' },
+  drain: { code: 'drained', message: 'its node is draining' },
+  leave: { code: 'node-leaving', message: 'the node is leaving' },
+  move: { code: 'volumes-moved', message: 'its volumes go to another node' },
+  rebalance: { code: 'rebalanced', message: 'a rebalance moves it to another node' },
+  constraints: {
+    code: 'constraints-changed',
+    message: 'its node no longer meets the constraints of the job',
+  },
+} as const satisfies { readonly [cause: string]: Reason }
 
-export function reasonOf(cause: keyof typeof reasons): string {
+export function reasonOf(cause: keyof typeof reasons): Reason {
   return reasons[cause]
 }
 
-export function scaledReason(count: number): string {
-  return `${scaled}${count}`
+export function scaledReason(count: number): Reason {
+  return { code: 'scaled-down', count, message: `the job was scaled to ${count}` }
+}
+
+export function drainDeadlineReason(node: string): Reason {
+  return { code: 'drain-deadline', node, message: `drained from ${node}` }
+}
+
+export function preemptedReason(job: string, because: 'borrowed' | 'priority'): Reason {
+  const why = because === 'priority' ? 'which has a higher priority' : 'since its room was borrowed'
+  return { code: 'preempted', job, message: `preempted for ${job}, ${why}` }
+}
+
+/** The code of an allocation or of a stop request. */
+export function stopCodeOf(body: ReasonFields): ReasonCode | undefined {
+  return readReason('stop', body)?.code
 }
 
 /** True if the slot is changing from an old version to a new one. */
-export function madeWayForUpdate({ reason }: Pick<AllocationBody, 'reason'>): boolean {
-  return reason === madeWay
+export function madeWayForUpdate(body: ReasonFields): boolean {
+  return stopCodeOf(body) === 'updated'
 }
 
-/** True if a change has stopped it: a roll-out, a drain, a move or new constraints. A node that leaves is no change. */
-export function madeWayForChange({ reason }: Pick<AllocationBody, 'reason'>): boolean {
-  return reason !== reasons.leave && Object.values(reasons).some((each) => each === reason)
+const changes: ReadonlySet<ReasonCode | undefined> = new Set([
+  'updated',
+  'drained',
+  'volumes-moved',
+  'rebalanced',
+  'constraints-changed',
+] as const)
+
+/** True if a change has stopped it: a rollout, a drain, a move or new constraints. A node that leaves is no change. */
+export function madeWayForChange(body: ReasonFields): boolean {
+  return changes.has(stopCodeOf(body))
 }
 
-export function wasScaledAway({ reason }: Pick<AllocationBody, 'reason'>): boolean {
-  return reason?.startsWith(scaled) === true
+export function wasScaledAway(body: ReasonFields): boolean {
+  return stopCodeOf(body) === 'scaled-down'
 }
 
-export function wasRetired(body: Pick<AllocationBody, 'reason'>): boolean {
+export function wasRetired(body: ReasonFields): boolean {
   return madeWayForUpdate(body) || wasScaledAway(body)
-}
-
-export function preemptedReason(job: string, because: 'borrowed' | 'priority'): string {
-  const why = because === 'priority' ? 'which has a higher priority' : 'since its room was borrowed'
-  return `${preempted}${job}, ${why}`
 }
 
 /** Whether the event tells of the end of an allocation that was preempted. In a record `preemptedFor` says that. */
 export function isPreemption(event: object): boolean {
-  const { state, reason } = event as Partial<AllocationBody>
-  return (state === 'complete' || state === 'failed') && reason?.startsWith(preempted) === true
+  const { state, reason, cause } = event as { state?: string; reason?: string; cause?: Reason }
+  if (state !== 'complete' && state !== 'failed') return false
+  return answeredReason('stop', reason, cause)?.code === 'preempted'
 }

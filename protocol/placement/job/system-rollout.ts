@@ -8,7 +8,7 @@ import { remembered } from '../../base/remembered.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import type { Placed } from '../state/placed.ts'
 import { isCurrent, type Job } from './job.ts'
-import { changedReason } from './stop-reasons.ts'
+import { stopCodeOf } from './stop-reasons.ts'
 
 interface Nodes {
   /** The nodes with the old version, in the order of their turns. Those that serve nobody come first. */
@@ -24,7 +24,7 @@ const nodesOf = remembered((allocations: readonly Placed[], job: Job): Nodes => 
   const all = [...latest.values()]
   const isNew = ({ body }: Placed): boolean => isCurrent(job, body)
   const isChanging = ({ body }: Placed): boolean =>
-    isCurrent(job, body) ? !isProven(body) : body.reason === changedReason
+    isCurrent(job, body) ? !isProven(body) : stopCodeOf(body) === 'system-job-updated'
   const outdated = all.filter((each) => !isNew(each) && isLive(each.body.state))
   const changing = all.filter(isChanging)
   return {

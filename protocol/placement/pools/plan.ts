@@ -154,7 +154,8 @@ function pack(
     for (; left > 0; left--) {
       const candidate = { ...machine, state: 'alive', draining: false } as const
       const refusal = refusalOf(requirements, candidate, occupancy, 0)
-      if (refusal !== undefined) return describeRefusal(refusal, candidate, requirements.need)
+      if (refusal !== undefined)
+        return describeRefusal(refusal, candidate, requirements.need).message
       if (ports.some((port) => machine.ports.has(port))) return 'its port is taken'
       for (const port of ports) machine.ports.add(port)
       machine.free = subtract(machine.free, requirements.need)

@@ -2,13 +2,12 @@
 import { earliest } from '../../base/deadline.ts'
 import type { Millis } from '../../base/id.ts'
 import { type AllocationBody, isProven } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import type { JobPlan, SlotToPlace, SlotToReplace, Wait } from '../steward/job-plan.ts'
 import type { Quarantines } from './quarantines.ts'
 import { type QuarantineReason, reasonOf, type Standing } from './rules.ts'
-
-export const waitsForTrial = 'a node was lost with this version, so one instance is tried at a time'
 
 /** Evidence changes with time, and with the allocations of other runs. */
 export const reviewMs = 2000
@@ -38,7 +37,7 @@ export function limitPlan(plan: JobPlan, { job, standing, hasTrial, now }: PlanF
     if (!isLimited(slot)) return [slot]
     isTaken ??= isChanging || hasTrial()
     if (isTaken) {
-      held.push({ slot: slot.slot, reason: waitsForTrial, until: undefined })
+      held.push({ slot: slot.slot, reason: 'trial', until: undefined })
       return []
     }
     isTaken = true
@@ -56,7 +55,9 @@ export function limitPlan(plan: JobPlan, { job, standing, hasTrial, now }: PlanF
     place,
     replace,
     wait: [...plan.wait, ...held],
-    outcome: isReverted ? { state: 'failed', reason: quarantine.cause } : plan.outcome,
+    outcome: isReverted
+      ? { state: 'failed', reason: { code: 'quarantined', message: quarantine.cause } }
+      : plan.outcome,
     explain: quarantine === undefined ? plan.explain : reasonOf(quarantine),
     wakeAt: earliest(plan.wakeAt, isWaiting ? now + reviewMs : undefined),
   }
@@ -68,14 +69,17 @@ export function refusalToRestart(
   body: AllocationBody,
   quarantines: Quarantines,
   now: Millis,
-): string | undefined {
+): Reason | undefined {
   if (body.nodeLosses === undefined) return undefined
   const fallback = fallbackOf(job)
   if (fallback !== undefined && isCurrent(fallback, body)) return undefined
   const hasFailed = job.deployment?.failure !== undefined && job.deployment.reverted === undefined
   const isWanted = isCurrent(job, body) && !hasFailed
   if (isWanted && quarantines.of(job.id, now) === undefined) return undefined
-  return 'its node went down soon after it started, so it is not started again'
+  return {
+    code: 'restart-refused',
+    message: 'its node went down soon after it started, so it is not started again',
+  }
 }
 
 /** Returns why an instance that does not run has to wait. It may have been admitted before the quarantine was known. */

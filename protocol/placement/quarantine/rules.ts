@@ -5,13 +5,14 @@
 import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
+import type { ReasonWith } from '../../records/reasons.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { isHashOf } from '../job/spec-hash.ts'
 import type { Placed } from '../state/placed.ts'
 import { beganAt, type Loss, sameWaveMs, wavesOf } from './losses.ts'
 
-export type QuarantineReason = `version ${string} is quarantined: ${string}`
+export type QuarantineReason = ReasonWith<'quarantined'>
 
 export interface Quarantine {
   /** The job that people have submitted. For a run, that is its schedule or template. */
@@ -199,5 +200,6 @@ function describe(names: readonly string[], failures: number): string {
 
 /** Says what has happened and how a person ends the quarantine. */
 export function reasonOf({ job, cause }: Quarantine): QuarantineReason {
-  return `version ${job.version} is quarantined: ${cause}; submit the job again to release it`
+  const message = `version ${job.version} is quarantined: ${cause}; submit the job again to release it`
+  return { code: 'quarantined', message }
 }

@@ -8,6 +8,7 @@ import type { MemberId, Millis } from '../../base/id.ts'
 import { isEnded } from '../../records/allocation.ts'
 import { add, type Resources } from '../../records/job/resources.ts'
 import { hasVolumesOf, spaceOf } from '../../records/job/volume.ts'
+import type { Reason } from '../../records/reasons.ts'
 import {
   type Candidate,
   describeRefusal,
@@ -134,8 +135,8 @@ export class SlotSearch {
     return found
   }
 
-  /** Why the member cannot take a slot with its volumes, for a person. `old` is the allocation that leaves. */
-  refusalToMove(to: MemberId, old?: Placed): string | undefined {
+  /** Why the member cannot take a slot with its volumes. `old` is the allocation that leaves. */
+  refusalToMove(to: MemberId, old?: Placed): Reason | undefined {
     const candidate = this.candidate(to)
     if (old) this.occupancy.remove(old.member)
     const refusal = this.refusal(candidate)
@@ -223,7 +224,7 @@ export class SlotSearch {
   }
 
   /** Returns why the slot cannot run now where its volume is. Undefined if it can, or if it has none. */
-  volumeProblem(slot: number): string | undefined {
+  volumeProblem(slot: number): Reason | undefined {
     const holder = this.#holderOf(slot)
     if (holder === undefined) return undefined
     const { job, inventory } = this.#init
@@ -231,10 +232,12 @@ export class SlotSearch {
     const refusal = this.refusal(candidate, slot)
     if (refusal === undefined) return undefined
     if (refusal === volumeIsTooFull) return inventory.volumes.excessOf(job.spec, slot, holder)
-    const words = describeRefusal(refusal, candidate, this.requirements.need)
+    const { code, message: words } = describeRefusal(refusal, candidate, this.requirements.need)
     const hasNoCopy =
       this.#isLost(holder) && leavesVolumes(job.spec) ? ', and there is no copy of it' : ''
-    return `its volume is on ${candidate.node?.name ?? holder} (${words})${hasNoCopy}`
+    const node = candidate.node?.name ?? holder
+    const message = `its volume is on ${node} (${words})${hasNoCopy}`
+    return { code: 'waiting-for-volume', node, error: code, message }
   }
 
   /** When the slot goes on without the node that has its volume, if that does not come back. */
@@ -274,7 +277,7 @@ export class SlotSearch {
     member: MemberId,
     slot: number,
     isGone: (placed: Placed) => boolean,
-  ): string | undefined {
+  ): Reason | undefined {
     const { job, inventory } = this.#init
     const wanted = numberedPorts(job.spec, slot, inventory.allocationsOf(job.id))
     if (wanted.length === 0) return undefined

@@ -6,7 +6,7 @@
 
 import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
-import { isSameNews, toldReason } from '../../records/allocation.ts'
+import { isSameNews, toldReasonFields } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
 import { newestVersionOf } from '../job/deployment.ts'
 import { type Job, jobVersion } from '../job/job.ts'
@@ -106,7 +106,14 @@ function notificationsOfAllocation(
   if (now === undefined || !isNews({ author: now.member, stamp: now.stamp }, sources)) return []
   const { id: allocation, job, state, healthy } = now.body
   if (before !== undefined && isSameNews(before.body, now.body)) return []
-  const told = { allocation, job, member: now.member, state, healthy, reason: toldReason(now.body) }
+  const told = {
+    allocation,
+    job,
+    member: now.member,
+    state,
+    healthy,
+    ...toldReasonFields(now.body),
+  }
   return [{ type: 'allocation-changed', ...told }]
 }
 

@@ -19,6 +19,7 @@ import { mulDiv } from '../../base/integer.ts'
 import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
 import type { Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { isMisplaced } from '../fit/feasibility.ts'
 import { balancedFit } from '../fit/score.ts'
 import { hasCanaries } from '../job/deployment.ts'
@@ -87,10 +88,11 @@ export function givesWay(
 }
 
 /** Returns why an allocation gives way to the winner of its slot, if a rebalance has begun one of the two. */
-export function endOfMove(body: AllocationBody, winner: AllocationBody): string | undefined {
+export function endOfMove(body: AllocationBody, winner: AllocationBody): Reason | undefined {
   if (isSucceededBy(body, winner)) return reasonOf('rebalance')
   const trouble = isSucceededBy(winner, body) ? troubleOf(body) : undefined
-  return trouble && `its move has failed (${trouble.slice(0, 200)})`
+  if (trouble === undefined) return undefined
+  return { code: 'rebalance-failed', message: `its move has failed (${trouble.slice(0, 200)})` }
 }
 
 function isSucceededBy({ id }: AllocationBody, { succeeds }: AllocationBody): boolean {

@@ -14,6 +14,7 @@
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
@@ -37,8 +38,7 @@ export interface IsolationWait {
   readonly endsAt: Millis
   /** When to ask again. */
   readonly reviewAt: Millis
-  /** For a person. */
-  readonly reason: string
+  readonly reason: Reason
 }
 
 interface Episode {
@@ -137,9 +137,12 @@ export class Isolation {
     return {
       endsAt,
       reviewAt: now + reviewMs,
-      reason:
-        `${name} was off, and an absent node may have done this work meanwhile, ` +
-        `so it waits for that node until ${plainTime(endsAt)}`,
+      reason: {
+        code: 'waiting-for-nodes',
+        message:
+          `${name} was off, and an absent node may have done this work meanwhile, ` +
+          `so it waits for that node until ${plainTime(endsAt)}`,
+      },
     }
   }
 
@@ -172,7 +175,10 @@ export class Isolation {
     return {
       endsAt,
       reviewAt: Math.min(until, now + (episode.type === 'stale' ? reviewMs : askAgainMs)),
-      reason: `${name} ${what}, so it waits for them until ${plainTime(endsAt)} before it ${act}`,
+      reason: {
+        code: 'waiting-for-nodes',
+        message: `${name} ${what}, so it waits for them until ${plainTime(endsAt)} before it ${act}`,
+      },
     }
   }
 

@@ -18,6 +18,8 @@ import {
   optional,
   text,
 } from '../../base/schema.ts'
+import { causeSchema, readReason, shortened, withReason } from '../../records/cause.ts'
+import type { NodeBody } from '../../records/node.ts'
 
 import { successionSchema } from '../../records/rebalance.ts'
 import { volumeIdLength, volumeSchema } from '../../records/volume.ts'
@@ -25,6 +27,7 @@ import { volumeIdLength, volumeSchema } from '../../records/volume.ts'
 const memberId = text({ min: 1, max: limits.memberIdLength })
 const jobId = text({ min: 1, max: limits.jobIdLength })
 const allocationId = text({ min: 1, max: limits.allocationIdLength })
+const reasonLength = 512
 const amount = integer(-1_073_741_824, 1_073_741_824)
 const vector = object({ cpu: amount, memory: amount, disk: amount, gpu: amount })
 
@@ -118,7 +121,8 @@ export const placeResponseSchema = object({
   /** The allocation that the member has now, which may be an earlier one. null if it declines. */
   allocation: nullable(allocationId),
   /** Why the member declines, for a person. null if it accepts. */
-  reason: nullable(text({ max: 512 })),
+  reason: nullable(text({ max: reasonLength })),
+  cause: optional(causeSchema),
   availability: optional(availabilitySchema),
   /** The record of the allocation. */
   records: list(anything(), 1),
@@ -128,7 +132,8 @@ export const placeResponseSchema = object({
 export const stopRequestSchema = object({
   type: literal('stop-request'),
   allocation: allocationId,
-  reason: text({ max: 512 }),
+  reason: text({ max: reasonLength }),
+  cause: optional(causeSchema),
   /** The steward believes that the allocation is not healthy. If it has turned healthy meanwhile, it goes on. */
   unlessHealthy: optional(boolean()),
   /**
@@ -232,6 +237,22 @@ export const placementMessages = {
   'begin-request': beginRequestSchema,
   'begin-response': beginResponseSchema,
   'awaited-news': awaitedNewsSchema,
+}
+
+/**
+ * Returns the message as its receiver can read it. Older agents reject a message with a field that they do not know, so
+ * only a node that has said otherwise gets the `cause`.
+ */
+export function forReceiver<Sent extends PlaceResponse | StopRequest>(
+  message: Sent,
+  receiver: Pick<NodeBody, 'hasReasonCodes'> | undefined,
+): Sent {
+  const reason = readReason(message.type === 'stop-request' ? 'stop' : 'placement', message)
+  if (reason === undefined) return message
+  const sent = withReason(message, shortened(reason, reasonLength))
+  if (receiver?.hasReasonCodes) return sent
+  const { cause: _, ...withoutCause } = sent
+  return withoutCause as Sent
 }
 
 export type PlaceRequest = Infer<typeof placeRequestSchema>

@@ -10,6 +10,7 @@ import type { JobSpec } from '../../records/job/job.ts'
 import { hasVolumesOf, keptVolumes, type VolumeSpec } from '../../records/job/volume.ts'
 import type { RecordKind } from '../../records/kind.ts'
 import { kindOf, kinds } from '../../records/kinds.ts'
+import type { Reason } from '../../records/reasons.ts'
 import {
   excessOf,
   generationOf,
@@ -277,7 +278,7 @@ export class Volumes {
   }
 
   /** Why the slot cannot use what it has on the member, if that takes room that the node does not have. */
-  excessOf({ id, volumes = [] }: JobSpec, slot: number, member: MemberId): string | undefined {
+  excessOf({ id, volumes = [] }: JobSpec, slot: number, member: MemberId): Reason | undefined {
     for (const { member: holder, body } of this.of(id, slot)) {
       const size = volumes.find(({ name }) => name === body.name)?.size
       const excess = size === undefined || holder !== member ? undefined : excessOf(body, size)

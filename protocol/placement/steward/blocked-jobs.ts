@@ -11,6 +11,7 @@ import { lowerBound } from '../../base/list.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { folderOf } from '../../records/job/job-id.ts'
 import { hasKeptVolumes } from '../../records/job/volume.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { countsSlots } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
@@ -19,7 +20,7 @@ import { fallbackOf } from '../job/proven-version.ts'
 interface Shape {
   requirements: SlotRequirements
   /** Why no member takes such a slot. Undefined while it may be tried. */
-  refusedBecause: string | undefined
+  refusedBecause: Reason | undefined
   /** The most urgent first. */
   readonly jobs: Job[]
 }
@@ -36,7 +37,7 @@ export class BlockedJobs {
   }
 
   /** Returns why a slot of this shape fits on no node, or undefined when it is worth a try. */
-  refusalOf(shape: string): string | undefined {
+  refusalOf(shape: string): Reason | undefined {
     return this.#shapes.get(shape)?.refusedBecause
   }
 
@@ -54,7 +55,7 @@ export class BlockedJobs {
   /**
    * `reason` says why all members refuse the slot. It is undefined if some of them could only not be asked just now.
    */
-  block(job: Job, requirements: SlotRequirements, reason: string | undefined): void {
+  block(job: Job, requirements: SlotRequirements, reason: Reason | undefined): void {
     const name = shapeOf(job, requirements)
     this.#take(job.id)
     let shape = this.#shapes.get(name)

@@ -10,8 +10,6 @@ import type { Placed } from '../state/placed.ts'
 const allocationsMax = 4
 const windowMs = 1000
 
-export const replacedTooOften = 'its last instances ended as soon as they were placed'
-
 /** Returns when the slot may get its next allocation, or undefined for now. `ofSlot` has the oldest first. */
 export function pacedUntil(ofSlot: readonly Placed[], now: Millis): Millis | undefined {
   const oldest = ofSlot.at(-allocationsMax)

@@ -11,6 +11,7 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { WhyView } from '../../contract/view.ts'
+import { reasonFields } from '../../records/cause.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
 import { Autoscaler } from '../autoscale/autoscaler.ts'
 import { triesOf } from '../job/batch.ts'
@@ -42,6 +43,7 @@ import type { StewardInit } from './steward-init.ts'
 import type { Stewardship } from './stewardship.ts'
 import { StopRequests } from './stop-requests.ts'
 import { WaitingNotifications } from './unplaced.ts'
+import { describeWait } from './wait-reasons.ts'
 import { explainJob, explainSystemJob, type FallbackFacts, type WhyFacts } from './why.ts'
 
 /**
@@ -130,7 +132,7 @@ export class Evaluator {
     this.#unblock(id)
     const awaiting = plan.wait.find(({ reason }) => reason === plan.missing)
     if (awaiting !== undefined)
-      this.#reasons.tell(id, { slot: awaiting.slot, because: awaiting.reason }, out)
+      this.#reasons.tell(id, { slot: awaiting.slot, because: describeWait(awaiting) }, out)
     else if (this.#init.pending.slotsOf(id).size === 0) this.#settle(id)
     return 0
   }
@@ -177,12 +179,13 @@ export class Evaluator {
 
   /** Once this is in the records, every member sees what the job is to run now. */
   #note(job: Job, { state, reason }: Finding, out: EffectSink): void {
-    const finding = { state, reason }
+    const finding = { state, ...reasonFields(reason) }
     const { context } = this.#init.steward
     const { id, version } = job
     const outcomes = withOutcome(outcomesOf(id, context), { version: releaseOf(job), ...finding })
     context.write(kinds.outcomes.key(id), { outcomes } as unknown as Value)
-    const notification = { type: 'deployment-changed', job: id, version, ...finding } as const
+    const told = reason === null ? { reason } : { reason: reason.message, cause: reason }
+    const notification = { type: 'deployment-changed', job: id, version, state, ...told } as const
     out.push({ type: 'notify', notification })
   }
 

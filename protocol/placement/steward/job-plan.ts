@@ -1,16 +1,15 @@
 /** The plan for one job: what its steward wants to start, replace, stop and wait for. `reconcile` makes it. */
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { BatchEnd } from '../job/batch-end.ts'
 import type { AwaitedJob } from '../job/dependencies.ts'
 import type { MissingDocument } from '../job/documents.ts'
 import type { Job } from '../job/job.ts'
-import type { waitsForTrial } from '../quarantine/gate.ts'
 import type { QuarantineReason } from '../quarantine/rules.ts'
 import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
 import type { OpenMove } from '../state/rebalance.ts'
-import type { replacedTooOften } from './churn.ts'
 import type { Finding } from './outcome.ts'
 
 /** What a job has to wait for before it can begin anywhere. */
@@ -90,7 +89,7 @@ export interface SlotToMove extends SlotToPlace, Pick<OpenMove, 'to' | 'succeeds
 
 export interface AllocationToStop {
   readonly placed: Placed
-  readonly reason: string
+  readonly reason: Reason
   /** The allocation that keeps the slot instead, if that is why. */
   readonly winner?: AllocationId
 }
@@ -114,23 +113,18 @@ export interface JobPlan {
   readonly proof: 'full' | 'partial' | undefined
   /** What was found out about the current version, and is in no record yet. */
   readonly outcome: Finding | undefined
-  /** Why a roll-out does not go on, for a person. */
-  readonly explain: string | undefined
+  /** Why a roll-out does not go on. */
+  readonly explain: Reason | undefined
   /** Set if slots wait for this secret or job. */
   readonly missing?: Missing | undefined
   /** When the first of the waits ends. */
   readonly wakeAt: Millis | undefined
 }
 
-/** Why the other slots of a new job wait, if it asks for that. */
-export const waitsForSlot0 = 'slot 0 has to be healthy first'
-
-export const volumeIsMoving = 'its volume is being copied to another node'
-
 /**
  * `asked` means that a request is pending. `draining` means that a batch is under way or may not be repeated, so the
  * drain of its node waits until it ends. `queued` means that as many slots of a batch run as may run at the same time,
- * and `over` that the batch goes no further.
+ * and `over` that the batch goes no further. wait-reasons.ts describes each of them.
  */
 export type WaitReason =
   | 'suspect'
@@ -141,10 +135,10 @@ export type WaitReason =
   | 'draining'
   | 'queued'
   | 'over'
-  | typeof waitsForSlot0
-  | typeof volumeIsMoving
-  | typeof waitsForTrial
-  | typeof replacedTooOften
+  | 'slot-0'
+  | 'volume-moving'
+  | 'trial'
+  | 'churn'
   | Missing
 
 export interface Wait {

@@ -8,6 +8,7 @@ import { type Millis, millisOf } from '../../base/id.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import type { Outcome } from '../../records/deployment.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { scaledAt } from '../autoscale/finding.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
@@ -18,7 +19,11 @@ import type { ReconcileInput } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
 /** `isOverdue`: nothing has failed, but the progress deadline is over. */
-export type Finding = Omit<Outcome, 'version'> & { readonly isOverdue?: true }
+export interface Finding {
+  readonly state: Outcome['state']
+  readonly reason: Reason | null
+  readonly isOverdue?: true
+}
 
 const failuresMax = 2
 
@@ -41,8 +46,8 @@ export function findOutcome(
   if (isTried) return job.spec.update.autoPromote ? { state: 'promoted', reason: null } : undefined
   if (progressBy === undefined || now < progressBy) return undefined
   const within = job.spec.update.progressDeadline ?? progressDeadlineDefault
-  const reason = `no further instance became healthy within ${within}`
-  return { state: 'failed', reason, isOverdue: true }
+  const message = `no further instance became healthy within ${within}`
+  return { state: 'failed', reason: { code: 'progress-deadline', message }, isOverdue: true }
 }
 
 /** Whether the new version cannot run next to the old one, because the job says so or for want of room. */
@@ -52,9 +57,10 @@ function hasOneTry(job: Job, slot: number, allocations: readonly Placed[]): bool
   return stopsFirst(job) || allocations.some(hasMadeWay)
 }
 
-function describeFailure({ slot, failures, failure }: SlotView): string {
+function describeFailure({ slot, failures, failure }: SlotView): Reason {
   const times = failures > 1 ? ` ${failures} times` : ''
-  return `slot ${slot} has failed${times}${failure === undefined ? '' : `: ${failure}`}`
+  const message = `slot ${slot} has failed${times}${failure === undefined ? '' : `: ${failure}`}`
+  return { code: 'instance-failed', slot, message }
 }
 
 /** Until when one more slot has to get a healthy instance. Undefined while nobody waits for that. */

@@ -30,6 +30,7 @@ import {
   type Resources,
   subtract,
 } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { PermitRequest, PlaceRequest, PreemptRequest } from '../state/message.ts'
 
 export interface PendingPlacement {
@@ -51,7 +52,7 @@ export interface PendingPlacement {
 export interface Avoided {
   readonly until: Millis
   readonly times: number
-  readonly reason: string
+  readonly reason: Reason
   /** True if the member did not decline itself: it did not answer in time, or it is gone. */
   readonly isSilent: boolean
   /** True if it was asked to make room. One that only had none may still be asked for that. */

@@ -11,6 +11,7 @@
  */
 import { earliest } from '../../base/deadline.ts'
 import { isEnded, isProven } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
 import { isCurrent } from '../job/job.ts'
 import { isNotedAsProven } from '../job/proven-version.ts'
@@ -48,10 +49,14 @@ export function reconcile(input: ReconcileInput): JobPlan {
     isOver: isOver(slots, input),
     proof: findProof(input, slots),
     outcome: findOutcome(input, slots, { isTried, progressBy }),
-    explain: input.end?.reason ?? rollout.explain,
+    explain: input.end?.reason ?? rolloutWaits(rollout.explain),
     wakeAt: earliest(rollout.wakeAt, progressBy, ...wait.map((each) => each.until)),
   }
   return awaitMissing(plan, input)
+}
+
+function rolloutWaits(message: string | undefined): Reason | undefined {
+  return message === undefined ? undefined : { code: 'rollout-waiting', message }
 }
 
 /** With `stop-all-first` no slot is placed while an allocation of another version is on its way out. */

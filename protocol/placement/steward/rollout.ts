@@ -18,14 +18,11 @@ import { hasCanaries, mayTry, nameOfNewest } from '../job/deployment.ts'
 import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { canariesOf, minHealthyOf, stopsFirst } from '../job/update-policy.ts'
-import { replacedTooOften } from './churn.ts'
-import {
-  type ReconcileInput,
-  type SlotToMove,
-  type SlotToReplace,
-  volumeIsMoving,
-} from './job-plan.ts'
+import type { ReconcileInput, SlotToMove, SlotToReplace, WaitReason } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
+
+/** A slot that waits for one of these is in the middle of a change. */
+const changingWaits: readonly WaitReason[] = ['asked', 'stopping', 'volume-moving', 'churn']
 
 export interface Rollout {
   readonly replace: readonly SlotToReplace[]
@@ -112,7 +109,7 @@ function whyItStands(job: Job, isTried: boolean): string | undefined {
   // The way back to the last healthy version is no roll-out that anybody could have stopped.
   if (deployment?.reverted !== undefined) return undefined
   if (deployment?.failure !== undefined)
-    return `${nameOfNewest(job)} has failed: ${deployment.failure}; submit the job again to try it again`
+    return `${nameOfNewest(job)} has failed: ${deployment.failure.message}; submit the job again to try it again`
   if (deployment?.isPaused) return `the roll-out is paused; \`starling resume ${id}\` lets it go on`
   if (!isTried) return undefined
   const canaries = canariesOf(job.spec, job.count)
@@ -180,8 +177,7 @@ function isOutdated(view: SlotView): view is Outdated {
  * new one has not proved itself.
  */
 function isUnderWay({ verdict, unprovenUntil }: SlotView): boolean {
-  if (verdict.type === 'wait')
-    return ['asked', 'stopping', volumeIsMoving, replacedTooOften].includes(verdict.wait.reason)
+  if (verdict.type === 'wait') return changingWaits.includes(verdict.wait.reason)
   if (verdict.type === 'place' && verdict.isChanging) return true
   return unprovenUntil !== undefined
 }

@@ -10,6 +10,7 @@ import { newsMs } from '../../base/config.ts'
 import { earliest } from '../../base/deadline.ts'
 import { type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isSameContent, type Value } from '../../base/value.ts'
+import { reasonFields } from '../../records/cause.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { RunEnd, RunRecord } from '../../records/runs.ts'
 import { wasBegun } from '../job/batch.ts'
@@ -181,7 +182,7 @@ function missedEnd(
     endedAt: millisOf(stamp(now)),
     startedAt: null,
     member: null,
-    reason: lateReason(run, scheduleLag()),
+    ...reasonFields({ code: 'run-missed', message: lateReason(run, scheduleLag()) }),
   }
 }
 

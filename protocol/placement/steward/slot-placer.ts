@@ -6,6 +6,7 @@
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
 import { isBeyondLimit } from '../contention/permits.ts'
@@ -286,7 +287,7 @@ export class SlotPlacer {
   }
 
   /** Returns the reason if all the room in which the slot would fit is kept for others. */
-  whyKept(slot: number, asking: Asking): string | undefined {
+  whyKept(slot: number, asking: Asking): Reason | undefined {
     if (this.#scarcity.bound.isEmpty) return undefined
     const kept = new KeptRoom(this.#scarcity, asking, slot)
     return asking.slotSearch.search(slot, (member) => kept.has(member)).isEmpty
@@ -310,7 +311,8 @@ export class SlotPlacer {
     }
     const rivalry = { standing: contest.standing, member, fits, wantedSlot }
     const first = this.#scarcity.precedence.yieldOf(rivalry, now)
-    const unplaced = first && heldBack(`${first.to} comes first`, first.until)
+    const unplaced =
+      first && heldBack({ code: 'capacity-held', message: `${first.to} comes first` }, first.until)
     return { seen, unplaced: unplaced && { ...unplaced, isYielding: true } }
   }
 

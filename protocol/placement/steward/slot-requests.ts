@@ -43,10 +43,15 @@ interface Parts {
 }
 
 /** The reason is kept for all jobs of the shape (blocked-jobs.ts), so this saves them the search. */
-const noVictims = ', and nothing can be stopped for it'
-
 function withoutVictims(unplaced: Unplaced): Unplaced {
-  return unplaced.isRefused ? { ...unplaced, because: unplaced.because + noVictims } : unplaced
+  const { because } = unplaced
+  if (because.code !== 'no-node-fits') return unplaced
+  const message = `${because.message}, and nothing can be stopped for it`
+  return { ...unplaced, because: { ...because, preemptionFailed: true, message } }
+}
+
+function hasNoVictims({ because }: Unplaced): boolean {
+  return because.code === 'no-node-fits' && because.preemptionFailed === true
 }
 
 export class SlotRequests {
@@ -63,7 +68,8 @@ export class SlotRequests {
     const because = contest.beyondLimit(slot)
     if (because !== undefined) return heldBack(because)
     const refusal = this.#parts.scarcity.refusalOf(job.id, now)
-    return refusal && contest.permitFor(slot) && heldBack(refusal.because, refusal.retryAt)
+    if (refusal === undefined || contest.permitFor(slot) === undefined) return undefined
+    return heldBack({ code: 'quota-exceeded', message: refusal.because }, refusal.retryAt)
   }
 
   /** Asks a member to stop others for a slot that fits nowhere. */
@@ -71,8 +77,7 @@ export class SlotRequests {
     const { job, slotSearch, contest, now } = placing
     // With `first` the slot is not asked for before its old instance has stopped.
     const mayStop = contest.mayStopOthers && wanted.stopsOld !== 'first'
-    if (!mayStop || !unplaced?.hasNoRoom || unplaced.because.endsWith(noVictims))
-      return { seen: 0, unplaced }
+    if (!mayStop || !unplaced?.hasNoRoom || hasNoVictims(unplaced)) return { seen: 0, unplaced }
     const wait = this.#init.isolation.ofAnyHarm(now)
     if (wait !== undefined) return { seen: 0, unplaced: heldBack(wait.reason, wait.reviewAt) }
     const { slot, old } = wanted

@@ -21,7 +21,9 @@ import { isPresent } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PastUpdate } from '../../membership/member.ts'
+import { readReason } from '../../records/cause.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
@@ -41,6 +43,8 @@ import { type AvoidReason, type PendingPlacement, PendingPlacements } from './pe
 import { SlotPlacer } from './slot-placer.ts'
 import type { StewardInit } from './steward-init.ts'
 import { Stewardship } from './stewardship.ts'
+
+const noReason: Reason = { code: 'unknown', message: 'no reason given' }
 
 export class Steward {
   readonly #init: StewardInit
@@ -155,9 +159,9 @@ export class Steward {
     const placement = this.pending.get(response.requested)
     if (placement === undefined || placement.member !== from) return
     if (this.pending.isAccepted(placement) && placement.victims === undefined) return
-    const { allocation, reason } = response
-    if (allocation === null)
-      this.#onDeclined(placement, { reason: reason ?? 'no reason given', isSilent: false }, now)
+    const { allocation } = response
+    const reason = readReason('placement', response) ?? noReason
+    if (allocation === null) this.#onDeclined(placement, { reason, isSilent: false }, now)
     else if (this.#init.inventory.allocation(allocation) !== undefined)
       this.pending.close(placement)
     else this.pending.accept(placement, now)
@@ -201,7 +205,7 @@ export class Steward {
     for (const job of this.evaluator.onDeadlines(now, out)) this.#enqueue(job)
     const overdue = (): PendingPlacement | undefined => this.pending.takeDue(now)
     for (let placement = overdue(); placement !== undefined; placement = overdue()) {
-      const reason = `no answer from ${placement.member}`
+      const reason: Reason = { code: 'no-answer', message: `no answer from ${placement.member}` }
       if (this.pending.isAccepted(placement)) this.pending.close(placement)
       else this.#onDeclined(placement, { reason, isSilent: true }, now)
       this.#enqueue(placement.job)
@@ -272,7 +276,8 @@ export class Steward {
   #giveUpOn(member: MemberId, now: Millis): void {
     this.#slotPlacer.noteDeparture(now)
     for (const placement of this.pending.awaitedFrom(member)) {
-      this.#onDeclined(placement, { reason: `${member} is gone`, isSilent: true }, now)
+      const reason: Reason = { code: 'no-answer', message: `${member} is gone` }
+      this.#onDeclined(placement, { reason, isSilent: true }, now)
       this.#enqueue(placement.job)
     }
   }

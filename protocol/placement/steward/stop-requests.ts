@@ -12,7 +12,9 @@ import type { AllocationId, JobId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { type AllocationBody, isLive } from '../../records/allocation.ts'
+import { reasonFields } from '../../records/cause.ts'
 import type { StopRequest } from '../state/message.ts'
+import { forReceiver } from '../state/message.ts'
 import type { AllocationToStop } from './job-plan.ts'
 import type { StewardInit } from './steward-init.ts'
 
@@ -35,7 +37,7 @@ export class StopRequests {
   }
 
   send({ placed, reason, winner }: AllocationToStop, now: Millis, out: EffectSink): void {
-    const { context, hooks, config } = this.#init
+    const { context, hooks, config, inventory } = this.#init
     const { id, job, healthy } = placed.body
     if (this.#asked.has(id)) return
     const unlessHealthy = !healthy
@@ -44,12 +46,15 @@ export class StopRequests {
     const request: StopRequest = {
       type: 'stop-request',
       allocation: id,
-      reason,
+      ...reasonFields(reason),
       ...(unlessHealthy && { unlessHealthy }),
       ...(winner !== undefined && { winner }),
     }
     if (placed.member === context.self) hooks.askSelf(request)
-    else out.push({ type: 'send', to: placed.member, message: request })
+    else {
+      const message = forReceiver(request, inventory.node(placed.member))
+      out.push({ type: 'send', to: placed.member, message })
+    }
   }
 
   /** The member of the allocation is about to stop it for another job, with the consent of this steward. */

@@ -1,7 +1,7 @@
 /** Chooses which slots may begin now, where not all of them may begin at once. */
 import type { Job } from '../job/job.ts'
 import type { Placed } from '../state/placed.ts'
-import { type ReconcileInput, type WaitReason, waitsForSlot0 } from './job-plan.ts'
+import type { ReconcileInput, WaitReason } from './job-plan.ts'
 import type { SlotView } from './verdict.ts'
 
 export function takeTurns(slots: readonly SlotView[], input: ReconcileInput): readonly SlotView[] {
@@ -23,7 +23,7 @@ function holdForSlot0(
     body.createdStamp > born && (body.healthy || body.wasHealthy === true)
   if (allocations.some(wasHealthy)) return slots
   return slots.map((view) =>
-    view.slot > 0 && view.verdict.type === 'place' ? held(view, waitsForSlot0) : view,
+    view.slot > 0 && view.verdict.type === 'place' ? held(view, 'slot-0') : view,
   )
 }
 

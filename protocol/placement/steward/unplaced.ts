@@ -5,13 +5,14 @@
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Refusal } from '../fit/feasibility.ts'
 import { nameOfRule } from '../fit/policy/rules.ts'
 import type { SlotSearch } from '../search/slot-search.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 
 export interface Unplaced {
-  readonly because: string
+  readonly because: Reason
   readonly isRefused: boolean
   /** True if no member has room for the slot. A member that has not answered may have room after all. */
   readonly hasNoRoom: boolean
@@ -25,7 +26,7 @@ export class PassedOver {
   readonly #pending: PendingPlacements
   readonly #slot: { readonly job: JobId; readonly slot: number; readonly now: Millis }
   #retryAt: Millis | undefined
-  #reason: string | undefined
+  #reason: Reason | undefined
   #isAnySilent = false
 
   constructor(pending: PendingPlacements, slot: { job: JobId; slot: number; now: Millis }) {
@@ -45,18 +46,22 @@ export class PassedOver {
 
   outcome(slotSearch: SlotSearch): Unplaced {
     if (this.#retryAt === undefined) return refused(summaryOf(slotSearch.refusals()))
-    const because = `declined: ${this.#reason}`
+    const because = declinedFor(this.#reason!)
     const hasNoRoom = !this.#isAnySilent
     return { because, isRefused: false, hasNoRoom, retryAt: this.#retryAt }
   }
 }
 
-export function refused(because: string): Unplaced {
+export function declinedFor({ code, message }: Reason): Reason {
+  return { code: 'declined', error: code, detail: message, message: `declined: ${message}` }
+}
+
+export function refused(because: Reason): Unplaced {
   return { because, isRefused: true, hasNoRoom: true, retryAt: undefined }
 }
 
 /** The slot waits for something else than room. */
-export function heldBack(because: string, retryAt?: Millis): Unplaced {
+export function heldBack(because: Reason, retryAt?: Millis): Unplaced {
   return { because, isRefused: false, hasNoRoom: false, retryAt }
 }
 
@@ -69,13 +74,16 @@ export function withoutVolume(slotSearch: SlotSearch, slot: number): Unplaced | 
 }
 
 /** There are no counts in the reason, so it stays the same while nodes come and go. */
-function summaryOf(refusals: ReadonlySet<Refusal>): string {
-  if (refusals.size === 0) return 'no node is known'
-  return `no node fits: ${[...new Set([...refusals].map(nameOf))].sort().join(', ')}`
+function summaryOf(refusals: ReadonlySet<Refusal>): Reason {
+  if (refusals.size === 0) return { code: 'no-node-fits', message: 'no node is known' }
+  const names = [...new Set([...refusals].map(nameOf))].sort().join(', ')
+  return { code: 'no-node-fits', message: `no node fits: ${names}` }
 }
 
 function nameOf(refusal: Refusal): string {
+  if (refusal === 'unknown') return 'not known yet'
   if (typeof refusal === 'string') return refusal
+  if ('code' in refusal) return refusal.message
   if ('rule' in refusal) return nameOfRule(refusal)
   const { attribute, operator, value } = refusal
   return value === undefined ? `${attribute} ${operator}` : `${attribute} ${operator} ${value}`
@@ -83,7 +91,7 @@ function nameOf(refusal: Refusal): string {
 
 export interface WaitingSlot {
   readonly slot: number
-  readonly because: string
+  readonly because: Reason
   readonly isYielding?: true
 }
 
@@ -91,10 +99,11 @@ export interface WaitingSlot {
 export class WaitingNotifications {
   readonly #told = new SparseMap<JobId, string>()
 
-  tell(job: JobId, { slot, because: reason, isYielding }: WaitingSlot, out: EffectSink): void {
+  tell(job: JobId, { slot, because: cause, isYielding }: WaitingSlot, out: EffectSink): void {
+    const reason = cause.message
     if (isYielding || this.#told.get(job) === reason) return
     this.#told.set(job, reason)
-    out.push({ type: 'notify', notification: { type: 'slot-waiting', job, slot, reason } })
+    out.push({ type: 'notify', notification: { type: 'slot-waiting', job, slot, reason, cause } })
   }
 
   /** The job no longer waits. If it has to wait again, that is told again. */

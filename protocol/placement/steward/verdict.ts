@@ -17,15 +17,14 @@ import { madeWayForChange, madeWayForUpdate, reasonOf, wasRetired } from '../job
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
 import type { Placed } from '../state/placed.ts'
-import { pacedUntil, replacedTooOften } from './churn.ts'
-import {
-  type AllocationToStop,
-  type ReconcileInput,
-  type SlotToPlace,
-  type SlotToReplace,
-  volumeIsMoving,
-  type Wait,
-  type WaitReason,
+import { pacedUntil } from './churn.ts'
+import type {
+  AllocationToStop,
+  ReconcileInput,
+  SlotToPlace,
+  SlotToReplace,
+  Wait,
+  WaitReason,
 } from './job-plan.ts'
 
 export type Verdict =
@@ -101,7 +100,7 @@ export function viewSlot(
 function paced(verdict: Verdict, placed: readonly Placed[], now: Millis): Verdict {
   if (verdict.type !== 'place' && verdict.type !== 'outdated') return verdict
   const until = pacedUntil(placed, now)
-  return until === undefined ? verdict : waiting(verdict.slot, replacedTooOften, until)
+  return until === undefined ? verdict : waiting(verdict.slot, 'churn', until)
 }
 
 function isTrial(verdict: Verdict, live: readonly Placed[], job: Job): boolean {
@@ -178,7 +177,10 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   // The successor of a healthy canary is left alone, or that would be replaced without end.
   const servesNew = live.some(({ body }) => body.healthy && isCurrent(job, body))
   if (isUpToDate && !servesNew && leftBehind !== undefined) {
-    stop.push({ placed: chosen, reason: 'its slot has to leave a draining node first' })
+    stop.push({
+      placed: chosen,
+      reason: { code: 'node-draining', message: 'its slot has to leave a draining node first' },
+    })
     return waiting(slot, 'stopping')
   }
   if (!isUpToDate || hasToLeave(job, chosen.member, records) || isWantedElsewhere(chosen, records))
@@ -263,14 +265,18 @@ function losersOf(
     )
     .map((placed) => ({
       placed,
-      reason: endOfMove(placed.body, winner.body) ?? `replaced by ${winner.body.id}`,
+      reason: endOfMove(placed.body, winner.body) ?? {
+        code: 'duplicate',
+        allocation: winner.body.id,
+        message: `replaced by ${winner.body.id}`,
+      },
       winner: winner.body.id,
     }))
 }
 
 function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict {
   const { job, now, records } = input
-  if (records.volumes.areMoving(job.id, slot)) return waiting(slot, volumeIsMoving)
+  if (records.volumes.areMoving(job.id, slot)) return waiting(slot, 'volume-moving')
   const wanted = versionForEmpty(slot, placed, input)
   const failure = failureOf(wanted, placed)
   if (failure !== undefined && now < failure.retryAt)

@@ -8,14 +8,16 @@ import type { MemberId, Stamp } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
+import { readReason } from '../../records/cause.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Move } from '../../records/rebalance.ts'
 import type { Contest } from '../contention/contest.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
-import { policyWord } from '../fit/policy/rules.ts'
 import { nameOfNewest } from '../job/deployment.ts'
 import type { Job } from '../job/job.ts'
+import { nodeLost } from '../job/run-end.ts'
 import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
 import { isHashOf, withoutSettings } from '../job/spec-hash.ts'
 import { isStrict } from '../job/strict.ts'
@@ -26,7 +28,9 @@ import type { SlotSearch } from '../search/slot-search.ts'
 import type { IsolationWait } from '../state/isolation.ts'
 import type { Placed } from '../state/placed.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
-import { type JobPlan, type Wait, waitsForSlot0 } from './job-plan.ts'
+import type { JobPlan, Wait } from './job-plan.ts'
+import { declinedFor } from './unplaced.ts'
+import { describeWait } from './wait-reasons.ts'
 
 export interface WhyFacts {
   readonly job: Job
@@ -37,7 +41,7 @@ export interface WhyFacts {
   /** What the next run of a schedule waits for, if that follows other jobs. */
   readonly awaitedRuns: string | undefined
   /** Why the version is quarantined, if it is. */
-  readonly quarantine?: string | undefined
+  readonly quarantine?: Reason | undefined
   /** Why the job waits, if that is because this member reaches too few others. */
   readonly isolated?: IsolationWait | undefined
   readonly ring: PlacementRing
@@ -46,14 +50,14 @@ export interface WhyFacts {
   /** The same for the last proven version, and the slots that are to get it. Undefined if there are none. */
   readonly fallback?: FallbackFacts | undefined
   /** Returns why the slot may not take the room that there is, if that is kept for a slot of another job. */
-  readonly keptFrom?: (slot: number) => string | undefined
+  readonly keptFrom?: (slot: number) => Reason | undefined
   readonly config: Config
   /** The variables and secrets of the job that somebody has set after this time. */
   readonly settingsSince: (since: Stamp) => readonly Setting[]
   /** The member that the steward is asking for the slot. */
   readonly asked: (slot: number) => MemberId | undefined
   /** Why the member has declined the slot a moment ago. */
-  readonly declined: (slot: number, member: MemberId) => string | undefined
+  readonly declined: (slot: number, member: MemberId) => Reason | undefined
 }
 
 export interface FallbackFacts extends Pick<WhyFacts, 'slotSearch' | 'contest'> {
@@ -65,7 +69,17 @@ function versionFor(slot: number, facts: WhyFacts): Omit<FallbackFacts, 'slots'>
   return facts.fallback?.slots.has(slot) ? facts.fallback : facts
 }
 
-type SlotStatus = Pick<WhySlot, 'member' | 'state' | 'reason' | 'until'>
+interface SlotStatus extends Pick<WhySlot, 'member' | 'state' | 'until'> {
+  readonly reason?: Reason | undefined
+}
+
+function whySlot(
+  slot: number,
+  { reason, ...status }: SlotStatus,
+  candidates: WhyCandidate[],
+): WhySlot {
+  return { slot, ...status, ...(reason && { reason: reason.message, cause: reason }), candidates }
+}
 
 /** With `only` the others have no candidates, except where the note may have to tell of them. */
 export function explainJob(facts: WhyFacts, only?: number): WhyView {
@@ -77,33 +91,48 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
   const slots = statuses.map((status, slot) => {
     // No node takes a slot whose secret is not set, whatever else it has.
     const isClear =
-      status.reason !== undefined && [facts.plan.missing, contested].includes(status.reason)
-    if (isClear || !isExplained(slot)) return { slot, ...status, candidates: [] }
+      status.reason !== undefined &&
+      [facts.plan.missing, contested].some((each) => each?.message === status.reason?.message)
+    if (isClear || !isExplained(slot)) return whySlot(slot, status, [])
     const breadth = isPlaced(status) ? facts.config.candidates : facts.ring.members.length
     const candidates = explainSlot(slot, status, Math.min(breadth, budget), facts)
     budget -= candidates.length
-    return { slot, ...status, candidates }
+    return whySlot(slot, status, candidates)
   })
   const [first] = facts.plan.place
-  const note =
+  const cause =
     facts.quarantine ??
     facts.isolated?.reason ??
-    facts.awaitedRuns ??
-    (hasOnlyRuns(facts.job.spec) ? 'only its runs have instances' : undefined) ??
+    runsNote(facts) ??
     facts.plan.missing ??
     facts.plan.explain ??
     contested ??
     (first && facts.keptFrom?.(first.slot)) ??
     stuckBecause(facts, slots) ??
     policyNote(slots) ??
-    (first && versionFor(first.slot, facts).contest.hindrance(first.slot)) ??
+    (first && versionFor(first.slot, facts).contest.hindrance(first.slot))
+  const note =
+    cause?.message ??
     moveNote(facts) ??
     revertNote(facts.job) ??
     settingsNote(facts.job) ??
     unfinishedNote(facts) ??
     (facts.job.scaling && facts.job.count === 0 ? 'it sleeps until it is needed' : undefined)
   const isolated = facts.isolated && { isolatedUntil: facts.isolated.endsAt }
-  return { job: facts.job.id, steward: facts.steward, note, ...isolated, slots }
+  return {
+    job: facts.job.id,
+    steward: facts.steward,
+    note,
+    ...(cause && { cause }),
+    ...isolated,
+    slots,
+  }
+}
+
+function runsNote({ job, awaitedRuns }: WhyFacts): Reason | undefined {
+  if (awaitedRuns !== undefined) return { code: 'waiting-for-job', message: awaitedRuns }
+  if (!hasOnlyRuns(job.spec)) return undefined
+  return { code: 'runs-only', message: 'only its runs have instances' }
 }
 
 /** Tells of the first slot that waits for a quota, or for others to stop. */
@@ -124,12 +153,12 @@ function moveNote({ moves, slotSearch }: WhyFacts): string | undefined {
 }
 
 /** Room may come by itself, but a policy stays until a person changes it or the job. */
-function policyNote(slots: readonly WhySlot[]): string | undefined {
+function policyNote(slots: readonly WhySlot[]): Reason | undefined {
   const stuck = slots.filter(
     ({ state, candidates }) => state === 'waiting' && candidates.every(({ refusal }) => refusal),
   )
-  const refusals = stuck.flatMap(({ candidates }) => candidates.map(({ refusal }) => refusal))
-  return refusals.find((refusal) => refusal?.startsWith(`${policyWord} `))
+  const refusals = stuck.flatMap(({ candidates }) => candidates.map(({ cause }) => cause))
+  return refusals.find((refusal) => refusal?.code === 'policy-refused')
 }
 
 function revertNote(job: Job): string | undefined {
@@ -137,7 +166,7 @@ function revertNote(job: Job): string | undefined {
   if (deployment?.reverted === undefined) return undefined
   const isSameSpec = deployment.reverted.version === version
   const again = isSameSpec ? 'the earlier values are in use again' : `version ${version} runs again`
-  return `${nameOfNewest(job)} has failed: ${deployment.failure}; ${again}`
+  return `${nameOfNewest(job)} has failed: ${deployment.failure?.message}; ${again}`
 }
 
 /** Nobody has submitted the job again, so it would not be clear where the roll-out comes from. */
@@ -170,17 +199,25 @@ const changes = {
 } as const
 
 /** A healthy allocation is not stopped for a new version that has room nowhere. Returns what is missing. */
-function stuckBecause({ plan, job }: WhyFacts, slots: readonly WhySlot[]): string | undefined {
+function stuckBecause({ plan, job }: WhyFacts, slots: readonly WhySlot[]): Reason | undefined {
   for (const { slot, cause } of plan.replace) {
     const candidates = slots[slot]?.candidates ?? []
     if (candidates.length === 0 || candidates.some(({ refusal }) => refusal === undefined)) continue
     const what = changes[cause]
     const missing = [...new Set(candidates.map(({ refusal }) => refusal))].slice(0, 3).join('; ')
-    const mayHelp = cause === 'update' && /\b(gpu|devices?|cores)\b/.test(missing)
+    const mayHelp = cause === 'update' && candidates.some(lacksDevices)
     const cure = mayHelp && !stopsFirst(job) ? '; `update.order: stop-first` would help' : ''
-    return `the ${what} waits: slot ${slot} would fit on no node (${missing})${cure}`
+    const message = `the ${what} waits: slot ${slot} would fit on no node (${missing})${cure}`
+    return { code: 'no-node-fits', message }
   }
   return undefined
+}
+
+/** GPUs, dedicated cores and other devices are often too few for an old and a new instance at once. */
+function lacksDevices({ cause }: WhyCandidate): boolean {
+  if (cause?.code !== 'insufficient-resources') return false
+  const { shortages = [] } = cause
+  return shortages.some(({ resource }) => !['cpu', 'memory', 'disk'].includes(resource))
 }
 
 /** A system job has one slot on each node that is meant to run it. Each node is the only candidate for its slot. */
@@ -190,31 +227,37 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
   const slots = facts.ring.members.map((member): WhySlot => {
     const held = holders.get(member)
     if (held !== undefined)
-      return { slot: 0, member, state: 'placed', reason: whyNotHealthy(held.body), candidates: [] }
+      return whySlot(0, { member, state: 'placed', reason: whyNotHealthy(held.body) }, [])
     const reason = failureOf(facts.allocations.filter((placed) => placed.member === member))
     const state = reason === undefined ? 'waiting' : 'backing-off'
     const candidates = [explainCandidate(member, { slot: 0 }, facts)]
-    return { slot: 0, member: undefined, state, reason, candidates }
+    return whySlot(0, { member: undefined, state, reason }, candidates)
   })
+  const cause = facts.quarantine ?? systemNote(facts) ?? policyNote(slots)
   return {
     job: facts.job.id,
     steward: undefined,
-    note: facts.quarantine ?? systemNote(facts) ?? policyNote(slots),
+    note: cause?.message,
+    ...(cause && { cause }),
     slots,
   }
 }
 
-function systemNote(facts: WhyFacts): string | undefined {
+function systemNote(facts: WhyFacts): Reason | undefined {
   const { job, allocations, slotSearch, plan } = facts
   if (plan.missing !== undefined) return plan.missing
   const awaited = waitsFor(job, allocations)
   const values = newValuesFor(facts)
-  if (awaited === undefined) return values && broughtBySettings(values)
+  if (awaited === undefined)
+    return values === undefined
+      ? undefined
+      : { code: 'rollout-waiting', message: broughtBySettings(values) }
   const { member, body } = awaited
   const node = slotSearch.candidate(member).node?.name ?? member
-  const trouble = whyNotHealthy(body) ?? 'it has not been healthy for long enough'
+  const trouble = whyNotHealthy(body)?.message ?? 'it has not been healthy for long enough'
   const what = values === undefined ? '' : ` of ${values}`
-  return `the roll-out${what} waits: ${node} has version ${body.version}: ${trouble}`
+  const message = `the roll-out${what} waits: ${node} has version ${body.version}: ${trouble}`
+  return { code: 'rollout-waiting', message }
 }
 
 /** The settings that have changed since the instances began that have to be replaced only for that reason. */
@@ -231,13 +274,19 @@ function newValuesFor({ job, allocations, settingsSince }: WhyFacts): string | u
 }
 
 /** Why a live allocation is not healthy, or was not a moment ago. */
-function whyNotHealthy(body: Placed['body']): string | undefined {
-  const trouble = body.reason ?? troubleOf(body)
-  return trouble ?? (body.healthy ? undefined : (stageOf(body) ?? 'not healthy'))
+function whyNotHealthy(body: Placed['body']): Reason | undefined {
+  if (body.reason !== null) return readReason('stop', body)
+  const message = troubleOf(body) ?? (body.healthy ? undefined : (stageOf(body) ?? 'not healthy'))
+  return message === undefined ? undefined : { code: 'not-healthy', message }
+}
+
+function whyUnfinished(body: Placed['body']): Reason | undefined {
+  const message = unfinishedTasks(body)
+  return message === undefined ? undefined : { code: 'tasks-running', message }
 }
 
 function whyPending({ body }: Placed): Pick<SlotStatus, 'reason'> {
-  return body.state === 'pending' && body.reason !== null ? { reason: body.reason } : {}
+  return body.state === 'pending' ? { reason: readReason('stop', body) } : {}
 }
 
 function slotStatuses(facts: WhyFacts): SlotStatus[] {
@@ -255,21 +304,21 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
     set(body.slot, {
       member,
       state: 'placed',
-      reason: whyNotHealthy(body) ?? unfinishedTasks(body),
+      reason: whyNotHealthy(body) ?? whyUnfinished(body),
     })
   for (const { slot, old } of plan.replace)
     set(slot, { member: old.member, state: 'placed', ...whyPending(old) })
   for (const slot of plan.complete) set(slot, { member: undefined, state: 'complete' })
   for (const { member, body } of plan.failed)
-    set(body.slot, { member, state: 'failed', reason: body.reason ?? 'its node was lost' })
+    set(body.slot, { member, state: 'failed', reason: readReason('stop', body) ?? nodeLost })
   for (const wait of plan.wait) {
     const { slot, until } = wait
     const status = slotStatus(wait, holders.get(slot)?.member, asked)
     const ofSlot = allocations.filter(({ body }) => body.slot === slot)
     const host = status.member && (slotSearch.candidate(status.member).node?.name ?? status.member)
-    const reason =
+    const reason: Reason | undefined =
       wait.reason === 'away' && isStrict(job.spec)
-        ? `${host} may still run it`
+        ? { code: 'node-away', message: `${host} may still run it` }
         : reasonOf(wait, ofSlot, job)
     set(slot, {
       ...status,
@@ -298,25 +347,39 @@ function slotStatus(
 ): SlotStatus {
   if (reason === 'asked') return { member: asked(slot) ?? holder, state: 'placing' }
   if (reason === 'backing-off') return { member: holder, state: 'backing-off' }
-  if (reason === 'queued' || reason === waitsForSlot0) return { member: holder, state: 'queued' }
+  if (reason === 'queued' || reason === 'slot-0') return { member: holder, state: 'queued' }
   if (reason === 'over') return { member: holder, state: 'failed' }
   return { member: holder, state: holder === undefined ? 'waiting' : 'placed' }
 }
 
-function reasonOf({ reason }: Wait, ofSlot: readonly Placed[], job: Job): string | undefined {
-  if (reason === 'queued') return `${job.spec.batch?.parallelism} run at the same time`
-  if (reason === 'over') return failureOf(ofSlot) ?? 'it was not begun'
-  if (reason === 'draining' && job.spec.restart.attempts > 0)
-    return 'it has to leave its node, but stays until it ends or the deadline of the drain is over'
-  if (reason === 'draining')
-    return 'it has to leave its node, but it may not be repeated, so it stays until it ends'
-  return reason === 'backing-off' ? failureOf(ofSlot) : reason
+function reasonOf(wait: Wait, ofSlot: readonly Placed[], job: Job): Reason | undefined {
+  const { reason } = wait
+  const described = describeWait(wait)
+  switch (reason) {
+    case 'queued':
+      return { ...described, message: `${job.spec.batch?.parallelism} run at the same time` }
+    case 'over':
+      return failureOf(ofSlot) ?? { ...described, message: 'it was not begun' }
+    case 'backing-off':
+      return failureOf(ofSlot)
+    case 'draining': {
+      const message =
+        'it has to leave its node, but stays until it ends or the deadline of the drain is over'
+      return job.spec.restart.attempts > 0 ? { ...described, message } : described
+    }
+    case 'suspect':
+    case 'away':
+    case 'stopping':
+      return { ...described, message: reason }
+    default:
+      return described
+  }
 }
 
 /** How the latest allocation has failed. */
-function failureOf(allocations: readonly Placed[]): string | undefined {
+function failureOf(allocations: readonly Placed[]): Reason | undefined {
   const latest = allocations.at(-1)?.body
-  return latest?.state === 'failed' ? (latest.reason ?? undefined) : undefined
+  return latest?.state === 'failed' ? readReason('stop', latest) : undefined
 }
 
 function isPlaced({ state }: SlotStatus): boolean {
@@ -347,9 +410,7 @@ function explainSlot(
     const declined = facts.declined(slot, member)
     explained.set(
       member,
-      declined === undefined
-        ? candidate
-        : { member, score: undefined, refusal: `declined: ${declined}` },
+      declined === undefined ? candidate : refusing(member, declinedFor(declined)),
     )
   }
   if (own !== undefined) slotSearch.occupancy.add(own)
@@ -371,13 +432,18 @@ function explainCandidate(
   const isOwn = held?.member === member
   const candidate = isOwn ? { ...seen, free: add(seen.free, held.body.resources) } : seen
   const refusal = slotSearch.refusal(candidate, slot)
-  const words =
+  const cause =
     refusal === undefined
       ? slotSearch.portProblem(member, slot, ({ body }) => body.id === held?.body.id)
       : describeRefusal(refusal, candidate, slotSearch.requirements.need)
-  const score = words === undefined ? slotSearch.score(candidate, slot) : undefined
-  const trouble = words === undefined ? seen.node?.troubles?.[0] : undefined
-  return { member, score, refusal: words, ...(trouble !== undefined && { trouble }) }
+  if (cause !== undefined) return refusing(member, cause)
+  const score = slotSearch.score(candidate, slot)
+  const trouble = seen.node?.troubles?.[0]
+  return { member, score, refusal: undefined, ...(trouble !== undefined && { trouble }) }
+}
+
+function refusing(member: MemberId, cause: Reason): WhyCandidate {
+  return { member, score: undefined, refusal: cause.message, cause }
 }
 
 function isLiveOne({ body }: Placed): boolean {

@@ -7,6 +7,7 @@ import {
   conditionsMax,
 } from '../../records/condition.ts'
 import type { JobSpec } from '../../records/job/job.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { settled, type TaskRun } from './task-state.ts'
 
 export interface Examined {
@@ -24,22 +25,22 @@ export function examined(run: TaskRun, conditions: readonly Condition[]): TaskRu
 }
 
 /** Why the task has to start again at the new address of its node. A batch would lose its work, so it goes on. */
-export function movedAddress({ status }: TaskRun, job: JobSpec | undefined): string | undefined {
-  return job?.type === 'batch' ? undefined : conditionOf(status, 'address-gone')?.message
+export function movedAddress({ status }: TaskRun, job: JobSpec | undefined): Reason | undefined {
+  const condition = job?.type === 'batch' ? undefined : conditionOf(status, 'address-gone')
+  return condition && { code: 'address-changed', message: condition.message }
 }
 
 /** Whether the task is being restarted for that reason. */
-export function hasMoved({ status, restartCause }: TaskRun): boolean {
-  return restartCause === conditionOf(status, 'address-gone')?.message
+export function hasMoved({ restartCause }: TaskRun): boolean {
+  return restartCause?.code === 'address-changed'
 }
 
 /** That is no fault of the task, so it costs no restart attempt and has no back-off. */
 export function restartedForAddress(run: TaskRun, now: Millis): TaskRun {
-  const over = settled(
-    run,
-    run.status.exitCode,
-    'restarted, because the address of its node has changed',
-  )
+  const over = settled(run, run.status.exitCode, {
+    code: 'address-changed',
+    message: 'restarted, because the address of its node has changed',
+  })
   const status = {
     ...over.status,
     state: 'backing-off' as const,

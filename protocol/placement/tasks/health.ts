@@ -10,6 +10,7 @@ import type { Millis } from '../../base/id.ts'
 import type { Event } from '../../contract/event.ts'
 import type { CheckSpec } from '../../records/job/check.ts'
 import { durationMs } from '../../records/job/duration.ts'
+import type { Reason } from '../../records/reasons.ts'
 
 export interface CheckState {
   /** null until the first report. */
@@ -80,7 +81,7 @@ export function isStartupOver(specs: readonly CheckSpec[], states: readonly Chec
 export function describeFailing(
   specs: readonly CheckSpec[],
   states: readonly CheckState[],
-): string | undefined {
+): Reason | undefined {
   const failing = states.findIndex(
     ({ passing, answer }, i) => passing !== true && answer !== null && !isForService(specs[i]),
   )
@@ -93,10 +94,12 @@ export function describeCheck(
   index: number,
   does: 'fails' | 'failed',
   { answer }: CheckState,
-): string {
+): Reason {
   const nameOf = (spec: CheckSpec) => `${spec.type} check${spec.for ? ` for ${spec.for}` : ''}`
   const names = specs.map(nameOf)
   const name = names[index] ?? 'check'
   const isAlone = names.indexOf(name) === names.lastIndexOf(name)
-  return `its ${name}${isAlone ? '' : ` (checks[${index}])`} ${does}${answer ? `: ${answer}` : ''}`
+  const message = `its ${name}${isAlone ? '' : ` (checks[${index}])`} ${does}${answer ? `: ${answer}` : ''}`
+  const check = specs[index]?.type
+  return { code: 'check-failed', ...(check && { check }), message }
 }

@@ -2,6 +2,7 @@
 import type { EffectId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason } from '../../records/reasons.ts'
 import type { Lease } from '../strict/leases.ts'
 import type { OwnVolumes } from '../volumes/own-volumes.ts'
 
@@ -15,7 +16,7 @@ export interface Step {
 /** A step of an allocation that may start tasks. */
 export interface RunStep extends Step {
   /** Returns why the task cannot start anywhere now, if it names a secret that is not set. */
-  missingDocument(task: TaskSpec): string | undefined
+  missingDocument(task: TaskSpec): Reason | undefined
   readonly volumes: Pick<OwnVolumes, 'forTasks'>
   /** That of a strict slot. */
   readonly lease?: Lease | undefined

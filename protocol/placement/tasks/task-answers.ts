@@ -4,6 +4,8 @@
  */
 import type { Millis } from '../../base/id.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
+import { withReason } from '../../records/cause.ts'
+import { plainReason, type Reason, type ReasonCode, startCodes } from '../../records/reasons.ts'
 import { hasMoved, restartedForAddress } from './conditions.ts'
 import type { EndRule } from './end-rule.ts'
 import { type PlannedEnd, stoppedFor } from './planned-end.ts'
@@ -51,9 +53,9 @@ export function onStarted(
 ): TaskRun {
   const begun = started(run, found, now)
   // Without a restart, a reason is about a start that was put off.
-  const reason = run.status.restarts === 0 ? null : run.status.reason
+  const status = run.status.restarts === 0 ? withReason(begun.status, null) : begun.status
   const image = found.image !== undefined && { image: found.image }
-  const running = { ...begun, status: { ...begun.status, reason, ...image } }
+  const running = { ...begun, status: { ...status, ...image } }
   return run.earlyExit === null ? running : onEnded(running, run.earlyExit, facts, now)
 }
 
@@ -83,12 +85,20 @@ export function onStartFailed(
   facts: EndFacts,
   now: Millis,
 ): TaskRun {
-  if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, detail)
+  const reason = startFailure(code, detail)
+  if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, reason)
   if (isPutOff(code)) return startPutOff(run, now + notDurableRetryMs)
-  if (!definite) return startUnknown(run, detail, now)
+  if (!definite) return startUnknown(run, reason, now)
   const failed = { ...run, starting: null, wasStopAsked: false }
   const rule = { ...facts, restart: facts.restartUnstarted }
-  return onEnded(failed, { exitCode: null, reason: run.restartCause ?? detail }, rule, now)
+  return onEnded(failed, { exitCode: null, reason: run.restartCause ?? reason }, rule, now)
+}
+
+/** A runtime has more error codes than the catalogue. The rare ones become a fact of `start-failed`. */
+function startFailure(code: string, message: string): Reason {
+  if (Object.hasOwn(startCodes, code)) return plainReason(code as ReasonCode, message)
+  if (code === 'policy-refused' || code === 'runtime-missing') return { code, message }
+  return { code: 'start-failed', error: code, message }
 }
 
 /** While the allocation is stopping, the end of a task is no failure, and the task is not started again. */

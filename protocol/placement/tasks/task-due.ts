@@ -6,6 +6,7 @@ import type { Millis } from '../../base/id.ts'
 import { hasDoneItsWork } from '../../records/allocation.ts'
 import { disablingCondition } from '../../records/condition.ts'
 import { durationMs } from '../../records/job/duration.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { describeCheck, isReady, isStandby, restartDueAt } from './health.ts'
 import type { TaskRun } from './task-state.ts'
 
@@ -27,7 +28,7 @@ export function standsBy(run: TaskRun): boolean {
   return isRunning(run) && isStandby(run.spec?.checks ?? [], run.checks)
 }
 
-export function failedCheck(run: TaskRun, now: Millis): string | null {
+export function failedCheck(run: TaskRun, now: Millis): Reason | null {
   const failing = run.checks.findIndex((_, check) => (checkDueAt(run, check) ?? now + 1) <= now)
   if (failing < 0) return null
   return describeCheck(run.spec?.checks ?? [], failing, 'failed', run.checks[failing]!)

@@ -8,6 +8,7 @@ import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import type { AllocationBody, TaskStatus } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { mayRepeat, triesOf } from '../job/batch.ts'
 import { stopRetryAfterMs } from '../job/restart.ts'
 import { type Examined, examined, movedAddress } from './conditions.ts'
@@ -46,7 +47,10 @@ import {
 } from './task-state.ts'
 import { triesBegun, triesOfStart } from './tries.ts'
 
-const unknownVersion = 'its version of the job is no longer known here'
+const unknownVersion: Reason = {
+  code: 'version-unknown',
+  message: 'its version of the job is no longer known here',
+}
 
 /** What the tasks have to know of the allocation that they are part of. */
 export interface Owner {
@@ -67,7 +71,7 @@ export class TaskGroup {
   readonly #owner: Owner
   #runs: readonly TaskRun[]
   /** Why a task waits. The allocation is looked at again when the secret is set. */
-  #missing: string | null = null
+  #missing: Reason | null = null
   #isKillAsked = false
 
   constructor(owner: Owner) {
@@ -119,14 +123,15 @@ export class TaskGroup {
   }
 
   /** Why the allocation cannot go on, or null if it can. */
-  get failure(): string | null {
+  get failure(): Reason | null {
     const givenUp = this.#runs.find((run) => run.hasGivenUp)
     if (givenUp === undefined) return null
-    return `${givenUp.status.name}: ${givenUp.status.reason ?? 'gave up'}`
+    const { name, reason } = givenUp.status
+    return { code: 'task-failed', task: name, message: `${name}: ${reason ?? 'gave up'}` }
   }
 
   /** Why a task waits, or null if none does. */
-  get missing(): string | null {
+  get missing(): Reason | null {
     return this.#missing
   }
 
@@ -173,7 +178,7 @@ export class TaskGroup {
     )
   }
 
-  onExited(task: string, exitCode: number | null, reason: string, now: Millis): void {
+  onExited(task: string, exitCode: number | null, reason: Reason, now: Millis): void {
     this.#update(
       (run) => run.status.name === task,
       (run) => onExited(run, { exitCode, reason }, this.#endFacts(run), now),
@@ -302,11 +307,11 @@ export class TaskGroup {
     // There is nothing to clean up.
     if (this.#runs.every(({ status }) => status.startedAt === null)) return settled(run, null, null)
     const missing = run.spec && step.missingDocument(run.spec)
-    if (missing !== undefined) return settled(run, null, `did not run: ${missing}`)
+    if (missing !== undefined) return skipped(run, `did not run: ${missing.message}`)
     const { lease } = step
     if (lease === undefined || lease.type === 'held') return this.#start(run, step)
     if (lease.type === 'waiting' && !lease.hasRival) return run
-    return settled(run, null, 'did not run, because its slot may run elsewhere')
+    return skipped(run, 'did not run, because its slot may run elsewhere')
   }
 
   #endFacts(run: TaskRun): EndFacts {
@@ -322,7 +327,11 @@ export class TaskGroup {
   }
 }
 
-function tookTooLong({ spec, status }: TaskRun): string {
+function skipped(run: TaskRun, message: string): TaskRun {
+  return settled(run, null, { code: 'last-task-skipped', message })
+}
+
+function tookTooLong({ spec, status }: TaskRun): Reason {
   const what = status.state === 'running' ? 'was killed after' : 'could not start within'
-  return `${what} its stopGrace of ${spec?.stopGrace}`
+  return { code: 'last-task-timeout', message: `${what} its stopGrace of ${spec?.stopGrace}` }
 }

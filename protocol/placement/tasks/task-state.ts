@@ -17,8 +17,10 @@ import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import type { ObservedTask } from '../../contract/event.ts'
 import type { TaskStatus } from '../../records/allocation.ts'
+import { reasonFields, shortened, withReason } from '../../records/cause.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason } from '../../records/reasons.ts'
 import { countFailure, restartDelayMs } from '../job/restart.ts'
 import type { EndRule } from './end-rule.ts'
 import {
@@ -54,7 +56,7 @@ export interface TaskRun {
   readonly turnAt: Millis | null
   readonly stopFailures: number
   /** Why the task has to be stopped and started again, which counts as a failure. */
-  readonly restartCause: string | null
+  readonly restartCause: Reason | null
   readonly hasGivenUp: boolean
   readonly failedAt: readonly Millis[]
   readonly checks: readonly CheckState[]
@@ -65,7 +67,7 @@ export interface TaskRun {
 
 export interface Ended {
   readonly exitCode: number | null
-  readonly reason: string
+  readonly reason: Reason
 }
 
 const freshStatus = {
@@ -145,22 +147,25 @@ export function checkReported(run: TaskRun, check: number, report: CheckReport):
 }
 
 /** The status stays the same object where nothing differs, so that nothing is written. */
-function withFailingCheck(status: TaskStatus, text: string | undefined): TaskStatus {
-  if (status.failingCheck === text) return status
-  const { failingCheck: _, ...others } = status
-  return text === undefined ? others : { ...others, failingCheck: shortReason(text) }
+function withFailingCheck(status: TaskStatus, reason: Reason | undefined): TaskStatus {
+  if (status.failingCheck === reason?.message) return status
+  const { failingCheck: _, failingCheckCause: __, ...others } = status
+  if (reason === undefined) return others
+  const { reason: failingCheck, cause: failingCheckCause } = reasonFields(shortReason(reason))
+  return { ...others, failingCheck, failingCheckCause }
 }
 
 /** The start did not happen, through no fault of the task. It is tried again a little later. */
-export function startPutOff(run: TaskRun, retryAt: Millis, because?: string): TaskRun {
+export function startPutOff(run: TaskRun, retryAt: Millis, because?: Reason): TaskRun {
   const state = run.status.startedAt === null ? ('pending' as const) : ('backing-off' as const)
-  const reason = because === undefined ? run.status.reason : shortReason(because)
-  const status = { ...run.status, state, reason }
+  const explained =
+    because === undefined ? run.status : withReason(run.status, shortReason(because))
+  const status = { ...explained, state }
   return { ...run, status, starting: null, wasStopAsked: false, mayRun: false, retryAt }
 }
 
 /** The task may run or not. It has to be stopped before it can be started again. */
-export function startUnknown(run: TaskRun, cause: string, now: Millis): TaskRun {
+export function startUnknown(run: TaskRun, cause: Reason, now: Millis): TaskRun {
   const asked = { starting: null, wasStopAsked: false, restartCause: cause }
   return { ...mayHaveRun(run, now), ...asked }
 }
@@ -206,19 +211,18 @@ export function ended(run: TaskRun, end: Ended, rule: EndRule, now: Millis): Tas
 }
 
 /** The task has ended and is not started again. */
-export function settled(run: TaskRun, exitCode: number | null, reason: string | null): TaskRun {
+export function settled(run: TaskRun, exitCode: number | null, reason: Reason | null): TaskRun {
   return over(run, exitCode, reason)
 }
 
-function over(run: TaskRun, exitCode: number | null, reason: string | null): TaskRun {
+function over(run: TaskRun, exitCode: number | null, reason: Reason | null): TaskRun {
   const { conditions: _, ...rest } = withFailingCheck(run.status, undefined)
   const status = {
-    ...rest,
+    ...withReason(rest, reason && shortReason(reason)),
     state: 'exited' as const,
     pid: null,
     containerId: null,
     exitCode,
-    reason: reason && shortReason(reason),
   }
   const over = { mayRun: false, isUnobserved: false, restartCause: null, earlyExit: null }
   return { ...run, status, ...over, retryAt: null }
@@ -230,8 +234,8 @@ export function repeated(run: TaskRun): TaskRun {
 }
 
 /** The last words of a program can be long, and every member keeps a copy of the record. */
-function shortReason(reason: string): string {
-  return reason.slice(0, limits.reasonLength)
+function shortReason(reason: Reason): Reason {
+  return shortened(reason, limits.reasonLength)
 }
 
 /** The state of a task when a new agent takes over, given what the runtime has found of it. */
@@ -279,10 +283,10 @@ function isKnown({ state, pid, containerId }: TaskStatus, found: ObservedTask): 
 }
 
 function endOf(found: ObservedTask | undefined): Ended {
-  if (found === undefined) return { exitCode: null, reason: 'not running when the agent came back' }
-  const { exitCode } = found
-  return {
-    exitCode,
-    reason: `exited with ${exitCode ?? 'an unknown code'} while the agent was away`,
-  }
+  const exitCode = found?.exitCode ?? null
+  const message =
+    found === undefined
+      ? 'not running when the agent came back'
+      : `exited with ${exitCode ?? 'an unknown code'} while the agent was away`
+  return { exitCode, reason: { code: 'ended-unobserved', message } }
 }

@@ -10,7 +10,7 @@ import type { Event } from '../../contract/event.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { isCurrent, type Job } from '../job/job.ts'
-import { reasonOf } from '../job/stop-reasons.ts'
+import { stopCodeOf } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { StopRequest } from '../state/message.ts'
@@ -73,14 +73,15 @@ export class Departures {
 
   /** Where the next instance of the slot begins. Undefined if the allocation does not have to make way for one. */
   #nextNode(
-    { reason }: StopRequest,
+    request: StopRequest,
     job: Job,
     body: AllocationBody,
     now: Millis,
   ): MemberId | undefined {
     const { context, destinationOf } = this.#init
-    if (reason === reasonOf('update')) return isCurrent(job, body) ? undefined : context.self
-    const leaves = reason === reasonOf('move') || reason === reasonOf('drain')
+    const code = stopCodeOf(request)
+    if (code === 'updated') return isCurrent(job, body) ? undefined : context.self
+    const leaves = code === 'volumes-moved' || code === 'drained'
     return leaves ? destinationOf(job, body.slot, now) : undefined
   }
 }

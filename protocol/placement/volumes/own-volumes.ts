@@ -26,6 +26,7 @@ import {
   type VolumeSpec,
 } from '../../records/job/volume.ts'
 import { kinds } from '../../records/kinds.ts'
+import type { Reason } from '../../records/reasons.ts'
 import {
   excessOf,
   generationOf,
@@ -110,21 +111,30 @@ export class OwnVolumes {
   }
 
   /** Returns why an allocation of the slot cannot use its volumes here now, or undefined if it can. */
-  refusal(spec: JobSpec, slot: Slot, now: Millis): string | undefined {
+  refusal(spec: JobSpec, slot: Slot, now: Millis): Reason | undefined {
     if (!hasKeptVolumes(spec)) return undefined
     for (const [, body] of this.#heldFor(spec, slot)) {
       const { allocation, name, move } = body
-      if (allocation !== null) return `volume: ${allocation} still uses ${name}`
-      if (move !== undefined) return `volume: ${name} is being copied to another node`
+      if (allocation !== null)
+        return { code: 'volume-in-use', message: `volume: ${allocation} still uses ${name}` }
+      if (move !== undefined)
+        return { code: 'volume-moving', message: `volume: ${name} is being copied to another node` }
       const size = spec.volumes?.find((each) => each.name === name)?.size ?? body.size
       const excess = excessOf(body, size)
       if (excess !== undefined) return excess
     }
     // The steward may not know yet that the data is on its way to this node.
     if (hasVolumesOf('slot', spec) && this.#known.areMoving(slot.job, slot.slot))
-      return 'volume: that of the slot is being copied from one node to another'
+      return {
+        code: 'volume-moving',
+        message: 'volume: that of the slot is being copied from one node to another',
+      }
     const awaited = this.#awaitedSuccessor(spec, slot, now)
-    if (awaited !== undefined) return `volume: the record of ${awaited} has not arrived yet`
+    if (awaited !== undefined)
+      return {
+        code: 'volume-unknown',
+        message: `volume: the record of ${awaited} has not arrived yet`,
+      }
     // A system job has the same slot on each node.
     const isAnywhere = spec.type === 'system' || !hasVolumesOf('slot', spec)
     const holder = isAnywhere ? undefined : this.#known.holderOf(slot.job, slot.slot, spec)
@@ -149,7 +159,7 @@ export class OwnVolumes {
   }
 
   /** Some volumes of the slot are here. Another one must not begin anew while another node has its data. */
-  #refusalToSplit(spec: JobSpec, slot: Slot): string | undefined {
+  #refusalToSplit(spec: JobSpec, slot: Slot): Reason | undefined {
     const here = [...this.#heldFor(spec, slot)].map(([, body]) => body.name)
     for (const { name, keep = 'slot' } of keptVolumes(spec)) {
       if (keep !== 'slot' || here.includes(name)) continue
@@ -157,18 +167,22 @@ export class OwnVolumes {
       if (last === undefined || this.#known.isRecovered(last.member, last.id)) continue
       const isLost = !isPresent(this.#context.stateOf(last.member))
       if (!isLost || !this.#known.canLeave(spec, slot.slot))
-        return `volume: ${last.id} is on another node than the other volumes of the slot`
+        return {
+          code: 'volume-elsewhere',
+          message: `volume: ${last.id} is on another node than the other volumes of the slot`,
+        }
     }
     return undefined
   }
 
   /** Returns why the allocation has to stop, if one of its volumes was given up. Whatever it writes would be lost. */
-  stopReason({ volumes }: AllocationBody): string | undefined {
+  stopReason({ volumes }: AllocationBody): Reason | undefined {
     if (volumes === undefined) return undefined
     const id = Object.values(volumes).find((each) =>
       this.#known.isGivenUp(this.#context.self, each),
     )
-    return id && `its volume ${id} was given up`
+    if (id === undefined) return undefined
+    return { code: 'volume-abandoned', message: `its volume ${id} was given up` }
   }
 
   /**
@@ -284,7 +298,7 @@ export class OwnVolumes {
    * Others hear of it when it is more than the size for the first time, or has changed by more than 2 %. Returns why
    * the volume may not be used now, if it takes room that this node does not have.
    */
-  noteSize({ volume: id, used, isDiskShort }: VolumeMeasured): string | undefined {
+  noteSize({ volume: id, used, isDiskShort }: VolumeMeasured): Reason | undefined {
     const body = this.#volumes.get(id)
     if (body === undefined) return undefined
     const { size, used: told = 0, isTooFull: wasTooFull = false, ...rest } = body

@@ -208,7 +208,7 @@ export class Agents {
 
   exit(member: MemberId, allocation: string, exitCode: number, task = 'main'): void {
     this.#agent(member).tasks.delete(`${allocation}/${task}`)
-    const reason = `exited with ${exitCode}`
+    const reason = { code: 'exited', message: `exited with ${exitCode}` } as const
     this.tell(member, { type: 'task-exited', allocation, task, exitCode, reason })
   }
 
@@ -281,6 +281,7 @@ export class Agents {
         host: this.#isOneMachine ? '10.0.0.1' : member,
         ...{ version: 'test', awayUntil: null, canRebalance: true, hasQuotas: true },
         hasFrameworks: true,
+        hasReasonCodes: true,
         ...(this.joining.has(member) && { joins: true }),
         ...this.#nodeOf?.(member),
       },

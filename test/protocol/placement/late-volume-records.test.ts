@@ -111,9 +111,9 @@ late(
     agents.advance(30 * second)
     const leftBehind = recordOf(agents, old)
     const [key, successor] = recordOf(agents, inUse(agents))
-    const refusal = (afterMs: number, ...others: Entry[]): string | undefined =>
+    const refusal = (afterMs: number, ...others: Entry[]) =>
       hostWith(leftBehind, ...others).refusal(specOf(agents), slot, agents.now + afterMs)
-    assert.ok(refusal(0)?.includes(inUse(agents).id), 'it has no record of the successor')
+    assert.ok(refusal(0)?.message.includes(inUse(agents).id), 'it has no record of the successor')
     assert.is(refusal(0, [key, successor]), volumeIsElsewhere)
     assert.is(refusal(0, [key, { ...successor, body: null }]), undefined, 'that was deleted')
     assert.is(refusal(defaultConfig.tombstoneTtlMs), undefined, 'its tombstone may have expired')

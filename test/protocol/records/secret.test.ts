@@ -69,7 +69,7 @@ secret('is only named in a snapshot, and its former values are not kept', () => 
       { read: () => ({ ...named, body: named.body as Value }) },
     )
   assert.equal([missingWith('one'), missingWith('two')], [undefined, undefined])
-  assert.is(missingWith('three'), 'the earlier value of secret shop/db is not known here')
+  assert.is(missingWith('three')?.message, 'the earlier value of secret shop/db is not known here')
 })
 
 secret.run()

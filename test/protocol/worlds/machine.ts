@@ -217,7 +217,7 @@ export class Machine {
   }
 
   exited(allocation: string, exitCode: number | null, name = 'server'): string[] {
-    const reason = `exited with ${exitCode}`
+    const reason = { code: 'exited', message: `exited with ${exitCode}` } as const
     return this.event({ type: 'task-exited', allocation, task: name, exitCode, reason })
   }
 

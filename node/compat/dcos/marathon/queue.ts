@@ -4,6 +4,7 @@
  */
 import type { WhyCandidate, WhySlot } from '../../../../protocol/contract/view.ts'
 import { isBackingOff } from '../../../../protocol/records/allocation.ts'
+import type { Reason } from '../../../../protocol/records/reasons.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, type Routes, timeText, withStatus } from '../http/call.ts'
 import type { App } from '../schema/app.ts'
@@ -22,18 +23,28 @@ export const queueRoutes: Routes = [
 ]
 
 /** Marathon checks them in this order. What is none of the others counts as a constraint. */
-const reasons = {
-  UnfulfilledRole: /^label\.role like/,
-  UnfulfilledConstraint: undefined,
-  InsufficientCpus: /(^|, )cpu: needs/,
-  InsufficientMemory: /(^|, )memory: needs/,
-  InsufficientDisk: /(^|, )disk: needs/,
-  InsufficientGpus: /(^|, )gpu: needs/,
-  InsufficientPorts: /^ports?\b/,
+const reasons: { readonly [name: string]: (refusal: Reason) => boolean } = {
+  UnfulfilledRole: isRoleConstraint,
+  UnfulfilledConstraint: () => false,
+  InsufficientCpus: (refusal) => lacks('cpu', refusal),
+  InsufficientMemory: (refusal) => lacks('memory', refusal),
+  InsufficientDisk: (refusal) => lacks('disk', refusal),
+  InsufficientGpus: (refusal) => lacks('gpu', refusal),
+  InsufficientPorts: ({ code }) => code === 'port-taken',
 }
 
-function reasonsOf({ refusal = '' }: WhyCandidate): string[] {
-  const found = Object.entries(reasons).filter(([, pattern]) => pattern?.test(refusal))
+function isRoleConstraint(refusal: Reason): boolean {
+  if (refusal.code !== 'constraint-unmet') return false
+  return refusal.attribute === 'label.role' && refusal.operator === 'like'
+}
+
+function lacks(resource: string, refusal: Reason): boolean {
+  if (refusal.code !== 'insufficient-resources') return false
+  return refusal.shortages?.some((each) => each.resource === resource) ?? false
+}
+
+function reasonsOf({ cause }: WhyCandidate): string[] {
+  const found = Object.entries(reasons).filter(([, applies]) => cause && applies(cause))
   return found.length > 0 ? found.map(([name]) => name) : ['UnfulfilledConstraint']
 }
 

@@ -1,4 +1,5 @@
 /** Jobs and CronJobs: batches, and batches with a schedule. */
+import { readReason } from '../../../../protocol/records/cause.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import {
   condition,
@@ -121,13 +122,15 @@ function jobStatus(workload: Workload, state: State): Fields {
       conditions: ended(['SuccessCriteriaMet', 'Complete'], {}),
     }
   if (!['failed', 'cancelled', 'skipped'].includes(outcome)) return status
-  const message =
-    run?.reason ?? job.reason ?? all.findLast(({ body }) => body.reason)?.body.reason ?? ''
-  const reason = /deadline/.test(message)
-    ? 'DeadlineExceeded'
-    : outcome === 'failed'
-      ? 'BackoffLimitExceeded'
-      : 'Cancelled'
+  const last = all.findLast(({ body }) => body.reason)
+  const cause = run?.cause ?? job.cause ?? (last && readReason('stop', last.body))
+  const message = cause?.message ?? ''
+  const reason =
+    cause?.code === 'deadline-exceeded'
+      ? 'DeadlineExceeded'
+      : outcome === 'failed'
+        ? 'BackoffLimitExceeded'
+        : 'Cancelled'
   return { ...status, conditions: ended(['FailureTarget', 'Failed'], { reason, message }) }
 }
 

@@ -1,11 +1,14 @@
 /** The status of a pod, from the record of its allocation. */
 import { millisOf } from '../../../../protocol/base/id.ts'
 import type { AllocationView } from '../../../../protocol/contract/view.ts'
+import { secretNotSet, variableNotSet } from '../../../../protocol/placement/job/documents.ts'
 import {
   hasDoneItsWork,
   isEnded,
   type TaskStatus,
 } from '../../../../protocol/records/allocation.ts'
+import { readReason } from '../../../../protocol/records/cause.ts'
+import type { Reason, ReasonCode, ReasonWith } from '../../../../protocol/records/reasons.ts'
 import { condition, type Fields, timeAt, timeOf } from '../objects/object.ts'
 import { storedClaim } from '../store/claims.ts'
 import { type Instance, patienceMs } from '../store/instances.ts'
@@ -73,27 +76,50 @@ function qosOf({ containers }: Fields): string {
   return all.every(isFixed) ? 'Guaranteed' : 'Burstable'
 }
 
-/** The core advises to set a variable or a secret, where a user of Kubernetes has to create an object. */
-const missingSetting =
-  /(?:secret|variable) (?:\S+\/)?([^\s/]+)\.(secret|configmap) is not set: `[^`]*` sets it/g
-
 /** That takes a search, and mostly all slots of a job wait for the same. So only the first is asked about. */
 export function whyItWaits(state: State, { owner, slot, namespace }: Instance): string {
   return state.once(`why ${owner!.job.id}`, () => {
     const why = state.view.why(owner!.job.id, slot)
-    const { reason, candidates = [] } = why?.slots.find((each) => each.slot === slot) ?? {}
+    const { cause, candidates = [] } = why?.slots.find((each) => each.slot === slot) ?? {}
     const refusals = [...new Set(candidates.flatMap(({ refusal }) => refusal ?? []))]
     const fitsNowhere =
       refusals.length > 0 ? `it fits on no node (${refusals.slice(0, 3).join('; ')})` : undefined
-    const known = [fitsNowhere, why?.note].filter(Boolean).join(', and ')
-    const said = reason ?? (known || 'it is being placed')
-    // A job waits for a claim by naming a variable that nobody sets.
-    const [, claim] = /(?<![^\s/])([^\s/]+)\.persistentvolumeclaim is not set/.exec(said) ?? []
-    if (claim === undefined) return said.replace(missingSetting, '$2 "$1" not found')
+    const describe = (reason: Reason | undefined) =>
+      reason?.code === 'config-missing' ? describeMissing(state, namespace, reason) : undefined
+    if (cause !== undefined) return describe(cause) ?? cause.message
+    const known = [fitsNowhere, describe(why?.cause) ?? why?.note].filter(Boolean).join(', and ')
+    return known || 'it is being placed'
+  })
+}
+
+/** The core advises to set a variable or a secret, where a user of Kubernetes has to create an object. */
+function describeMissing(
+  state: State,
+  namespace: string,
+  { secrets = [], variables = [], more }: ReasonWith<'config-missing'>,
+): string {
+  // A job waits for a claim by naming a variable that nobody sets.
+  const claim = variables.map(objectOf).find((each) => each?.kind === 'persistentvolumeclaim')?.name
+  if (claim !== undefined)
     return storedClaim(state, namespace, claim) === undefined
       ? `persistentvolumeclaim "${claim}" not found`
       : `persistentvolumeclaim "${claim}" is with another workload: after its end, use \`kubectl rollout restart\``
-  })
+  const notFound = (name: string) => {
+    const object = objectOf(name)
+    return object && `${object.kind} "${object.name}" not found`
+  }
+  const parts = [
+    ...secrets.map((name) => notFound(name) ?? secretNotSet(name)),
+    ...variables.map((name) => notFound(name) ?? variableNotSet(name)),
+  ]
+  if (more !== undefined) parts.push(`and ${more} more`)
+  return parts.join('; ')
+}
+
+/** Returns the object that a secret or variable such as `shop/db.configmap` stands for. */
+function objectOf(document: string): { readonly name: string; readonly kind: string } | undefined {
+  const match = /([^/]+)\.(secret|configmap|persistentvolumeclaim)$/.exec(document)
+  return match === null ? undefined : { name: match[1]!, kind: match[2]! }
 }
 
 function containerStatus(instance: Instance, { name, image = '' }: Fields, isNew: boolean): Fields {
@@ -130,18 +156,28 @@ function stateOf(instance: Instance, task: TaskStatus, isNew: boolean): Fields {
   return { waiting: isNew ? {} : { reason: isAfterInit ? 'PodInitializing' : 'ContainerCreating' } }
 }
 
-export function waitingReason({ reason, exitCode }: TaskStatus): string {
-  if (exitCode !== null) return 'CrashLoopBackOff'
-  if (/\bimage\b/.test(reason ?? '')) return 'ImagePullBackOff'
-  return /secret|variable/.test(reason ?? '') ? 'CreateContainerConfigError' : 'RunContainerError'
+const waitingReasons: { readonly [Code in ReasonCode]?: string } = {
+  'image-missing': 'ImagePullBackOff',
+  'image-unsigned': 'ImagePullBackOff',
+  'registry-unavailable': 'ImagePullBackOff',
+  'config-missing': 'CreateContainerConfigError',
+  'secret-sealed': 'CreateContainerConfigError',
+  'bundle-refused': 'CreateContainerConfigError',
+  'memory-missing': 'CreateContainerConfigError',
+  'memory-taken': 'CreateContainerConfigError',
+}
+
+export function waitingReason(task: TaskStatus): string {
+  if (task.exitCode !== null) return 'CrashLoopBackOff'
+  const code = readReason('task', task)?.code ?? 'unknown'
+  return Object.hasOwn(waitingReasons, code) ? waitingReasons[code]! : 'RunContainerError'
 }
 
 /** The record does not say when a task has ended, so this is the time of the record. */
-function endOf(
-  { changed }: Instance,
-  { exitCode, reason: message, startedAt }: TaskStatus,
-): Fields {
-  const reason = exitCode === 0 ? 'Completed' : /memory/.test(message ?? '') ? 'OOMKilled' : 'Error'
+function endOf({ changed }: Instance, task: TaskStatus): Fields {
+  const { exitCode, reason: message, startedAt } = task
+  const failure = readReason('task', task)?.code === 'out-of-memory' ? 'OOMKilled' : 'Error'
+  const reason = exitCode === 0 ? 'Completed' : failure
   const started = startedAt !== null && { startedAt: timeAt(startedAt) }
   return { exitCode, reason, ...(message && { message }), ...started, finishedAt: timeOf(changed) }
 }

@@ -6,6 +6,7 @@
 import { isIPv4 } from 'node:net'
 import type Docker from 'dockerode'
 import type { AllocationId } from '../../../../protocol/base/id.ts'
+import type { Reason } from '../../../../protocol/records/reasons.ts'
 import { RuntimeFailure, type TaskStart } from '../runtime.ts'
 import { type ContainerSettings, holderOptions } from './container.ts'
 import {
@@ -124,7 +125,10 @@ export class GroupNetworks {
       ({ State, HostConfig }) =>
         isRunningState(State) && HostConfig.NetworkMode.startsWith('container:'),
     )
-    const reason = 'killed, because the container that held its network had ended'
+    const reason: Reason = {
+      code: 'container-lost',
+      message: 'killed, because the container that held its network had ended',
+    }
     await Promise.all(cutOff.map(({ Id }) => this.#known.kill(Id, reason)))
   }
 

@@ -8,6 +8,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { Request } from '../../../../protocol/records/job/resources.ts'
+import type { Reason } from '../../../../protocol/records/reasons.ts'
 import { boundsOf } from '../limits/bounds.ts'
 import { isRunning, type ProcessIdentity } from '../process-identity.ts'
 import { type ExitListener, type TaskExit, type TaskRef, taskKey } from '../runtime.ts'
@@ -27,7 +28,7 @@ export interface KnownContainer {
   /** Undefined while it runs. */
   exit: TaskExit | undefined
   /** Why the agent has killed it, which the engine cannot know. */
-  killedFor?: string
+  killedFor?: Reason
   /** The cores on which it runs, as the engine was told. */
   cores: string | undefined
 }
@@ -131,7 +132,10 @@ export class KnownContainers {
   checkProcesses(): void {
     for (const known of this.#known.values())
       if (known.exit === undefined && known.process !== undefined && !isRunning(known.process))
-        this.#conclude(known, { exitCode: null, reason: 'ended while the engine was away' })
+        this.#conclude(known, {
+          exitCode: null,
+          reason: { code: 'container-lost', message: 'ended while the engine was away' },
+        })
   }
 
   /** Asks the engine whether the container has ended. Resolves with undefined while it runs. */
@@ -146,7 +150,7 @@ export class KnownContainers {
   }
 
   /** It gets no stop signal, because a batch that then ended with 0 would count as complete. */
-  async kill(id: string, reason: string): Promise<void> {
+  async kill(id: string, reason: Reason): Promise<void> {
     for (const known of this.#known.values()) if (known.id === id) known.killedFor = reason
     const killed = this.#docker
       .getContainer(id)

@@ -133,7 +133,8 @@ export class NodePolicy {
 
   async #refusalOf(wishes: readonly Wish[], guarded: readonly string[]) {
     const forbidden = forbiddenBy(this.#policy, wishes)
-    if (forbidden !== undefined) return describeForbidden(forbidden, this.#node, this.#policy)
+    if (forbidden !== undefined)
+      return describeForbidden(forbidden, this.#node, this.#policy).message
     const paths = wishes.filter(({ rule }) => rule === 'host-path' || rule === 'device')
     if (paths.length === 0) return undefined
     // Links can change at any time, so they are followed anew for each start.
@@ -142,7 +143,7 @@ export class NodePolicy {
       const reached = { ...wish, value: await reachOf(wish) }
       if (forbiddenBy(real, [reached]) === undefined) continue
       const way = reached.value === wish.value ? '' : ` (${wish.value} leads there)`
-      return describeForbidden(reached, this.#node, real) + way
+      return describeForbidden(reached, this.#node, real).message + way
     }
     return undefined
   }

@@ -10,6 +10,7 @@ import {
   usual,
   usualPolicy,
 } from '../../../records/policy.ts'
+import type { Reason } from '../../../records/reasons.ts'
 import { matchesGlob } from './glob.ts'
 import { keysFor } from './image-keys.ts'
 import { matchesImage, pushed } from './images.ts'
@@ -227,17 +228,15 @@ export function forbiddenBy(policy: Policy | undefined, wishes: readonly Wish[])
   })
 }
 
-/** Each refusal of a policy begins with this word. */
-export const policyWord = 'policy'
-
 /** Returns `policy host-paths`. */
 export function nameOfRule({ rule }: Wish): string {
-  return `${policyWord} ${rules[rule].setting}`
+  return `policy ${rules[rule].setting}`
 }
 
 /** Names the rule, the node, and the setting that would allow the wish. */
-export function describeForbidden(wish: Wish, node: string, policy: Policy): string {
+export function describeForbidden(wish: Wish, node: string, policy: Policy): Reason {
   const { setting, say, remedy } = rules[wish.rule]
   const value = remedy?.(wish, policy) ?? listWith(policy, setting, wish.value)
-  return `${nameOfRule(wish)}: ${node} does not allow ${say(wish, policy)}; its agent would need --${setting} ${value}`
+  const detail = `${node} does not allow ${say(wish, policy)}; its agent would need --${setting} ${value}`
+  return { code: 'policy-refused', setting, detail, message: `${nameOfRule(wish)}: ${detail}` }
 }

@@ -215,3 +215,11 @@ export async function numberIn(file: string): Promise<number> {
 export function workOf(bed: TestProcesses, allocation: string, file: string): string {
   return join(bed.dataDir, 'allocations', allocation, 'main', 'work', file)
 }
+
+export function exitedWith(exitCode: number): TaskExit {
+  return { exitCode, reason: { code: 'exited', message: `exited with ${exitCode}` } }
+}
+
+export function killedBy(signal: string, exitCode: number): TaskExit {
+  return { exitCode, reason: { code: 'killed', signal, message: `killed by ${signal}` } }
+}

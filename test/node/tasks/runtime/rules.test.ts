@@ -18,6 +18,7 @@ import { offeredMemoryMib } from '../../../../node/tasks/runtime/machine.ts'
 import { parseStat } from '../../../../node/tasks/runtime/process-identity.ts'
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
+import { olderReason } from '../../../../protocol/records/older-reasons.ts'
 import { taskSpec } from '../../../../scripts/testbed/task-spec.ts'
 
 const test = suite('runtime rules')
@@ -46,8 +47,12 @@ test('endings are told in a person’s words', () => {
     [null, true, 0, 'ended while no agent was watching: out of memory'],
     [0, true, 64, 'exited with 0'],
   ]
-  for (const [code, outOfMemory, memory, reason] of rows)
+  for (const [code, outOfMemory, memory, message] of rows) {
+    // An older agent reports the same ending by the message alone.
+    const reason = olderReason('task', message)
+    assert.is.not(reason.code, 'unknown')
     assert.equal(describeExit({ code, outOfMemory, memory }), { exitCode: code, reason })
+  }
 })
 
 test('mounts of control groups', () => {

@@ -39,7 +39,7 @@ function refusal(
   const occupancy = new Occupancy(job, (member) => nodes.get(member as 'm1'))
   for (const member of slotsOn) occupancy.add(member)
   const found = refusalOf(wish, asked, occupancy, startMs)
-  return found && describeRefusal(found, asked, wish.need)
+  return found && describeRefusal(found, asked, wish.need).message
 }
 
 feasible('the state of the member', () => {

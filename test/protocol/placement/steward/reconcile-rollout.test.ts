@@ -147,7 +147,7 @@ rules('a roll-out that fails', () => {
     ['waits, and touches nothing else', two, failed, 'wait 0 backing-off 800'],
     ['tries that slot alone', two, later, 'replace 0 on a (update)'],
   ])
-  assert.match(plan(job(two), failed).explain ?? '', /slot 0 has failed/)
+  assert.match(plan(job(two), failed).explain?.message ?? '', /slot 0 has failed/)
   assert.is(plan(job(two), failed).wakeAt, now + 800)
   assert.is(plan(job(two), rest).explain, undefined)
 })
@@ -283,7 +283,7 @@ rules('a slot gets at most four allocations in a second', () => {
     Array.from({ length: count }, (_, i) => `0@a complete id=${i} age=${age}`)
   check([
     ['three', {}, ended(3, 100), 'place 0'],
-    ['four', {}, ended(4, 100), 'wait 0 its last instances ended as soon as they were placed 900'],
+    ['four', {}, ended(4, 100), 'wait 0 churn 900'],
     ['a second later', {}, ended(4, 1000), 'place 0'],
     ['by a clock that is far ahead', {}, ended(4, -60_000), 'place 0'],
   ])

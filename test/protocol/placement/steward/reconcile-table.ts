@@ -11,6 +11,7 @@ import { comparePlaced } from '../../../../protocol/placement/state/placed-list.
 import type { JobPlan } from '../../../../protocol/placement/steward/job-plan.ts'
 import { reconcile } from '../../../../protocol/placement/steward/reconcile.ts'
 import type { AllocationBody } from '../../../../protocol/records/allocation.ts'
+import { reasonFields } from '../../../../protocol/records/cause.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import { node, spec } from '../../worlds/machine.ts'
 import { startMs } from '../../worlds/placement-context.ts'
@@ -70,7 +71,7 @@ export function placed(written: string, order: number): Placed {
     tasks: [],
     createdStamp: createdMs * stampsPerMs,
     runningSince: option('ran') ? now - Number(option('ran')) : null,
-    reason: option('why') ? reasonOf(option('why') as 'update' | 'drain') : null,
+    ...reasonFields(option('why') ? reasonOf(option('why') as 'update' | 'drain') : null),
     failures: Number(option('failures') ?? 0),
     ...(rest.includes('unproven') && { proven: false }),
   }

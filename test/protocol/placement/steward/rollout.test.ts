@@ -49,6 +49,7 @@ rollout(
       type: 'stop-request',
       allocation: old,
       reason: stop!.reason,
+      cause: { ...stop!.cause, code: 'duplicate', allocation: fresh },
       unlessHealthy: true,
       winner: fresh,
     })

@@ -145,6 +145,12 @@ why('a slot that was declined says so', () => {
       member: 'm1',
       score: undefined,
       refusal: 'declined: port 80: is taken by another allocation',
+      cause: {
+        code: 'declined',
+        error: 'port-taken',
+        detail: 'port 80: is taken by another allocation',
+        message: 'declined: port 80: is taken by another allocation',
+      },
     },
   ])
 })

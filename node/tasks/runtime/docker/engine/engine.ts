@@ -155,7 +155,11 @@ function isCauseUnknown({ State, HostConfig }: Docker.ContainerInspectInfo): boo
 
 /** How and why a container has ended that does not run any more. Undefined stands for a removed one. */
 export function exitOf(found: Docker.ContainerInspectInfo | undefined): TaskExit {
-  if (!found) return { exitCode: null, reason: 'its container was removed' }
+  if (!found)
+    return {
+      exitCode: null,
+      reason: { code: 'container-lost', message: 'its container was removed' },
+    }
   const { ExitCode, OOMKilled } = found.State
   const memory = Math.floor((found.HostConfig.Memory ?? 0) / bytesPerMib)
   return describeExit({ code: ExitCode, outOfMemory: OOMKilled, memory })

@@ -48,7 +48,7 @@ export class Signatures {
 
   /**
    * Resolves with the name to run, or with undefined if the image needs no signature. `had` is the image of the task's
-   * last container, which it keeps if that is still trusted. Rejects with the code `policy-refused`.
+   * last container, which it keeps if that is still trusted. Rejects with the code `image-unsigned`.
    */
   async pin(task: TaskStart, had: string | undefined): Promise<string | undefined> {
     const { image, archive, pull } = task.spec.docker!
@@ -62,7 +62,7 @@ export class Signatures {
     return await this.#share(task).catch((error: Error) => {
       if (last && pull === 'possible' && error instanceof Unresolved) return last.pinned
       const message = this.#policy.describeUnsigned(image, error.message)
-      throw new RuntimeFailure('policy-refused', message, true)
+      throw new RuntimeFailure('image-unsigned', message, true)
     })
   }
 

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert'
 import { Guards } from '../../../../../node/tasks/runtime/guard/guards.ts'
 import type { Runtime } from '../../../../../node/tasks/runtime/runtime.ts'
 import { image, startEngine } from '../../../../../scripts/testbed/docker-engine.ts'
-import { exitOf, main, readAll, until } from '../fixture.ts'
+import { exitedWith, exitOf, killedBy, main, readAll, until } from '../fixture.ts'
 import {
   agentOn,
   containerStart,
@@ -28,7 +28,7 @@ testDocker(
     const { pid, containerId } = await runtime.start(containerStart({ allocation: 'a', args }))
     assert.match(containerId!, /^[0-9a-f]{64}$/)
     assert.ok(pid === null || pid > 0)
-    assert.equal(await exitOf(told, main('a')), { exitCode: 7, reason: 'exited with 7' })
+    assert.equal(await exitOf(told, main('a')), exitedWith(7))
     assert.is(await readAll(runtime, main('a'), { stream: 'stdout' }), 'out\n')
     assert.is(await readAll(runtime, main('a'), { stream: 'stderr' }), 'err\n')
     const both = await readAll(runtime, main('a'), { stream: 'both', follow: true })
@@ -41,7 +41,7 @@ testDocker(
   withAgent(async ({ runtime, told }) => {
     for (const i of [1, 2, 3]) {
       await runtime.start(containerStart({ allocation: `a${i}`, args: ['true'] }))
-      assert.equal(await exitOf(told, main(`a${i}`)), { exitCode: 0, reason: 'exited with 0' })
+      assert.equal(await exitOf(told, main(`a${i}`)), exitedWith(0))
     }
     assert.is(told.length, 3)
   }),
@@ -87,7 +87,7 @@ testDocker(
     const polite = 'trap "exit 3" TERM; echo up; while :; do sleep 0.05; done'
     await runtime.start(containerStart({ allocation: 'a', args: ['sh', '-c', polite] }))
     await until(async () => (await readAll(runtime, main('a'))) === 'up\n', 'the task')
-    const exit = { exitCode: 3, reason: 'exited with 3' }
+    const exit = exitedWith(3)
     assert.equal(await runtime.stop(main('a'), 30_000), exit)
     assert.equal(told, [{ ref: main('a'), exit }])
     assert.equal(await runtime.stop(main('a'), 30_000), exit, 'a second stop')
@@ -95,10 +95,10 @@ testDocker(
     const rude = 'trap "" TERM; echo up; while :; do sleep 0.05; done'
     await runtime.start(containerStart({ allocation: 'b', args: ['sh', '-c', rude] }))
     await until(async () => (await readAll(runtime, main('b'))) === 'up\n', 'the task')
-    const killed = { exitCode: 137, reason: 'killed by SIGKILL' }
+    const killed = killedBy('SIGKILL', 137)
     assert.equal(await runtime.stop(main('b'), 1000), killed)
     assert.is(told.length, 2)
-    assert.is((await runtime.stop(main('never'), 0)).reason, 'was not running')
+    assert.is((await runtime.stop(main('never'), 0)).reason.message, 'was not running')
   }),
 )
 
@@ -111,7 +111,7 @@ testDocker(
     const args = ['sh', '-c', script]
     await runtime.start(containerStart({ allocation: 'a', args, task, docker }))
     await until(async () => (await readAll(runtime, main('a'))) === '/tmp\n', 'the task')
-    const exit = { exitCode: 4, reason: 'exited with 4' }
+    const exit = exitedWith(4)
     assert.equal(await runtime.stop(main('a'), 30_000), exit)
   }),
 )
@@ -161,7 +161,7 @@ testDocker(
   'ends a program that has no handler for SIGTERM',
   withAgent(async ({ runtime }) => {
     await runtime.start(containerStart({ allocation: 'a', args: ['sleep', '1000'] }))
-    const exit = { exitCode: 143, reason: 'killed by SIGTERM' }
+    const exit = killedBy('SIGTERM', 143)
     assert.equal(await runtime.stop(main('a'), 30_000), exit)
   }),
 )
@@ -187,7 +187,10 @@ testDocker(
     const task = { resources: { memory: 16 } }
     await runtime.start(containerStart({ allocation: 'a', args: ['tail', '/dev/zero'], task }))
     const why = 'killed by SIGKILL: out of memory (16 MiB)'
-    assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason: why })
+    assert.equal(await exitOf(told, main('a')), {
+      exitCode: 137,
+      reason: { code: 'out-of-memory', limit: 16, message: why },
+    })
   }),
 )
 
@@ -226,7 +229,7 @@ testDocker(
     await runtime.start(start)
     const other = agentOn(engine, 'another-node')
     assert.equal(await other.runtime.observe(), [])
-    assert.is((await other.runtime.stop(main('a'), 0)).reason, 'was not running')
+    assert.is((await other.runtime.stop(main('a'), 0)).reason.message, 'was not running')
     await other.runtime.remove('a')
     assert.is((await failureOf(other.runtime.start(start))).code, 'name-taken')
     await other.runtime.close()
@@ -249,7 +252,7 @@ testDocker(
   'a program that the image lacks is told by the code and the log, as its init starts it',
   withAgent(async ({ runtime, told }) => {
     await runtime.start(containerStart({ allocation: 'a', args: ['/no/such'] }))
-    assert.equal(await exitOf(told, main('a')), { exitCode: 127, reason: 'exited with 127' })
+    assert.equal(await exitOf(told, main('a')), exitedWith(127))
     assert.match(await readAll(runtime, main('a'), { stream: 'stderr' }), /\/no\/such/)
   }),
 )
@@ -307,7 +310,7 @@ testDocker(
       runtime.start(containerStart({ allocation: 'a', args: ['true'], docker: slow })),
     )
     await until(() => connections.size > 0, 'the pull')
-    assert.is((await runtime.stop(main('a'), 0)).reason, 'was not running')
+    assert.is((await runtime.stop(main('a'), 0)).reason.message, 'was not running')
     const failure = await starting
     assert.equal([failure.code, failure.definite], ['start-cancelled', true])
     assert.equal(told, [])

@@ -8,7 +8,16 @@ import { createProcessRuntime } from '../../../../../node/tasks/runtime/process/
 import type { LogOptions } from '../../../../../node/tasks/runtime/runtime.ts'
 import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
 import type { ObservedTask } from '../../../../../protocol/contract/event.ts'
-import { exitOf, main, processStart, readAll, type Told, textOf, until } from '../fixture.ts'
+import {
+  exitedWith,
+  exitOf,
+  main,
+  processStart,
+  readAll,
+  type Told,
+  textOf,
+  until,
+} from '../fixture.ts'
 import {
   agentOn,
   containerStart,
@@ -43,7 +52,7 @@ testDocker(
       containerId,
     )
     await runtime.exec(main('a'), ['touch', '/end'], 10_000)
-    assert.equal(await exitOf(told, main('a')), { exitCode: 6, reason: 'exited with 6' })
+    assert.equal(await exitOf(told, main('a')), exitedWith(6))
     assert.is(told.length, 1)
     assert.equal(first.told.length, 1, 'a closed runtime tells nothing')
   }),
@@ -88,10 +97,10 @@ testDocker(
     await until(() => !existsSync(`/proc/${pid}/root/bin`), 'the end of the container')
 
     engine.up()
-    assert.equal(await exitOf(told, main('a')), { exitCode: 5, reason: 'exited with 5' })
+    assert.equal(await exitOf(told, main('a')), exitedWith(5))
     assert.is(await runtime.available(), true)
     await runtime.exec(main('b'), ['touch', '/end'], 10_000)
-    assert.equal(await exitOf(told, main('b')), { exitCode: 6, reason: 'exited with 6' })
+    assert.equal(await exitOf(told, main('b')), exitedWith(6))
     assert.is(told.length, 2)
   }),
 )
@@ -109,7 +118,10 @@ testDocker(
       assert.equal(told, [])
       process.kill(pid!, 'SIGKILL')
       await until(async () => !(await runtime.available()) && told.length === 1, 'its end')
-      const exit = { exitCode: null, reason: 'ended while the engine was away' }
+      const exit = {
+        exitCode: null,
+        reason: { code: 'container-lost', message: 'ended while the engine was away' },
+      }
       assert.equal(told, [{ ref: main('a'), exit }])
     } finally {
       engine.up()
@@ -173,7 +185,7 @@ testDocker('the runtimes of a node as one, with an engine that comes late', asyn
     assert.is(await logsOf('p'), 'blue\n')
     assert.is(await logsOf('c'), 'blue\n')
     assert.throws(() => runtimes.logs(main('x'), {} as LogOptions), /is not on this node/)
-    assert.is((await runtimes.stop(main('x'), 0)).reason, 'was not running')
+    assert.is((await runtimes.stop(main('x'), 0)).reason.message, 'was not running')
     for (const allocation of ['p', 'c']) await runtimes.remove(allocation)
     assert.equal(await docker().listContainers({ all: true }), [])
   } finally {

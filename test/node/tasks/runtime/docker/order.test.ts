@@ -9,7 +9,7 @@ import { createDockerRuntime } from '../../../../../node/tasks/runtime/docker/do
 import { connectDocker, inspect } from '../../../../../node/tasks/runtime/docker/engine/engine.ts'
 import { KnownContainers } from '../../../../../node/tasks/runtime/docker/known-containers.ts'
 import { taskSpec } from '../../../../../scripts/testbed/task-spec.ts'
-import { exitOf, main, type Told, until } from '../fixture.ts'
+import { exitedWith, exitOf, main, type Told, until } from '../fixture.ts'
 
 const test = suite('docker order')
 const id = 'c'.repeat(64)
@@ -95,7 +95,7 @@ test('an end that is heard before the start is answered is told', async () => {
       if (time === 2) await engine.end()
       await until(() => told.length === time, `exit ${time}`)
     }
-    assert.equal(await exitOf(told, main('a')), { exitCode: 0, reason: 'exited with 0' })
+    assert.equal(await exitOf(told, main('a')), exitedWith(0))
     // The second time it is known, and so is its earlier end.
     engine.onInspect = async () => {
       engine.onInspect = () => engine.end()
@@ -142,7 +142,7 @@ test('a command that is killed with its container does not hide the cause of the
       engine.ending = { ExitCode: 137, OOMKilled: true }
     }
     assert.ok(await known.endsSoon(main('a')))
-    assert.is(told[0]!.exit.reason, 'killed by SIGKILL: out of memory (16 MiB)')
+    assert.is(told[0]!.exit.reason.message, 'killed by SIGKILL: out of memory (16 MiB)')
   } finally {
     engine.down()
   }

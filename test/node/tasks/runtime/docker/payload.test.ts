@@ -120,7 +120,7 @@ testDocker(
     await runtime.start(start)
     assert.match(await addresses(), '127.9.9.9')
     await docker().getContainer('starling-g_network').remove({ force: true })
-    assert.match((await exitOf(told, main('g'))).reason, 'held its network')
+    assert.match((await exitOf(told, main('g'))).reason.message, 'held its network')
     await runtime.start(start)
     assert.not.match(await addresses(), '127.9.9.9')
     await runtime.remove('g')

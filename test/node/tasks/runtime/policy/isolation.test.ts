@@ -168,7 +168,7 @@ skipIf((await limitsHere()) === 'none' && noLimits, test)(
       const command = ['sh', '-c', 'a=x; while :; do a=$a$a; done']
       const start = processStart({ allocation: 'a', command, task: { resources: { memory: 16 } } })
       await bed.runtime.start(start)
-      assert.match((await exitOf(bed.told, start)).reason, 'out of memory')
+      assert.match((await exitOf(bed.told, start)).reason.message, 'out of memory')
     },
     { policy },
   ),

@@ -10,7 +10,17 @@ import {
   createProcessRuntime,
   type ProcessRuntime,
 } from '../../../../../node/tasks/runtime/process/process.ts'
-import { exitOf, main, readAll, runs, type StartWishes, type Told, until } from '../fixture.ts'
+import {
+  exitedWith,
+  exitOf,
+  killedBy,
+  main,
+  readAll,
+  runs,
+  type StartWishes,
+  type Told,
+  until,
+} from '../fixture.ts'
 import type { AgentWishes } from './agent-process.ts'
 
 const test = suite('adoption')
@@ -95,7 +105,7 @@ test(
       },
     ])
     tellToEnd(bed, 'a')
-    assert.equal(await exitOf(bed.told, main('a')), { exitCode: 6, reason: 'exited with 6' })
+    assert.equal(await exitOf(bed.told, main('a')), exitedWith(6))
     assert.is(await readAll(runtime, main('a')), 'up\nend\n')
     assert.is(bed.told.length, 1)
   }),
@@ -131,7 +141,7 @@ for (const limits of ['auto', 'none'] as const)
       await bed.killAgent()
       const runtime = bed.adopt()
       await runtime.observe()
-      const exit = { exitCode: 137, reason: 'killed by SIGKILL' }
+      const exit = killedBy('SIGKILL', 137)
       assert.equal(await runtime.stop(main('a'), 200), exit)
       assert.equal([pid!, child].filter(runs), [])
       assert.equal(bed.told, [{ ref: main('a'), exit }])

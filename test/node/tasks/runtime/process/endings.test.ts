@@ -2,8 +2,11 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import type { TaskExit } from '../../../../../node/tasks/runtime/runtime.ts'
 import {
+  exitedWith,
   exitOf,
+  killedBy,
   main,
   processStart,
   readAll,
@@ -34,20 +37,20 @@ test(
   ),
 )
 
-const endings: [what: string, script: string, exitCode: number, reason: string][] = [
-  ['success', 'exit 0', 0, 'exited with 0'],
-  ['a code', 'exit 7', 7, 'exited with 7'],
-  ['the largest code', 'exit 255', 255, 'exited with 255'],
-  ['a signal', 'kill -9 $$', 137, 'killed by SIGKILL'],
-  ['a signal of its group', 'kill -TERM 0; sleep 60', 143, 'killed by SIGTERM'],
-  ['a crash', 'kill -SEGV $$', 139, 'killed by SIGSEGV'],
+const endings: [what: string, script: string, exit: TaskExit][] = [
+  ['success', 'exit 0', exitedWith(0)],
+  ['a code', 'exit 7', exitedWith(7)],
+  ['the largest code', 'exit 255', exitedWith(255)],
+  ['a signal', 'kill -9 $$', killedBy('SIGKILL', 137)],
+  ['a signal of its group', 'kill -TERM 0; sleep 60', killedBy('SIGTERM', 143)],
+  ['a crash', 'kill -SEGV $$', killedBy('SIGSEGV', 139)],
 ]
-for (const [what, script, exitCode, reason] of endings)
+for (const [what, script, exit] of endings)
   test(
     `ends with ${what}`,
     withProcesses(async ({ runtime, told }) => {
       await runtime.start(processStart({ allocation: 'a', command: ['sh', '-c', script] }))
-      assert.equal(await exitOf(told, main('a')), { exitCode, reason })
+      assert.equal(await exitOf(told, main('a')), exit)
       assert.is(told.length, 1)
       assert.is(await readAll(runtime, main('a'), { stream: 'stderr' }), '', 'it wrote nothing')
     }),
@@ -65,7 +68,7 @@ test(
     assert.is(containerId, null)
     assert.equal(await runtime.start(start), { pid, containerId: null }, 'a second start finds it')
     process.kill(pid!, 'SIGKILL')
-    assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason: 'killed by SIGKILL' })
+    assert.equal(await exitOf(told, main('a')), killedBy('SIGKILL', 137))
   }),
 )
 
@@ -104,7 +107,7 @@ test(
     ]
     await runtime.start(processStart({ allocation: 'a', command }))
     await until(async () => (await readAll(runtime, main('a'))) === 'up\n', 'the task')
-    const exit = { exitCode: 3, reason: 'exited with 3' }
+    const exit = exitedWith(3)
     assert.equal(await runtime.stop(main('a'), 20_000), exit)
     assert.equal(told, [{ ref: main('a'), exit }])
     assert.is(await readAll(runtime, main('a')), 'up\nbye\n')
@@ -122,7 +125,7 @@ test(
       await until(async () => (await readAll(bed.runtime, main(allocation))) === 'up\n', 'the task')
       if (allocation === 'adopted') await bed.reopen()
       const exit = await bed.runtime.stop(main(allocation), 20_000)
-      assert.equal(exit, { exitCode: 4, reason: 'exited with 4' })
+      assert.equal(exit, exitedWith(4))
     }
   }),
 )

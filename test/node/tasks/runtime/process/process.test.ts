@@ -5,7 +5,9 @@ import * as assert from 'uvu/assert'
 import { RuntimeFailure } from '../../../../../node/tasks/runtime/runtime.ts'
 import { needsRoot, skipIf } from '../../../../skip.ts'
 import {
+  exitedWith,
   exitOf,
+  killedBy,
   limitsHere,
   main,
   numberIn,
@@ -28,7 +30,7 @@ test(
     for (const text of ['one\n', 'two\n']) {
       const start = processStart({ allocation: 'a', command: ['sh', '-c', script] })
       await runtime.start({ ...start, texts: [{ path: 'conf/x', text }] })
-      assert.equal(await exitOf(told, main('a')), { exitCode: 0, reason: 'exited with 0' })
+      assert.equal(await exitOf(told, main('a')), exitedWith(0))
       told.length = 0
     }
     assert.is(await readAll(runtime, main('a')), 'one\ntwo\n')
@@ -44,7 +46,7 @@ test(
     await until(async () => (await readAll(bed.runtime, main('a'))) === 'up\n', 'it is up')
     await bed.runtime.writeTexts(main('a'), [{ path: 'conf/x', text: 'two\n' }])
     await bed.runtime.signal(main('a'), 'SIGHUP')
-    assert.equal(await exitOf(bed.told, main('a')), { exitCode: 0, reason: 'exited with 0' })
+    assert.equal(await exitOf(bed.told, main('a')), exitedWith(0))
     assert.is(await readAll(bed.runtime, main('a')), 'up\ntwo\n')
   }),
 )
@@ -57,7 +59,7 @@ test(
     const pid = await numberIn(workOf(bed, 'a', 'self'))
     const startedAt = performance.now()
     const exit = await bed.runtime.stop(main('a'), 300)
-    assert.equal(exit, { exitCode: 137, reason: 'killed by SIGKILL' })
+    assert.equal(exit, killedBy('SIGKILL', 137))
     assert.ok(performance.now() - startedAt >= 290)
     assert.not.ok(runs(pid))
   }),
@@ -151,7 +153,7 @@ test(
     const { pid } = await runtime.start(start)
     const wrapper = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
     process.kill(wrapper, 'SIGKILL')
-    assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason: 'killed by SIGKILL' })
+    assert.equal(await exitOf(told, main('a')), killedBy('SIGKILL', 137))
     assert.not.ok(runs(pid!))
   }),
 )
@@ -279,7 +281,7 @@ test(
   withProcesses(async ({ runtime, told }) => {
     assert.equal(await runtime.stop(main('a'), 100), {
       exitCode: null,
-      reason: 'was not running',
+      reason: { code: 'not-running', message: 'was not running' },
     })
     assert.equal(told, [])
   }),

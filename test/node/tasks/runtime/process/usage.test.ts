@@ -2,6 +2,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { skipIf } from '../../../../skip.ts'
 import {
+  exitedWith,
   exitOf,
   limitsHere,
   main,
@@ -24,7 +25,7 @@ skipIf(limits === 'none' && noLimits, test)(
     // The count is of one life, not of its group's name.
     await runtime.start(processStart({ allocation: 'a', command: ['false'], task }))
     await until(() => told.length === 2, 'the second exit')
-    assert.equal(told[1]?.exit, { exitCode: 1, reason: 'exited with 1' })
+    assert.equal(told[1]?.exit, exitedWith(1))
   }),
 )
 

@@ -210,7 +210,7 @@ asRoot('a process may use more than it asks for, up to its hard limit', () =>
       })
       await node.start(allocation, {}, { spec })
       await until(async () => (await node.runtime.stats(main(allocation))) === undefined, 'its end')
-      return (await node.runtimes.stop(main(allocation), 0)).reason
+      return (await node.runtimes.stop(main(allocation), 0)).reason.message
     }
     assert.is(await takes('a', 24), 'exited with 0')
     assert.match(await takes('b', 96), 'out of memory (48 MiB)')

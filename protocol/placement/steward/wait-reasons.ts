@@ -1,0 +1,31 @@
+/** The reason that clients are given for a slot that waits. */
+import type { Reason } from '../../records/reasons.ts'
+import type { Wait, WaitReason } from './job-plan.ts'
+
+const reasons: { readonly [Why in Exclude<WaitReason, Reason>]: Reason } = {
+  suspect: { code: 'node-suspect', message: 'its node does not answer just now' },
+  away: { code: 'node-away', message: 'its node is away for a moment' },
+  stopping: { code: 'stopping', message: 'an earlier instance is stopping' },
+  'backing-off': { code: 'backing-off', message: 'it has failed, and is tried again soon' },
+  asked: { code: 'placing', message: 'a node is being asked to take it' },
+  queued: { code: 'queued', message: 'as many run as may run at the same time' },
+  over: { code: 'batch-ended', message: 'the job goes no further' },
+  draining: {
+    code: 'finishing',
+    message: 'it has to leave its node, but it may not be repeated, so it stays until it ends',
+  },
+  'slot-0': { code: 'waiting-for-first', message: 'slot 0 has to be healthy first' },
+  'volume-moving': { code: 'volume-moving', message: 'its volume is being copied to another node' },
+  trial: {
+    code: 'on-probation',
+    message: 'a node was lost with this version, so one instance is tried at a time',
+  },
+  churn: {
+    code: 'replaced-too-often',
+    message: 'its last instances ended as soon as they were placed',
+  },
+}
+
+export function describeWait({ reason }: Wait): Reason {
+  return typeof reason === 'string' ? reasons[reason] : reason
+}
