@@ -3,6 +3,7 @@ import { jobFileSchema } from '../../node/http/job-file/schema.ts'
 import { agentReference } from './agent-reference.ts'
 import { apiReference } from './api-reference.ts'
 import { cliReference } from './cli-reference.ts'
+import { codesReference } from './codes-reference.ts'
 import { jobReference } from './job-reference.ts'
 import { limitsReference } from './limits-reference.ts'
 
@@ -11,6 +12,7 @@ export const generatedFiles: { readonly [path: string]: () => string | Promise<s
   'docs/reference/cli.md': cliReference,
   'docs/reference/agent.md': agentReference,
   'docs/reference/http-api.md': apiReference,
+  'docs/reference/codes.md': codesReference,
   'docs/reference/limits.md': limitsReference,
   'node/job.schema.json': () => `${JSON.stringify(jobFileSchema, null, 2)}\n`,
 }
