@@ -8,6 +8,7 @@ import type { Notification } from '../../../../protocol/contract/effect.ts'
 import { shownEvent } from '../../../../protocol/contract/shown.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { isLive } from '../../../../protocol/records/allocation.ts'
+import { shortened } from '../../../../protocol/records/cause.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { dotName } from '../../../../protocol/replication/store/record.ts'
 import { outletLimits } from '../send/limits.ts'
@@ -132,5 +133,6 @@ export function payloadOf(notification: Notification, at: number, teller: Teller
   const { cluster, self, nameOf } = teller
   const { type, ...data } = shownEvent(notification, nameOf)
   if (typeof data.reason === 'string') data.reason = data.reason.slice(0, outletLimits.reasonLength)
+  if ('cause' in notification) data.cause = shortened(notification.cause, outletLimits.reasonLength)
   return { type, timestamp: new Date(at).toISOString(), cluster, seenBy: nameOf(self), data }
 }
