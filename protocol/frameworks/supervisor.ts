@@ -171,7 +171,7 @@ export class Supervisor {
     if (group.some(({ kill, verdict }) => kill ?? verdict))
       return { ...ending, state: 'TASK_KILLED', ...killedEarly }
     if (room === undefined || !isEnded(room.state)) return undefined
-    const message = `Starling could not keep the room of the task: ${room.reason}`
+    const message = `Starling could not keep the capacity of the task: ${room.reason}`
     return { ...ending, state: 'TASK_FAILED', reason: 'REASON_CONTAINER_LAUNCH_FAILED', message }
   }
 

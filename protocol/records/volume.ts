@@ -156,7 +156,7 @@ export function excessOf(
 ): Reason | undefined {
   if (!isTooFull || used <= size) return undefined
   const fault = `the disk of its node is full, and volume ${name} has ${used} MiB in it`
-  const message = `${fault}, with a size of ${size}: give it a larger size, or make room there`
+  const message = `${fault}, with a size of ${size}: give it a larger size, or free disk space there`
   return { code: 'volume-full', message }
 }
 

@@ -134,7 +134,7 @@ operations('a version that does not become healthy stops at its first slot', asy
     assert.is(await put('rolling', bad), 200)
     version = (await agent(2).get<JobShape>('/v1/jobs/rolling')).version
     // It waits only until the slot is tried again. If that fails, too, the version is given up.
-    await says(agent(3), 'why rolling', /the roll-out waits: slot|has failed: slot/)
+    await says(agent(3), 'why rolling', /the rollout waits: instance|has failed: instance/)
   })
   assert.is(least, 3)
   const seen = await agent(1).get<{ items: AllocationShape[] }>('/v1/jobs/rolling/allocations')

@@ -50,7 +50,7 @@ releases('a version that crashes after a moment replaces nothing, and --wait say
   const bad = job('shop', 'sleep 1; exit 7', { ...three, restart })
   const { code, err } = await starling(agent(2), 'run - --replace --wait', bad)
   assert.is(code, 1)
-  assert.match(err, /of shop has failed: slot [0-2] has failed 2 times: main: exited with 7/)
+  assert.match(err, /of shop has failed: instance [0-2] has failed 2 times: main: exited with 7/)
   const now = (await runningOf(agent(1), 'shop')).map(({ id }) => id)
   assert.equal(
     before.filter((id) => now.includes(id)),

@@ -93,7 +93,7 @@ batches('one with a task that does not end goes on, and says which task it is', 
   batch.agents.advance(5 * second)
   assert.match(
     why().note!,
-    /all of its tasks have: in slot 0 main has ended, side still runs; .*`role: sidecar`$/,
+    /all of its tasks have: in instance 0 main has ended, side still runs; .*`role: sidecar`$/,
   )
   assert.is(why().slots[0]!.reason, 'main has ended, side still runs')
   assert.is(batch.state, 'running, 0 complete, 0 failed')

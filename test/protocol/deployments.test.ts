@@ -23,7 +23,10 @@ deployments('a version that fails is reverted by itself, and says why', () => {
   service.submit(bad)
   service.advance(3 * minute)
   assert.is(service.state, 'reverted')
-  assert.match(service.job.deployment!.reason!, /slot 0 has failed 2 times: main: exited with 7/)
+  assert.match(
+    service.job.deployment!.reason!,
+    /instance 0 has failed 2 times: main: exited with 7/,
+  )
   assert.equal(service.running, ['1', '1', '1', '1', '1'])
   assert.is(service.fewest, 5)
   const { version, spec, activeSpec } = service.job
@@ -49,7 +52,7 @@ deployments(
       service.submit({ ...bad, resources }, update, 4)
       service.advance(40 * second)
       assert.is(service.state, 'reverted')
-      assert.is(service.job.deployment!.reason, 'slot 0 has failed: main: exited with 7')
+      assert.is(service.job.deployment!.reason, 'instance 0 has failed: main: exited with 7')
       assert.equal(service.running, ['2', '2', '2', '2'])
     }
   },
@@ -79,7 +82,7 @@ deployments('a paused roll-out stands still until it is resumed', () => {
   const plan = service.agents.core('d').view().plan(service.job.spec, null)
   assert.ok('slots' in plan)
   const waits = new Set(plan.slots.map(({ waitsFor }) => waitsFor))
-  const paused = 'the roll-out is paused; `starling resume web` lets it go on'
+  const paused = 'the rollout is paused; `starling resume web` lets it go on'
   assert.equal(
     [...waits].sort(),
     [paused, undefined],
@@ -197,7 +200,7 @@ deployments('a roll-out without room for one more instance says so while it wait
   service.advance(minute)
   for (const member of ['a', 'b', 'c', 'd']) {
     const note = service.agents.core(member).view().why('web')?.note ?? ''
-    assert.match(note, /^the roll-out waits: slot 0 .*cpu: needs 3000, 1000 free/)
+    assert.match(note, /^the rollout waits: instance 0 .*cpu: needs 3000, 1000 free/)
   }
 })
 

@@ -21,7 +21,7 @@ export function findingsOf({ candidates, node }: Pick<Slot, 'candidates' | 'node
   const reasons = candidates.map(({ refusal, cause }) =>
     answeredReason('placement', refusal, cause),
   )
-  const groups = Map.groupBy(reasons, (reason) => (reason ? wordsOf(reason) : 'with room'))
+  const groups = Map.groupBy(reasons, (reason) => (reason ? wordsOf(reason) : 'with capacity'))
   return [...groups]
     .map(([say, alike]): Finding => {
       const refusals = alike.filter((reason) => reason !== undefined)

@@ -79,10 +79,10 @@ const noConsent: Reason = {
 }
 const noAnswer: Reason = {
   code: 'no-answer',
-  message: 'the steward of a job that would have to stop does not answer',
+  message: 'the node that schedules a job to be preempted does not answer',
 }
-const placedElsewhere: Reason = { code: 'request-outdated', message: 'the slot runs elsewhere' }
-const notWanted: Reason = { code: 'request-outdated', message: 'the slot is no longer wanted' }
+const placedElsewhere: Reason = { code: 'request-outdated', message: 'the instance runs elsewhere' }
+const notWanted: Reason = { code: 'request-outdated', message: 'the instance is no longer wanted' }
 
 export class Claims {
   readonly #init: ClaimsInit

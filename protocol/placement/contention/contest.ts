@@ -143,7 +143,7 @@ export class Contest {
     if (!this.mayStopOthers || !slotSearch.search(slot).isEmpty) return undefined
     if (this.preemption(slot).best) return undefined
     const message = this.standing.hasMetNeeded
-      ? 'the instances that could make room are needed for their `update.minHealthy`, or may not be repeated'
+      ? 'the instances that could be preempted are needed for their `update.minHealthy`, or may not be repeated'
       : this.#cappedPriority()
     if (message === undefined) return undefined
     return { code: 'no-node-fits', preemptionFailed: true, message }
@@ -170,7 +170,7 @@ export class Contest {
       for (const { body } of inventory.allocationsOn(member)) {
         if (body.preemptedFor?.job !== job.id || isEnded(body.state)) continue
         const node = inventory.node(member)?.name ?? member
-        const message = `other instances are being stopped on ${node} to make room`
+        const message = `other instances are being stopped on ${node} to free capacity`
         found.set(body.preemptedFor.slot, { code: 'waiting-for-preemption', node, message })
       }
     return found

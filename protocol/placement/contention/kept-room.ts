@@ -72,7 +72,7 @@ export class KeptRoom {
     if (first === undefined) return false
     const node = candidate.node?.name ?? member
     const message = first.forRevert
-      ? `${first.job.id} keeps its room on ${node} until its new version has proved itself`
+      ? `${first.job.id} keeps its capacity on ${node} until its new version is stable`
       : `${first.job.id} comes first on ${node}, since it can run only there`
     this.reason ??= { code: 'capacity-held', message }
     return true

@@ -80,7 +80,8 @@ export class Permits {
     for (const [other, permit] of [...this.#given])
       if (now >= permit.until || this.#sources.inventory.allocation(permit.allocation))
         this.#given.delete(other)
-    if (this.#given.size >= limits.permits) return 'quota: too many slots are being placed just now'
+    if (this.#given.size >= limits.permits)
+      return 'quota: too many instances are being placed just now'
     const coming = (folder: string) => this.#comingIn(folder)
     const refusal = isRenewed ? undefined : beyondLimit({ job, slot, use }, coming, this.#sources)
     if (refusal !== undefined) return refusal

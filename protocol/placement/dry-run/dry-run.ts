@@ -139,7 +139,7 @@ function findBeside(old: Placed, leaving: Placed[], room: Room): Place {
 }
 
 function noRoomBeside(missing: string | undefined): Reason {
-  const message = `no node has room for one more instance beside the old one (${missing})`
+  const message = `no node has capacity for one more instance beside the old one (${missing})`
   return { code: 'no-node-fits', message }
 }
 

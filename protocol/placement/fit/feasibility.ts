@@ -49,7 +49,7 @@ export interface Candidate {
 /** The slot has a volume, and can only be where that is. */
 export const volumeIsElsewhere = {
   code: 'volume-elsewhere',
-  message: 'volume: that of the slot is on another node',
+  message: 'volume: the volume of the instance is on another node',
 } as const
 
 /** That of the slot is here, with more in it than its size, and the disk is full. */
@@ -61,7 +61,7 @@ export const volumeIsTooFull = {
 /** Each node has one volume of the job, and only one slot uses it at a time. */
 export const volumeIsTaken = {
   code: 'volume-in-use',
-  message: 'volume: another slot of the job uses that of the node',
+  message: 'volume: another instance of the job uses the volume of the node',
 } as const
 
 type Runtime = NodeBody['runtimes'][number]

@@ -110,8 +110,8 @@ function refusalOfRequest(wanted: WantedSlot, job: Job | undefined): Reason | un
   if (job.scheduled?.end !== undefined) return outdated('that run has ended')
   if (job.isCancelled) return cancelledReason
   if (wanted.slot >= job.count)
-    return outdated(`slot ${wanted.slot} is over the count of ${job.count}`)
-  if (!isAllocationId(wanted)) return outdated('the allocation has the name of another slot')
+    return outdated(`instance ${wanted.slot} is over the count of ${job.count}`)
+  if (!isAllocationId(wanted)) return outdated('the allocation has the name of another instance')
   return undefined
 }
 

@@ -72,7 +72,7 @@ export class PlaceRequests {
     )
       return {
         code: 'volume-unknown',
-        message: 'volume: the one that the slot had before is not known here yet',
+        message: 'volume: the previous volume of the instance is not known here yet',
       }
     return refusalToHost(request, inventory.job(request.job), ownState(), now)
   }

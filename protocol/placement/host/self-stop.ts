@@ -57,7 +57,7 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): Reason | und
   const { winner, begunElsewhere: begun } = facts
   if (begun !== undefined) return duplicateOf(begun, 'its work was begun', facts)
   if (winner === undefined || !hasLostTo(job, body, winner, facts)) return undefined
-  return endOfMove(body, winner.body) ?? duplicateOf(winner, 'its slot is run', facts)
+  return endOfMove(body, winner.body) ?? duplicateOf(winner, 'the instance is run', facts)
 }
 
 function duplicateOf({ member, body }: Placed, what: string, facts: SlotFacts): Reason {
@@ -79,7 +79,8 @@ function hasLostTo(
 /** A node has one allocation of a system job. It changes to the current version when it is the node's turn. */
 function systemStopReason(body: AllocationBody, job: Job, facts: SlotFacts): Reason | undefined {
   if (job.count === 0) return scaledReason(0)
-  if (body.slot > 0) return { code: 'duplicate', message: 'a system job has one slot on each node' }
+  if (body.slot > 0)
+    return { code: 'duplicate', message: 'a system job has one instance on each node' }
   // A node that may not run the job any more takes no turn: the others would wait for its new allocation.
   if (facts.ineligible !== undefined) return facts.ineligible
   return !isCurrent(job, body) && facts.isTurn ? changedReason : undefined

@@ -38,7 +38,8 @@ export function drainDeadlineReason(node: string): Reason {
 }
 
 export function preemptedReason(job: string, because: 'borrowed' | 'priority'): Reason {
-  const why = because === 'priority' ? 'which has a higher priority' : 'since its room was borrowed'
+  const why =
+    because === 'priority' ? 'which has a higher priority' : 'since its capacity was borrowed'
   return { code: 'preempted', job, message: `preempted for ${job}, ${why}` }
 }
 

@@ -110,10 +110,10 @@ function whyItStands(job: Job, isTried: boolean): string | undefined {
   if (deployment?.reverted !== undefined) return undefined
   if (deployment?.failure !== undefined)
     return `${nameOfNewest(job)} has failed: ${deployment.failure.message}; submit the job again to try it again`
-  if (deployment?.isPaused) return `the roll-out is paused; \`starling resume ${id}\` lets it go on`
+  if (deployment?.isPaused) return `the rollout is paused; \`starling resume ${id}\` lets it go on`
   if (!isTried) return undefined
   const canaries = canariesOf(job.spec, job.count)
-  const now = `${canaries} of ${job.count} slots run ${nameOfNewest(job)} as canaries`
+  const now = `${canaries} of ${job.count} instances run ${nameOfNewest(job)} as canaries`
   return `${now}; \`starling promote ${id}\` lets it replace the others`
 }
 
@@ -121,7 +121,7 @@ function waitingToRetry(job: Job, { slot, failure, isHealthy }: SlotView): strin
   const how = failure === undefined ? '' : `: ${failure}`
   const isGivenUp = stopsFirst(job) && isHealthy && !job.spec.update.keepsTrying
   const next = isGivenUp ? '; submit the job again to try it again' : ''
-  return `the roll-out waits: slot ${slot} has failed with ${nameOfNewest(job)}${how}${next}`
+  return `the rollout waits: instance ${slot} has failed with ${nameOfNewest(job)}${how}${next}`
 }
 
 function choose(

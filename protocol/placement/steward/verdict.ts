@@ -179,7 +179,7 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   if (isUpToDate && !servesNew && leftBehind !== undefined) {
     stop.push({
       placed: chosen,
-      reason: { code: 'node-draining', message: 'its slot has to leave a draining node first' },
+      reason: { code: 'node-draining', message: 'the instance has to leave a draining node first' },
     })
     return waiting(slot, 'stopping')
   }

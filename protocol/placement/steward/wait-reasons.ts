@@ -14,7 +14,7 @@ const reasons: { readonly [Why in Exclude<WaitReason, Reason>]: Reason } = {
     code: 'finishing',
     message: 'it has to leave its node, but it may not be repeated, so it stays until it ends',
   },
-  'slot-0': { code: 'waiting-for-first', message: 'slot 0 has to be healthy first' },
+  'slot-0': { code: 'waiting-for-first', message: 'instance 0 has to be healthy first' },
   'volume-moving': { code: 'volume-moving', message: 'its volume is being copied to another node' },
   trial: {
     code: 'on-probation',

@@ -147,7 +147,7 @@ function contestNote(facts: WhyFacts, statuses: readonly SlotStatus[]) {
 
 function moveNote({ moves, slotSearch }: WhyFacts): string | undefined {
   const nameOf = (member: MemberId) => slotSearch.candidate(member).node?.name ?? member
-  const told = moves.slice(0, 3).map(({ slot, to }) => `slot ${slot} to ${nameOf(to)}`)
+  const told = moves.slice(0, 3).map(({ slot, to }) => `instance ${slot} to ${nameOf(to)}`)
   const more = moves.length > told.length ? `, and ${moves.length - told.length} more` : ''
   return told.length === 0 ? undefined : `a rebalance moves ${told.join(', ')}${more}`
 }
@@ -176,7 +176,7 @@ function settingsNote(job: Job): string | undefined {
 }
 
 function broughtBySettings(changed: string): string {
-  return `a roll-out brings ${changed} to the instances`
+  return `a rollout brings ${changed} to the instances`
 }
 
 /** A task that helps the others often has no end of its own, and then the batch has none either. */
@@ -186,7 +186,7 @@ function unfinishedNote({ job, plan }: WhyFacts): string | undefined {
     const unfinished = unfinishedTasks(body)
     if (unfinished !== undefined)
       return (
-        `a batch ends when all of its tasks have: in slot ${body.slot} ${unfinished}; a task that only helps the ` +
+        `a batch ends when all of its tasks have: in instance ${body.slot} ${unfinished}; a task that only helps the ` +
         'others should have `role: sidecar`'
       )
   }
@@ -194,8 +194,11 @@ function unfinishedNote({ job, plan }: WhyFacts): string | undefined {
 }
 
 const changes = {
-  ...{ drain: 'drain', update: 'roll-out' },
-  ...{ constraints: 'move', move: 'move', leave: 'move' },
+  drain: 'drain',
+  update: 'rollout',
+  constraints: 'move',
+  move: 'move',
+  leave: 'move',
 } as const
 
 /** A healthy allocation is not stopped for a new version that has room nowhere. Returns what is missing. */
@@ -207,7 +210,7 @@ function stuckBecause({ plan, job }: WhyFacts, slots: readonly WhySlot[]): Reaso
     const missing = [...new Set(candidates.map(({ refusal }) => refusal))].slice(0, 3).join('; ')
     const mayHelp = cause === 'update' && candidates.some(lacksDevices)
     const cure = mayHelp && !stopsFirst(job) ? '; `update.order: stop-first` would help' : ''
-    const message = `the ${what} waits: slot ${slot} would fit on no node (${missing})${cure}`
+    const message = `the ${what} waits: instance ${slot} would fit on no node (${missing})${cure}`
     return { code: 'no-node-fits', message }
   }
   return undefined
@@ -256,7 +259,7 @@ function systemNote(facts: WhyFacts): Reason | undefined {
   const node = slotSearch.candidate(member).node?.name ?? member
   const trouble = whyNotHealthy(body)?.message ?? 'it has not been healthy for long enough'
   const what = values === undefined ? '' : ` of ${values}`
-  const message = `the roll-out${what} waits: ${node} has version ${body.version}: ${trouble}`
+  const message = `the rollout${what} waits: ${node} has version ${body.version}: ${trouble}`
   return { code: 'rollout-waiting', message }
 }
 

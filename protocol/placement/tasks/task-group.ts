@@ -311,7 +311,7 @@ export class TaskGroup {
     const { lease } = step
     if (lease === undefined || lease.type === 'held') return this.#start(run, step)
     if (lease.type === 'waiting' && !lease.hasRival) return run
-    return skipped(run, 'did not run, because its slot may run elsewhere')
+    return skipped(run, 'did not run, because the instance may run elsewhere')
   }
 
   #endFacts(run: TaskRun): EndFacts {

@@ -127,7 +127,7 @@ export class OwnVolumes {
     if (hasVolumesOf('slot', spec) && this.#known.areMoving(slot.job, slot.slot))
       return {
         code: 'volume-moving',
-        message: 'volume: that of the slot is being copied from one node to another',
+        message: 'volume: the volume of the instance is being copied from one node to another',
       }
     const awaited = this.#awaitedSuccessor(spec, slot, now)
     if (awaited !== undefined)
@@ -169,7 +169,7 @@ export class OwnVolumes {
       if (!isLost || !this.#known.canLeave(spec, slot.slot))
         return {
           code: 'volume-elsewhere',
-          message: `volume: ${last.id} is on another node than the other volumes of the slot`,
+          message: `volume: ${last.id} is on another node than the other volumes of the instance`,
         }
     }
     return undefined

@@ -263,7 +263,7 @@ strictSlots('a node that comes back runs no last task beside the next instance',
   assert.equal([unlocks(agents), agents.tasks((allocation) => allocation)], [0, next])
   const { body } = agents.core(before).view().allocation(agents.starts[0]!.allocation)!
   assert.is(body.state, 'complete')
-  assert.is(body.tasks[1]!.reason, 'did not run, because its slot may run elsewhere')
+  assert.is(body.tasks[1]!.reason, 'did not run, because the instance may run elsewhere')
 })
 
 strictSlots('a node that is cut off runs no last task', () => {

@@ -47,7 +47,7 @@ moves('the old instance goes on until the new one has proved itself, whatever on
     const cluster = crowded(2, { onHeal, update: { minHealthyTime: '4s' } })
     const { allocation, slot } = cluster.begin()[0]!
     cluster.until(hasBegun(cluster, 2))
-    assert.is(cluster.view.why('web')!.note, `a rebalance moves slot ${slot} to b`)
+    assert.is(cluster.view.why('web')!.note, `a rebalance moves instance ${slot} to b`)
     cluster.agents.advance(3500)
     assert.is(cluster.view.allocation(allocation)!.state, 'running')
     assert.is(cluster.finish(), 'complete')

@@ -99,7 +99,11 @@ export class Guards {
     this.#until.delete(allocation)
     await this.extend(allocation, latest)
     if (this.#options.now() >= (this.#until.get(allocation) ?? 0))
-      throw new RuntimeFailure('lease-over', 'the lease of its slot ended before it began', true)
+      throw new RuntimeFailure(
+        'lease-over',
+        'the lease of the instance ended before it began',
+        true,
+      )
   }
 
   async remove(allocation: AllocationId): Promise<void> {

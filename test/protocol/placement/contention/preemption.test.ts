@@ -33,7 +33,7 @@ preemption(
     for (const member of 'abc')
       assert.match(
         agents.core(member).view().why('web')!.note!,
-        /are being stopped on . to make room/,
+        /are being stopped on . to free capacity/,
       )
     agents.advance(stopMs)
     assert.equal(counts(agents, 'low', 'web'), [10, 2])

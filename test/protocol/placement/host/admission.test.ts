@@ -21,14 +21,14 @@ const cases: { [name: string]: Case } = {
     request: { version: '9-00000000', specHash: 'other' },
     reason: 'job is not known here yet',
   },
-  'a slot past the count': { request: { slot: 3 }, reason: 'slot 3 is over the count of 3' },
+  'a slot past the count': { request: { slot: 3 }, reason: 'instance 3 is over the count of 3' },
   'an allocation of another name': {
     request: { allocation: 'web.1.00000000' },
-    reason: 'the allocation has the name of another slot',
+    reason: 'the allocation has the name of another instance',
   },
   'a name that would break the key': {
     request: { allocation: 'web.0.000/0000' },
-    reason: 'the allocation has the name of another slot',
+    reason: 'the allocation has the name of another instance',
   },
   'a runtime that is not here': {
     job: { tasks: [{ name: 'server', docker: { image: 'nginx' } }] },
