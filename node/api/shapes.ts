@@ -11,7 +11,7 @@ import {
   text,
 } from '../../protocol/base/schema.ts'
 import type { Reply } from '../../protocol/contract/request.ts'
-import { factSchemas } from '../../protocol/records/reasons.ts'
+import { factSchemas } from '../../protocol/records/reason-facts.ts'
 import { fromCore } from '../http/problem.ts'
 import type { Shape } from '../http/route.ts'
 

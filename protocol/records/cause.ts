@@ -2,14 +2,16 @@
  * How records and messages carry a reason. Its message stays in the string field that all releases read. Its code and
  * facts are in an optional `cause` beside that field.
  *
- * An older agent keeps a `cause` that it does not know, even when it writes another message. So a cause has the checksum
- * of its message, and counts only while that matches.
+ * An older agent keeps a `cause` that it does not know, even when it writes another message. So a cause has the
+ * checksum of its message, and counts only while that matches.
  */
+
 import { hashText } from '../base/hash.ts'
 import { limits } from '../base/limits.ts'
 import { check, natural, object, refine, type Schema, text } from '../base/schema.ts'
 import { olderReason, type ReasonKind } from './older-reasons.ts'
-import { factSchemas, type Reason } from './reasons.ts'
+import { factSchemas } from './reason-facts.ts'
+import type { Reason } from './reasons.ts'
 
 /** It also has the facts of the reason. */
 export type Cause = {

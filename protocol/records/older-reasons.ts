@@ -5,11 +5,12 @@
  * The patterns describe released agents, so they do not change when a message is reworded. Sentences contain commands,
  * names and the output of programs. So each pattern is anchored at the start, and matches a name only with `\S+`.
  */
-import { plainReason, type Reason, type ReasonCode, type Shortage } from './reasons.ts'
+import type { Shortage } from './reason-facts.ts'
+import type { Reason, ReasonCode } from './reasons.ts'
 
 /**
- * Where a sentence was found. `stop` is the reason of an allocation, a stop request, a batch job or a run. `task` is the
- * reason or the failing health check of a task. `placement` is a refusal, or why an instance waits.
+ * Where a sentence was found. `stop` is the reason of an allocation, a stop request, a batch job or a run. `task` is
+ * the reason or the failing health check of a task. `placement` is a refusal, or why an instance waits.
  */
 export type ReasonKind = 'stop' | 'task' | 'deployment' | 'placement'
 
@@ -103,16 +104,16 @@ const deployments: readonly Row[] = [
   [/^no further instance became healthy within /, 'progress-deadline'],
 ]
 
+const constraint =
+  '(?<attribute>\\S+) (?<operator>=|!=|like|unlike|unique|max-per|cluster|group-by)(?: (?<value>.*?))?'
+
 const placements: readonly Row[] = [
   [/^declined: (?<detail>.*)$/s, 'declined'],
   [/^[\w./-]+: needs [\d.]+, [\d.]+ free/, 'insufficient-resources', shortagesIn],
   [/^runtime: has no (?<runtime>\w+)$/, 'runtime-missing'],
   [/^policy (?<setting>[\w-]+): (?<detail>.*)$/s, 'policy-refused'],
   [/^port (?<port>\d+): is taken by another allocation$/, 'port-taken'],
-  [
-    /^(?<attribute>\S+) (?<operator>=|!=|like|unlike|unique|max-per|cluster|group-by)(?: (?<value>.*?))?: is (?:not set|(?<actual>.*))$/s,
-    'constraint-unmet',
-  ],
+  [new RegExp(`^${constraint}: is (?:not set|(?<actual>.*))$`, 's'), 'constraint-unmet'],
   [/^volume: that of the slot is on another node$/, 'volume-elsewhere'],
   [/^volume: another slot of the job uses that of the node$/, 'volume-in-use'],
   [/^not known yet$/, 'node-unknown'],
@@ -145,7 +146,7 @@ export function olderReason(kind: ReasonKind, message: string): Reason {
     const match = pattern.exec(message)
     if (match === null) continue
     const facts = factsOf === undefined ? factsIn(match.groups ?? {}) : factsOf(message)
-    return { ...plainReason(code, message), ...facts }
+    return { code, message, ...facts } as Reason
   }
   return { code: 'unknown', message }
 }

@@ -1,8 +1,8 @@
 /** Generates docs/reference/codes.md from the catalogue of reason codes. */
+import { factSchemas } from '../../protocol/records/reason-facts.ts'
 import {
   type CodeDescription,
   exitCodes,
-  factSchemas,
   failureCodes,
   refusalCodes,
   startCodes,
@@ -12,8 +12,8 @@ import {
 import { code, fenced, page, table } from './markdown.ts'
 
 const introduction =
-  'The API reports each problem with a code for programs and a message for people. Codes are stable, and messages may ' +
-  'change in any release. Later releases may add codes and facts, so handle a code that you do not know.'
+  'The API reports each problem with a code for programs and a message for people. Codes are stable, and messages ' +
+  'may change in any release. Later releases may add codes and facts, so handle a code that you do not know.'
 
 const example = {
   refusal: 'cpu: needs 2500, 1100 free',

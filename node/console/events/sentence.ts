@@ -1,5 +1,5 @@
 /** An event as people read it: whom it is about, what happened, and how good or bad that is. */
-import { isPreemption } from '../../../protocol/placement/job/stop-reasons.ts'
+import type { Reason } from '../../../protocol/records/reasons.ts'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
 import { eventWords } from '../../features/rebalance/words.ts'
 import { linkTo } from '../data/address.ts'
@@ -173,4 +173,9 @@ function ofClock(aheadMs: number, node: Subject): Sentence {
   if (aheadMs === 0) return { state: 'healthy', ...node, text: 'has the right time again' }
   const off = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead' : 'behind'}`
   return { state: 'waiting', ...node, text: `has a clock that is ${off}` }
+}
+
+function isPreemption({ state, cause }: { readonly [field: string]: unknown }): boolean {
+  const hasEnded = state === 'complete' || state === 'failed'
+  return hasEnded && (cause as Reason | undefined)?.code === 'preempted'
 }

@@ -1,6 +1,5 @@
 /** One instance: what is wrong with it in the machine's own words, its tasks and checks, and what it has used. */
 import { useMemo } from 'preact/hooks'
-import { answeredReason } from '../../../protocol/records/cause.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
 import { linkTo, setQuery } from '../data/address.ts'
@@ -126,7 +125,7 @@ function describeTask({ role, state, startedAt, restarts, exitCode }: Allocation
 
 /** `http / every 2s` */
 function failingCheckType(task: Allocation['tasks'][number]): string | undefined {
-  const reason = answeredReason('task', task.failingCheck, task.failingCheckCause)
+  const reason = task.failingCheckCause
   return reason?.code === 'check-failed' ? reason.check : undefined
 }
 

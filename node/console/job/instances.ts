@@ -1,5 +1,4 @@
 /** The instances of a job as its page lists them: what runs, what has failed, and the slots that wait. */
-import { answeredReason } from '../../../protocol/records/cause.ts'
 import type { Allocation } from '../../api/allocations.ts'
 import { duration } from '../data/amounts.ts'
 import type { Slot } from '../jobs/refusals.ts'
@@ -101,8 +100,7 @@ export function readCount(text: string): number | undefined {
 
 /** What somebody has drained or cordoned needs no instance. */
 function isMeantForNode({ node, candidates }: Slot): boolean {
-  const [own] = candidates
-  const code = answeredReason('placement', own?.refusal, own?.cause)?.code
+  const code = candidates[0]?.cause?.code
   return node !== undefined || (code !== 'node-draining' && code !== 'node-cordoned')
 }
 

@@ -1,6 +1,6 @@
 /** Why a slot is where it is, or nowhere: the nodes that were considered, counted by what speaks against them. */
-import { answeredReason } from '../../../protocol/records/cause.ts'
-import type { Reason, Shortage } from '../../../protocol/records/reasons.ts'
+import type { Shortage } from '../../../protocol/records/reason-facts.ts'
+import type { Reason } from '../../../protocol/records/reasons.ts'
 import type { Why } from '../../api/jobs.ts'
 import { amount, dimensions } from '../data/amounts.ts'
 
@@ -18,9 +18,7 @@ export interface Finding {
 /** Those that fit come first, and then the most frequent refusals. The counts add up to all candidates. */
 export function findingsOf({ candidates, node }: Pick<Slot, 'candidates' | 'node'>): Finding[] {
   const best = node ?? candidates[0]?.node
-  const reasons = candidates.map(({ refusal, cause }) =>
-    answeredReason('placement', refusal, cause),
-  )
+  const reasons = candidates.map(({ cause }) => cause)
   const groups = Map.groupBy(reasons, (reason) => (reason ? wordsOf(reason) : 'with capacity'))
   return [...groups]
     .map(([say, alike]): Finding => {

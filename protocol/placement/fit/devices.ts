@@ -14,7 +14,7 @@ import {
   wholeGpu,
 } from '../../records/job/device-amounts.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
-import type { Shortage } from '../../records/reasons.ts'
+import type { Shortage } from '../../records/reason-facts.ts'
 
 export interface FreeGpus {
   /** It is negative if requests that are under way ask for more than there is. */

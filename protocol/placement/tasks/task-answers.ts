@@ -5,7 +5,7 @@
 import type { Millis } from '../../base/id.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import { withReason } from '../../records/cause.ts'
-import { plainReason, type Reason, type ReasonCode, startCodes } from '../../records/reasons.ts'
+import { type Reason, startCodes } from '../../records/reasons.ts'
 import { hasMoved, restartedForAddress } from './conditions.ts'
 import type { EndRule } from './end-rule.ts'
 import { type PlannedEnd, stoppedFor } from './planned-end.ts'
@@ -96,7 +96,7 @@ export function onStartFailed(
 
 /** A runtime has more error codes than the catalogue. The rare ones become a fact of `start-failed`. */
 function startFailure(code: string, message: string): Reason {
-  if (Object.hasOwn(startCodes, code)) return plainReason(code as ReasonCode, message)
+  if (Object.hasOwn(startCodes, code)) return { code, message } as Reason
   if (code === 'policy-refused' || code === 'runtime-missing') return { code, message }
   return { code: 'start-failed', error: code, message }
 }

@@ -91,11 +91,21 @@ jobPage('says that all is well', () => {
 })
 
 jobPage('says what a waiting slot lacks', () => {
-  const refusal = 'memory: needs 2048, 500 free'
+  const cause = {
+    code: 'insufficient-resources',
+    shortages: [{ resource: 'memory', needs: 2048, free: 500 }],
+    message: 'memory: needs 2048, 500 free',
+  }
+  const refusal = cause.message
   const candidates = [
-    { node: 'n1', nodeId: '1', refusal },
-    { node: 'n2', nodeId: '2', refusal: 'draining' },
-    { node: 'n3', nodeId: '3', refusal },
+    { node: 'n1', nodeId: '1', refusal, cause },
+    {
+      node: 'n2',
+      nodeId: '2',
+      refusal: 'draining',
+      cause: { code: 'node-draining', message: 'draining' },
+    },
+    { node: 'n3', nodeId: '3', refusal, cause },
   ]
   const waiting = { slot: 1, state: 'waiting', candidates } as const
   const why = { job: 'web', steward: null, slots: [waiting] }
@@ -116,7 +126,12 @@ jobPage('says what a waiting slot lacks', () => {
 
 jobPage('names all that a job asks too much of', () => {
   const refusal = 'cpu: needs 9000, 4000 free, memory: needs 9216, 4096 free'
-  const [finding] = findingsOf({ candidates: [{ node: 'n1', nodeId: '1', refusal }] })
+  const shortages = [
+    { resource: 'cpu', needs: 9000, free: 4000 },
+    { resource: 'memory', needs: 9216, free: 4096 },
+  ]
+  const cause = { code: 'insufficient-resources', shortages, message: refusal } as const
+  const [finding] = findingsOf({ candidates: [{ node: 'n1', nodeId: '1', refusal, cause }] })
   assert.is(finding?.say, 'without enough CPU and memory')
   assert.is(finding?.detail, '9 cores asked, 4 cores free at most; 9 GB asked, 4 GB free at most')
 })
