@@ -194,7 +194,7 @@ variables(
     const { note } = agents.core('c').view().why('web')!
     assert.match(
       note ?? '',
-      /1 of 5 slots .* new values of variable shop\/limit and secret shop\/key as canaries/,
+      /1 of 5 instances .* new values of variable shop\/limit and secret shop\/key as canaries/,
     )
     const nodes = agents.tasks().map((each) => each.split('@')[1]!)
     const crowded = [...nodes].sort((a, b) => count(nodes, b) - count(nodes, a))[0]!
