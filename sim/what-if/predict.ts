@@ -7,7 +7,6 @@
 import { shownResources } from '../../protocol/contract/shown.ts'
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
 import type { JobView } from '../../protocol/contract/view.ts'
-import { describeShortage } from '../../protocol/placement/fit/feasibility.ts'
 import {
   add,
   noResources,
@@ -192,7 +191,7 @@ function waitingOf(simulator: Simulator): WaitingSlots[] {
   })
 }
 
-/** Writes why no node takes a slot, such as `cpu: needs 2000, 500 free (3 nodes); draining (1 node)`. */
+/** Writes why no node takes a slot, such as `cpu: needs 2000 (3 nodes); draining (1 node)`. */
 function summaryOf(refusals: readonly (Reason | undefined)[]): string {
   const counts = new Map<string, number>()
   for (const refusal of refusals) {
@@ -204,11 +203,11 @@ function summaryOf(refusals: readonly (Reason | undefined)[]): string {
   return parts.join('; ') || 'no node is left'
 }
 
-/** A node that lacks several resources counts for the first. */
+/** Nodes that lack the same first resource count together, whatever each has free. */
 function kindOf(refusal: Reason | undefined): string {
   if (refusal === undefined) return 'would fit'
   const first = refusal.code === 'insufficient-resources' ? refusal.shortages?.[0] : undefined
-  return first === undefined ? refusal.message : describeShortage(first)
+  return first === undefined ? refusal.message : `${first.resource}: needs ${first.needs}`
 }
 
 function roomOf(simulator: Simulator): Room {

@@ -266,7 +266,7 @@ function describeShortages(first: Refusal, { free, node }: Candidate, need: Reso
 }
 
 /** Returns `gpu: needs 0.5, 0.25 free`. */
-export function describeShortage({ resource, needs, free, isOffered = true }: Shortage): string {
+function describeShortage({ resource, needs, free, isOffered = true }: Shortage): string {
   const setting = resource === ownCores ? '--cores' : '--devices'
   const hint = isOffered ? '' : ` (its agent offers none with ${setting})`
   return `${resource}: needs ${needs}, ${free} free${hint}`
