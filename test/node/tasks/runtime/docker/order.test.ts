@@ -121,7 +121,11 @@ test('the cause of an end may come after the end', async () => {
       engine.ending = { ExitCode: 137, OOMKilled: true }
     }
     await engine.end()
-    const reason = 'killed by SIGKILL: out of memory (16 MiB)'
+    const reason = {
+      code: 'out-of-memory',
+      limit: 16,
+      message: 'killed by SIGKILL: out of memory (16 MiB)',
+    }
     assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason })
   } finally {
     await runtime.close()

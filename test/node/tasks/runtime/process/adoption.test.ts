@@ -245,7 +245,7 @@ for (const [what, change] of disguises)
       const runtime = bed.adopt()
       const [observed] = await runtime.observe()
       assert.equal([observed?.running, observed?.exitCode], [false, null])
-      const reason = 'ended while no agent was watching'
+      const reason = { code: 'ended-unobserved', message: 'ended while no agent was watching' }
       assert.equal(await runtime.stop(main('a'), 100), { exitCode: null, reason })
       assert.ok(runs(process.pid), 'we are not that task')
     }),

@@ -20,7 +20,11 @@ skipIf(limits === 'none' && noLimits, test)(
   withProcesses(async ({ runtime, told }) => {
     const task = { resources: { memory: 16 } }
     await runtime.start(processStart({ allocation: 'a', command: ['tail', '/dev/zero'], task }))
-    const reason = 'killed by SIGKILL: out of memory (16 MiB)'
+    const reason = {
+      code: 'out-of-memory',
+      limit: 16,
+      message: 'killed by SIGKILL: out of memory (16 MiB)',
+    }
     assert.equal(await exitOf(told, main('a')), { exitCode: 137, reason })
     // The count is of one life, not of its group's name.
     await runtime.start(processStart({ allocation: 'a', command: ['false'], task }))
