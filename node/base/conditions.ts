@@ -5,7 +5,7 @@
 import type { NodeView } from '../../protocol/contract/view.ts'
 import { type Condition, conditionsMax, raise } from '../../protocol/records/condition.ts'
 import { behindCondition, nodeConditions } from '../../protocol/records/node-conditions.ts'
-import { conditionOfOlderTrouble } from '../../protocol/records/older-troubles.ts'
+import { conditionOfOlderTrouble } from '../../protocol/records/older-reasons.ts'
 import { clockTrouble } from './clock-trouble.ts'
 
 export interface ReportedConditions {

@@ -3,10 +3,9 @@
  * further ones in its own `conditions.ts`. docs/reference/codes.md is generated from all of them.
  *
  * Released agents recognise these conditions by the beginning of their messages, so those must not change:
- * older-troubles.ts has the patterns.
+ * older-reasons.ts has the patterns.
  */
-import type { Condition, ConditionKind } from './condition.ts'
-import { raise } from './condition.ts'
+import { type Condition, type ConditionKind, raise } from './condition.ts'
 
 export const nodeConditions = {
   diskFull: {

@@ -1,4 +1,10 @@
-/** Generates docs/reference/codes.md from the catalogue of reason codes. */
+/** Generates docs/reference/codes.md from the catalogues of reason codes and node conditions. */
+
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+import { compareText } from '../../protocol/base/id.ts'
+import type { ConditionKind } from '../../protocol/records/condition.ts'
+import { nodeConditions } from '../../protocol/records/node-conditions.ts'
 import { factSchemas } from '../../protocol/records/reason-facts.ts'
 import {
   type CodeDescription,
@@ -9,6 +15,7 @@ import {
   stopCodes,
   waitCodes,
 } from '../../protocol/records/reasons.ts'
+import { root } from '../cluster/checkout.ts'
 import { code, fenced, page, table } from './markdown.ts'
 
 const introduction =
@@ -47,8 +54,31 @@ const reasonGroups: { readonly [title: string]: { readonly [name: string]: CodeD
   'Why an instance waits': waitCodes,
 }
 
-export function codesReference(): string {
-  return page('Codes', 'protocol/records/reasons.ts', [introduction, ...reasonsSection()])
+export async function codesReference(): Promise<string> {
+  return page('Codes', 'the catalogues of reasons and conditions', [
+    introduction,
+    'The HTTP API reference has the [codes of failed requests](http-api.md#errors).',
+    ...(await conditionsSection()),
+    ...reasonsSection(),
+  ])
+}
+
+async function conditionsSection(): Promise<string[]> {
+  const kinds: ConditionKind[] = Object.values(nodeConditions)
+  for (const file of globSync(join(root, 'node/features/*/conditions.ts'))) {
+    const { conditions } = await import(file)
+    kinds.push(...Object.values<ConditionKind>(conditions))
+  }
+  const rows = kinds
+    .sort((a, b) => compareText(a.code, b.code))
+    .map((kind) => [code(kind.code), kind.severity, kind.meaning, kind.remedy])
+  return [
+    '## Node conditions',
+    '`/readyz`, `starling nodes`, `starling doctor` and the console report these. Only the agent itself shows ' +
+      '`stranger`, and only the doctor shows `outlet`. The troubleshooting guide lists the ' +
+      '[conditions of tasks](../operations/troubleshooting.md#task-and-node-conditions).',
+    table(['Code', 'Severity', 'Meaning', 'Remedy'], rows),
+  ]
 }
 
 function reasonsSection(): string[] {

@@ -3,7 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../node/compat/kubernetes/objects/object.ts'
 import { LocalCluster } from '../../../scripts/cluster/cluster.ts'
-import { submit } from '../allocations.ts'
+import { submit } from '../../../scripts/testbed/client/allocations.ts'
 import { done, soon } from './client.ts'
 
 const test = suite('e2e/kubernetes/reasons')

@@ -182,5 +182,6 @@ function nodeNamed(name: string): NodeBody {
     canRebalance: true,
     hasQuotas: true,
     hasFrameworks: true,
+    hasReasonCodes: true,
   }
 }

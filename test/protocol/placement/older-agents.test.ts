@@ -35,7 +35,7 @@ import { type ReasonFields, reasonFields } from '../../../protocol/records/cause
 import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { olderReason, type ReasonKind } from '../../../protocol/records/older-reasons.ts'
 import type { Reason } from '../../../protocol/records/reasons.ts'
-import { Agents } from '../worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 
 const test = suite('reasons in a cluster with older agents')
 
