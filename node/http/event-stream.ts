@@ -15,8 +15,8 @@ export function isOpen(response: ServerResponse): boolean {
 const largestChunks = new WeakMap<ServerResponse, number>()
 
 /**
- * Disconnects the client if more than `unsentMax` bytes then wait for it, besides its largest chunk. One chunk, such as
- * a replay, can be above the limit by itself. A closed response drops the chunk.
+ * Disconnects the client if more than `unsentMax` bytes already wait for it, besides its largest chunk. One chunk, such
+ * as a replay, can be above the limit by itself. A closed response drops the chunk.
  */
 export function push(
   response: ServerResponse,
@@ -24,10 +24,10 @@ export function push(
   unsentMax: number = httpLimits.eventClientBytes,
 ): void {
   if (chunk.length === 0 || !isOpen(response)) return
-  const largest = Math.max(largestChunks.get(response) ?? 0, chunk.length)
-  largestChunks.set(response, largest)
+  const largest = largestChunks.get(response) ?? 0
+  if (response.writableLength > unsentMax + largest) return void response.destroy()
+  largestChunks.set(response, Math.max(largest, chunk.length))
   response.write(chunk)
-  if (response.writableLength > unsentMax + largest) response.destroy()
 }
 
 /** Calls the listener once, whichever side ends the stream, and also if the client has gone already. */

@@ -82,7 +82,7 @@ streams('a client that is too far behind is disconnected, and the others stay', 
     const other = await subscribe()
     const chunk = 'a'.repeat(64 * 1024)
     for (let i = 0; i < 1024 && isOpen(slow.response); i++) {
-      assert.ok(slow.response.writableLength <= httpLimits.eventClientBytes + chunk.length)
+      assert.ok(slow.response.writableLength <= httpLimits.eventClientBytes + 3 * chunk.length)
       push(slow.response, chunk)
     }
     assert.not.ok(isOpen(slow.response))
