@@ -118,7 +118,7 @@ function describeMissing(
 
 /** Returns the object that a secret or variable such as `shop/db.configmap` stands for. */
 function objectOf(document: string): { readonly name: string; readonly kind: string } | undefined {
-  const match = /([^/]+)\.(secret|configmap|persistentvolumeclaim)$/.exec(document)
+  const match = /(?<![^/])([^/]+)\.(secret|configmap|persistentvolumeclaim)$/.exec(document)
   return match === null ? undefined : { name: match[1]!, kind: match[2]! }
 }
 
