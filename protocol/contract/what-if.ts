@@ -110,3 +110,9 @@ export const whatIfSchema = object({
 })
 
 export type WhatIf = Infer<typeof whatIfSchema>
+
+/** With `--progress`, a simulator that fails writes `{ "failure": … }` as one line of its standard error. */
+export interface PredictionFailure {
+  readonly code: 'change-refused' | 'snapshot-unreadable' | 'bug'
+  readonly message: string
+}

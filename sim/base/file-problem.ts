@@ -2,9 +2,14 @@
 import type { ProblemAt } from './yaml-file.ts'
 
 export class FileProblem extends Error {
+  readonly file: string
+  readonly reason: string
+
   constructor(file: string, reason: string, line?: number) {
     super(line === undefined ? `${file}: ${reason}` : `${file}:${line}: ${reason}`)
     this.name = 'FileProblem'
+    this.file = file
+    this.reason = reason
   }
 }
 

@@ -1,7 +1,10 @@
 /** `starling sim --from SNAPSHOT`: predicts what would happen to a real cluster, as a table or as JSON. */
+
 import { writeSync } from 'node:fs'
 import { clamp } from '../../protocol/base/integer.ts'
 import type { Snapshot } from '../../protocol/contract/snapshot.ts'
+import type { PredictionFailure } from '../../protocol/contract/what-if.ts'
+import { FileProblem } from '../base/file-problem.ts'
 import type { FlightRecorder } from '../machine/flight-recorder.ts'
 import { type Act, ActRefused } from '../what-if/act.ts'
 import { type ForecastProgress, forecast } from '../what-if/forecast.ts'
@@ -15,6 +18,26 @@ import type { Flags } from './flags.ts'
 import { UsageError } from './usage.ts'
 
 export function whatIfCommand(flags: Flags): number {
+  try {
+    return printPrediction(flags)
+  } catch (error) {
+    const failure = flags.progress ? failureOf(error, flags) : undefined
+    if (failure !== undefined) process.stderr.write(`${JSON.stringify({ failure })}\n`)
+    if (!(error instanceof ActRefused)) throw error
+    process.stderr.write(`starling sim: ${error.message}\n`)
+    return 1
+  }
+}
+
+function failureOf(error: unknown, { from }: Flags): PredictionFailure | undefined {
+  if (error instanceof ActRefused || error instanceof UsageError)
+    return { code: 'change-refused', message: error.message }
+  if (error instanceof FileProblem && error.file === from)
+    return { code: 'snapshot-unreadable', message: error.reason }
+  return error instanceof BrokenRun ? { code: 'bug', message: error.message } : undefined
+}
+
+function printPrediction(flags: Flags): number {
   const { from: file = '', acts: words, seed, seedsGiven, seconds, json } = flags
   if (flags.words.length > 0) throw new UsageError(`there is no command ${flags.words[0]}`)
   const snapshot = readSnapshot(file)
@@ -47,9 +70,7 @@ export function whatIfCommand(flags: Flags): number {
       throw new BrokenRun(`seed ${error.seed}: a bug in Starling: ${error.found.reason}`)
     if (error instanceof PredictionBroke)
       throw brokenRun(error.found, contextOf(error.seed, flags, { snapshot, acts }))
-    if (!(error instanceof ActRefused)) throw error
-    process.stderr.write(`starling sim: ${error.message}\n`)
-    return 1
+    throw error
   }
 }
 

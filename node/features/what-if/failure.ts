@@ -1,4 +1,5 @@
 /** Finds out why the simulator has ended without a prediction, and what its user can do. */
+import type { PredictionFailure } from '../../../protocol/contract/what-if.ts'
 import { whatIfLimits as limits } from '../../base/limits.ts'
 import { RequestProblem } from '../../http/problem.ts'
 
@@ -8,20 +9,29 @@ export function whyThereIsNone(
   complaint: string,
   isTooLate: boolean,
 ): RequestProblem {
-  const [, refusal] = /^starling sim: (.*)$/m.exec(complaint) ?? []
-  if (refusal !== undefined) return new RequestProblem('invalid', refusal)
+  const failure = failureIn(complaint)
+  if (failure?.code === 'change-refused') return new RequestProblem('invalid', failure.message)
   return new RequestProblem('prediction-failed', reasonFor(code, complaint, isTooLate))
+}
+
+function failureIn(complaint: string): PredictionFailure | undefined {
+  const line = complaint.split('\n').find((each) => each.startsWith('{"failure":'))
+  try {
+    return line === undefined ? undefined : JSON.parse(line).failure
+  } catch {
+    // The simulator was killed while it wrote the line.
+    return undefined
+  }
 }
 
 function reasonFor(code: number | null | undefined, complaint: string, isTooLate: boolean): string {
   if (isTooLate) return `the prediction took longer than ${limits.timeMs / 1000} s; ${elsewhere}`
   if (complaint.includes('heap out of memory'))
     return `the prediction needs more than ${limits.heapMib} MiB; ${elsewhere}`
-  const [, unread] = /^\/dev\/fd\/3: (.*)$/m.exec(complaint) ?? []
-  if (unread !== undefined)
-    return `the simulator cannot read the snapshot of this cluster: it ${unread}`
-  const [bug] = /^seed .* a bug in Starling: .*$/m.exec(complaint) ?? []
-  if (bug !== undefined) return `the simulator failed: ${bug}`
+  const failure = failureIn(complaint)
+  if (failure?.code === 'snapshot-unreadable')
+    return `the simulator cannot read the snapshot of this cluster: it ${failure.message}`
+  if (failure?.code === 'bug') return `the simulator failed: ${failure.message}`
   return code === null
     ? `the simulator was killed, as a machine does that runs out of memory; ${elsewhere}`
     : 'the simulator ended without a result'
