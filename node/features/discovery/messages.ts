@@ -5,6 +5,9 @@ import type { Traffic } from '../autoscale/traffic/meters.ts'
 import type { NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
 
+/** The names process exits with this code if it may not create a network namespace. It is EX_NOPERM. */
+export const forbiddenExitCode = 77
+
 export type FromAgent =
   | {
       readonly type: 'hello'

@@ -25,7 +25,13 @@ import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { defaultPath, requireProgram } from '../../tasks/runtime/command.ts'
 import type { ServicePath } from '../../tasks/services/service-path.ts'
 import { footprintOf } from './footprint.ts'
-import { type FromAgent, readMessages, type ToAgent, toLine } from './messages.ts'
+import {
+  type FromAgent,
+  forbiddenExitCode,
+  readMessages,
+  type ToAgent,
+  toLine,
+} from './messages.ts'
 import { otherRanges } from './other-ranges.ts'
 import { readTable } from './read-table.ts'
 import type { NameTable } from './table.ts'
@@ -57,7 +63,8 @@ const startMs = 5000
 const lookMs = 25
 const slowLookMs = 500
 const noAddresses = 'services have no addresses on this machine'
-const forbidden = /not permitted|permission denied|lets nobody/i
+/** How `ip` and the kernel report missing privileges. */
+const forbidden = /not permitted|permission denied/i
 /**
  * Without a resolver of its own, a task is started with that of the machine, and never finds a service by its name. On
  * a busy machine it takes seconds to open the socket of a new folder.
@@ -298,7 +305,7 @@ export class Names {
     if (this.#isClosed) return undefined
     const trouble = complaint || 'the process that serves them has ended at once'
     // An agent of root in a container may not, and then that is how it is meant to be.
-    this.#isForbidden = forbidden.test(trouble)
+    this.#isForbidden = child.exitCode === forbiddenExitCode || forbidden.test(trouble)
     if (this.#isForbidden) {
       this.#lack = complaint
       this.#init.logger.info(`${noAddresses}: ${trouble}`)

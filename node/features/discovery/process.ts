@@ -3,10 +3,12 @@
  * goes on if that agent crashes, so that tasks still reach each other. The next agent finds it by its socket. The
  * argument is the range of the addresses.
  */
+
 import { rangeOf } from '../../../protocol/discovery/address-range.ts'
 import { footprintOf } from './footprint.ts'
+import { forbiddenExitCode } from './messages.ts'
 import { NamesServer } from './names-server.ts'
-import { AlreadyServed, openServiceNetwork } from './service-network.ts'
+import { AlreadyServed, NamespaceForbidden, openServiceNetwork } from './service-network.ts'
 import { Predecessor } from './succession.ts'
 
 // A signal for the agent's whole group is not for this process, which outlives the agent.
@@ -20,6 +22,7 @@ try {
   process.once('SIGTERM', () => server.end())
   await server.open()
 } catch (error) {
-  if (!(error instanceof AlreadyServed)) process.stderr.write(`${(error as Error).message}\n`)
-  process.exit(error instanceof AlreadyServed ? 0 : 1)
+  if (error instanceof AlreadyServed) process.exit(0)
+  process.stderr.write(`${(error as Error).message}\n`)
+  process.exit(error instanceof NamespaceForbidden ? forbiddenExitCode : 1)
 }

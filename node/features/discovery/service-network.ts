@@ -17,6 +17,8 @@ const resolverFile = '/etc/resolv.conf'
 /** Another process of this machine serves the addresses already. */
 export class AlreadyServed extends Error {}
 
+export class NamespaceForbidden extends Error {}
+
 /**
  * Returns a file that stands for the network, and keeps it. Only one process can make the link, so that also is the
  * lock that keeps a second one from serving.
@@ -74,7 +76,7 @@ function refuseConflict({ link, range }: Footprint): void {
 }
 
 function refuse(): never {
-  throw new Error('this machine lets nobody make a network namespace')
+  throw new NamespaceForbidden('this machine lets nobody make a network namespace')
 }
 
 function addLink({ link: name }: Footprint, pid: number): void {
