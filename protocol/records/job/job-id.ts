@@ -42,10 +42,7 @@ export function jobOfRun(id: JobId): JobId {
 /** The rule for ids in records. A new job has to follow the rules of `newIdProblem`, too. */
 export const jobIdSchema: Schema<JobId> = {
   ...refine(plainText, (id, path, complain) => {
-    const wrong = id
-      .replace(runSuffix, '')
-      .split('/')
-      .find((part) => !namePattern.test(part))
+    const wrong = invalidPartOf(id)
     if (wrong !== undefined) complain(path, partProblem(id, wrong))
   }),
   json: {
@@ -61,8 +58,18 @@ export function idProblem(
 ): string | undefined {
   const checked = check(jobIdSchema, id)
   if (checked.ok) return undefined
-  const why = checked.issues[0]!.message.replace(/^must/, 'it must')
+  const { message } = checked.issues[0]!
+  const wrong = check(plainText, id).ok ? invalidPartOf(id) : undefined
+  const namesPart = wrong !== undefined && wrong !== '' && wrong !== id
+  const why = namesPart ? message : `it ${message}`
   return `no ${of} can be called ${JSON.stringify(id)}: ${why}`
+}
+
+function invalidPartOf(id: string): string | undefined {
+  return id
+    .replace(runSuffix, '')
+    .split('/')
+    .find((part) => !namePattern.test(part))
 }
 
 function partProblem(id: string, part: string): string {

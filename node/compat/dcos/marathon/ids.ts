@@ -24,7 +24,7 @@ export function requireUsable(id: string, field = 'id'): string {
     newIdProblem(id) ??
     (isPartOfUrl ? 'must not end as a URL of another app does' : undefined)
   if (problem === undefined) return id
-  throw invalidField(field, `Starling cannot use this id: ${problem.replace(/^must/, 'it must')}.`)
+  throw invalidField(field, `Starling cannot use this id: ${problem}.`)
 }
 
 /** Whether the job or the folder is somewhere within the group. */
