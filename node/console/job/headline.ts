@@ -2,7 +2,7 @@
 import type { Job } from '../../api/jobs.ts'
 import { counted, verb } from '../data/amounts.ts'
 import { runTimes } from '../data/run-times.ts'
-import { conditionOf, ofInstance, versionNumber } from '../jobs/condition.ts'
+import { conditionOf, versionNumber } from '../jobs/condition.ts'
 import { sayRefusals } from '../jobs/refusals.ts'
 import type { State } from '../parts/states.ts'
 import type { Facts } from './facts.ts'
@@ -185,8 +185,7 @@ function ofSchedule({ job }: Facts): Headline {
 
 /** What the agent says begins with a small letter, or with the name of a task, and has no stop at its end. */
 function sentence(text: string): string {
-  const [line = ''] = text.split('\n')
-  const first = ofInstance(line)
+  const [first = ''] = text.split('\n')
   const begun = /^\S+:/.test(first) ? first : capital(first)
   return `${begun}${/[.!?]$/.test(first) ? '' : '.'}`
 }

@@ -20,17 +20,12 @@ export function versionNumber(version: string): string {
   return version.split('-')[0]!
 }
 
-/** What the agent says of a slot, as `slot 0 has failed`, is about an instance to whoever reads the page. */
-export function ofInstance(text: string): string {
-  return text.replace(/\bslot (?=\d)/g, 'instance ')
-}
-
 function ofService(job: Job): Condition {
   const { count, healthy, waiting, running, comingUp, proven, deployment } = job
   const version = `version ${versionNumber(deployment?.version ?? job.version)}`
   if (deployment?.state === 'failed' || deployment?.state === 'reverted') {
     const outcome = deployment.state === 'reverted' ? 'was taken back' : 'has failed'
-    const text = `${version} ${outcome}${deployment.reason === undefined ? '' : `: ${ofInstance(deployment.reason)}`}`
+    const text = `${version} ${outcome}${deployment.reason === undefined ? '' : `: ${deployment.reason}`}`
     return { state: 'failing', text }
   }
   if (count === 0) return { state: 'gone', text: job.autoscale ? 'sleeps' : 'has no instance' }

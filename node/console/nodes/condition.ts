@@ -8,12 +8,20 @@ export interface Condition {
   readonly text: string
 }
 
-export function conditionOf(node: Node): Condition {
+/** The deviations that have a look of their own in maps of nodes. */
+export type Deviation = 'down' | 'suspect' | 'drained'
+
+export interface NodeCondition extends Condition {
+  readonly deviation?: Deviation
+}
+
+export function conditionOf(node: Node): NodeCondition {
   const { state, draining, cordoned, troubles } = node
-  if (state === 'down') return { state: 'failing', text: 'down' }
-  if (state === 'suspect') return { state: 'waiting', text: 'under suspicion' }
+  if (state === 'down') return { state: 'failing', text: 'down', deviation: 'down' }
+  if (state === 'suspect')
+    return { state: 'waiting', text: 'under suspicion', deviation: 'suspect' }
   if (state === 'left') return { state: 'gone', text: 'has left' }
-  if (draining) return { state: 'gone', text: 'drained' }
+  if (draining) return { state: 'gone', text: 'drained', deviation: 'drained' }
   if (cordoned) return { state: 'gone', text: 'cordoned: gets nothing new' }
   const [trouble] = troubles
   return trouble === undefined

@@ -2,7 +2,7 @@
 import { counted, type Dimension } from '../data/amounts.ts'
 import type { Colours } from '../parts/colours.ts'
 import type { State } from '../parts/states.ts'
-import { conditionOf } from './condition.ts'
+import { conditionOf, type Deviation } from './condition.ts'
 import type { Block, MapPlan, Place } from './map-plan.ts'
 import { quantityOf, quantityOfNode, totalsOf } from './totals.ts'
 
@@ -40,14 +40,14 @@ export function paintMap(context: Context, plan: MapPlan, look: MapLook): void {
   context.textAlign = 'center'
   for (const { text, x, y } of plan.columnNames) context.fillText(text, x, y)
   for (const place of plan.places) {
-    const { state, text } = conditionOf(place.node)
+    const { state, deviation } = conditionOf(place.node)
     const isTrouble = state === 'failing' || state === 'waiting'
     const mark = marking?.states.get(place.node.id)
     const isMarked = marking === undefined || mark !== undefined
     const isFound = found === undefined || found.has(place.node.id)
     context.globalAlpha = isTrouble || (isMarked && isFound) ? 1 : fadedAlpha
-    paintVessel(context, place, fill, text, colours)
-    paintState(context, place, state, text, look)
+    paintVessel(context, place, fill, deviation, colours)
+    paintState(context, place, state, deviation, look)
     if (mark) paintMark(context, place, mark, colours)
     context.globalAlpha = 1
     if (plan.isNamed) paintName(context, place, colours)
@@ -80,15 +80,15 @@ function paintVessel(
   context: Context,
   place: Place,
   fill: MapLook['fill'],
-  text: string,
+  deviation: Deviation | undefined,
   colours: Colours,
 ): void {
-  if (text === 'down') return
+  if (deviation === 'down') return
   const { x, y, width, height, node } = place
   shape(context, place, 2)
   context.fillStyle = colours.free
   context.fill()
-  if (text === 'drained') return paintHatch(context, place, colours)
+  if (deviation === 'drained') return paintHatch(context, place, colours)
   if (fill === 'health') return paintHealth(context, place, colours)
   const { allocated, used } = quantityOfNode(node, fill)
   for (const [share, colour] of [
@@ -139,11 +139,11 @@ function paintState(
   context: Context,
   place: Place,
   state: State,
-  text: string,
+  deviation: Deviation | undefined,
   { fill, colours }: MapLook,
 ): void {
   const { x, y, width, height } = place
-  if (text === 'down') {
+  if (deviation === 'down') {
     context.strokeStyle = colours['failing-fill']
     context.lineWidth = 1.5
     shape(context, inset(place, 0.75), 2)
@@ -151,7 +151,7 @@ function paintState(
     context.lineTo(x + width - 1, y + 1)
     context.stroke()
   } else if (state === 'waiting') {
-    const isDoubt = text === 'under suspicion'
+    const isDoubt = deviation === 'suspect'
     context.strokeStyle = fill === 'health' && !isDoubt ? colours.ground : colours['waiting-fill']
     context.lineWidth = 2
     if (isDoubt) shape(context, inset(place, -2), 3)

@@ -2,7 +2,7 @@
 import type { Node } from '../../api/nodes.ts'
 import { linkTo } from '../data/address.ts'
 import { counted } from '../data/amounts.ts'
-import { conditionOf } from '../nodes/condition.ts'
+import { conditionOf, type Deviation } from '../nodes/condition.ts'
 import { Dimensions } from '../nodes/dimensions.tsx'
 import {
   fullest,
@@ -41,8 +41,9 @@ function Zone({ group: { name, nodes } }: { group: Group }) {
   const totals = totalsOf(nodes)
   const most = fullest(totals)
   const states = nodes.map((node) => conditionOf(node))
-  const among = (text: string) => states.filter((each) => each.text === text).length
-  const notes = ['down', 'under suspicion', 'drained']
+  const among = (deviation: Deviation) =>
+    states.filter((each) => each.deviation === deviation).length
+  const notes = (['down', 'suspect', 'drained'] as const)
     .map((word) => ({ word, count: among(word) }))
     .filter(({ count }) => count > 0)
   return (
@@ -61,7 +62,7 @@ function Zone({ group: { name, nodes } }: { group: Group }) {
         {nodes.map((node, i) => (
           <i
             key={node.id}
-            class={`cell ${cellLook(states[i]!.text)}`}
+            class={`cell ${cellLook(states[i]!.deviation)}`}
             style={fill(quantityOfNode(node, most))}
           />
         ))}
@@ -70,8 +71,8 @@ function Zone({ group: { name, nodes } }: { group: Group }) {
   )
 }
 
-function cellLook(text: string): string {
-  if (text === 'down') return 'down'
-  if (text === 'under suspicion') return 'doubt'
-  return text === 'drained' ? 'drain' : ''
+function cellLook(deviation: Deviation | undefined): string {
+  if (deviation === 'down') return 'down'
+  if (deviation === 'suspect') return 'doubt'
+  return deviation === 'drained' ? 'drain' : ''
 }

@@ -7,7 +7,7 @@ import type { Node } from '../../api/nodes.ts'
 import { linkTo } from '../data/address.ts'
 import { counted } from '../data/amounts.ts'
 import { conditionOf as conditionOfJob } from '../jobs/condition.ts'
-import { conditionOf as conditionOfNode } from '../nodes/condition.ts'
+import { conditionOf as conditionOfNode, type Deviation } from '../nodes/condition.ts'
 import { compareStates, type State } from '../parts/state.tsx'
 
 export interface Headline {
@@ -24,6 +24,7 @@ interface Finding {
   readonly id: string
   readonly state: State
   readonly text: string
+  readonly deviation?: Deviation
 }
 
 /** A job that fails concerns its users. A node that is down does not, once its work has moved. */
@@ -47,8 +48,8 @@ function sayJob({ id, text }: Finding): string {
   return `${id}: ${text}${/[.!?]$/.test(text) ? '' : '.'}`
 }
 
-function sayNode({ id, text }: Finding): string {
-  return text === 'down' || text === 'under suspicion' ? `${id} is ${text}.` : `${id}: ${text}.`
+function sayNode({ id, text, deviation }: Finding): string {
+  return deviation === 'down' || deviation === 'suspect' ? `${id} is ${text}.` : `${id}: ${text}.`
 }
 
 /** Whether anybody is cut off by a job that is not well. */
