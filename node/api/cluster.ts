@@ -223,7 +223,7 @@ function monitoringRoutes(backend: Backend): Route[] {
         const troubles = messagesOf(conditions)
         if (!backend.ready()) {
           const detail = ['the agent is starting or leaving', ...troubles].join('; ')
-          throw new RequestProblem('not-ready', detail)
+          throw new RequestProblem('not-ready', detail, { cause: { code: 'starting-or-leaving' } })
         }
         if (troubles.length === 0) return { status: 'ok' }
         return { status: 'degraded', troubles, conditions }

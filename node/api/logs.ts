@@ -141,7 +141,9 @@ function requireJob(view: ClusterView, id: string, { slot, follow }: JobLogQuery
   const isAwaited = follow && (slot === undefined || slot < (job?.count ?? 0))
   if (!hasRun && !isAwaited) {
     const what = slot === undefined ? 'no instance' : `no instance of slot ${slot}`
-    throw new RequestProblem('not-found', `${what} of ${id} has run yet`)
+    throw new RequestProblem('not-found', `${what} of ${id} has run yet`, {
+      cause: { code: 'never-ran', job: id, ...(slot !== undefined && { slot }) },
+    })
   }
   return [...(job?.spec.tasks ?? []), ...all.flatMap(({ body }) => body.tasks)]
 }

@@ -85,7 +85,7 @@ async function showFolder(
 
 /** Such a job has no output, and must not hide that of the others. */
 function unlessNeverRun(error: Error): void {
-  if (!(error instanceof CommandFailure && error.message.endsWith('has run yet'))) throw error
+  if (!(error instanceof CommandFailure && error.answer?.cause?.code === 'never-ran')) throw error
 }
 
 async function show(

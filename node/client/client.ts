@@ -10,6 +10,7 @@ import type { WebSocket } from 'ws'
 import { localAccessTo } from '../api/auth/local-token.ts'
 import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
+import { ApiError, type ProblemBody, parseProblem } from './api-error.ts'
 import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
@@ -38,14 +39,6 @@ export interface Ask {
 export interface Answered {
   readonly status: number
   readonly body: unknown
-}
-
-interface ProblemBody {
-  type?: string
-  code?: string
-  title?: string
-  detail?: string
-  errors?: { path: string; message: string }[]
 }
 
 export class Client {
@@ -107,10 +100,14 @@ export class Client {
     // The agent says by itself whether an access token has expired or was revoked.
     if (answer.statusCode === 401 && !this.givenToken?.startsWith('stl_'))
       return new Unauthorized(this.givenToken === undefined ? tokenNeeded : tokenRefused, [])
-    return Object.assign(failureOf(answer.statusCode ?? 0, text), {
-      status: answer.statusCode,
-      problem: parseProblem(text)?.code,
-    })
+    const problem = parseProblem(text)
+    const error = new ApiError(answer.statusCode ?? 0, problem && (await withCause(problem)))
+    const failure =
+      problem === undefined
+        ? new CommandFailure(`the agent answered ${error.status}`, [text])
+        : failureOf(error)
+    failure.answer = error
+    return failure
   }
 
   /** Opens a WebSocket, and rejects as `open` does. Nothing is read from it before `createWebSocketStream`. */
@@ -240,23 +237,30 @@ function unreachable(api: URL, error: Error & { code?: string }): Unreachable {
   const remedy = process.execPath.match(/^\/(opt|usr\/lib)\/starling\//)
     ? 'If this machine has one, it may be restarting: see `systemctl status starling`. Or'
     : 'Start one with `starling agent`, or'
-  return new Unreachable(`no agent at ${api.origin}: ${reason}. ${remedy} name another with --api`)
+  return new Unreachable(
+    `no agent at ${api.origin}: ${reason}. ${remedy} name another with --api`,
+    reason,
+  )
 }
 
-function failureOf(status: number, text: string): CommandFailure {
-  const problem = parseProblem(text)
-  if (problem === undefined) return new CommandFailure(`the agent answered ${status}`, [text])
-  const fields = problem.errors ?? []
-  const wrong = fields.filter(({ path }) => path.startsWith('?'))
-  if (wrong.length > 0)
+/** Released agents send no cause. The patterns for their sentences are loaded only after a failure. */
+async function withCause(problem: ProblemBody): Promise<ProblemBody> {
+  if (problem.cause !== undefined) return problem
+  const { olderProblemCause } = await import('../../protocol/records/older-reasons.ts')
+  return { ...problem, cause: olderProblemCause(problem.code ?? '', problem.detail ?? '') }
+}
+
+function failureOf({ status, detail, cause, issues }: ApiError): CommandFailure {
+  const parameters = issues.filter(({ path }) => path.startsWith('?'))
+  if (parameters.length > 0)
     return new CommandFailure(
-      wrong.map(({ path, message }) => `${optionOf(path)} ${message}`).join('; '),
+      parameters.map(({ path, message }) => `${optionOf(path)} ${message}`).join('; '),
     )
-  const detail = problem.detail ?? problem.title ?? `status ${status}`
   if (status === 401) return new Unauthorized(detail, [])
-  // Whoever waits for something goes on waiting while an agent starts.
-  if (detail.startsWith('the agent is starting')) return new Unreachable(detail)
-  return new Refusal(detail, fields, detail.startsWith('no route ') ? [olderAgent] : [])
+  // A command that waits for something keeps waiting while an agent starts.
+  if (cause?.code === 'starting' || cause?.code === 'starting-or-leaving')
+    return new Unreachable(detail)
+  return new Refusal(detail, issues, cause?.code === 'unknown-route' ? [olderAgent] : [])
 }
 
 const olderAgent =
@@ -277,16 +281,6 @@ const tokenNeeded =
 const tokenRefused =
   'the agent does not accept this token: `starling token` prints the present one on a node. ' +
   "It changes with the cluster's key, and agents with `--cluster-token off` take only those of `starling token --role`"
-
-function parseProblem(text: string): ProblemBody | undefined {
-  try {
-    const body: unknown = JSON.parse(text)
-    const isProblem = typeof body === 'object' && body !== null && 'status' in body
-    return isProblem ? (body as ProblemBody) : undefined
-  } catch {
-    return undefined
-  }
-}
 
 async function readAll(answer: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = []

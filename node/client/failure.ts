@@ -1,5 +1,7 @@
 /** The reasons for which commands fail. */
+
 import type { Issue } from '../../protocol/base/schema.ts'
+import type { ApiError } from './api-error.ts'
 
 /** A reason for which a command fails. The message tells the user what to do next. */
 export class CommandFailure extends Error {
@@ -7,15 +9,17 @@ export class CommandFailure extends Error {
   /** Lines that are printed below the message. */
   readonly details: readonly string[]
   readonly exitCode: number
-  /** The status of HTTP, if the failure is the answer of an agent. */
-  status: number | undefined
-  /** The code of the agent's problem, such as `overloaded`. */
-  problem: string | undefined
+  /** Set if the failure is the answer of an agent. */
+  answer: ApiError | undefined
 
   constructor(message: string, details: readonly string[] = [], exitCode = 1) {
     super(message)
     this.details = details
     this.exitCode = exitCode
+  }
+
+  get status(): number | undefined {
+    return this.answer?.status
   }
 }
 
@@ -53,4 +57,11 @@ export class Unauthorized extends Refusal {}
 /** No agent answered at all. */
 export class Unreachable extends CommandFailure {
   override name = 'Unreachable'
+  /** What went wrong, without the address and the remedy. */
+  readonly reason: string
+
+  constructor(message: string, reason: string = message) {
+    super(message)
+    this.reason = reason
+  }
 }

@@ -56,7 +56,9 @@ export function answerUnknown(
   const allow = [...new Set(allowed)].join(', ')
   const problem =
     allow === ''
-      ? new RequestProblem('not-found', `no route ${path}: ${whyUnknown(path)}`)
+      ? new RequestProblem('not-found', `no route ${path}: ${whyUnknown(path)}`, {
+          cause: { code: 'unknown-route' },
+        })
       : new RequestProblem('method-not-allowed', `allowed here: ${allow}`, { headers: { allow } })
   answerProblem(problem, request, reply, undefined)
 }

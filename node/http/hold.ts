@@ -15,7 +15,9 @@ export function holdUntil(app: FastifyInstance, begun: Promise<void>): void {
     hasBegun = true
   })
   const giveUp = () =>
-    new RequestProblem('not-ready', 'the agent is starting; ask again, or ask another')
+    new RequestProblem('not-ready', 'the agent is starting; ask again, or ask another', {
+      cause: { code: 'starting' },
+    })
   app.addHook('onRequest', (request, _reply, done) => {
     if (hasBegun || monitoring.includes(request.routeOptions.url ?? '')) return done()
     void within(begun, holdMs, giveUp).then((problem) => done(problem ?? undefined))

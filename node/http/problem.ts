@@ -1,11 +1,13 @@
 /**
  * The errors that clients get, as problems of RFC 9457. `code` is for programs, `detail` is for people, and
- * `errors` names each wrong field. One table has the status of every code, so that clients can rely on it, and the
- * OpenAPI document lists it.
+ * `errors` names each wrong field. `cause` tells apart problems that have the same code. One table has the status of
+ * every code, so that clients can rely on it, and the OpenAPI document lists it.
  */
+
 import type { Issue } from '../../protocol/base/schema.ts'
-import { integer, list, object, optional, text } from '../../protocol/base/schema.ts'
+import { described, integer, list, object, optional, text } from '../../protocol/base/schema.ts'
 import type { Problem, ProblemCode } from '../../protocol/contract/request.ts'
+import type { ProblemCause } from '../../protocol/records/problem-cause.ts'
 import type { Shape } from './route.ts'
 
 export type ApiProblemCode =
@@ -71,9 +73,16 @@ export const problemType = 'application/problem+json'
 const issueSchema = object({
   path: text({ max: 4096 }),
   message: text({ max: 4096 }),
+  suggestion: described('The known field that was probably meant.', optional(text({ max: 256 }))),
   /** Where it is in the YAML that was sent. Both begin with 1. */
   line: optional(integer(1, Number.MAX_SAFE_INTEGER)),
   column: optional(integer(1, Number.MAX_SAFE_INTEGER)),
+})
+
+const causeSchema = object({
+  code: text({ max: 64 }),
+  job: optional(text({ max: 256 })),
+  slot: optional(integer(0, Number.MAX_SAFE_INTEGER)),
 })
 
 export const problemSchema = object({
@@ -83,6 +92,7 @@ export const problemSchema = object({
   detail: text({ max: 16_384 }),
   instance: text({ max: 16_384 }),
   code: text({ max: 64 }),
+  cause: described('Tells apart problems that have the same code.', optional(causeSchema)),
   errors: optional(list(issueSchema, 64)),
   copies: optional(integer(0, 100_000)),
 })
@@ -96,8 +106,9 @@ export interface PlacedIssue extends Issue {
 }
 
 interface Extras {
+  cause?: ProblemCause | undefined
   issues?: readonly PlacedIssue[]
-  copies?: number
+  copies?: number | undefined
   headers?: { readonly [name: string]: string }
 }
 
@@ -105,6 +116,7 @@ interface Extras {
 export class RequestProblem extends Error {
   override name = 'RequestProblem'
   readonly code: ApiProblemCode
+  override readonly cause: ProblemCause | undefined
   readonly issues: readonly PlacedIssue[] | undefined
   readonly copies: number | undefined
   readonly headers: { readonly [name: string]: string }
@@ -112,6 +124,7 @@ export class RequestProblem extends Error {
   constructor(code: ApiProblemCode, detail: string, extras: Extras = {}) {
     super(detail)
     this.code = code
+    this.cause = extras.cause
     this.issues = extras.issues
     this.copies = extras.copies
     this.headers = extras.headers ?? {}
@@ -148,6 +161,7 @@ export function bodyOf(problem: RequestProblem, instance: string): string {
     detail: problem.message,
     instance,
     code: problem.code,
+    cause: problem.cause,
     errors: problem.issues,
     copies: problem.copies,
   })

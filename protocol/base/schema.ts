@@ -13,6 +13,8 @@ export interface Issue {
   /** The path of the field, such as `tasks[0].resources.cpu`; empty for the value itself. */
   path: string
   message: string
+  /** For an unknown field, the known one that was probably meant. */
+  suggestion?: string
 }
 
 export interface Schema<T> {
@@ -225,7 +227,7 @@ export function object<F extends Fields>(
         if (Object.hasOwn(fields, name) || name === '__proto__') continue
         if (options.keepUnknown) result[name] = value[name]
         else if (issues.length < issuesMax)
-          complain(issues, join(path, name), unknownField(name, names, options.instead))
+          issues.push(unknownField(path, name, names, options.instead))
       }
       return (isSameObject(result, value) ? value : result) as ObjectOf<F>
     },
@@ -233,14 +235,17 @@ export function object<F extends Fields>(
 }
 
 function unknownField(
+  parent: string,
   name: string,
   names: readonly string[],
   instead: ObjectOptions['instead'],
-): string {
-  const meant = misspelt(name, names)
-  if (meant !== undefined) return `is not a known field; did you mean ${meant}?`
+): Issue {
+  const path = join(parent, name)
+  const suggestion = misspelt(name, names)
+  if (suggestion !== undefined)
+    return { path, message: `is not a known field; did you mean ${suggestion}?`, suggestion }
   const advice = instead?.get(name)
-  return `is not a known field${advice === undefined ? '' : `: ${advice}`}`
+  return { path, message: `is not a known field${advice === undefined ? '' : `: ${advice}`}` }
 }
 
 /**

@@ -8,6 +8,7 @@
 
 import { type Condition, type ConditionKind, raise } from './condition.ts'
 import { nodeConditions } from './node-conditions.ts'
+import type { ProblemCause } from './problem-cause.ts'
 import type { Shortage } from './reason-facts.ts'
 import type { Reason, ReasonCode } from './reasons.ts'
 
@@ -215,4 +216,21 @@ const olderTroubles: readonly (readonly [RegExp, ConditionKind])[] = [
 export function conditionOfOlderTrouble(trouble: string): Condition {
   const kind = olderTroubles.find(([pattern]) => pattern.test(trouble))?.[1]
   return raise(kind ?? nodeConditions.unknown, trouble)
+}
+
+/** Each row has the code of an API problem, its detail in released agents, and its cause. */
+const olderProblems: readonly (readonly [string, RegExp, ProblemCause['code']])[] = [
+  ['not-ready', /^the agent is starting or leaving/, 'starting-or-leaving'],
+  ['not-ready', /^the agent is starting/, 'starting'],
+  ['not-found', /^no route /, 'unknown-route'],
+  ['not-found', /^no instance (?:of slot (?<slot>\d+) )?of (?<job>\S+) has run yet$/, 'never-ran'],
+  ['forbidden', /^everybody on the network /, 'token-exposed'],
+]
+
+export function olderProblemCause(problemCode: string, detail: string): ProblemCause | undefined {
+  for (const [ofProblem, pattern, code] of olderProblems) {
+    const match = ofProblem === problemCode ? pattern.exec(detail) : null
+    if (match !== null) return { code, ...factsIn(match.groups ?? {}) }
+  }
+  return undefined
 }

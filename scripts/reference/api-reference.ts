@@ -1,6 +1,8 @@
 /** Generates the reference of the HTTP API from the OpenAPI document of a real agent. */
+
 import type { Need } from '../../node/http/need.ts'
 import { problems } from '../../node/http/problem.ts'
+import { problemCauses } from '../../protocol/records/problem-cause.ts'
 import { LocalCluster } from '../cluster/cluster.ts'
 import { code, page, table } from './markdown.ts'
 
@@ -51,11 +53,20 @@ export async function apiReference(): Promise<string> {
     String(status),
     title,
   ])
+  const causes = Object.entries(problemCauses).map(([name, { meaning, facts }]) => [
+    code(name),
+    meaning,
+    facts.map(code).join(', '),
+  ])
   return page('HTTP API reference', 'the routes of the agent', [
     introduction,
     ...sections,
     '## Errors',
     table(['Code', 'Status', 'Title'], errors),
+    '### Causes',
+    'Some problems also have a `cause`, which is an object with a `code` and facts. Older agents send none, and ' +
+      'later releases may add codes. An entry of `errors` has a `suggestion` if it is probably a misspelt field.',
+    table(['Cause', 'Meaning', 'Facts'], causes),
   ])
 }
 

@@ -253,6 +253,7 @@ export class Gate {
       'forbidden',
       'everybody on the network could read the token: have it revoked, and write https:// in the address. ' +
         '`starling authority` prints whom to trust',
+      { cause: { code: 'token-exposed' } },
     )
   }
 }

@@ -61,7 +61,8 @@ function holderOf(token: string, sources: TokenSources): Caller | undefined {
 /** The time is 0 until the agent has read its journal, and no token would have expired by then. */
 function startedView(sources: TokenSources): ReturnType<TokenSources['view']> {
   const view = sources.view()
-  if (view.time() === 0) throw new RequestProblem('not-ready', 'the agent is starting')
+  if (view.time() === 0)
+    throw new RequestProblem('not-ready', 'the agent is starting', { cause: { code: 'starting' } })
   return view
 }
 

@@ -61,8 +61,9 @@ export class Destination {
       return this.#tell(`${this.#nothingRuns()}. Connections will wait for it`)
     // The agent asks for a WebSocket only when it has found nothing else to refuse.
     await this.#client.get(pathTo(first), { port }).catch((error) => {
-      if (statusOf(error) === 400)
-        throw new CommandFailure(error.message.replace('--port', `the port ${port}`))
+      const issues = error instanceof CommandFailure ? error.answer?.issues : undefined
+      const issue = issues?.find(({ path }) => path === '?port')
+      if (issue !== undefined) throw new CommandFailure(`the port ${port} ${issue.message}`)
       if (statusOf(error) !== 426) throw error
     })
   }
@@ -93,7 +94,7 @@ export class Destination {
       } catch (error) {
         if (!isPassing(error)) throw error
         // The instance in use is still there. Another one may be a replica of it, which the client does not expect.
-        if (each.id === this.#chosen && ofLivingInstance.includes(error.problem)) throw error
+        if (each.id === this.#chosen && ofLivingInstance.includes(error.answer?.code)) throw error
         failure = error
       }
     throw failure

@@ -7,7 +7,7 @@ import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { conditionsIn, type ReportedConditions } from '../../base/conditions.ts'
 import { printable } from '../../base/printable.ts'
 import type { Client } from '../../client/client.ts'
-import { CommandFailure, Ended } from '../../client/failure.ts'
+import { CommandFailure, Ended, Unreachable } from '../../client/failure.ts'
 import type { Finding, Report } from '../../features/doctor/rules/facts.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from '../command.ts'
 import { paint } from '../text/colour.ts'
@@ -56,7 +56,7 @@ async function ask(client: Client): Promise<Report> {
     if (conditions !== undefined) return await onlyConditions(conditions, error)
     const { judgeAbsence, lookForAgent } = await import('./no-agent.ts')
     // The client's own remedy is left out, because the doctor knows a better one.
-    const reason = error.message.replace(/^no agent at \S+ (.*?)\. [A-Z].*/s, '$1')
+    const reason = error instanceof Unreachable ? error.reason : error.message
     const absence = await lookForAgent(client.api, signal.aborted ? undefined : reason)
     const scope = 'No agent has answered, so the cluster has not been examined.'
     return { scope, findings: [judgeAbsence(absence)] }

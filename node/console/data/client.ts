@@ -1,41 +1,10 @@
 /** Asks the agent that has served the page. A refusal becomes an `ApiError` with the agent's own words. */
+
 import { signal } from '@preact/signals'
+import { ApiError, parseProblem } from '../../client/api-error.ts'
 import type { Page } from '../../http/page.ts'
 import { type Instead, instead } from './instead.ts'
 import { givenUp } from './link.ts'
-
-export interface Issue {
-  readonly path: string
-  readonly message: string
-  /** Where it is in a job file. Both begin with 1. */
-  readonly line?: number
-  readonly column?: number
-}
-
-/** What the agent has refused, and why. */
-export class ApiError extends Error {
-  readonly status: number
-  readonly code: string
-  /** Which fields are wrong. */
-  readonly issues: readonly Issue[]
-
-  constructor(status: number, problem: { code?: string; detail?: string; errors?: Issue[] }) {
-    const { detail = `the agent answered with status ${status}`, errors = [] } = problem
-    const fields = errors.flatMap(wordsOnField).slice(0, fieldsMax)
-    super(fields.length === 0 ? detail : `${detail}: ${fields.join('; ')}`)
-    this.status = status
-    this.code = problem.code ?? 'unknown'
-    this.issues = problem.errors ?? []
-  }
-}
-
-/** So many wrong fields are named in a refusal. */
-const fieldsMax = 3
-
-/** A field of a job file is marked at its line. Of any other, the refusal itself has to say what is wrong. */
-function wordsOnField({ path, message, line }: Issue): string[] {
-  return line === undefined ? [`${path} ${message}`.trim()] : []
-}
 
 const tokenKey = 'starling-token'
 /** True while the agent asks for a token that the page does not have. */
@@ -85,8 +54,8 @@ export async function send(path: string, { method = 'GET', body, headers, signal
   }).catch(tellOfSilence)
   if (response.ok) return response
   if (response.status === 401) needsToken.value = true
-  const refusal = new ApiError(response.status, await response.json().catch(() => ({})))
-  if (response.status === 403 && refusal.message.startsWith('everybody on the network')) {
+  const refusal = new ApiError(response.status, parseProblem(await response.text().catch(() => '')))
+  if (refusal.cause?.code === 'token-exposed') {
     isTokenExposed.value = true
     forgetToken()
   }

@@ -2,10 +2,11 @@
  * What the agent answers, kept up to date while somebody looks at it. An event says that something has changed, and
  * then the answer is read again. That is simpler than to apply each change, and cannot drift from the truth.
  */
+
 import { type Signal, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
-import { ApiError } from './client.ts'
+import { ApiError } from '../../client/api-error.ts'
 import { onEvent } from './events.ts'
 import { instead } from './instead.ts'
 import { askForSign, noteAnswer, noteSilence } from './link.ts'

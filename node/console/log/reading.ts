@@ -1,7 +1,9 @@
 /** Reads a log for as long as somebody looks at it, and goes on where it was after an interruption. */
+
 import { type Signal, signal } from '@preact/signals'
 import type { Line } from '../../api/lines/line.ts'
-import { ApiError, pathOf, send } from '../data/client.ts'
+import { ApiError } from '../../client/api-error.ts'
+import { pathOf, send } from '../data/client.ts'
 import { piecesOf } from '../data/pieces.ts'
 import { whileSeen } from '../data/seen.ts'
 import { type KeptLine, KeptLines } from './kept-lines.ts'

@@ -1,11 +1,13 @@
 /** What somebody orders: a package with its options. The agent makes the jobs of it, and the plan of each. */
+
 import { signal } from '@preact/signals'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Plan } from '../../api/plan.ts'
+import { ApiError } from '../../client/api-error.ts'
 import { asIfSet, randomSecret } from '../../features/packages/new-secrets.ts'
 import type { PackagePlan } from '../../features/packages/routes.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
-import { ApiError, ask, pathOf } from '../data/client.ts'
+import { ask, pathOf } from '../data/client.ts'
 
 /** So long after the last key the agent is asked. */
 const pauseMs = 250

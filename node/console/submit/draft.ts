@@ -1,8 +1,11 @@
 /** A job file that somebody writes: its text, what is wrong with it, and the plan of what submitting it would do. */
+
 import { signal } from '@preact/signals'
 import type { Change } from '../../api/past-jobs.ts'
 import type { Plan } from '../../api/plan.ts'
-import { ApiError, ask, type Issue, pathOf } from '../data/client.ts'
+import { ApiError } from '../../client/api-error.ts'
+import type { PlacedIssue } from '../../http/problem.ts'
+import { ask, pathOf } from '../data/client.ts'
 import { forgetDraft, type KeptDraft, keepDraft, keptDraft } from '../data/drafts.ts'
 import type { Mistake } from './editor/mistakes.ts'
 import { type OthersChange, othersChange } from './others-change.ts'
@@ -129,8 +132,8 @@ function wordsOn(error: unknown): string {
 }
 
 /** `tasks[0].resources.memory` is named by its last part, since it is shown at its line. */
-function toMistake({ path, message, line, column }: Issue): Mistake[] {
+function toMistake({ path, message, suggestion, line, column }: PlacedIssue): Mistake[] {
   if (line === undefined || column === undefined) return []
   const name = path.split('.').at(-1)!
-  return [{ line, column, message: name === '' ? message : `${name} ${message}` }]
+  return [{ line, column, message: name === '' ? message : `${name} ${message}`, suggestion }]
 }

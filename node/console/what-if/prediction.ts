@@ -1,8 +1,10 @@
 /** The changes that somebody has put together, and what the agent predicts of them. One prediction runs at a time. */
+
 import { signal } from '@preact/signals'
 import type { Change } from '../../../protocol/contract/what-if.ts'
+import { ApiError } from '../../client/api-error.ts'
 import type { Prediction, PredictionLine } from '../../features/what-if/shapes.ts'
-import { ApiError, parseAnswer, send } from '../data/client.ts'
+import { parseAnswer, send } from '../data/client.ts'
 import { piecesOf } from '../data/pieces.ts'
 
 export const changes = signal<readonly Change[]>([])
@@ -49,7 +51,12 @@ export async function predict(): Promise<void> {
 }
 
 function take({ progress: step, result, problem }: PredictionLine, isWanted: boolean): void {
-  if (problem) throw new ApiError(problem.status, problem)
+  if (problem)
+    throw new ApiError(problem.status, {
+      code: problem.code,
+      detail: problem.detail,
+      errors: problem.errors ?? [],
+    })
   if (isWanted && step) progress.value = step
   if (isWanted && result) prediction.value = result
 }

@@ -18,13 +18,12 @@ export function parseYamlOf(request: object, text: string): unknown {
 export function withPositions<E>(error: E, request: object): E | RequestProblem {
   const text = texts.get(request)
   if (!(error instanceof RequestProblem) || text === undefined) return error
-  const { code, message, issues, copies, headers } = error
+  const { code, message, cause, issues, copies, headers } = error
   if (issues === undefined || issues.every(({ line }) => line !== undefined)) return error
   const positionOf = positionsIn({ text, firstLine: 1, offset: 0 })
   const isInBody = ({ path }: { path: string }) => !path.startsWith('?')
   const placed = issues.map((issue) =>
     isInBody(issue) ? { ...issue, ...positionOf(issue.path) } : issue,
   )
-  const extras = { issues: placed, headers, ...(copies !== undefined && { copies }) }
-  return new RequestProblem(code, message, extras)
+  return new RequestProblem(code, message, { cause, issues: placed, copies, headers })
 }

@@ -8,6 +8,8 @@ export interface Mistake {
   readonly line: number
   readonly column: number
   readonly message: string
+  /** The field that was probably meant. */
+  readonly suggestion?: string | undefined
 }
 
 const told = StateEffect.define<readonly Mistake[]>()
@@ -69,7 +71,7 @@ class Message extends WidgetType {
     const element = document.createElement('div')
     element.className = 'mistake'
     element.textContent = this.#mistake.message
-    const better = /did you mean ([\w-]+)\?$/.exec(this.#mistake.message)?.[1]
+    const better = this.#mistake.suggestion
     if (better === undefined) return element
     const button = document.createElement('button')
     button.type = 'button'

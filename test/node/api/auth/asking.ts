@@ -18,6 +18,11 @@ export interface Asking {
 
 /** Returns 200 if the gate lets the request in. */
 export function statusAt(gate: Gate, asking: Asking): number {
+  return problemAt(gate, asking)?.status ?? 200
+}
+
+/** Returns undefined if the gate lets the request in. */
+export function problemAt(gate: Gate, asking: Asking): RequestProblem | undefined {
   const { method = 'GET', token, from = '127.0.0.1', open } = asking
   const { need = { role: 'read', subject: 'own' } } = asking
   const headers = { ...asking.headers, ...(token && { authorization: `Bearer ${token}` }) }
@@ -28,9 +33,9 @@ export function statusAt(gate: Gate, asking: Asking): number {
   const reply = { raw: Object.assign(new EventEmitter(), { req: raw }) }
   try {
     gate.admit(request as unknown as FastifyRequest, reply as unknown as FastifyReply)
-    return 200
+    return undefined
   } catch (error) {
-    if (error instanceof RequestProblem) return error.status
+    if (error instanceof RequestProblem) return error
     throw error
   } finally {
     reply.raw.emit('close')

@@ -14,7 +14,7 @@ import { accessTokenRules } from '../../../../protocol/commands/access-token.ts'
 import type { AccessRole } from '../../../../protocol/records/access-token.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { Agents } from '../../../../scripts/testbed/worlds/agents.ts'
-import { statusAt } from './asking.ts'
+import { problemAt, statusAt } from './asking.ts'
 
 const gates = suite('the gate')
 const hour = 3_600_000
@@ -103,6 +103,13 @@ gates('other machines need TLS as the operator has said', () => {
     for (const own of ['10.0.0.1', '::1', '::ffff:127.0.0.1'])
       assert.equal(statuses(own), [200, 200])
   }
+})
+
+gates('a token without TLS has a cause, and the sentence that released consoles match', () => {
+  const { gate, make } = world()
+  const problem = problemAt(gate, { token: make('read').token, from: '10.0.0.2' })!
+  assert.equal(problem.cause, { code: 'token-exposed' })
+  assert.match(problem.message, /^everybody on the network/)
 })
 
 gates(
