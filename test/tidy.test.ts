@@ -201,6 +201,68 @@ tidy('the keys of records are written in one file', () => {
   )
 })
 
+/** These read the errors of other programs and libraries, which have no codes. */
+const readersOfForeignErrors = [
+  'node/cluster/network/watched-transport.ts',
+  'node/cluster/storage/',
+  'node/features/discovery/service-network.ts',
+  'node/http/yaml.ts',
+  'node/tasks/runtime/docker/',
+  'node/tasks/runtime/effect-failure.ts',
+  'protocol/placement/timetable/timetable.ts',
+  // The wording of field errors is that of Kubernetes, which fixes it.
+  'node/compat/kubernetes/objects/refusals.ts',
+]
+
+const sentenceField = String.raw`\b(?:message|detail|reason)[!?]?`
+const textMethod =
+  '(?:startsWith|endsWith|includes|indexOf|match|matchAll|search|split|replace|replaceAll)'
+const sentenceMatches = [
+  // The argument must contain a word, so that taking the first line is allowed.
+  new RegExp(
+    String.raw`${sentenceField}\.${textMethod}\(\s*(?:'[^'\n]*|\x60[^\x60\n]*|/[^/\n]*)[A-Za-z]{3}`,
+  ),
+  new RegExp(String.raw`\.(?:test|exec)\((?:[\w#.?!]*|\(\w+ as \w+\)\.)${sentenceField}\)`),
+  // A text without a space is a code.
+  new RegExp(String.raw`${sentenceField} [!=]== ['\x60][^'\x60\n]* `),
+]
+
+function matchesSentence(line: string): boolean {
+  return sentenceMatches.some((pattern) => pattern.test(line))
+}
+
+tidy('the usual forms of matching a sentence are recognised', () => {
+  const matching = [
+    "error.message.endsWith('has run yet')",
+    "detail?.startsWith('no route ')",
+    "error.message.replace(/^no agent at/, '')",
+    '/did you mean/.exec(this.#mistake.message)',
+    'pattern.test((error as Error).message)',
+    "reason === 'a new version replaces it'",
+  ]
+  const harmless = ["reason.split('\\n')[0]", "reason === 'preempted'", 'pattern.test(name)']
+  assert.equal([...matching, ...harmless].filter(matchesSentence), matching)
+})
+
+tidy('code decides by codes, and never by a message, detail or reason', () => {
+  const exempt = ['protocol/records/older-reasons.ts', ...readersOfForeignErrors]
+  const checked = product.filter(({ path }) => !path.startsWith('scripts/'))
+  const matchesIn = ({ lines }: Source): string[] =>
+    lines.flatMap((line, i) => (matchesSentence(line) ? [`${i + 1}: ${line.trim()}`] : []))
+  const matching = checked.filter((source) => matchesIn(source).length > 0)
+  none(
+    complaints(
+      matchesIn,
+      matching.filter(({ path }) => !exempt.some((each) => path.startsWith(each))),
+    ),
+  )
+  none(
+    exempt
+      .filter((each) => !matching.some(({ path }) => path.startsWith(each)))
+      .map((each) => `${each} needs no exemption`),
+  )
+})
+
 tidy('directories do not import each other in a circle', () => {
   const imports = new Map<string, Set<string>>()
   for (const source of sources) {
