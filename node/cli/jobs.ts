@@ -18,7 +18,6 @@ import { stateCell } from './text/colour.ts'
 import { followed } from './text/runs.ts'
 import { type Cell, clockTime, table, zonedTime } from './text/table.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
-import { waitForJob } from './wait-job.ts'
 
 type ScaleOptions = CommonOptions & WaitOptions
 
@@ -50,7 +49,10 @@ export function addJobs(program: Command): void {
     await client.ask({ method: 'POST', path: `${jobPath(job)}/scale`, body })
     print(`${job} scaled to ${count}\n`)
     if (hasVolumesOf('slot', before.spec)) print(aboutVolumes(before, body.count))
-    if (options.wait) await waitForJob(client, job, { ...options, anyVersion: true })
+    if (!options.wait) return
+    // `starling jobs` loads this file too, and starts faster without the code for waiting.
+    const { waitForJob } = await import('./wait-job.ts')
+    await waitForJob(client, job, { ...options, anyVersion: true })
   })
   reading(program, 'history <job>', 'List the versions of a job').action(
     async (job: string, options: CommonOptions, command: Command) => {
