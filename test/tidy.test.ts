@@ -144,6 +144,22 @@ tidy('the map and the architecture page list the layers of node/ in their order'
   }
 })
 
+tidy('the console and what it imports load no module of Node.js', () => {
+  const byPath = new Map(product.map((source) => [source.path, source]))
+  const loaded = new Set(product.filter(({ path }) => path.startsWith('node/console/')))
+  const loadedBy = (source: Source): string[] =>
+    importsOf(source).flatMap(({ target, typeOnly }) => (typeOnly ? [] : target))
+  for (const source of loaded)
+    for (const target of loadedBy(source)) if (byPath.has(target)) loaded.add(byPath.get(target)!)
+  assert.ok(loaded.has(byPath.get('node/client/streams.ts')!))
+  none(
+    complaints(
+      (source) => loadedBy(source).filter((target) => target.startsWith('node:')),
+      [...loaded],
+    ),
+  )
+})
+
 tidy('only the simulator and tests import protocol/quiet/', () => {
   none(
     complaints(

@@ -1,4 +1,5 @@
 /** `logs`: what one allocation has written, or all instances of a job, in the order of time. */
+
 import { once } from 'node:events'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { Job } from '../api/jobs.ts'
@@ -6,8 +7,9 @@ import { linesIn } from '../api/lines/answer.ts'
 import { jsonReader, jsonWriter } from '../api/lines/json.ts'
 import { keepReading } from '../api/lines/keep-reading.ts'
 import { type Line, type Mark, marksHeader, readMarks, toText } from '../api/lines/line.ts'
-import type { Client, Query } from '../client/client.ts'
+import type { Client } from '../client/client.ts'
 import { CommandFailure, Unauthorized } from '../client/failure.ts'
+import type { Query } from '../client/requests.ts'
 import { jsonLinesType } from '../http/stream.ts'
 import { isoTime, readDuration, time } from '../http/time-parameter.ts'
 import {

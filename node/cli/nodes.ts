@@ -9,12 +9,13 @@ import type { Volume } from '../api/volumes.ts'
 import { conditionsIn } from '../base/conditions.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
+import { compactBytes, compactCores } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { pathOf } from './names.ts'
 import { stateCell } from './text/colour.ts'
 import { showKeys } from './text/keys.ts'
-import { clockTime, cores, memory, table } from './text/table.ts'
+import { clockTime, table } from './text/table.ts'
 import { addWaiting, type WaitOptions, waitUntilDrained } from './wait.ts'
 
 const actions = ['certificates', 'lock', 'unlock', 'revoke', 'forget'] as const
@@ -169,8 +170,9 @@ function showNodes(nodes: readonly Node[]): string {
     node.name,
     showState(node),
     node.address || '-',
-    `${cores(node.committed.cpu)}/${cores(node.capacity.cpu)}${node.realCpu ? ` on ${cores(node.realCpu)}` : ''}`,
-    `${memory(node.committed.memory)}/${memory(node.capacity.memory)}`,
+    `${compactCores(node.committed.cpu)}/${compactCores(node.capacity.cpu)}` +
+      (node.realCpu ? ` on ${compactCores(node.realCpu)}` : ''),
+    `${compactBytes(node.committed.memory)}/${compactBytes(node.capacity.memory)}`,
     ...(hasDevices ? [showDevices(node) || '-'] : []),
     node.runtimes.join(',') || 'nothing',
     Object.entries(node.labels)

@@ -1,13 +1,15 @@
 /** `ps`: what runs, and where. */
+
 import type { Command } from 'commander'
 import type { Allocation } from '../api/allocations.ts'
 import type { BriefJob } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
+import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { jobPath, readFolder } from './names.ts'
 import { stateCell } from './text/colour.ts'
 import { type Failure, failedAndAwaited, failuresOf } from './text/failures.ts'
-import { type Cell, duration, table } from './text/table.ts'
+import { type Cell, table } from './text/table.ts'
 
 interface PsOptions extends CommonOptions {
   all?: boolean
@@ -77,7 +79,7 @@ export function showAllocations(
     each.healthy ? (each.standby ? 'standby' : 'yes') : 'no',
     showPorts(each.ports),
     String(each.tasks.reduce((sum, task) => sum + task.restarts, 0)),
-    duration(now - each.createdAt),
+    compactDuration(now - each.createdAt),
     ...(hasAddress ? [each.address ?? '-'] : []),
     ...(hasOld ? [each.current ? each.version : `${each.version} (old)`] : []),
     ...(hasReason ? [showReason(reasonOf(each))] : []),

@@ -1,13 +1,16 @@
 /** `quotas` and `preemption`: who gets the room when it is scarce. */
+
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { defaultQuota } from '../../protocol/records/quota.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
+import { pathOf } from '../client/requests.ts'
+import { compactBytes } from '../client/units.ts'
 import type { Quotas, ShownQuota } from '../features/quotas/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from './command.ts'
 import { readFolder } from './names.ts'
-import { memory, table } from './text/table.ts'
+import { table } from './text/table.ts'
 
 type Amounts = NonNullable<ShownQuota['limit']>
 type Measure = (typeof measures)[number]
@@ -50,7 +53,7 @@ export function addQuotas(program: Command): void {
       const folder = name && readFolder(name).replace(/\/$/, '')
       if (action === 'ls') return show(client, folder, options)
       if (!folder) throw new CommandFailure(`write \`starling quotas ${action} FOLDER\``)
-      const path = `/v1/quotas/${encodeURIComponent(folder)}`
+      const path = pathOf('quotas', folder)
       const body = action === 'set' ? await changed(client, folder, options) : undefined
       const answer = await client.ask({ method: body ? 'PUT' : 'DELETE', path, body })
       tell(answer.body as Written, `the quota of ${folder} is ${body ? 'set' : 'deleted'}`, options)
@@ -160,5 +163,5 @@ function rowsOf(quota: ShownQuota): string[][] {
 function shownAmount(measure: Measure, amount: number | undefined): string {
   if (amount === undefined) return '-'
   if (measure === 'cpu') return `${amount}m`
-  return measure === 'memory' || measure === 'disk' ? memory(amount) : String(amount)
+  return measure === 'memory' || measure === 'disk' ? compactBytes(amount) : String(amount)
 }

@@ -2,6 +2,7 @@
  * `run` submits jobs, and `plan` shows what that would do. Before `run` changes a job that is there already, it shows
  * the same plan and asks.
  */
+
 import { type Command, Option } from 'commander'
 import { cycleOf, relationIssues } from '../../protocol/placement/job/dependencies.ts'
 import { awaitedBy } from '../../protocol/records/job/dependencies.ts'
@@ -12,6 +13,7 @@ import type { Plan } from '../api/plan.ts'
 import type { Written } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, Refusal } from '../client/failure.ts'
+import { pauseEnds, reasonsToWait } from '../client/plan-words.ts'
 import { exampleNamed, exampleNames } from '../http/job-file/examples.ts'
 import { formatOfText } from '../http/job-file/other-formats.ts'
 import { type QuickOptions, quickJob, quickOptions } from '../http/job-file/quick-job.ts'
@@ -27,7 +29,7 @@ import {
 import { isConfirmed } from './confirm.ts'
 import { askAbout, jobsIn, readInput, type WrittenJob } from './job-file.ts'
 import { jobPath } from './names.ts'
-import { pauseEnds, reasonsToWait, showPlan } from './text/plan.ts'
+import { showPlan } from './text/plan.ts'
 import { addWaiting, type WaitOptions } from './wait.ts'
 import { howToRepeat, waitForJob } from './wait-job.ts'
 

@@ -13,6 +13,7 @@ import type { Job, Why } from '../api/jobs.ts'
 import type { Volume } from '../api/volumes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
+import { compactDuration } from '../client/units.ts'
 import type { Autoscale } from '../features/autoscale/routes.ts'
 import { type CommonOptions, clientOf, print, printJson, reading } from './command.ts'
 import { showDeployments } from './deployments.ts'
@@ -30,7 +31,7 @@ import {
   showOutput,
 } from './text/failures.ts'
 import { followed, showRuns } from './text/runs.ts'
-import { type Cell, duration, table, zonedTime } from './text/table.ts'
+import { type Cell, table, zonedTime } from './text/table.ts'
 
 interface Status {
   readonly job: Job
@@ -192,7 +193,7 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
     each.node,
     stateCell(shownState(each)),
     each.healthy ? 'yes' : 'no',
-    duration(now - each.createdAt),
+    compactDuration(now - each.createdAt),
     firstLine(each.reason ?? failures.get(each)?.reason) ?? '',
   ])
   const held = new Set(live.map(({ slot }) => slot))
@@ -224,7 +225,7 @@ function showMissingCopies({ volumes = [] }: Status, now: number): string {
   const lines = volumes.map(({ name, slot, state, copyFailure, copiedAt }) => {
     if (copyFailure === null || state === 'left-behind' || state === 'deleted') return ''
     const how =
-      copiedAt === null ? 'has no copy' : `was last copied ${duration(now - copiedAt)} ago`
+      copiedAt === null ? 'has no copy' : `was last copied ${compactDuration(now - copiedAt)} ago`
     return `volume ${name} of slot ${slot} ${how}: ${copyFailure}\n`
   })
   return lines.join('')

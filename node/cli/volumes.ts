@@ -1,4 +1,5 @@
 /** `volumes` and `volume`: where the data of the slots is, and how it is moved, archived and deleted. */
+
 import { open } from 'node:fs/promises'
 import { pipeline as connect, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -9,10 +10,11 @@ import type { Volume } from '../api/volumes.ts'
 import { writeWholeFile } from '../base/whole-file.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
+import { compactDuration } from '../client/units.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
 import { jobPath, pathOf, readFolder } from './names.ts'
-import { duration, table } from './text/table.ts'
+import { table } from './text/table.ts'
 import { fullNameOf, requireVolume, volumesNamed } from './volume-names.ts'
 import { addWaiting, defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
 import { waitForJob } from './wait-job.ts'
@@ -195,7 +197,9 @@ async function recover(
   await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/recover` })
   print(`the slot of ${id} goes on elsewhere with its newest copy\n`)
   if (copiedAt !== null)
-    print(`the copy is intact and ${duration(Date.now() - copiedAt)} old: later writes are lost\n`)
+    print(
+      `the copy is intact and ${compactDuration(Date.now() - copiedAt)} old: later writes are lost\n`,
+    )
   if (!lost.isNodeHere)
     print(`if ${lost.node} comes back, it keeps ${id} with those writes until you delete it\n`)
   const all = await client.list<Volume>('/v1/volumes', { job })
@@ -260,7 +264,7 @@ function showVolumes(volumes: readonly Volume[]): string {
     volume.movesTo === null || volume.state === 'left-behind'
       ? volume.state
       : `${volume.state}, to ${volume.movesTo}`,
-    volume.copiedAt === null ? '-' : `${duration(Date.now() - volume.copiedAt)} ago`,
+    volume.copiedAt === null ? '-' : `${compactDuration(Date.now() - volume.copiedAt)} ago`,
   ])
   const notes = volumes.map((volume) => notesOn(volume, volumes))
   const heads = ['VOLUME', 'SLOT', 'NAME', 'SIZE', 'NODE', 'STATE', 'COPIED']
@@ -282,7 +286,8 @@ function notesOn(volume: Volume, all: readonly Volume[]): string {
 function lossText({ id, follows }: Volume, all: readonly Volume[]): string {
   if (!all.some((each) => each.id === follows?.volume && each.state !== 'deleted')) return ''
   const { volume, node, at, copiedAt } = follows!
-  const began = copiedAt === null ? 'empty' : `with a copy that was ${duration(at - copiedAt)} old`
+  const began =
+    copiedAt === null ? 'empty' : `with a copy that was ${compactDuration(at - copiedAt)} old`
   const where = `the rest is in ${volume} on ${node}, until you delete that`
   return `${id} began ${began}, since ${volume} was lost: ${where}\n`
 }

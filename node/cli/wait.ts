@@ -1,4 +1,5 @@
 /** Waits until what a command has asked for is done, and shows in one line how far it is. */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { durationMs } from '../../protocol/records/job/duration.ts'
@@ -9,9 +10,9 @@ import type { Volume } from '../api/volumes.ts'
 import { named } from '../base/named.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure, Unreachable } from '../client/failure.ts'
+import { compactDuration } from '../client/units.ts'
 import { pathOf } from './names.ts'
 import { hasEnded } from './ps.ts'
-import { duration } from './text/table.ts'
 
 export interface WaitOptions {
   wait?: boolean
@@ -141,7 +142,7 @@ async function watch<L extends Look>(
       await delay(pollIntervalMs)
       continue
     }
-    const passed = duration(Date.now() - begun)
+    const passed = compactDuration(Date.now() - begun)
     line.show(`${seen.text}${line.isLive ? `, ${passed}` : ''}`)
     if (seen.isDone) return seen
     if (Date.now() - begun > timeoutMs) throw failure(passed)

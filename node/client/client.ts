@@ -12,6 +12,7 @@ import { httpFor } from '../base/http.ts'
 import { passOn } from '../base/pass-on.ts'
 import { ApiError, type ProblemBody, parseProblem } from './api-error.ts'
 import { CommandFailure, Refusal, Unauthorized, Unreachable } from './failure.ts'
+import { listAll, type Query, withQuery } from './requests.ts'
 
 export const defaultApi = 'http://127.0.0.1:4600'
 
@@ -21,8 +22,6 @@ const connectMs = 30_000
 
 /** The agent uses the same type (http/archive.ts), but its code is not loaded here. */
 const archiveType = 'application/x-tar'
-
-export type Query = { readonly [name: string]: string | number | boolean | undefined }
 
 export interface Ask {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
@@ -63,14 +62,7 @@ export class Client {
 
   /** All items of a list, which is read page by page. */
   async list<T>(path: string, query: Query = {}): Promise<T[]> {
-    const items: T[] = []
-    let cursor: string | undefined
-    do {
-      const page = await this.get<{ items: T[]; cursor?: string }>(path, { ...query, cursor })
-      items.push(...page.items)
-      cursor = page.cursor
-    } while (cursor !== undefined)
-    return items
+    return await listAll<T>(withQuery(path, query), (page) => this.get(page))
   }
 
   async ask(ask: Ask): Promise<Answered> {
@@ -157,9 +149,7 @@ export class Client {
     headers,
     signal,
   }: Ask): Promise<IncomingMessage> {
-    const url = new URL(path, this.api)
-    for (const [name, value] of Object.entries(query))
-      if (value !== undefined) url.searchParams.set(name, String(value))
+    const url = new URL(withQuery(path, query), this.api)
     const text = body === undefined ? undefined : JSON.stringify(body)
     const [{ request }, agent] = [httpFor(url.protocol), await this.#waryAgent()]
     return await new Promise((resolve, reject) => {

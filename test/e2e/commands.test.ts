@@ -98,7 +98,7 @@ commands('a first walk: run, ps, logs, scale, why, history, services, events, st
   assert.match(why, /^n[123] +[0-9]+ +fits$/m)
   assert.match(history, /n2 +count 5 +\S+ +current\n.*n1 +spec +\S+ +current/)
   assert.match(plan, /^hello changes from version .*\n[\s\S]*2 instances stop, 3 stay as they are/)
-  assert.match(events, /hello submitted at n1\n.*hello scaled at n2\n$/)
+  assert.match(events, /hello was submitted at n1\n.*hello was scaled at n2\n$/)
   const stopped = await starling(agent(3), 'stop hello --wait')
   assert.equal([stopped.code, stopped.out], [0, 'hello deleted\n'])
   await allKnow()

@@ -2,10 +2,12 @@
  * `why` and `graph`: where each slot runs, and for a slot that waits, what each node lacks; and which jobs wait for
  * which others.
  */
+
 import type { Command } from 'commander'
 import type { Job, Why } from '../../api/jobs.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
+import { compactDuration } from '../../client/units.ts'
 import {
   type CommonOptions,
   clientOf,
@@ -17,7 +19,7 @@ import {
 import { jobPath, readFolder } from '../names.ts'
 import { stateCell } from '../text/colour.ts'
 import { asDot, asMermaid, asTrees, edgesOf, relatedTo } from '../text/graph.ts'
-import { type Cell, duration, table } from '../text/table.ts'
+import { type Cell, table } from '../text/table.ts'
 
 type Slot = Why['slots'][number]
 
@@ -92,7 +94,7 @@ function showWhy(
 function showReason({ reason, until }: Slot, now: number): string {
   const [first = ''] = (reason ?? '').split('\n')
   if (until === undefined || until <= now) return first
-  return `${first}${first === '' ? '' : '; '}again in ${duration(until - now + 999)}`
+  return `${first}${first === '' ? '' : '; '}again in ${compactDuration(until - now + 999)}`
 }
 
 /** Groups the slots that wait for the same reasons, so that these are shown once. */

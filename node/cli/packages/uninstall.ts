@@ -7,6 +7,7 @@ import type { Secret } from '../../api/secrets.ts'
 import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Refusal } from '../../client/failure.ts'
+import { pathOf } from '../../client/requests.ts'
 import { installationOf, secretsIn } from '../../features/packages/labels.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { canAsk, isConfirmed } from '../confirm.ts'
@@ -117,7 +118,7 @@ function tellOf(name: string, left: readonly Volume[], secrets: readonly string[
 
 async function deleteAll(client: Client, volumes: readonly Volume[]): Promise<void> {
   for (const { id, job, slot, node } of volumes) {
-    await client.ask({ method: 'DELETE', path: `/v1/volumes/${encodeURIComponent(id)}` })
+    await client.ask({ method: 'DELETE', path: pathOf('volumes', id) })
     print(`the volume ${id} of ${job}/${slot} on ${node} is deleted\n`)
   }
 }

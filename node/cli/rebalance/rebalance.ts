@@ -1,9 +1,10 @@
 /** `rebalance` moves instances so that nodes are about equally full, and jobs are spread as they ask. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure, Unreachable } from '../../client/failure.ts'
+import { automaticSentence } from '../../client/rebalance-words.ts'
 import type { Plan, RebalanceStatus } from '../../features/rebalance/shapes.ts'
-import { automaticSentence } from '../../features/rebalance/words.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { waitFor } from '../wait.ts'

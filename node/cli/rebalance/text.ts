@@ -1,13 +1,14 @@
 /** Shows the plan and the progress of a rebalance. */
+
 import { printable } from '../../base/printable.ts'
-import type { Plan, Rebalance, RebalanceStatus } from '../../features/rebalance/shapes.ts'
 import {
   aimWords,
   automaticSentence,
   partialSentence,
   planSentence,
   stayingSentence,
-} from '../../features/rebalance/words.ts'
+} from '../../client/rebalance-words.ts'
+import type { Plan, Rebalance, RebalanceStatus } from '../../features/rebalance/shapes.ts'
 import { stateCell } from '../text/colour.ts'
 import { clockTime, table } from '../text/table.ts'
 

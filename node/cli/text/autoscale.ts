@@ -1,16 +1,17 @@
 /** How the count of a job follows its load, and which machines pools need, for a person. */
 
 import { named } from '../../base/named.ts'
+import { compactDuration } from '../../client/units.ts'
 import type { Autoscale } from '../../features/autoscale/routes.ts'
 import type { ShownPools } from '../../features/pools/routes.ts'
-import { clockTime, duration, table } from './table.ts'
+import { clockTime, table } from './table.ts'
 
 export function showAutoscale(autoscale: Autoscale, now: number): string {
   const { job, count, min, max, scheduled, last, wanted, readings } = autoscale
   const lines = [
     ...readings.map(({ text }) => text),
     ...(wanted === undefined ? ['there are no metrics yet'] : outlook(autoscale, wanted)),
-    ...(last ? [`scaled ${duration(Math.max(0, now - last.at))} ago: ${last.reason}`] : []),
+    ...(last ? [`scaled ${compactDuration(Math.max(0, now - last.at))} ago: ${last.reason}`] : []),
   ]
   const head = `${job} scales from ${min} to ${max}${scheduled ? ' by its schedule' : ''}, and is at ${count}`
   return `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`

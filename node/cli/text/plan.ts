@@ -1,7 +1,15 @@
 /** Shows what submitting a job would do. */
+
 import type { Plan } from '../../api/plan.ts'
 import type { Change } from '../../base/differences.ts'
 import { named } from '../../base/named.ts'
+import {
+  describePreempted,
+  pauseEnds,
+  reasonsToWait,
+  retrySentence,
+  summaryOf,
+} from '../../client/plan-words.ts'
 import { type Colour, paint } from './colour.ts'
 import { type Cell, rowsOf, zonedTime } from './table.ts'
 
@@ -14,29 +22,14 @@ export function showPlan(plan: Plan): string {
   if (effect === 'none')
     return `${job}: nothing changes, version ${version} is in place\n${indented([...waits, noted].join(''))}`
   const isNew = effect === 'create'
-  const again = plan.takenBack
-    ? 'Nothing in it changes.\n'
-    : 'Nothing in it has changed. It is tried again, because it has failed.\n'
+  const again = plan.takenBack ? 'Nothing in it changes.\n' : `${retrySentence}\n`
   const fields = changes.length === 0 && !isNew ? again : rowsOf(changes.map(rowOfField))
-  const instances = `${summaryOf(plan)}\n${showSlots(plan)}`
+  const instances = `${showSummary(plan)}\n${showSlots(plan)}`
   const sections = plan.nextTimes
     ? [fields, `Its next runs begin at ${plan.nextTimes.map(zonedTime).join(', ')}.\n`, noted]
     : [fields, instances, noted]
   const shown = sections.filter((text) => text !== '').map((text) => `\n${indented(text)}`)
   return `${job} ${isNew ? 'is a new job' : `changes from version ${version}`}\n${shown.join('')}`
-}
-
-/** Whoever has paused a roll-out may not expect that another version goes on. */
-export function pauseEnds({ job, version }: Plan): string {
-  return `The roll-out of version ${version} was paused, that of this one is not: \`starling pause ${job}\` pauses it.`
-}
-
-/** So many are named. `starling why` has the others. */
-const reasonsMax = 3
-
-/** What instances would wait for, each reason once. */
-export function reasonsToWait({ slots }: Plan): string[] {
-  return [...new Set(slots.flatMap(({ waitsFor }) => waitsFor ?? []))].slice(0, reasonsMax)
 }
 
 function indented(text: string): string {
@@ -72,25 +65,10 @@ function sign(text: keyof typeof colours): { text: string; colour: Colour } {
   return { text, colour: colours[text] }
 }
 
-/** `2 instances are replaced, 1 starts, 3 go on without a restart.` */
-function summaryOf({ allocations, slots }: Plan): string {
-  const { added, removed, replaced, changed, kept, waiting } = allocations
-  const parts = [
-    [replaced, 'is replaced', 'are replaced'],
-    [added, 'starts', 'start'],
-    [removed, 'stops', 'stop'],
-    [changed, 'takes the change without a restart', 'take the change without a restart'],
-    [kept, 'stays as it is', 'stay as they are'],
-    [slots.filter(({ action }) => action === 'ended').length, 'has ended', 'have ended'],
-  ] as const
-  const said = parts.filter(([count]) => count > 0)
-  if (said.length === 0) return 'No instance runs, and none starts.'
-  const words = said.map(([count, one, several], i) => {
-    const noun = i > 0 ? '' : count === 1 ? ' instance' : ' instances'
-    return `${count}${noun} ${count === 1 ? one : several}`
-  })
+function showSummary(plan: Plan): string {
+  const { waiting } = plan.allocations
   const wait = waiting === 0 ? '' : paint(` ${waiting} of them would have to wait.`, 'red')
-  return `${words.join(', ')}.${wait}`
+  return `${summaryOf(plan)}.${wait}`
 }
 
 /** So many instances are shown. --json has all of them. */
@@ -114,17 +92,9 @@ function rowOfSlot({ type }: Plan, planned: Plan['slots'][number]): Cell[] {
   const where = node === to ? [to] : [node, to]
   const name = type === 'system' ? '' : `slot ${slot}`
   const place = where.filter((each) => each !== undefined).join(' → ')
-  const stops = preempts.length === 0 ? undefined : `stops ${named(preempts.map(victimName))}`
+  const stops =
+    preempts.length === 0 ? undefined : `stops ${named(preempts.map(describePreempted))}`
   return [sign(mark), name, what, place, waitsFor ?? [because, stops].filter(Boolean).join('; ')]
-}
-
-function victimName({
-  job,
-  slot,
-  because,
-}: NonNullable<Plan['slots'][number]['preempts']>[number]) {
-  const name = job === undefined ? 'an instance in another folder' : `${job} slot ${slot}`
-  return `${name} (${because === 'borrowed' ? 'borrowed' : 'lower priority'})`
 }
 
 const marks = {

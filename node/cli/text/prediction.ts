@@ -1,6 +1,7 @@
 /** Shows what would happen: first in a sentence, then what moves, what would wait, what is left and what is at risk. */
+import { compactBytes, compactCores } from '../../client/units.ts'
 import type { Prediction } from '../../features/what-if/shapes.ts'
-import { type Cell, cores, memory, rowsOf, table } from './table.ts'
+import { type Cell, rowsOf, table } from './table.ts'
 
 type Move = Prediction['moves'][number]
 type Room = Prediction['capacity']['before']
@@ -61,8 +62,8 @@ function rowsOfRoom(before: Room, after: Room): Cell[][] {
   const both = (write: (room: Room) => string) => [write(before), write(after)]
   const rows = [
     ['nodes', ...both(({ nodes }) => String(nodes))],
-    ['CPU', ...both((room) => share(room, 'cpu', cores))],
-    ['memory', ...both((room) => share(room, 'memory', memory))],
+    ['CPU', ...both((room) => share(room, 'cpu', compactCores))],
+    ['memory', ...both((room) => share(room, 'memory', compactBytes))],
   ]
   if (before.capacity.gpu + after.capacity.gpu > 0)
     rows.push(['GPU', ...both((room) => share(room, 'gpu', String))])

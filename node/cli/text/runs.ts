@@ -1,15 +1,17 @@
 /** Shows the runs of a batch that has a schedule or parameters. */
+
 import type { Run } from '../../api/batches.ts'
 import type { BriefJob } from '../../api/jobs.ts'
+import { compactDuration } from '../../client/units.ts'
 import { stateCell } from './colour.ts'
-import { type Cell, duration, table, zonedTime } from './table.ts'
+import { type Cell, table, zonedTime } from './table.ts'
 
 const heads = ['RUN', 'BEGUN', 'STATE', 'DURATION', 'NODE']
 
 export function showRuns(runs: readonly Run[], now: number): string {
   const rows = runs.map((run): Cell[] => {
     const { id, begunAt, state, startedAt, endedAt, node } = run
-    const took = startedAt === undefined ? '-' : duration((endedAt ?? now) - startedAt)
+    const took = startedAt === undefined ? '-' : compactDuration((endedAt ?? now) - startedAt)
     return [id, zonedTime(begunAt), stateCell(state), took, node ?? '-', noteOn(run)]
   })
   return table(rows.some((row) => row.at(-1) !== '') ? [...heads, 'REASON'] : heads, rows)

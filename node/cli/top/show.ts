@@ -1,5 +1,6 @@
 /** The tables of `top`. On a terminal each has the rows for which there is room. */
-import { memory, table } from '../text/table.ts'
+import { compactBytes, compactCores } from '../../client/units.ts'
+import { table } from '../text/table.ts'
 import type { Amounts, Load } from './load.ts'
 
 /** `rows` is the height of the terminal. */
@@ -39,10 +40,11 @@ const notesMax = 3
 
 /** What is used of what there is, or of what was asked for. */
 function shares(used: Amounts, of: Amounts): string[] {
-  return [`${cores(used.cpu)}/${cores(of.cpu)}`, `${memory(used.memory)}/${memory(of.memory)}`]
+  return [
+    `${compactCores(used.cpu, cpuDecimals)}/${compactCores(of.cpu, cpuDecimals)}`,
+    `${compactBytes(used.memory)}/${compactBytes(of.memory)}`,
+  ]
 }
 
-/** Two decimals, as most tasks use less than a tenth of a core. */
-function cores(millicores: number): string {
-  return String(Math.round(millicores / 10) / 100)
-}
+/** Most tasks use less than a tenth of a core. */
+const cpuDecimals = 2

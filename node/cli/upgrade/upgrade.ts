@@ -1,15 +1,17 @@
 /** `upgrade` takes the agents of the cluster to a version, and shows how far they are. */
+
 import { type Command, InvalidArgumentError } from 'commander'
 import { check } from '../../../protocol/base/schema.ts'
 import { releaseVersion } from '../../../protocol/records/upgrade.ts'
 import { named } from '../../base/named.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
+import { compactDuration } from '../../client/units.ts'
 import type { UpgradeStatus } from '../../features/upgrade/status.ts'
 import { type CommonOptions, clientOf, print, printJson, reading, readNumber } from '../command.ts'
 import { isConfirmed } from '../confirm.ts'
 import { stateCell } from '../text/colour.ts'
-import { duration, table } from '../text/table.ts'
+import { table } from '../text/table.ts'
 import { waitFor } from '../wait.ts'
 import { pushRelease, readRelease } from './release.ts'
 
@@ -110,7 +112,7 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
   const left = nodes.filter(({ step }) => step === 'manual' || step === 'down')
   const lines = [
     `${canary.name} goes from ${canary.version} to ${version} first, ` +
-      `and back unless it is well for ${duration(watchMs)}.`,
+      `and back unless it is well for ${compactDuration(watchMs)}.`,
     ...(others.length > 0
       ? [`The others (${named(others.map(nameOf))}) follow, ${parallel} at a time.`]
       : []),

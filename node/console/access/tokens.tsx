@@ -1,8 +1,10 @@
 /** Lists, makes and revokes access tokens. */
+
 import { useState } from 'preact/hooks'
+import { pathOf } from '../../client/requests.ts'
 import type { ListedToken, NewToken, ShownCaller } from '../../features/access/tokens.ts'
 import { accessRoles } from '../data/caller.ts'
-import { ask, list, pathOf } from '../data/client.ts'
+import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'

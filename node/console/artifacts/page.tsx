@@ -1,8 +1,10 @@
 /** The files that nodes keep for tasks: how large they are, where they are, and who needs them. */
+import { pathOf } from '../../client/requests.ts'
+import { bytes, counted } from '../../client/units.ts'
 import type { Arriving, Holding, Holdings } from '../../features/artifacts/holdings.ts'
 import { linkTo } from '../data/address.ts'
-import { bytes, counted, percent } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { percent } from '../data/amounts.ts'
+import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Reading } from '../parts/reading.tsx'

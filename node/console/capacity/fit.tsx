@@ -1,7 +1,9 @@
 /** Whether something fits: how many instances of a size, and on how many nodes. */
+
 import { useSignal } from '@preact/signals'
 import type { Node } from '../../api/nodes.ts'
-import { counted, type Resources } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
+import type { Resources } from '../data/amounts.ts'
 import { Section } from '../parts/section.tsx'
 import { fitOf } from './room.ts'
 

@@ -1,8 +1,9 @@
 /** Capacity: how full the cluster is, what still fits, what waits, and what could be better. */
 
 import type { Node } from '../../api/nodes.ts'
+import { bytes, cores, counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { amount, bytes, cores, counted, dimensionNames } from '../data/amounts.ts'
+import { amount, dimensionNames } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { useLive } from '../data/live.ts'

@@ -1,6 +1,7 @@
 /** The machines that this agent asks for, if it has pools. */
+import { counted } from '../../client/units.ts'
 import type { ShownPools } from '../../features/pools/routes.ts'
-import { clockTime, counted } from '../data/amounts.ts'
+import { clockTime } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'

@@ -1,9 +1,12 @@
 /** Who gets the room when it is scarce: the quotas of folders, and the switch for preemption. */
+
 import { useState } from 'preact/hooks'
+import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
 import type { Quotas, ShownQuota } from '../../features/quotas/routes.ts'
-import { amount, counted, dimensions } from '../data/amounts.ts'
+import { amount, dimensions } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'

@@ -1,13 +1,14 @@
 /** Shows the plan of a rebalance and how far one is. It begins and cancels one, and turns the automatic one on. */
+
 import { useState } from 'preact/hooks'
-import type { Plan, Rebalance, RebalanceStatus } from '../../features/rebalance/shapes.ts'
 import {
   aimWords,
   automaticSentence,
   partialSentence,
   planSentence,
   stayingSentence,
-} from '../../features/rebalance/words.ts'
+} from '../../client/rebalance-words.ts'
+import type { Plan, Rebalance, RebalanceStatus } from '../../features/rebalance/shapes.ts'
 import { linkTo } from '../data/address.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

@@ -1,10 +1,12 @@
 /** What has no place, and what it waits for. */
+
 import { useComputed, useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { BriefJob, Why } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { sayRefusals } from '../jobs/refusals.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'

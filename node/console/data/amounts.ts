@@ -1,4 +1,5 @@
-/** Writes amounts as people read them: a figure of two or three digits, and its unit. */
+/** Formats the resources of nodes and jobs, and times in the reader's time zone. */
+import { bytes, cores, counted, duration } from '../../client/units.ts'
 
 export const dimensions = ['memory', 'cpu', 'disk', 'gpu'] as const
 export type Dimension = (typeof dimensions)[number]
@@ -9,41 +10,6 @@ export const dimensionNames: { readonly [dimension in Dimension]: string } = {
   cpu: 'CPU',
   disk: 'Disk',
   gpu: 'GPU',
-}
-
-const grouped = new Intl.NumberFormat('en')
-
-/** 1 cart, 2 carts. A word with another plural is given with it. */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${grouped.format(count)} ${count === 1 ? noun : plural}`
-}
-
-/** The form of a verb that goes with a count: `verb(1, 'waits', 'wait')`. */
-export function verb(count: number, one: string, several: string): string {
-  return count === 1 ? one : several
-}
-
-export function whole(value: number): string {
-  return grouped.format(Math.round(value))
-}
-
-/** Three digits at most: 8.2, 37, 1,536. */
-function short(value: number): string {
-  return grouped.format(value < 10 ? Math.round(value * 10) / 10 : Math.round(value))
-}
-
-/** From MiB: `512 MB`, `37 GB`, `61 TB`. */
-export function bytes(mib: number): string {
-  if (mib < 1000) return `${short(mib)} MB`
-  if (mib < 1000 * 1024) return `${short(mib / 1024)} GB`
-  return `${short(mib / 1024 / 1024)} TB`
-}
-
-/** From millicores: `0.05 cores`, `8 cores`. */
-export function cores(millicores: number): string {
-  const value = millicores / 1000
-  const text = value < 1 ? String(Math.round(value * 100) / 100) : short(value)
-  return `${text} ${text === '1' ? 'core' : 'cores'}`
 }
 
 /** An amount of any dimension, with its unit. */
@@ -62,21 +28,6 @@ export function share(dimension: Dimension, part: number, of: number): string {
 
 export function percent(part: number, of: number): number {
   return of <= 0 ? 0 : Math.round((100 * part) / of)
-}
-
-const units = [
-  ['day', 86_400],
-  ['h', 3600],
-  ['min', 60],
-  ['s', 1],
-] as const
-
-/** In one unit, rounded down: `3 days`, `11 min`, `4 s`. */
-export function duration(ms: number): string {
-  const seconds = Math.max(0, ms / 1000)
-  const [unit, size] = units.find(([, size]) => seconds >= size) ?? ['s', 1]
-  const count = Math.floor(seconds / size)
-  return unit === 'day' ? counted(count, 'day') : `${count} ${unit}`
 }
 
 const sameDay = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' })

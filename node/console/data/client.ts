@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals'
 import { ApiError, parseProblem } from '../../client/api-error.ts'
-import type { Page } from '../../http/page.ts'
+import { listAll, withQuery } from '../../client/requests.ts'
 import { type Instead, instead } from './instead.ts'
 import { givenUp } from './link.ts'
 
@@ -106,19 +106,7 @@ export function parseAnswer<T>(json: string): T {
 
 /** All items of a list, page after page. */
 export async function list<T>(path: string, signal?: AbortSignal): Promise<T[]> {
-  const items: T[] = []
-  let cursor: string | undefined
-  do {
-    const join = path.includes('?') ? '&' : '?'
-    const next = cursor === undefined ? '' : `&cursor=${encodeURIComponent(cursor)}`
-    const page = await ask<Page<T>>(`${path}${join}limit=10000${next}`, signal ? { signal } : {})
-    items.push(...page.items)
-    cursor = page.cursor
-  } while (cursor !== undefined)
-  return items
-}
-
-/** The path of a thing with this id: `pathOf('jobs', 'shop/cart', 'why')`. */
-export function pathOf(kind: string, id: string, ...more: readonly string[]): string {
-  return ['/v1', kind, encodeURIComponent(id), ...more].join('/')
+  return await listAll<T>(withQuery(path, { limit: 10_000 }), (page) =>
+    ask(page, signal ? { signal } : {}),
+  )
 }

@@ -2,12 +2,13 @@
  * What happens in the cluster, as it happens. The events are read with `fetch`, because an `EventSource` cannot send a
  * token.
  */
+
 import { computed, signal } from '@preact/signals'
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
+import { chunksOf, readEvents } from '../../client/streams.ts'
 import { parseAnswer, send } from './client.ts'
 import { instead } from './instead.ts'
 import { isCrowded } from './link.ts'
-import { piecesOf } from './pieces.ts'
 import { whileSeen } from './seen.ts'
 
 /** An agent keeps half as many. */
@@ -39,7 +40,7 @@ export async function followEvents(): Promise<never> {
         const headers = lastId === undefined ? {} : { 'last-event-id': lastId }
         const path = `/v1/events?tail=200&follow=${!isCrowded.peek()}`
         const response = await send(path, { headers, signal })
-        for await (const event of readEvents(response.body!)) {
+        for await (const event of readEvents(chunksOf(response.body!), parseAnswer)) {
           lastId = event.id ?? lastId
           remember(event)
         }
@@ -56,7 +57,7 @@ export async function followEvents(): Promise<never> {
 export async function readOlderEvents(): Promise<void> {
   const response = await send(`/v1/events?tail=${keptMax / 2}&follow=false`)
   const older: PublicEvent[] = []
-  for await (const event of readEvents(response.body!)) older.unshift(event)
+  for await (const event of readEvents(chunksOf(response.body!), parseAnswer)) older.unshift(event)
   const known = new Set(older.map(({ id }) => id))
   const newer = heard.value.filter(({ id }) => !known.has(id))
   heard.value = [...newer, ...older].sort((a, b) => b.at - a.at).slice(0, keptMax)
@@ -75,12 +76,4 @@ function remember(event: PublicEvent): void {
     }, 50)
   arrived.push(event)
   for (const listener of listeners) listener(event)
-}
-
-async function* readEvents(body: ReadableStream<Uint8Array>): AsyncGenerator<PublicEvent> {
-  for await (const frames of piecesOf(body, '\n\n'))
-    for (const frame of frames) {
-      const data = frame.split('\n').find((line) => line.startsWith('data: '))
-      if (data !== undefined) yield parseAnswer<PublicEvent>(data.slice('data: '.length))
-    }
 }

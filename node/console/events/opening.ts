@@ -1,5 +1,5 @@
 /** The sentence that the events open with: what has gone wrong of late. */
-import { counted, duration } from '../data/amounts.ts'
+import { counted, duration } from '../../client/units.ts'
 import type { Told } from './told.ts'
 
 const hourMs = 3_600_000

@@ -1,7 +1,9 @@
 /** All events that this agent still has: as they come, newest first, with filters that are a part of the address. */
+
 import { useEffect, useState } from 'preact/hooks'
+import { counted } from '../../client/units.ts'
 import { address, setQuery } from '../data/address.ts'
-import { counted, dayOf, exactTime } from '../data/amounts.ts'
+import { dayOf, exactTime } from '../data/amounts.ts'
 import { readOlderEvents, recentEvents } from '../data/events.ts'
 import { second } from '../data/link.ts'
 import { Opening, Section } from '../parts/section.tsx'

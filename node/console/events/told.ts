@@ -1,8 +1,10 @@
 /** The events that people are told of, and the filters that choose among them. */
 import type { PublicEvent } from '../../api/cluster/event-feed.ts'
-import { type Sentence, sentenceOf } from './sentence.ts'
+import { describeEvent, type EventWords } from '../../client/event-words.ts'
+import { linkTo } from '../data/address.ts'
 
-export interface Told extends Sentence {
+export interface Told extends Pick<EventWords, 'state' | 'subject' | 'text'> {
+  readonly link?: string | undefined
   readonly id: string
   readonly at: number
   readonly type: string
@@ -45,11 +47,17 @@ export interface Wanted {
 
 export function tell(events: readonly PublicEvent[]): Told[] {
   return events.flatMap((event) => {
-    const sentence = sentenceOf(event)
-    return sentence === undefined
-      ? []
-      : [{ ...sentence, id: event.id, at: event.at, type: event.type }]
+    const words = describeEvent(event, 'short')
+    if (words === undefined || words.isMinor) return []
+    return [{ ...words, link: linkOf(words, event), id: event.id, at: event.at, type: event.type }]
   })
+}
+
+function linkOf({ about }: EventWords, { job, node }: PublicEvent): string | undefined {
+  if (about === 'job') return linkTo('jobs', String(job))
+  if (about === 'node') return linkTo('nodes', String(node))
+  if (about === 'secret') return linkTo('secrets')
+  return about === 'rebalance' ? linkTo('capacity') : undefined
 }
 
 export function select(told: readonly Told[], { text, topic, onlyTrouble }: Wanted): Told[] {

@@ -1,8 +1,8 @@
 /** The frame around every page, and the page that the address asks for. */
 
 import { useEffect } from 'preact/hooks'
+import { duration } from '../../client/units.ts'
 import { address } from '../data/address.ts'
-import { duration } from '../data/amounts.ts'
 import { caller } from '../data/caller.ts'
 import { needsToken } from '../data/client.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'

@@ -1,6 +1,6 @@
 /** The pages, beside the page, or below it on a phone. A count has the shape of the worst state behind it. */
+import { duration } from '../../client/units.ts'
 import { address, linkTo } from '../data/address.ts'
-import { duration } from '../data/amounts.ts'
 import { cluster, jobs, nodes } from '../data/cluster.ts'
 import { instead } from '../data/instead.ts'
 import { answerMs, staleMs } from '../data/link.ts'

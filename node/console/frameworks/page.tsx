@@ -1,6 +1,6 @@
 /** The frameworks of Mesos: whether they are connected, and what they run. It reads what tools for Mesos read. */
+import { bytes, cores, counted, verb } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { bytes, cores, counted, verb } from '../data/amounts.ts'
 import { ask, send } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'

@@ -1,12 +1,15 @@
 /** How the count of a job follows its load, and the way to change its bounds. */
+
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { autoscalerLabel } from '../../../protocol/contract/autoscale.ts'
 import type { Job } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
+import { whole } from '../../client/units.ts'
 import type { Autoscale } from '../../features/autoscale/routes.ts'
 import { linkTo } from '../data/address.ts'
-import { fromNow, whole } from '../data/amounts.ts'
+import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'
 import { Section } from '../parts/section.tsx'

@@ -1,9 +1,10 @@
 /** What people can decide about a job now. The likely next step is the filled button. */
 
 import type { Job } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
 import { linkTo } from '../data/address.ts'
 import { may } from '../data/caller.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { versionNumber } from '../jobs/condition.ts'
 import { Action } from '../parts/action.tsx'
 import type { State } from '../parts/states.ts'

@@ -1,9 +1,11 @@
 /** All that the page of a job is made of, read together so that its parts agree with each other. */
+
 import type { Allocation } from '../../api/allocations.ts'
 import type { Deployment } from '../../api/deployments.ts'
 import type { Job, Why } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
-import { ask, list, pathOf } from '../data/client.ts'
+import { pathOf } from '../../client/requests.ts'
+import { ask, list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { type Live, live } from '../data/live.ts'
 

@@ -1,6 +1,7 @@
 /** The sentence that the page of a job opens with: whether it serves, and if it does not go on, why. */
+
 import type { Job } from '../../api/jobs.ts'
-import { counted, verb } from '../data/amounts.ts'
+import { counted, verb } from '../../client/units.ts'
 import { runTimes } from '../data/run-times.ts'
 import { conditionOf, versionNumber } from '../jobs/condition.ts'
 import { sayRefusals } from '../jobs/refusals.ts'

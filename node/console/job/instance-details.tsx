@@ -1,10 +1,12 @@
 /** One instance: what is wrong with it in the machine's own words, its tasks and checks, and what it has used. */
+
 import { useMemo } from 'preact/hooks'
 import type { Allocation } from '../../api/allocations.ts'
 import type { Job } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
+import { bytes, counted, duration } from '../../client/units.ts'
 import { linkTo, setQuery } from '../data/address.ts'
-import { bytes, counted, duration } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'

@@ -2,8 +2,9 @@
 
 import type { Job } from '../../api/jobs.ts'
 import type { Use } from '../../api/usage.ts'
+import { bytes, duration } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { bytes, duration, share } from '../data/amounts.ts'
+import { share } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'

@@ -1,6 +1,7 @@
 /** The instances of a job as its page lists them: what runs, what has failed, and the slots that wait. */
+
 import type { Allocation } from '../../api/allocations.ts'
-import { duration } from '../data/amounts.ts'
+import { duration } from '../../client/units.ts'
 import type { Slot } from '../jobs/refusals.ts'
 import { compareStates, type State } from '../parts/states.ts'
 import type { Facts } from './facts.ts'

@@ -1,8 +1,10 @@
 /** What has failed last wrote, beside the sentence that it has failed: mostly that is the reason. */
+
 import { useMemo } from 'preact/hooks'
 import type { Allocation } from '../../api/allocations.ts'
+import { pathOf } from '../../client/requests.ts'
 import { setQuery } from '../data/address.ts'
-import { pathOf, send } from '../data/client.ts'
+import { send } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { lastOf } from './failure.ts'
 

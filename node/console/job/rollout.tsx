@@ -1,6 +1,8 @@
 /** How far the newest version is: its canaries, its promotion, and the instances that it replaces. */
+
 import type { Job } from '../../api/jobs.ts'
-import { counted, percent } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
+import { percent } from '../data/amounts.ts'
 import type { State } from '../parts/states.ts'
 import type { Facts } from './facts.ts'
 

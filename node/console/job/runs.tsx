@@ -1,11 +1,13 @@
 /** The runs of a job with a schedule, or that somebody dispatches: each is a job of its own. */
+
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { Run } from '../../api/batches.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Plan } from '../../api/plan.ts'
+import { pathOf } from '../../client/requests.ts'
+import { duration } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { duration } from '../data/amounts.ts'
-import { ask, list, pathOf } from '../data/client.ts'
+import { ask, list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { second } from '../data/link.ts'
 import { live, useLive } from '../data/live.ts'

@@ -1,9 +1,11 @@
 /** How many instances a job has, and the way to change that. It says at once how many of them would find no room. */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Job } from '../../api/jobs.ts'
 import type { Plan } from '../../api/plan.ts'
-import { counted, whole } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { pathOf } from '../../client/requests.ts'
+import { counted, whole } from '../../client/units.ts'
+import { ask } from '../data/client.ts'
 import { countMax, readCount } from './instances.ts'
 
 /** A plan for thousands of instances takes the agent a while, so it is asked for once somebody has stopped typing. */

@@ -1,9 +1,12 @@
 /** A job that is not there: whoever has just stopped it can start it again as it ran. */
+
 import { useMemo } from 'preact/hooks'
 import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
+import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted, whenIs } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { whenIs } from '../data/amounts.ts'
+import { ask } from '../data/client.ts'
 import { stoppedJobs } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { versionNumber } from '../jobs/condition.ts'

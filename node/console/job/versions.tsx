@@ -1,11 +1,14 @@
 /** The versions of a job, the newest first: what each has changed, how it went, and the way back to it. */
+
 import { useMemo, useState } from 'preact/hooks'
 import type { Deployment } from '../../api/deployments.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Change } from '../../api/past-jobs.ts'
 import { differences } from '../../base/differences.ts'
-import { clockTime, counted } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
+import { clockTime } from '../data/amounts.ts'
+import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { versionNumber } from '../jobs/condition.ts'

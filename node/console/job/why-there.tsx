@@ -1,7 +1,9 @@
 /** Why an instance is on its node and not elsewhere, or why it is nowhere. The counts add up to all candidates. */
+
 import { useState } from 'preact/hooks'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted, percent } from '../data/amounts.ts'
+import { percent } from '../data/amounts.ts'
 import { harmless } from '../data/outside-text.ts'
 import { findingsOf, type Slot } from '../jobs/refusals.ts'
 import { Section } from '../parts/section.tsx'

@@ -1,6 +1,7 @@
 /** The state of a job in the console's terms: the worst of its instances, its deployment and its schedule. */
+
 import type { BriefJob as Job } from '../../api/jobs.ts'
-import { verb } from '../data/amounts.ts'
+import { verb } from '../../client/units.ts'
 import { runTime } from '../data/run-times.ts'
 import type { Condition } from '../nodes/condition.ts'
 import type { InstanceCounts } from '../parts/strip.tsx'

@@ -1,6 +1,6 @@
 /** What the list of jobs is narrowed by: a text, a state and a type. */
+import { counted, whole } from '../../client/units.ts'
 import { setQuery } from '../data/address.ts'
-import { counted, whole } from '../data/amounts.ts'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/state.tsx'
 import { states } from '../parts/states.ts'

@@ -1,8 +1,9 @@
 /** All jobs by folder. What is asked for stands in the address, so that a link shows the same. */
+
 import { useMemo } from 'preact/hooks'
+import { bytes, cores, counted, whole } from '../../client/units.ts'
 import './jobs.css'
 import { address, linkTo, setQuery } from '../data/address.ts'
-import { bytes, cores, counted, whole } from '../data/amounts.ts'
 import { jobs } from '../data/cluster.ts'
 import { onceDrawn } from '../parts/once-drawn.ts'
 import { RowsInView } from '../parts/rows-in-view.tsx'

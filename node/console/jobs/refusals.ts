@@ -9,7 +9,7 @@ export type Slot = Why['slots'][number]
 export interface Finding {
   /** `without enough memory`, after a number of nodes. */
   readonly say: string
-  /** `2 GB asked, 512 MB free at most` */
+  /** `2 GiB asked, 512 MiB free at most` */
   readonly detail: string
   readonly count: number
   readonly fits: boolean

@@ -1,6 +1,7 @@
 /** Jobs that somebody has stopped lately, below the others, so that a wrong one is found and started again. */
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted, whenIs } from '../data/amounts.ts'
+import { whenIs } from '../data/amounts.ts'
 import { stoppedJobs } from '../data/cluster.ts'
 import { useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'

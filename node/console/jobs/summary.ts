@@ -1,6 +1,7 @@
 /** The sentence that the list of jobs opens with: which of them need somebody, and how many there are. */
+
 import type { BriefJob } from '../../api/jobs.ts'
-import { counted, verb, whole } from '../data/amounts.ts'
+import { counted, verb, whole } from '../../client/units.ts'
 import { compareStates, type State } from '../parts/states.ts'
 import { conditionOf } from './condition.ts'
 import { isEndedRun } from './folders.ts'

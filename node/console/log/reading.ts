@@ -3,8 +3,9 @@
 import { type Signal, signal } from '@preact/signals'
 import type { Line } from '../../api/lines/line.ts'
 import { ApiError } from '../../client/api-error.ts'
-import { pathOf, send } from '../data/client.ts'
-import { piecesOf } from '../data/pieces.ts'
+import { pathOf } from '../../client/requests.ts'
+import { chunksOf, piecesOf } from '../../client/streams.ts'
+import { send } from '../data/client.ts'
 import { whileSeen } from '../data/seen.ts'
 import { type KeptLine, KeptLines } from './kept-lines.ts'
 
@@ -54,7 +55,7 @@ export function readLog(query: LogQuery): Reading {
     progress.value = 'reading'
     refusal.value = ''
     let rested = performance.now()
-    for await (const some of piecesOf(response.body!, '\n')) {
+    for await (const some of piecesOf(chunksOf(response.body!), '\n')) {
       // The agent waits as long as nobody reads on, so that nothing is lost.
       while (isPaused.value && !signal.aborted) await delay(drawMs)
       signal.throwIfAborted()

@@ -1,7 +1,8 @@
 /** The log of a job, live: all of its instances in the order of time, or one of them. */
+
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { whole } from '../../client/units.ts'
 import { address } from '../data/address.ts'
-import { whole } from '../data/amounts.ts'
 import type { KeptLine } from './kept-lines.ts'
 import { LineList } from './line-list.tsx'
 import './log.css'

@@ -1,8 +1,10 @@
 /** What the tasks of a node have used in the last day. Only the node itself knows. */
+
 import { useMemo } from 'preact/hooks'
+import { pathOf } from '../../client/requests.ts'
+import { bytes, cores } from '../../client/units.ts'
 import type { Course as Noted } from '../../tasks/usage/history.ts'
-import { bytes, cores } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'
 import { TimeChart } from '../parts/time-chart.tsx'

@@ -1,7 +1,9 @@
 /** What runs on a node, the worst first, and what each instance uses of what its job has asked for. */
+
 import type { Allocation } from '../../api/allocations.ts'
 import type { Use } from '../../api/usage.ts'
-import { duration, share } from '../data/amounts.ts'
+import { duration } from '../../client/units.ts'
+import { share } from '../data/amounts.ts'
 import { second } from '../data/link.ts'
 import { harmless } from '../data/outside-text.ts'
 import { stateOfInstance } from '../nodes/marked-job.ts'

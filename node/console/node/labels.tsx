@@ -2,8 +2,9 @@
 
 import { useState } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
+import { pathOf } from '../../client/requests.ts'
 import { may } from '../data/caller.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { nodes } from '../data/cluster.ts'
 import { Icon } from '../parts/icon.tsx'
 

@@ -1,6 +1,8 @@
 /** The sentence that the page of a node opens with: whether it is well, and what becomes of its work. */
+
 import type { Node } from '../../api/nodes.ts'
-import { clockTime, counted, verb } from '../data/amounts.ts'
+import { counted, verb } from '../../client/units.ts'
+import { clockTime } from '../data/amounts.ts'
 import { conditionOf } from '../nodes/condition.ts'
 import { sayMove } from '../nodes/watching.ts'
 import type { State } from '../parts/states.ts'

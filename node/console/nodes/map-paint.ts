@@ -1,5 +1,6 @@
 /** Draws the map of nodes on a canvas: thousands of elements would take longer than anybody waits. */
-import { counted, type Dimension } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
+import type { Dimension } from '../data/amounts.ts'
 import type { Colours } from '../parts/colours.ts'
 import type { State } from '../parts/states.ts'
 import { conditionOf, type Deviation } from './condition.ts'

@@ -1,6 +1,7 @@
 /** Where the instances of one job run, and how they are: the map outlines these nodes. */
+
 import type { Allocation } from '../../api/allocations.ts'
-import { counted } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
 import { list } from '../data/client.ts'
 import { type Live, live } from '../data/live.ts'
 import { compareStates, type State } from '../parts/states.ts'

@@ -1,6 +1,7 @@
 /** The sentence that the page of all nodes opens with: how many there are, who may be down, and what happens next. */
+
 import type { Node } from '../../api/nodes.ts'
-import { counted } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
 import type { State } from '../parts/states.ts'
 import { type Condition, conditionOf } from './condition.ts'
 import { sayMove } from './watching.ts'

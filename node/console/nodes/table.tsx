@@ -1,9 +1,11 @@
 /** All nodes as a table, the worst first. */
+
 import type { ComponentChildren } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { Node } from '../../api/nodes.ts'
+import { counted } from '../../client/units.ts'
 import { address, linkTo, setQuery } from '../data/address.ts'
-import { counted, type Dimension } from '../data/amounts.ts'
+import type { Dimension } from '../data/amounts.ts'
 import { onceDrawn } from '../parts/once-drawn.ts'
 import { Bar } from '../parts/quantity.tsx'
 import { RowsInView } from '../parts/rows-in-view.tsx'

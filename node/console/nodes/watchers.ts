@@ -1,6 +1,8 @@
 /** Who watches a node, as these tell it themselves. */
+
 import type { Watcher } from '../../api/cluster/watchers.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { pathOf } from '../../client/requests.ts'
+import { ask } from '../data/client.ts'
 import { type Live, live } from '../data/live.ts'
 
 /** A suspicion is over after a second or two, so it is looked at more often than a node that is well. */

@@ -1,6 +1,7 @@
 /** Who watches a node, and whether it answers them, in words. */
+
 import type { Watcher } from '../../api/cluster/watchers.ts'
-import { counted, verb } from '../data/amounts.ts'
+import { counted, verb } from '../../client/units.ts'
 import type { State } from '../parts/states.ts'
 
 export function stateOfWatcher({ state }: Watcher): State {

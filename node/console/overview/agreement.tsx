@@ -1,5 +1,5 @@
 /** Whether all replicas hold the same, and how long news takes to get around. */
-import { counted, duration } from '../data/amounts.ts'
+import { counted, duration } from '../../client/units.ts'
 import { cluster, nodes } from '../data/cluster.ts'
 import { Section } from '../parts/section.tsx'
 

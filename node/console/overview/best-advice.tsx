@@ -1,7 +1,7 @@
 /** The first advice, and the way to the others. */
+import { whole } from '../../client/units.ts'
 import { advice } from '../capacity/advice-list.ts'
 import { linkTo } from '../data/address.ts'
-import { whole } from '../data/amounts.ts'
 import { useLive } from '../data/live.ts'
 import { Section } from '../parts/section.tsx'
 

@@ -1,7 +1,8 @@
 /** What the cluster has, what is allocated and what is used: as a whole, by dimension, and in each zone. */
+
 import type { Node } from '../../api/nodes.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { conditionOf, type Deviation } from '../nodes/condition.ts'
 import { Dimensions } from '../nodes/dimensions.tsx'
 import {

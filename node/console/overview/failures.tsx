@@ -1,7 +1,9 @@
 /** How often tasks have failed, in each half hour of the last day. */
+
 import type { Failures as Counts } from '../../api/cluster/failure-counts.ts'
+import { counted, duration, whole } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { clockTime, counted, duration, whole } from '../data/amounts.ts'
+import { clockTime } from '../data/amounts.ts'
 import { ask } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { JobName } from '../parts/job-name.tsx'

@@ -1,7 +1,9 @@
 /** What the overview shows while the cluster has no job: how to run something, and how to add a machine. */
+
 import type { Node } from '../../api/nodes.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { amount, counted } from '../data/amounts.ts'
+import { amount } from '../data/amounts.ts'
 import { ask, token } from '../data/client.ts'
 import { cluster } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'

@@ -2,10 +2,11 @@
  * The sentence that the console opens with: whether all is well, and if not, what is worst, and who is hit. Then, what
  * else deviates.
  */
+
 import type { BriefJob as Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { conditionOf as conditionOfJob } from '../jobs/condition.ts'
 import { conditionOf as conditionOfNode, type Deviation } from '../nodes/condition.ts'
 import { compareStates, type State } from '../parts/state.tsx'

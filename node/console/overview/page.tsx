@@ -1,7 +1,8 @@
 /** The overview: whether all is well, and if not, what is worst. */
+
 import type { BriefJob as Job } from '../../api/jobs.ts'
 import type { Node } from '../../api/nodes.ts'
-import { counted, duration } from '../data/amounts.ts'
+import { counted, duration } from '../../client/units.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { instead } from '../data/instead.ts'
 import { staleMs } from '../data/link.ts'

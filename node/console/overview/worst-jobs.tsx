@@ -1,7 +1,8 @@
 /** The jobs, worst first: those that need somebody are on top. */
+
 import type { BriefJob as Job } from '../../api/jobs.ts'
+import { whole } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { whole } from '../data/amounts.ts'
 import { calmWordOf, conditionOf, instancesOf } from '../jobs/condition.ts'
 import { JobName } from '../parts/job-name.tsx'
 import { Section } from '../parts/section.tsx'

@@ -1,8 +1,10 @@
 /** What is installed: whether it is up, how it is used, and a way to change it or to take it away. */
+
 import { useEffect, useState } from 'preact/hooks'
+import { pathOf } from '../../client/requests.ts'
 import type { ListedPackage, PackagePlan } from '../../features/packages/routes.ts'
 import { goTo, linkTo } from '../data/address.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'
 import { conditionOf } from '../jobs/condition.ts'
 import { Action } from '../parts/action.tsx'

@@ -4,10 +4,11 @@ import { signal } from '@preact/signals'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { Plan } from '../../api/plan.ts'
 import { ApiError } from '../../client/api-error.ts'
+import { pathOf } from '../../client/requests.ts'
 import { asIfSet, randomSecret } from '../../features/packages/new-secrets.ts'
 import type { PackagePlan } from '../../features/packages/routes.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 
 /** So long after the last key the agent is asked. */
 const pauseMs = 250

@@ -1,7 +1,7 @@
 /** The packages: what is installed, and what can be. */
+import { counted } from '../../client/units.ts'
 import type { ListedPackage } from '../../features/packages/routes.ts'
 import { address, linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { list } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'

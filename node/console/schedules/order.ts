@@ -1,6 +1,8 @@
 /** What runs by itself, worst first, and the sentence about all of it. */
+
 import type { BriefJob } from '../../api/jobs.ts'
-import { counted, fromNow } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
+import { fromNow } from '../data/amounts.ts'
 import type { State } from '../parts/states.ts'
 
 export type Scheduled = BriefJob & {

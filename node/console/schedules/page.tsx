@@ -1,10 +1,11 @@
 /** What runs by itself: when it runs next, how it went last, and what it has done before. */
 
 import type { BriefJob } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
 import { address, linkTo, setQuery } from '../data/address.ts'
 import { fromNow } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { jobs } from '../data/cluster.ts'
 import { second } from '../data/link.ts'
 import { runTimes } from '../data/run-times.ts'

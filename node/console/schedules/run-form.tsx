@@ -1,9 +1,11 @@
 /** Starts a run of a job that takes parameters, and perhaps a file. */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Job } from '../../api/jobs.ts'
 import type { Written } from '../../api/shapes.ts'
+import { pathOf } from '../../client/requests.ts'
 import { goTo, linkTo } from '../data/address.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { Action } from '../parts/action.tsx'
 import { Opening } from '../parts/section.tsx'
 

@@ -1,11 +1,13 @@
 /** The last runs of a job that runs by itself, and the next times. */
+
 import { useMemo } from 'preact/hooks'
 import type { Run } from '../../api/batches.ts'
 import type { Job } from '../../api/jobs.ts'
 import type { Plan } from '../../api/plan.ts'
+import { pathOf } from '../../client/requests.ts'
+import { duration } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { duration } from '../data/amounts.ts'
-import { ask, list, pathOf } from '../data/client.ts'
+import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'
 import { harmless } from '../data/outside-text.ts'
 import { runMoment, runTimes } from '../data/run-times.ts'

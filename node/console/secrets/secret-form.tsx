@@ -1,6 +1,8 @@
 /** Sets a secret. The value goes to the agent, which seals it, and is nowhere else. */
+
 import { useState } from 'preact/hooks'
-import { ask, pathOf } from '../data/client.ts'
+import { pathOf } from '../../client/requests.ts'
+import { ask } from '../data/client.ts'
 import { Action } from '../parts/action.tsx'
 import { TextField } from '../parts/text-field.tsx'
 

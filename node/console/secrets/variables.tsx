@@ -1,8 +1,8 @@
 /** The variables: texts that jobs name and everybody may read. A new value replaces the old one. */
 
 import { useState } from 'preact/hooks'
+import { counted } from '../../client/units.ts'
 import type { Variable } from '../../features/variables/routes.ts'
-import { counted } from '../data/amounts.ts'
 import { may } from '../data/caller.ts'
 import { ask, list } from '../data/client.ts'
 import { live, useLive } from '../data/live.ts'

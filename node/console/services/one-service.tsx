@@ -1,8 +1,10 @@
 /** One service: each address behind its name, whose it is, and how others find it. */
+
 import { useMemo } from 'preact/hooks'
+import { pathOf } from '../../client/requests.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
-import { ask, pathOf } from '../data/client.ts'
+import { ask } from '../data/client.ts'
 import { cluster, jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { JobName } from '../parts/job-name.tsx'

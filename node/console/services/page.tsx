@@ -1,6 +1,6 @@
 /** The services: which names lead to an address that answers, and to which. */
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'

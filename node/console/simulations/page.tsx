@@ -1,7 +1,8 @@
 /** Simulated runs: opens the timeline of one, and then all pages of the console show it at any of its moments. */
+
 import { signal } from '@preact/signals'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { harmless } from '../data/outside-text.ts'
 import { Opening, Section } from '../parts/section.tsx'
 import { type State, StateShape } from '../parts/state.tsx'

@@ -1,8 +1,10 @@
 /** Submits a job, or changes one: an editor, and beside it what would happen. */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { BriefJob, Job } from '../../api/jobs.ts'
+import { pathOf } from '../../client/requests.ts'
 import { address, linkTo } from '../data/address.ts'
-import { ask, list, pathOf, send } from '../data/client.ts'
+import { ask, list, send } from '../data/client.ts'
 import { forgetDraft } from '../data/drafts.ts'
 import { Opening } from '../parts/section.tsx'
 import type { FieldSchema } from './editor/fields.ts'

@@ -1,7 +1,8 @@
 /** The nodes by zone, with those marked that would get instances. */
+
 import type { Plan } from '../../api/plan.ts'
+import { counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { counted } from '../data/amounts.ts'
 import { nodes } from '../data/cluster.ts'
 import { groupBy, quantityOfNode } from '../nodes/totals.ts'
 import { fill } from '../parts/quantity.tsx'

@@ -1,47 +1,42 @@
 /** What submitting would do, before it is done: which fields change, which instances move, and what would wait. */
+
 import type { ComponentChildren } from 'preact'
 import type { Plan } from '../../api/plan.ts'
 import type { Change } from '../../base/differences.ts'
-import { counted } from '../data/amounts.ts'
+import {
+  describePreempted,
+  pauseEnds,
+  reasonsToWait,
+  retrySentence,
+  summaryOf,
+} from '../../client/plan-words.ts'
+import { counted, verb } from '../../client/units.ts'
 import { runTimes } from '../data/run-times.ts'
 import { StateShape } from '../parts/state.tsx'
 import { Places } from './places.tsx'
 
 const changesMax = 40
 const valueMax = 200
-const reasonsMax = 5
 
 export function PlanView({ plan }: { plan: Plan }) {
-  const {
-    effect,
-    changes,
-    notes,
-    nextTimes,
-    allocations,
-    endsPause,
-    version,
-    takenBack,
-    timezone,
-  } = plan
+  const { effect, changes, notes, nextTimes, allocations, endsPause, takenBack, timezone } = plan
   const placed = plan.slots.filter(({ to, waitsFor }) => to !== undefined && !waitsFor)
   return (
     <ul class="plan">
       <Point title={titleOf(plan)}>
         {changes.length > 0 && <Changes changes={changes} />}
-        {effect === 'change' && changes.length === 0 && !takenBack && (
-          <p>It is tried again, because it has failed.</p>
-        )}
+        {effect === 'change' && changes.length === 0 && !takenBack && <p>{retrySentence}</p>}
       </Point>
       <Point title={summaryOf(plan)}>
         {notes.map((note) => (
           <p key={note}>{note}</p>
         ))}
-        {endsPause && <p>The roll-out of version {version} was paused. That of this one is not.</p>}
+        {endsPause && <p>{pauseEnds(plan)}</p>}
         {nextTimes && <p>It runs {runTimes(nextTimes, { timezone })}.</p>}
       </Point>
       {effect !== 'none' && placed.length > 0 && (
         <Point
-          title={`${counted(placed.length, 'instance')} ${has(placed.length)} a place`}
+          title={`${counted(placed.length, 'instance')} ${verb(placed.length, 'has', 'have')} a node`}
           state="healthy"
         >
           <Places slots={placed} />
@@ -65,11 +60,10 @@ function Victims({ plan }: { plan: Plan }) {
   )
   if (all.length === 0) return null
   return (
-    <Point title={`${counted(all.length, 'other instance')} would have to go`} state="waiting">
-      {all.slice(0, changesMax).map(({ job, slot, because, to }, i) => (
+    <Point title={`${counted(all.length, 'other instance')} would be preempted`} state="waiting">
+      {all.slice(0, changesMax).map((each, i) => (
         <p key={i}>
-          {job === undefined ? 'An instance in another folder' : `Instance ${slot} of ${job}`} on{' '}
-          {to} {because === 'borrowed' ? 'has borrowed its room' : 'has a lower priority'}.
+          On {each.to}: {describePreempted(each)}
         </p>
       ))}
     </Point>
@@ -100,10 +94,6 @@ function titleOf({ effect, job, changes, takenBack }: Plan): string {
   return changes.length === 1 ? 'One field changes' : `${changes.length} fields change`
 }
 
-function has(count: number): string {
-  return count === 1 ? 'has' : 'have'
-}
-
 export function Changes({ changes }: { changes: readonly Change[] }) {
   return (
     <dl class="diff">
@@ -124,37 +114,4 @@ export function Changes({ changes }: { changes: readonly Change[] }) {
 function written(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   return text.length > valueMax ? `${text.slice(0, valueMax)}…` : text
-}
-
-/** `2 instances are replaced, 1 starts.` */
-function summaryOf({ allocations, type }: Plan): string {
-  const { added, removed, replaced, changed, kept } = allocations
-  const parts = [
-    [replaced, 'is replaced', 'are replaced'],
-    [added, 'is added', 'are added'],
-    [removed, 'stops', 'stop'],
-    [changed, 'takes the change without a restart', 'take the change without a restart'],
-    [kept, 'stays', 'stay'],
-  ] as const
-  const said = parts.filter(([count]) => count > 0)
-  if (said.length === 0)
-    return type === 'batch' ? 'Nothing runs at once' : 'No instance runs, and none starts'
-  return said
-    .map(([count, one, several], i) => {
-      const noun = i > 0 ? String(count) : counted(count, 'instance')
-      return `${noun} ${count === 1 ? one : several}`
-    })
-    .join(', ')
-}
-
-/** Each reason once, with how many it concerns. */
-function reasonsToWait({ slots }: Plan): string[] {
-  const counts = new Map<string, number>()
-  for (const { waitsFor } of slots)
-    if (waitsFor !== undefined) counts.set(waitsFor, (counts.get(waitsFor) ?? 0) + 1)
-  const several = counts.size > 1
-  return [...counts]
-    .sort(([, a], [, b]) => b - a)
-    .slice(0, reasonsMax)
-    .map(([reason, count]) => (several ? `${count}: ${reason}` : reason))
 }

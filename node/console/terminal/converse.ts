@@ -1,7 +1,9 @@
 /** Talks with a shell through the agent, as `starling exec` does: the first byte of each message names a channel. */
+
 import type { Terminal } from '@xterm/xterm'
+import { pathOf } from '../../client/requests.ts'
 import { channelProtocol, channels, readOutcome, writeSize } from '../../http/channels.ts'
-import { pathOf, token } from '../data/client.ts'
+import { token } from '../data/client.ts'
 
 /** What somebody pastes is sent in pieces of this size, as the agent refuses messages of more than a megabyte. */
 const pieceBytes = 64 * 1024

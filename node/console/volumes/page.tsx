@@ -1,8 +1,11 @@
 /** The volumes: whose data is where, and a way to delete what nobody uses. */
+
 import type { Volume } from '../../api/volumes.ts'
+import { pathOf } from '../../client/requests.ts'
+import { bytes, counted } from '../../client/units.ts'
 import { linkTo } from '../data/address.ts'
-import { bytes, counted, fromNow } from '../data/amounts.ts'
-import { ask, list, pathOf } from '../data/client.ts'
+import { fromNow } from '../data/amounts.ts'
+import { ask, list } from '../data/client.ts'
 import { jobEvents } from '../data/cluster.ts'
 import { live, useLive } from '../data/live.ts'
 import { Action } from '../parts/action.tsx'

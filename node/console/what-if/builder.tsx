@@ -1,9 +1,10 @@
 /** Puts changes together: what would be lost, added, scaled or stopped. */
+
 import { useState } from 'preact/hooks'
 import { limits } from '../../../protocol/base/limits.ts'
 import type { Change } from '../../../protocol/contract/what-if.ts'
 import type { Node } from '../../api/nodes.ts'
-import { counted } from '../data/amounts.ts'
+import { counted } from '../../client/units.ts'
 import { jobs, nodes } from '../data/cluster.ts'
 import { groupingLabels } from '../nodes/grouping.ts'
 import { groupBy } from '../nodes/totals.ts'

@@ -3,9 +3,9 @@
 import { signal } from '@preact/signals'
 import type { Change } from '../../../protocol/contract/what-if.ts'
 import { ApiError } from '../../client/api-error.ts'
+import { chunksOf, piecesOf } from '../../client/streams.ts'
 import type { Prediction, PredictionLine } from '../../features/what-if/shapes.ts'
 import { parseAnswer, send } from '../data/client.ts'
-import { piecesOf } from '../data/pieces.ts'
 
 export const changes = signal<readonly Change[]>([])
 export const isRunning = signal(false)
@@ -40,7 +40,7 @@ export async function predict(): Promise<void> {
   try {
     const body = { changes: changes.value }
     const answer = await send('/v1/what-if', { method: 'POST', body, signal: own.signal })
-    for await (const lines of piecesOf(answer.body!, '\n'))
+    for await (const lines of piecesOf(chunksOf(answer.body!), '\n'))
       for (const line of lines) take(parseAnswer<PredictionLine>(line), running === own)
     if (running === own && prediction.value === undefined)
       refusal.value = 'The prediction broke off: the agent has ended, or the connection to it.'

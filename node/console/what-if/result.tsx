@@ -1,7 +1,9 @@
 /** The prediction as lists: what would have no place, what is at risk then, how full it would be, and each move. */
+
 import { useState } from 'preact/hooks'
+import { counted } from '../../client/units.ts'
 import type { Prediction } from '../../features/what-if/shapes.ts'
-import { counted, dimensionNames, dimensions, share } from '../data/amounts.ts'
+import { dimensionNames, dimensions, share } from '../data/amounts.ts'
 import { jobs } from '../data/cluster.ts'
 import { quantityOf, type Totals } from '../nodes/totals.ts'
 import { JobName } from '../parts/job-name.tsx'

@@ -1,7 +1,8 @@
 /** Changes and predictions in sentences. */
+
 import type { Change } from '../../../protocol/contract/what-if.ts'
+import { counted } from '../../client/units.ts'
 import type { Prediction } from '../../features/what-if/shapes.ts'
-import { counted } from '../data/amounts.ts'
 
 export function sayChange(change: Change): string {
   switch (change.type) {

@@ -368,7 +368,7 @@ cli('history, services, events', async () => {
     (await say('services web')).out,
     new RegExp(`^${first} +yes +n1 +${allocation}`, 'm'),
   )
-  assert.match((await say('events --job web')).out, /job-changed +web submitted at n1$/m)
+  assert.match((await say('events --job web')).out, /job-changed +web was submitted at n1$/m)
 })
 
 cli('events -f: until it is stopped, also after a restart of the agent', async () => {

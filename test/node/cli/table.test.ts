@@ -5,14 +5,7 @@ import type { Node } from '../../../node/api/nodes.ts'
 import { shownState } from '../../../node/cli/ps.ts'
 import { paint, stateCell } from '../../../node/cli/text/colour.ts'
 import { showKeys } from '../../../node/cli/text/keys.ts'
-import {
-  clockTime,
-  cores,
-  duration,
-  memory,
-  table,
-  zonedTime,
-} from '../../../node/cli/text/table.ts'
+import { clockTime, table, zonedTime } from '../../../node/cli/text/table.ts'
 
 const tables = suite('table')
 
@@ -43,22 +36,7 @@ tables('colours for those who have them', () => {
   assert.is(stateCell('of a later version').colour, undefined)
 })
 
-tables('durations have at most two units', () => {
-  const cases: [ms: number, text: string][] = [
-    [-5, '0s'],
-    [999, '0s'],
-    [8000, '8s'],
-    [312_000, '5m12s'],
-    [3_600_000, '1h'],
-    [3_605_000, '1h'],
-    [273_600_000, '3d4h'],
-  ]
-  for (const [ms, text] of cases) assert.is(duration(ms), text)
-})
-
-tables('figures as people read them', () => {
-  assert.equal([memory(64), memory(1023.7), memory(8192)], ['64Mi', '1024Mi', '8.0Gi'])
-  assert.equal([cores(0), cores(100), cores(1500), cores(4000)], ['0', '0.1', '1.5', '4'])
+tables('times are local, with or without their zone', () => {
   assert.match(clockTime(1_700_000_000_000), /^2023-11-1[45] \d\d:\d\d:20$/)
   const own = process.env.TZ
   const zones = { UTC: '14 22:13:20Z', 'Asia/Kolkata': '15 03:43:20+05:30' }

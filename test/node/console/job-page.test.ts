@@ -115,11 +115,11 @@ jobPage('says what a waiting slot lacks', () => {
   assert.is(state, 'waiting')
   assert.is(say, 'Instance 1 waits.')
   assert.equal(more, [
-    'No node fits: 2 without enough memory (2 GB asked, 500 MB free at most), 1 drained.',
+    'No node fits: 2 without enough memory (2 GiB asked, 500 MiB free at most), 1 drained.',
     '1 of 2 instances serves.',
   ])
   assert.equal(findingsOf(waiting)[0], {
-    ...{ say: 'without enough memory', detail: '2 GB asked, 500 MB free at most' },
+    ...{ say: 'without enough memory', detail: '2 GiB asked, 500 MiB free at most' },
     ...{ count: 2, fits: false },
   })
 })
@@ -133,7 +133,7 @@ jobPage('names all that a job asks too much of', () => {
   const cause = { code: 'insufficient-resources', shortages, message: refusal } as const
   const [finding] = findingsOf({ candidates: [{ node: 'n1', nodeId: '1', refusal, cause }] })
   assert.is(finding?.say, 'without enough CPU and memory')
-  assert.is(finding?.detail, '9 cores asked, 4 cores free at most; 9 GB asked, 4 GB free at most')
+  assert.is(finding?.detail, '9 cores asked, 4 cores free at most; 9 GiB asked, 4 GiB free at most')
 })
 
 jobPage('shows once what a program has written at each of its starts', () => {

@@ -1,7 +1,10 @@
 /** The command line and the console say the same about a rebalance. */
-import type { RebalancePolicy } from '../../../protocol/records/rebalance.ts'
-import { named } from '../../base/named.ts'
-import type { Plan } from './shapes.ts'
+import type { RebalancePlan } from '../../protocol/contract/rebalance.ts'
+import type { RebalancePolicy } from '../../protocol/records/rebalance.ts'
+import { named } from '../base/named.ts'
+
+/** The API's plan names nodes where the core's plan has their ids. */
+type Plan = Omit<RebalancePlan, 'moves' | 'nodes'> & { readonly moves: readonly unknown[] }
 
 export const aimWords = { spread: 'spread', affinity: 'affinity', load: 'even load' } as const
 
@@ -22,10 +25,4 @@ export const partialSentence = 'A limit has ended the plan, so another rebalance
 export function automaticSentence(policy: RebalancePolicy | null): string {
   if (policy === null) return 'The cluster does not rebalance by itself.'
   return `The cluster rebalances by itself: it looks every ${policy.every}, and makes at most ${policy.maxMoves} moves.`
-}
-
-/** The fields are those of the event `rebalance-changed`. The sentence goes on from its subject. */
-export function eventWords({ state, moves, done }: { readonly [field: string]: unknown }): string {
-  if (state === 'running') return `has begun, with ${moves} ${moves === 1 ? 'move' : 'moves'}`
-  return `is ${state}: ${done} of ${moves} moved`
 }
