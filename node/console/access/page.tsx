@@ -9,7 +9,7 @@ import '../settings/settings.css'
 
 export function AccessPage() {
   const own = caller.value.value
-  if (own === undefined) return <Reading what="what you may do" of={caller} />
+  if (own === undefined) return <Reading what="your permissions" of={caller} />
   return (
     <>
       <Opening more={hintFor(own)}>

@@ -38,7 +38,7 @@ export function Tokens() {
                 <Action
                   look="btn small"
                   label={`Revoke ${each.name}`}
-                  warning="Revoke it for good"
+                  warning="Revoke it permanently"
                   run={() => revoke(each.id)}
                 >
                   Revoke

@@ -48,7 +48,7 @@ export function ArtifactsPage() {
 function sentenceOn(items: readonly Holding[]): string {
   const coming = items.filter(({ arriving }) => arriving.length > 0)
   if (coming.length > 0) return `${counted(coming.length, 'file')} on the way.`
-  if (items.length === 0) return 'No node keeps any file.'
+  if (items.length === 0) return 'No node stores any artifact.'
   const total = items.reduce((sum, each) => sum + each.bytes * each.nodes.length, 0)
   return `${counted(items.length, 'file')} on the nodes, ${bytes(total / mib)} in all.`
 }

@@ -39,7 +39,7 @@ export function FitForm({ nodes, average }: { nodes: readonly Node[]; average: R
       </form>
       <p class="answer" aria-live="polite">
         {instances === 0 ? (
-          <b>No node has room for this.</b>
+          <b>No node has capacity for this.</b>
         ) : (
           <>
             <b>{counted(instances, 'instance')}</b> of this size {instances === 1 ? 'fits' : 'fit'},
@@ -48,7 +48,7 @@ export function FitForm({ nodes, average }: { nodes: readonly Node[]; average: R
         )}
       </p>
       <p class="quiet small">
-        Constraints of a job, such as on labels, are not in this. The plan of a job knows them.
+        This ignores constraints, such as those on labels. The plan of a job includes them.
       </p>
     </Section>
   )

@@ -13,10 +13,7 @@ export function Pools() {
   const { pools = [], stuck = [], steps = [], dryRun } = useLive(shownPools) ?? {}
   if (pools.length === 0) return null
   return (
-    <Section
-      title="Pools"
-      note={dryRun ? 'a dry run: nothing is done' : 'machines that come and go'}
-    >
+    <Section title="Pools" note={dryRun ? 'a dry run: nothing is done' : 'node autoscaling'}>
       {pools.map(({ name, nodes, min, max, missing, jobs, empty }) => (
         <p key={name}>
           <b>{name}</b> has {counted(nodes, 'node')}, of {min} to {max}.{' '}

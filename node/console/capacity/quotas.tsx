@@ -28,10 +28,10 @@ export function QuotaList() {
   if (known === undefined) return null
   const { preemption, items } = known
   return (
-    <Section title="Who gets the room">
+    <Section title="Quotas and preemption">
       <p>
         {preemption
-          ? 'Preemption is on: a job that finds no room stops instances that have a lower priority. '
+          ? 'Preemption is on: a job that finds no capacity stops instances that have a lower priority. '
           : 'Preemption is off: a priority only decides who is placed first. '}
         <Action
           look="btn small"

@@ -21,7 +21,7 @@ export function Waiting({ jobs }: { jobs: readonly BriefJob[] }) {
   if (waiting.length === 0)
     return (
       <Section title="What waits">
-        <p class="quiet">Nothing waits for a place.</p>
+        <p class="quiet">No instance waits for a node.</p>
       </Section>
     )
   return (

@@ -74,7 +74,7 @@ function answerFrom(other: Instead, method: string, path: string): Response {
   throw new ApiError(501, { code: 'simulated', detail })
 }
 
-const untold = 'A simulated run tells only of nodes, jobs, instances and events.'
+const untold = 'A simulated run contains only nodes, jobs, instances and events.'
 
 /** What takes longer is asked for again, over another connection. A slow agent gets twice as long the next time. */
 let answerMaxMs = 10_000

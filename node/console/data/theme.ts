@@ -1,7 +1,7 @@
 /** Light or dark: as the system says, unless somebody has chosen for this browser. */
 import { effect, signal } from '@preact/signals'
 
-export const themes = { '': 'As the system', light: 'Light', dark: 'Dark' } as const
+export const themes = { '': 'System default', light: 'Light', dark: 'Dark' } as const
 export type Theme = keyof typeof themes
 
 const key = 'starling-theme'

@@ -45,7 +45,7 @@ export function EventsPage() {
         ))}
       </div>
       {found.length === 0 && told.length > 0 && (
-        <p class="quiet none">None of {counted(told.length, 'event')} is like that.</p>
+        <p class="quiet none">None of {counted(told.length, 'event')} matches.</p>
       )}
       {found.length > shown && (
         <button type="button" class="btn" onClick={() => setShown(shown + step)}>
@@ -84,7 +84,7 @@ function Filters({ text, topic, onlyTrouble }: Wanted) {
           checked={onlyTrouble}
           onChange={({ currentTarget }) => setQuery({ trouble: currentTarget.checked ? '1' : '' })}
         />
-        Only trouble
+        Only problems
       </label>
     </div>
   )

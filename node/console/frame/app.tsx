@@ -72,7 +72,7 @@ function Stale({ ageMs }: { ageMs: number }) {
       </span>
       {next && (
         <a class="btn" href={linkAt(next)}>
-          Go on with {next.node}
+          Continue with {next.node}
         </a>
       )}
     </div>

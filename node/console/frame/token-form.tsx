@@ -32,7 +32,7 @@ export function TokenForm() {
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
         <button type="submit" class="btn main">
-          Go on
+          Continue
         </button>
       </form>
       <pre class="cmd">sudo starling token --role operate</pre>

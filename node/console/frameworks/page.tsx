@@ -33,8 +33,8 @@ export function FrameworksPage() {
   if (all === undefined) return <Reading what="the frameworks" of={frameworks} />
   const more =
     all[0]?.connected === false
-      ? 'Its tasks go on until its failover_timeout is over, or until somebody tears it down.'
-      : `A framework of Mesos takes any agent for its master, such as ${location.host}. Its tasks are jobs.`
+      ? 'Its tasks keep running until its failover_timeout expires, or until somebody tears it down.'
+      : `A Mesos framework can use any agent as its master, such as ${location.host}. Its tasks are jobs.`
   return (
     <>
       <Opening more={more}>{sentenceOn(all)}</Opening>
@@ -57,7 +57,7 @@ export function FrameworksPage() {
 }
 
 function sentenceOn(all: readonly Framework[]): string {
-  if (all[0] === undefined) return 'No framework of Mesos is subscribed.'
+  if (all[0] === undefined) return 'No Mesos framework is subscribed.'
   if (!all[0].connected) return `The framework ${all[0].name} is not connected.`
   const tasks = all.reduce((sum, each) => sum + each.TASK_RUNNING, 0)
   return `${counted(all.length, 'framework')} ${verb(all.length, 'runs', 'run')} ${counted(tasks, 'task')}.`

@@ -36,7 +36,7 @@ export function Autoscaling({ job, refresh }: { job: Job; refresh: () => void })
       </ul>
       {max !== undefined && wanted > max && (
         <p class="waiting">
-          The load asks for {whole(wanted)} instances, which is more than the most.
+          The load asks for {whole(wanted)} instances, which is more than the maximum.
         </p>
       )}
       {scheduled && (
@@ -82,7 +82,7 @@ function Bounds({ job: { id, version, spec }, refresh }: { job: Job; refresh: ()
   )
   return (
     <div class="scale bounds">
-      {field('min', 'The fewest instances')} to {field('max', 'The most instances')}
+      {field('min', 'Minimum instances')} to {field('max', 'Maximum instances')}
       {isChange ? (
         <Action key="set" run={submit({ ...rest, autoscale: { ...autoscale, min, max } })}>
           Set

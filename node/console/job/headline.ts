@@ -66,7 +66,7 @@ function ofRollout({ job, why }: Facts, instances: readonly Instance[]): Headlin
   const number = versionNumber(version)
   const more = [serving(job)]
   if (state === 'paused')
-    return { state: 'waiting', say: `The roll-out of version ${number} is paused.`, more }
+    return { state: 'waiting', say: `The rollout of version ${number} is paused.`, more }
   if (state === 'awaiting-promotion')
     return { state: 'waiting', say: `Version ${number} waits for its promotion.`, more }
   const stuck = instances.find((each) => each.state === 'failing' && each.version === version)
@@ -87,12 +87,12 @@ function ofRollout({ job, why }: Facts, instances: readonly Instance[]): Headlin
       more: [sentence(why.note), ...more],
     }
   const done = `${job.proven} of ${counted(job.count, 'instance')}`
-  return { state: 'working', say: `Version ${number} is coming: ${done} done.`, more }
+  return { state: 'working', say: `Version ${number} is rolling out: ${done} done.`, more }
 }
 
 function revertNote({ spec }: Job): string {
   const { progressDeadline = '10m' } = spec.update
-  return `It is taken back once an instance has failed twice, or if none gets healthy for ${progressDeadline}.`
+  return `It is rolled back once an instance has failed twice, or if none gets healthy for ${progressDeadline}.`
 }
 
 function ofInstances({ job, why }: Facts, instances: readonly Instance[]): Headline {
@@ -135,7 +135,7 @@ function reasonOf({ state, text }: Instance, instances: readonly Instance[]): st
 
 /** Whether anybody is cut off. */
 function serving({ healthy, services, count }: Job): string {
-  if (healthy === 0) return services.length > 0 ? 'Nobody is served.' : ''
+  if (healthy === 0) return services.length > 0 ? 'No instance is available.' : ''
   const does = services.length > 0 ? verb(healthy, 'serves', 'serve') : verb(healthy, 'runs', 'run')
   return `${healthy} of ${counted(count, 'instance')} ${does}.`
 }
@@ -162,7 +162,7 @@ function ofBatch({ job, why }: Facts, instances: readonly Instance[]): Headline 
 
 const runStates = {
   pending: 'waits',
-  running: 'goes on',
+  running: 'is in progress',
   complete: 'was complete',
   failed: 'has failed',
   cancelled: 'was cancelled',
@@ -180,7 +180,8 @@ function ofSchedule({ job }: Facts): Headline {
     return { state: bad, say: `It runs next ${runTimes([schedule.nextAt], schedule)}.`, more }
   if (schedule?.after)
     return { state: bad, say: `It runs after ${schedule.after.join(', ')}.`, more }
-  const say = schedule === undefined ? 'It runs when somebody dispatches it.' : 'No run is to come.'
+  const say =
+    schedule === undefined ? 'It runs when somebody dispatches it.' : 'No further run is scheduled.'
   return { state: bad, say, more }
 }
 

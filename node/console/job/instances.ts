@@ -183,7 +183,7 @@ function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
 function ofEmptySlot(name: string, slot: Slot, now: number): Instance {
   const { node, state, reason } = slot
   const isFailing = state === 'failed' || state === 'backing-off'
-  const said = state === 'placing' ? 'a node is asked' : (reason ?? 'waits for a place')
+  const said = state === 'placing' ? 'a node is asked' : (reason ?? 'waits for a node')
   return {
     id: name,
     name,

@@ -16,7 +16,7 @@ export function LastWords({ failed }: { failed: Allocation }) {
   const lines = useLive(reading) ?? []
   if (lines.length === 0) return null
   return (
-    <section class="last-words" aria-label="What it wrote last">
+    <section class="last-words" aria-label="Its last output">
       <p class="quiet small">
         What instance {slot} wrote last on {node}.{' '}
         <button

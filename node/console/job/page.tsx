@@ -33,7 +33,7 @@ function JobPage({ id }: { id: string }) {
   const error = facts.error.value
   if (error?.status === 404) return <StoppedJob id={id} onStart={facts.refresh} />
   if (error !== undefined && known === undefined)
-    return <Opening more={error.message}>The agent does not tell of {id}.</Opening>
+    return <Opening more={error.message}>Cannot load {id}.</Opening>
   if (known === undefined) return <Opening>Reading {id}.</Opening>
   return <Present facts={known} refresh={facts.refresh} explain={facts.explain} />
 }

@@ -17,7 +17,7 @@ export function Relations({ job }: { job: Job }) {
   return (
     <>
       <Related title="Begins after" ids={job.awaits ?? []} known={known} />
-      <Related title="Runs in room that these keep" ids={keepers} known={known} />
+      <Related title="Uses capacity reserved by" ids={keepers} known={known} />
       <Related title="Others begin after it" ids={later} known={known} />
     </>
   )

@@ -21,7 +21,7 @@ export function Rollout({ facts, state }: { facts: Facts; state: State }) {
   if (!isUnderWay || deployments.length < 2) return null
   const steps = stepsOf(job)
   return (
-    <ol class={`steps ${state}`} aria-label="Roll-out">
+    <ol class={`steps ${state}`} aria-label="Rollout">
       {steps.map(({ name, text, done }) => (
         <li key={name} style={{ '--done': String(done) }}>
           <b class={done === 100 ? 'quiet' : ''}>{name}</b>
@@ -51,7 +51,7 @@ function stepsOf({ proven, count, deployment, spec }: Job): Step[] {
     },
     {
       name: 'Promotion',
-      text: autoPromote ? 'by itself, once they are healthy' : 'by somebody, once they are healthy',
+      text: autoPromote ? 'automatic, once they are healthy' : 'manual, once they are healthy',
       done: isPromoted ? 100 : 0,
     },
     { ...replacement, done: isPromoted ? Math.max(0, replacement.done) : 0 },

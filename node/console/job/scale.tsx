@@ -57,7 +57,7 @@ export function Scale({ job, refresh }: { job: Job; refresh: () => void }) {
       )}
       {isChange && waiting > 0 && mistake === '' && (
         <small class="waiting" role="status">
-          {counted(waiting, 'instance')} would wait for room.
+          {counted(waiting, 'instance')} would wait for capacity.
         </small>
       )}
     </form>

@@ -68,7 +68,7 @@ export function TerminalPanel({ instances, chosen }: TerminalPanelProps) {
           />{' '}
           for a screen reader
         </label>
-        <span class="quiet small">Shift and Escape lead out of it.</span>
+        <span class="quiet small">Press Shift and Escape to leave it.</span>
       </div>
       <iframe ref={frame} key={String(place)} title="Terminal" src={`./terminal.html#${place}`} />
     </>

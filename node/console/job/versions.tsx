@@ -19,12 +19,12 @@ import type { Facts } from './facts.ts'
 const changesMax = 12
 
 const words: { readonly [state in Deployment['state']]: string } = {
-  running: 'is coming',
+  running: 'is rolling out',
   paused: 'is paused',
   'awaiting-promotion': 'waits for its promotion',
-  successful: 'was good',
+  successful: 'was stable',
   failed: 'has failed',
-  reverted: 'was taken back',
+  reverted: 'was rolled back',
   replaced: 'was replaced early',
 }
 

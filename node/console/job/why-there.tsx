@@ -62,7 +62,7 @@ function Candidates({ slot: { candidates } }: { slot: Slot }) {
           <tr>
             <th>Node</th>
             <th class="r">Score, lowest first</th>
-            <th>What speaks against it</th>
+            <th>Why it does not fit</th>
           </tr>
         </thead>
         <tbody>

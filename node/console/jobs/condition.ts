@@ -25,7 +25,7 @@ function ofService(job: Job): Condition {
   const { count, healthy, waiting, running, comingUp, proven, deployment } = job
   const version = `version ${versionNumber(deployment?.version ?? job.version)}`
   if (deployment?.state === 'failed' || deployment?.state === 'reverted') {
-    const outcome = deployment.state === 'reverted' ? 'was taken back' : 'has failed'
+    const outcome = deployment.state === 'reverted' ? 'was rolled back' : 'has failed'
     const text = `${version} ${outcome}${deployment.reason === undefined ? '' : `: ${deployment.reason}`}`
     return { state: 'failing', text }
   }
@@ -43,7 +43,7 @@ function ofService(job: Job): Condition {
     return { state: 'waiting', text: `the canaries of ${version} wait for promotion` }
   if (deployment?.state === 'paused') return { state: 'waiting', text: `${version} is paused` }
   if (deployment?.state === 'running')
-    return { state: 'working', text: `${version} is coming: ${proven} of ${count} done` }
+    return { state: 'working', text: `${version} is rolling out: ${proven} of ${count} done` }
   if (healthy < count) {
     const isStarting = running < count
     const what = isStarting
@@ -81,7 +81,7 @@ function ofBatch({ state, count, complete, failed, waiting, reason }: Job): Cond
 function ofSchedule({ schedule }: Job): Condition {
   const last = schedule?.last
   if (last?.state === 'failed') return { state: 'failing', text: 'the last run failed' }
-  if (last?.state === 'running') return { state: 'working', text: 'a run goes on' }
+  if (last?.state === 'running') return { state: 'working', text: 'a run is in progress' }
   return { state: 'healthy', text: '' }
 }
 

@@ -152,7 +152,7 @@ function NothingFits() {
   const clear = () => setQuery({ text: '', state: '', type: '' })
   return (
     <p class="nothing">
-      No job is like that.{' '}
+      No job matches.{' '}
       <button type="button" class="link plain" onClick={clear}>
         Show all
       </button>

@@ -65,13 +65,13 @@ function wordsOf(refusal: Reason): string {
     case 'volume-full':
       return 'against volume'
     case 'declined':
-      return 'unwilling'
+      return 'declined'
     case 'node-draining':
       return 'drained'
     case 'node-suspect':
-      return 'under suspicion'
+      return 'suspect'
     case 'node-left':
-      return 'gone for good'
+      return 'removed'
     case 'node-away':
       return 'away for a restart'
     default:

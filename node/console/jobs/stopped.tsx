@@ -15,7 +15,7 @@ export function StoppedLately({ text }: { text: string }) {
   const all = (useLive(stoppedJobs) ?? []).filter(({ id }) => id.toLowerCase().includes(wanted))
   if (all.length === 0) return null
   return (
-    <Section title="Stopped lately" note="kept for about an hour">
+    <Section title="Recently stopped" note="kept for about an hour">
       <table class="stopped-jobs">
         <tbody>
           {all.slice(0, shownMax).map(({ id, stoppedAt, node }) => (

@@ -23,10 +23,11 @@ export function summary(all: readonly BriefJob[]): Summary {
   const size = `${counted(jobs.length, 'job')} with ${counted(live, 'instance')}.`
   const idle = jobs.filter(({ job, state }) => state === 'gone' && job.count === 0).length
   const without = idle === 0 ? '' : ` ${whole(idle)} ${verb(idle, 'has', 'have')} no instance.`
-  const atWork = working === 0 ? '' : ` ${whole(working)} ${verb(working, 'is', 'are')} at work.`
+  const atWork =
+    working === 0 ? '' : ` ${whole(working)} ${verb(working, 'is', 'are')} in progress.`
   const [worst] = jobs
   if (worst === undefined || failing + waiting === 0)
-    return { state: 'healthy', say: 'All jobs are well.', more: size + atWork + without }
+    return { state: 'healthy', say: 'All jobs are healthy.', more: size + atWork + without }
   const { state, job, text } = worst
   if (failing + waiting === 1)
     return { state, say: `${job.id}: ${text}.`, more: size + atWork + without }

@@ -70,7 +70,7 @@ const words: { readonly [progress in Progress]: string } = {
   reading: '',
   ended: 'The log ends here.',
   refused: '',
-  interrupted: 'The agent does not answer. The log goes on when it does.',
+  interrupted: 'The agent does not answer. The log continues when it does.',
 }
 
 function linesWith(lines: readonly KeptLine[], sought: string): readonly KeptLine[] {

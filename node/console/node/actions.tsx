@@ -21,14 +21,12 @@ export function Actions({ node: { id, state, votes, draining, cordoned } }: { no
   if (!may('operate everywhere')) return null
   return (
     <>
-      {!draining && !cordoned && (
-        <Action run={() => change(id, 'cordon', {})}>Give it nothing new</Action>
-      )}
+      {!draining && !cordoned && <Action run={() => change(id, 'cordon', {})}>Cordon</Action>}
       {!draining && <Drain id={id} />}
       {state === 'down' && votes && (
         <Action
           needs="admin everywhere"
-          warning="Forget it? If it still runs somewhere, strict slots may run twice"
+          warning="Forget it? If it still runs somewhere, singletons may run twice"
           run={() => change(id, 'forget', {})}
         >
           Forget it
@@ -37,7 +35,7 @@ export function Actions({ node: { id, state, votes, draining, cordoned } }: { no
       {(draining || cordoned) && (
         // This also ends a drain.
         <Action look="btn main" run={() => change(id, 'cordon', { cordoned: false })}>
-          Take back into use
+          Uncordon
         </Action>
       )}
     </>

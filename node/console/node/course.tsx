@@ -33,9 +33,9 @@ export function Course({ node }: { node: string }) {
       ) : (
         <p class="quiet empty">
           {error
-            ? `The node does not tell: ${error.message}.`
+            ? `Cannot load the usage: ${error.message}.`
             : noted
-              ? 'Nothing is noted yet. The node notes twice a minute what its tasks use.'
+              ? 'There is no data yet. The node samples the usage of its tasks twice a minute.'
               : 'Asking the node.'}
         </p>
       )}

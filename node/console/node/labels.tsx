@@ -39,11 +39,7 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
               {label}={value}
             </span>
             {mayChange && (
-              <button
-                type="button"
-                aria-label={`Take ${label} away`}
-                onClick={() => set(label, null)}
-              >
+              <button type="button" aria-label={`Remove ${label}`} onClick={() => set(label, null)}>
                 <Icon name="close" />
               </button>
             )}
@@ -62,7 +58,7 @@ export function Labels({ node: { id, labels } }: { node: Node }) {
       )}
       {last && refusal === '' && (
         <small class="quiet" role="status">
-          {last.label} is changed. What no longer may run here moves.{' '}
+          {last.label} is changed. Instances whose constraints no longer match will move.{' '}
           <button type="button" class="plain link" onClick={() => set(last.label, last.before)}>
             Undo
           </button>

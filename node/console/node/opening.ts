@@ -18,23 +18,27 @@ export function openingOf(node: Node): Opening {
   const { name, cordoned, draining, instances } = node
   if (node.state === 'down') return { state, ...sayGone(node) }
   if (node.state === 'suspect') {
-    const more = `It does not answer. Unless it objects, ${sayMove(instances)}.`
+    const more = `It does not answer. Unless it responds, ${sayMove(instances)}.`
     return { state, say: `${name} may be down.`, more }
   }
   if (draining) return { state, ...sayDrain(node) }
   const runs =
     instances === 0 ? 'Nothing runs on it.' : `It runs ${counted(instances, 'instance')}.`
-  if (cordoned) return { state, say: `${name} gets nothing new.`, more: `${runs} That goes on.` }
+  if (cordoned)
+    return { state, say: `${name} is cordoned.`, more: `${runs} It gets no new instances.` }
   return text === ''
-    ? { state, say: `${name} is well.`, more: runs }
-    : { state, say: `${name} needs a look.`, more: `${text}. ${runs}` }
+    ? { state, say: `${name} is healthy.`, more: runs }
+    : { state, say: `${name} needs attention.`, more: `${text}. ${runs}` }
 }
 
 type Sentences = Omit<Opening, 'state'>
 
 function sayGone({ name, awayUntil }: Node): Sentences {
   if (awayUntil === undefined || awayUntil <= Date.now())
-    return { say: `${name} is down.`, more: 'Its work runs on other nodes, where there is room.' }
+    return {
+      say: `${name} is down.`,
+      more: 'Its work runs on other nodes, where there is capacity.',
+    }
   const until = clockTime(awayUntil)
   return {
     say: `${name} is away.`,
@@ -44,7 +48,7 @@ function sayGone({ name, awayUntil }: Node): Sentences {
 
 function sayDrain({ name, instances, drainUntil }: Node): Sentences {
   if (instances === 0)
-    return { say: `${name} is drained.`, more: 'Nothing runs on it, and it gets nothing new.' }
+    return { say: `${name} is drained.`, more: 'Nothing runs on it, and it gets no new instances.' }
   const what = verb(instances, 'is left and moves', 'are left and move')
   const end =
     drainUntil === undefined ? '' : ` What is still here at ${clockTime(drainUntil)} is stopped.`

@@ -75,7 +75,7 @@ function Events({ name }: { name: string }) {
   return (
     <Section title="Events" more={<a href={linkTo('events', '', { text: name })}>All</a>}>
       <EventList events={told} time={clockTime} />
-      {told.length === 0 && <p class="quiet">Nothing has happened here of late.</p>}
+      {told.length === 0 && <p class="quiet">There are no recent events.</p>}
     </Section>
   )
 }

@@ -136,7 +136,7 @@ function HealthKey() {
       </span>
       <span>
         <i class="is-waiting" />
-        needs a look
+        needs attention
       </span>
     </>
   )

@@ -25,7 +25,7 @@ export function openingOf(nodes: readonly Node[]): Opening {
   // A node that is down is history. What happens to a suspect is decided now.
   const worst = suspects[0] ?? down[0] ?? found[0]
   if (worst === undefined) return sayWell(all, nodes.length, listed)
-  const needLook = some(troubled, 'needs a look', 'need a look')
+  const needLook = some(troubled, 'needs attention', 'need attention')
   const isOnlyTrouble = troubled === found.length
   const what = isOnlyTrouble ? needLook : sayDown(suspects.length, down.length)
   const besides = isOnlyTrouble || troubled === 0 ? '' : ` Besides, ${needLook.toLowerCase()}.`
@@ -39,10 +39,10 @@ export function openingOf(nodes: readonly Node[]): Opening {
 
 function sayWell(all: string, count: number, listed: readonly Condition[]): Opening {
   const drained = listed.filter(({ state }) => state === 'gone').length
-  const more = drained === 0 ? '' : `${some(drained, 'gets', 'get')} nothing new.`
+  const more = drained === 0 ? '' : `${some(drained, 'gets', 'get')} no new instances.`
   return {
     state: 'healthy',
-    say: count === 1 ? `${all}. It is well.` : `${all}. All answer.`,
+    say: count === 1 ? `${all}. It is healthy.` : `${all}. All answer.`,
     more,
   }
 }
@@ -56,9 +56,10 @@ function sayDown(suspects: number, down: number): string {
 }
 
 function sayNext({ state, instances }: Node, text: string): string {
-  if (state === 'suspect') return `does not answer. Unless it objects, ${sayMove(instances)}.`
-  if (state === 'down') return 'does not answer. Its work runs on other nodes, where there is room.'
-  return `says: ${text}`
+  if (state === 'suspect') return `does not answer. Unless it responds, ${sayMove(instances)}.`
+  if (state === 'down')
+    return 'does not answer. Its work runs on other nodes, where there is capacity.'
+  return `reports: ${text}`
 }
 
 const numbers = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']

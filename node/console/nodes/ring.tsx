@@ -20,7 +20,7 @@ export function Ring({ nodes, subject }: RingProps) {
   const watchers = useLive(watchersOf(subject.id, subject.state === 'suspect')) ?? []
   const note = (
     <span class="quiet small">
-      who watches <a href={linkTo('nodes', subject.name)}>{subject.name}</a>
+      who probes <a href={linkTo('nodes', subject.name)}>{subject.name}</a>
     </span>
   )
   return (
@@ -40,7 +40,7 @@ export function Ring({ nodes, subject }: RingProps) {
         ))}
       </ul>
       {subject.state === 'down' && (
-        <p class="quiet">Nobody watches a node that is down. It says itself when it is back.</p>
+        <p class="quiet">A node that is down is not probed. It announces its own return.</p>
       )}
     </Section>
   )

@@ -11,7 +11,7 @@ export function stateOfWatcher({ state }: Watcher): State {
 
 /** What a watcher finds: `heard it 0.4 s ago`. */
 export function sayFinding({ state, silentMs = 0 }: Watcher): string {
-  if (state === undefined) return 'does not tell'
+  if (state === undefined) return 'no data'
   return state === 'answers'
     ? `heard it ${seconds(silentMs)} ago`
     : `no answer for ${seconds(silentMs)}`
@@ -21,13 +21,13 @@ export function sayFinding({ state, silentMs = 0 }: Watcher): string {
 export function sayDoubt(watchers: readonly Watcher[], instances: number): string {
   const then = sayMove(instances)
   const missing = watchers.filter(({ state }) => state === 'silent' || state === 'suspect')
-  if (missing.length === 0) return `did not answer. Unless it objects, ${then}.`
-  const all = `the ${counted(watchers.length, 'node')} that ${verb(watchers.length, 'watches', 'watch')} it`
+  if (missing.length === 0) return `did not answer. Unless it responds, ${then}.`
+  const all = `the ${counted(watchers.length, 'node')} that ${verb(watchers.length, 'probes', 'probe')} it`
   const whom = missing.length === watchers.length ? all : `${missing.length} of ${all}`
   const ends = watchers.flatMap(({ deadInMs }) => deadInMs ?? [])
   return ends.length === 0
     ? `does not answer ${whom}. The others are asked.`
-    : `does not answer ${whom}. It has ${seconds(Math.min(...ends))} to object; then ${then}.`
+    : `does not answer ${whom}. It has ${seconds(Math.min(...ends))} to respond; then ${then}.`
 }
 
 /** What becomes of the work of a node that is down: `its 14 instances move to other nodes`. */

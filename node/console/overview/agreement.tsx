@@ -8,17 +8,17 @@ const usualMs = 15_000
 
 export function Agreement() {
   const [known, all] = [cluster.value.value, nodes.value.value]
-  if (known === undefined || all === undefined) return <Section title="Agreement">{null}</Section>
+  if (known === undefined || all === undefined) return <Section title="Replication">{null}</Section>
   const up = all.filter(({ state }) => state !== 'down').length
   const { apartMs, spread } = known
   return (
-    <Section title="Agreement">
+    <Section title="Replication">
       <p>
         {up === 1 && 'This agent is alone. '}
         {up > 1 &&
           (apartMs !== null && apartMs < usualMs
-            ? `All ${counted(up, 'replica')} hold the same. `
-            : `Neighbours of ${known.name} hold other records ${sinceWhen(apartMs)}. `)}
+            ? `All ${counted(up, 'replica')} are in sync. `
+            : `${known.name} has been out of sync with its peers ${sinceWhen(apartMs)}. `)}
         {spread && up > 1 && (
           <>
             Half of the changes get here within <b>{short(spread.halfMs)}</b>, nearly all within{' '}
@@ -31,7 +31,7 @@ export function Agreement() {
 }
 
 function sinceWhen(apartMs: number | null): string {
-  return apartMs === null ? 'since it began' : `for ${duration(apartMs)} now`
+  return apartMs === null ? 'since it started' : `for ${duration(apartMs)} now`
 }
 
 function short(ms: number): string {

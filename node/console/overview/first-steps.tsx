@@ -58,7 +58,7 @@ function AddMachine({ nodes }: { nodes: readonly Node[] }) {
           <code>--listen 0.0.0.0:{port}</code> first.
         </span>
       )}
-      <span>This prints the line to run on the other machine:</span>
+      <span>This prints the command to run on the other machine:</span>
       <pre class="cmd">starling join-command</pre>
       <span class="quiet">The machine appears here as soon as it is in.</span>
     </li>

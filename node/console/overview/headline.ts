@@ -57,7 +57,7 @@ function sayNode({ id, text, deviation }: Finding): string {
 function serving(jobs: readonly Job[], worst: Finding): string[] {
   const job = worst.kind === 'job' ? jobs.find(({ id }) => id === worst.id) : undefined
   if (job === undefined || job.services.length === 0) return []
-  if (job.healthy === 0) return ['Nobody is served: no instance is healthy.']
+  if (job.healthy === 0) return ['The service is unavailable: no instance is healthy.']
   return [
     `${counted(job.healthy, 'instance')} ${job.healthy === 1 ? 'is' : 'are'} healthy and serve.`,
   ]
@@ -69,5 +69,5 @@ function besides(others: readonly Finding[]): string[] {
     return count === 0 ? [] : [counted(count, `more ${kind}`)]
   })
   if (parts.length === 0) return []
-  return [`Besides, ${parts.join(' and ')} ${others.length === 1 ? 'needs' : 'need'} a look.`]
+  return [`Besides, ${parts.join(' and ')} ${others.length === 1 ? 'needs' : 'need'} attention.`]
 }

@@ -48,7 +48,7 @@ interface AllPackagesProps {
 function AllPackages({ known, installed }: AllPackagesProps) {
   return (
     <>
-      <Opening more="Each is a whole application. It brings its programs along, so nothing has to be on the machines.">
+      <Opening more="Each is a whole application with its programs, so the nodes need nothing installed.">
         {sentenceOnAll(installed)}
       </Opening>
       <div class="stack">
@@ -65,7 +65,7 @@ function AllPackages({ known, installed }: AllPackagesProps) {
             </table>
           </Section>
         )}
-        <Section title="Come with Starling">
+        <Section title="Built-in packages">
           <table>
             <tbody>
               {known.map(({ package: name, version, description }) => (

@@ -5,5 +5,5 @@ import { Opening } from './section.tsx'
 export function Reading({ what, of }: { what: string; of: Live<unknown> }) {
   const refusal = of.error.value
   if (refusal === undefined) return <Opening>Reading {what}.</Opening>
-  return <Opening more={refusal.message}>The agent does not tell {what}.</Opening>
+  return <Opening more={refusal.message}>Cannot load {what}.</Opening>
 }

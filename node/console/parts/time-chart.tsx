@@ -73,7 +73,5 @@ function summaryOf(
   const most = values.reduce<number>((a, b) => Math.max(a, b ?? 0), 0)
   const at = times[values.indexOf(most)]
   const now = last == null ? '' : `${write(last)} now, `
-  return at === undefined
-    ? 'nothing was noted yet'
-    : `${now}at most ${write(most)} at ${clockTime(at)}`
+  return at === undefined ? 'no data yet' : `${now}at most ${write(most)} at ${clockTime(at)}`
 }

@@ -136,7 +136,7 @@ function Row({ job, isOpen }: { job: Scheduled; isOpen: boolean }) {
             aria-expanded={isOpen}
             onClick={() => setQuery({ runs: isOpen ? '' : id })}
           >
-            {active > 0 ? `${active} going on` : last === undefined ? 'none yet' : last.state}
+            {active > 0 ? `${active} in progress` : last === undefined ? 'none yet' : last.state}
           </button>{' '}
           {active === 0 && last && (
             <span class="quiet">{fromNow(last.endedAt ?? last.begunAt, now)}</span>

@@ -109,7 +109,7 @@ export function actionsOn({ kind, name, link }: Thing): Thing[] {
   if (kind === 'Node') {
     const isDrained = nodes.value.value?.find((node) => node.name === name)?.draining
     const drain = post(pathOf('nodes', name, 'drain'), { draining: !isDrained })
-    if (isDrained) return [action('Take back into use:', drain)]
+    if (isDrained) return [action('End the drain of', drain)]
     return [{ ...action('Drain', drain), isGrave: true }]
   }
   const job = jobs.value.value?.find(({ id }) => id === name)

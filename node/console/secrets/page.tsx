@@ -117,8 +117,8 @@ function Delete({ name, users }: { name: string; users: number }) {
       <button type="button" class="btn small" onClick={() => setAsked(false)}>
         Keep it
       </button>
-      <Action look="btn small main" label={`Delete ${name} for good`} run={remove}>
-        Delete for good
+      <Action look="btn small main" label={`Delete ${name} permanently`} run={remove}>
+        Delete permanently
       </Action>
     </span>
   )

@@ -29,7 +29,7 @@ export function OneService({ name }: { name: string }) {
   const healthy = healthyOf(known).length
   const say =
     healthy === 0
-      ? `${name} leads nowhere: no instance is healthy.`
+      ? `${name} has no healthy instance.`
       : `${name} leads to ${counted(healthy, 'healthy instance')}.`
   return (
     <>
@@ -38,7 +38,7 @@ export function OneService({ name }: { name: string }) {
       </Opening>
       <div class="stack">
         {known.address && (
-          <Section title="The address that stays">
+          <Section title="Virtual IP">
             <p>
               <b class="mono">{known.dnsName}</b> is <span class="mono">{known.address}</span>, port{' '}
               {known.ports?.join(' and ')}, on every node whose agent is root.

@@ -21,13 +21,13 @@ export function AddMachines() {
     tokens.refresh()
   }
   return (
-    <Section title="Add machines" note="Whoever has the line can join, so keep it secret.">
+    <Section title="Add machines" note="Anyone with the command can join, so keep it secret.">
       <Tokens />
       <form class="setting-form" onSubmit={(event) => event.preventDefault()}>
         <TextField label="Machines" example="1" value={uses} onChange={setUses} />
         <TextField label="Valid for" example="1h" value={ttl} onChange={setTtl} />
         <span>
-          <Action run={make}>Make a line</Action>
+          <Action run={make}>Create a join command</Action>
         </span>
       </form>
       {made && <pre class="cmd join-line">{joinLine(made)}</pre>}

@@ -19,7 +19,7 @@ export function Upgrade() {
   const open = nodes.filter(({ step }) => step !== undefined && step !== 'done')
   const cancel = () => ask(path, { method: 'DELETE' }).then(status.refresh)
   return (
-    <Section title="Upgrade" note="Tasks go on, and a node that is not well goes back.">
+    <Section title="Upgrade" note="Tasks keep running, and an unhealthy node is rolled back.">
       {upgrade && <p role="status">{upgrade.summary}</p>}
       {open.length > 0 && (
         <table>

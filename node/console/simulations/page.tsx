@@ -23,9 +23,7 @@ function NoRun() {
         <FileChoice word="Open a timeline" />
         <Section title="How to make one">
           <pre class="cmd">starling sim --scenario rack-loss --report out</pre>
-          <p class="quiet">
-            It writes out/timeline.jsonl. The file can be opened while the run goes on.
-          </p>
+          <p class="quiet">It writes out/timeline.jsonl. The file can be opened during the run.</p>
         </Section>
       </div>
     </>
@@ -33,7 +31,7 @@ function NoRun() {
 }
 
 const about =
-  'The simulator runs the same agents on thousands of machines, breaks some, and checks what was promised. ' +
+  'The simulator runs the same agents on thousands of machines, breaks some, and checks the guarantees. ' +
   'It writes a file that this page opens.'
 
 function ShownRun({ run }: { run: Timeline }) {
@@ -77,9 +75,9 @@ function ShownRun({ run }: { run: Timeline }) {
 function verdictOf({ head, end }: Timeline): { state: State; say: string } {
   const name = harmless(head.name)
   if (end === undefined) return { state: 'working', say: `${name} still ran when this was read.` }
-  if (end.verdict === 'passed') return { state: 'healthy', say: `${name} kept what was promised.` }
+  if (end.verdict === 'passed') return { state: 'healthy', say: `${name} kept all guarantees.` }
   if (end.verdict === 'interrupted') return { state: 'gone', say: `${name} was interrupted.` }
-  return { state: 'failing', say: `${name} did not keep what was promised.` }
+  return { state: 'failing', say: `${name} violated a guarantee.` }
 }
 
 const isOver = signal(false)

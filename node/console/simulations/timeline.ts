@@ -50,7 +50,7 @@ export async function readTimeline(file: Blob): Promise<Timeline> {
 function notOne(format: unknown): string {
   return typeof format === 'string' && format.startsWith('starling-timeline/')
     ? `This is ${format.slice(0, 40)}, and this console reads ${timelineFormat}.`
-    : 'This file is no timeline of a simulated run.'
+    : 'This file is not the timeline of a simulated run.'
 }
 
 function parse<T extends object>(line: string): T | undefined {

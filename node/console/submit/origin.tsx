@@ -57,7 +57,7 @@ function FailedVersion({ id, isKept, version, runs }: FailedVersionProps) {
       <a class="link" href={linkTo('submit', id, { version })}>
         open that one
       </a>{' '}
-      to mend it.
+      to fix it.
     </p>
   )
 }

@@ -36,7 +36,7 @@ export function VolumesPage() {
               <th class="wide">Size</th>
               <th>Node</th>
               <th class="wide">State</th>
-              <th class="wide">Copied</th>
+              <th class="wide">Snapshot</th>
               <td />
             </tr>
           </thead>
@@ -52,15 +52,15 @@ function conditionOf({ state, isNodeHere, movesTo, copyFailure, used, size }: Vo
   text: string
 } {
   if (state === 'deleted') {
-    const when = isNodeHere ? 'once its slot no longer needs it' : 'once its node is back'
+    const when = isNodeHere ? 'once its instance no longer needs it' : 'once its node is back'
     return { state: 'gone', text: `deleted, ${when}` }
   }
   if (state === 'left-behind')
-    return { state: 'waiting', text: 'left behind: its slot has another one now' }
+    return { state: 'waiting', text: 'left behind: its instance has another one now' }
   if (!isNodeHere) return { state: 'failing', text: 'its node is gone' }
   if (state === 'moving') return { state: 'working', text: `on its way to ${movesTo}` }
-  if (copyFailure !== null) return { state: 'failing', text: `not copied: ${copyFailure}` }
-  if (used > size) return { state: 'failing', text: 'more is in it than its size' }
+  if (copyFailure !== null) return { state: 'failing', text: `snapshot failed: ${copyFailure}` }
+  if (used > size) return { state: 'failing', text: 'exceeds its size' }
   if (state === 'in-use') return { state: 'healthy', text: 'in use' }
   return { state: 'gone', text: 'not in use' }
 }
@@ -105,7 +105,7 @@ function Row({ volume }: { volume: Volume }) {
           <Action
             look="btn small"
             label={`Delete the volume ${name} of ${job} ${slot}`}
-            warning="All in it is lost"
+            warning="All its data is lost"
             run={remove}
           >
             Delete

@@ -28,13 +28,13 @@ export function WhatIfPage() {
         more={
           found
             ? `${sayRest(found)} Nothing has been changed.`
-            : 'The simulator predicts it from a copy of this moment. Nothing is changed.'
+            : 'The simulator predicts it from a snapshot of the cluster. Nothing is changed.'
         }
         actions={<Predict />}
       >
         {found ? sayPrediction(found, waitingNow()) : 'What would happen, if …'}
       </Opening>
-      <Section title="Changes" note="in this order, each when the cluster is at rest">
+      <Section title="Changes" note="in this order, each when the cluster is stable">
         <Builder />
         {isRunning.value && <Progress />}
         {refusal.value !== '' && (
@@ -81,7 +81,7 @@ function Predict() {
 }
 
 function Progress() {
-  const { done = 0, what = 'The agent takes a copy of the cluster.' } = progress.value ?? {}
+  const { done = 0, what = 'The agent takes a snapshot of the cluster.' } = progress.value ?? {}
   return (
     <p class="progress" role="status">
       <progress value={done} aria-label="How much is predicted" /> {what}

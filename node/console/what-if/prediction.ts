@@ -43,7 +43,7 @@ export async function predict(): Promise<void> {
     for await (const lines of piecesOf(chunksOf(answer.body!), '\n'))
       for (const line of lines) take(parseAnswer<PredictionLine>(line), running === own)
     if (running === own && prediction.value === undefined)
-      refusal.value = 'The prediction broke off: the agent has ended, or the connection to it.'
+      refusal.value = 'The prediction broke off: the agent stopped, or the connection was lost.'
   } catch (error) {
     if (running === own) refusal.value = (error as Error).message
   }

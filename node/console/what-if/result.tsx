@@ -29,14 +29,14 @@ function Trouble({ prediction: { waiting, risks } }: { prediction: Prediction })
   if (waiting.length + risks.length === 0) return null
   const waitingNow = new Map((jobs.value.value ?? []).map((job) => [job.id, job.waiting]))
   return (
-    <Section title="Trouble afterwards">
+    <Section title="Remaining problems">
       <ul class="trouble">
         {waiting.slice(0, shownMax).map(({ job, slots, because }) => (
           <li key={job}>
             <StateShape state="failing" />
             <span>
               <JobName id={job} />: {counted(slots.length, 'instance')}{' '}
-              {slots.length === 1 ? 'finds' : 'find'} no place
+              {slots.length === 1 ? 'finds' : 'find'} no node
               {slots.length <= (waitingNow.get(job) ?? 0) && ', as now'}. {because}
             </span>
           </li>

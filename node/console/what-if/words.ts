@@ -37,7 +37,7 @@ export function sayPrediction({ moves, waiting }: Prediction, waitingNow: number
     [moves.length - started - ended, 'would move'],
     [started, 'would start'],
     [ended, 'would end'],
-    [waits - waitingNow, 'would find no place'],
+    [waits - waitingNow, 'would find no node'],
   ] as const
   const said = parts
     .filter(([count]) => count > 0)
@@ -47,7 +47,7 @@ export function sayPrediction({ moves, waiting }: Prediction, waitingNow: number
 
 export function sayRest({ steps }: Prediction): string {
   const times = steps.slice(1).map(({ convergedMs }) => convergedMs)
-  if (times.includes(null)) return 'The cluster would not be at rest after two minutes.'
+  if (times.includes(null)) return 'The cluster would not be stable after two minutes.'
   const seconds = times.reduce<number>((sum, ms) => sum + (ms ?? 0), 0) / 1000
-  return `The cluster would be at rest after ${seconds.toFixed(1)} s.`
+  return `The cluster would be stable after ${seconds.toFixed(1)} s.`
 }

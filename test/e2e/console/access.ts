@@ -26,7 +26,7 @@ test('a reader is offered no change, and his token is noted and revoked', async 
   await open('access')
   await page.getByRole('cell', { name: 'POST /v1/tokens' }).waitFor()
   await press('Revoke carol')
-  await press('Revoke it for good')
+  await press('Revoke it permanently')
   await page.getByText('None is valid.').waitFor()
 })
 

@@ -116,7 +116,7 @@ test('a bad version is taken back by itself, and the page says why', async () =>
   await agent!.request('PUT', path, job)
   await says(/Version \d+ has failed/)
   await page.getByText(/Version \d+ runs again/).waitFor()
-  await page.getByLabel('What it wrote last').getByText('no such module').waitFor()
+  await page.getByLabel('Its last output').getByText('no such module').waitFor()
   await press('See all of it')
   await page.getByRole('log').getByText('no such module').first().waitFor()
   assert.equal(complaints, [])

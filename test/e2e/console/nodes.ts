@@ -12,12 +12,12 @@ const test = consoleSuite('nodes', async () => {
 test('a node is drained and taken back, and its labels are changed and changed back', async () => {
   const { name } = cluster.agents[1]!
   await open(`nodes/${name}`)
-  await says(`${name} is well.`)
+  await says(`${name} is healthy.`)
   await page.getByLabel('What becomes of work that cannot move').selectOption('10m')
   await press('Drain')
   await page.getByRole('heading', { name: /drained/ }).waitFor()
-  await press('Take back into use')
-  await says(`${name} is well.`)
+  await press('Uncordon')
+  await says(`${name} is healthy.`)
 
   await page.getByLabel('New label').fill('disk=ssd')
   await press('Add')
@@ -79,7 +79,7 @@ test('the map shows where a job runs, and opens a node by keyboard', async () =>
   )
   const [next] = (await told.textContent())!.split(':')
   await page.keyboard.press('Enter')
-  await says(`${next} is well.`)
+  await says(`${next} is healthy.`)
   assert.equal(complaints, [])
 })
 

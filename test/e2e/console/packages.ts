@@ -61,7 +61,7 @@ test('a volume is deleted once nobody uses it', async () => {
   assert.is(await page.getByRole('button', { name: /^Delete/ }).count(), 0)
   await cluster.agents[0]!.request('DELETE', '/v1/jobs/shop%2Fcache')
   await press('Delete the volume data of shop/cache 0')
-  await press('All in it is lost')
+  await press('All its data is lost')
   await says('There is no volume.')
   assert.equal(await barriersOf(page), [])
   assert.equal(complaints, [])

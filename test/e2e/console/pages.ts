@@ -33,9 +33,9 @@ const openings: readonly [string, RegExp][] = [
   ['packages/kafka', /Install kafka/],
   ['services', /service/],
   ['schedules', /Nothing runs by itself/],
-  ['frameworks', /No framework of Mesos/],
+  ['frameworks', /No Mesos framework/],
   ['volumes', /There is no volume/],
-  ['artifacts', /No node keeps any file/],
+  ['artifacts', /No node stores any artifact/],
   ['secrets', /There is no secret/],
   ['events', /gone wrong/],
   ['access', /You have the role admin/],
@@ -72,7 +72,7 @@ test('a what-if shows where the work of a lost node would go', async () => {
 
 test('a line for new machines is made and revoked, and an upgrade says why it cannot begin', async () => {
   await page.goto(`${cluster.agents[0]!.api}/#/settings`)
-  await page.getByRole('button', { name: 'Make a line' }).click()
+  await page.getByRole('button', { name: 'Create a join command' }).click()
   await page.getByText(/^starling agent --join .* --join-token /).waitFor()
   const revoke = page.getByRole('button', { name: /^Revoke / })
   await revoke.click()
@@ -94,7 +94,7 @@ test('a framework of Mesos is listed, and is torn down', async () => {
   await page.getByRole('button', { name: /^Tear down/ }).click()
   await page.getByRole('button', { name: 'End it and all its tasks' }).click()
   await framework.gets(({ error }) => error?.message === 'Framework has been removed')
-  await page.getByRole('heading', { name: /No framework/ }).waitFor()
+  await page.getByRole('heading', { name: /No Mesos framework/ }).waitFor()
   assert.equal(complaints, [])
 })
 

@@ -14,7 +14,7 @@ test('an agent that is frozen is said to be silent, and what was typed stays on 
   // It keeps its connections and answers nothing, as after a break of the network.
   process.kill(agent.pid, 'SIGSTOP')
   try {
-    const next = page.getByRole('link', { name: `Go on with` })
+    const next = page.getByRole('link', { name: 'Continue with' })
     await next.waitFor({ timeout: 60_000 })
     await page.getByText('What you have written stays here, so copy it first.').waitFor()
     await page.locator('.cm-line', { hasText: 'an hour of work' }).waitFor()

@@ -33,7 +33,7 @@ test('the pages show a simulated cluster, at any moment, and then the real one a
   await headline(/No simulated run is open/)
   assert.equal(await barriersOf(page), [])
   await page.setInputFiles('input[type=file]', join(reportOf(), 'timeline.jsonl'))
-  await headline(/one-dies kept what was promised/)
+  await headline(/one-dies kept all guarantees/)
   assert.equal(await barriersOf(page), [])
 
   await goTo('#/nodes')
@@ -47,7 +47,7 @@ test('the pages show a simulated cluster, at any moment, and then the real one a
   await page.getByRole('button', { name: 'Restart' }).click()
   await page.getByText('in a simulated run nothing can be changed').waitFor()
   await page.getByRole('button', { name: 'Log', exact: true }).last().click()
-  await page.getByText('A simulated run tells only of nodes').waitFor()
+  await page.getByText('A simulated run contains only nodes').waitFor()
   assert.is(await page.getByText('does not answer').count(), 0)
   await goTo('#/')
   await page.getByText('12 nodes').first().waitFor()
@@ -71,7 +71,7 @@ test('a run that goes on is shown as far as it is written', async () => {
 test('a file that is no timeline is refused in a sentence', async () => {
   await goTo('#/simulations')
   await page.setInputFiles('input[type=file]', join(reportOf(), 'report.json'))
-  await page.getByRole('alert').filter({ hasText: 'no timeline of a simulated run' }).waitFor()
+  await page.getByRole('alert').filter({ hasText: 'not the timeline of a simulated run' }).waitFor()
 })
 
 test.run()

@@ -87,7 +87,7 @@ jobList('counts what waits for room beside what fails', () => {
 })
 
 jobList('says which job is not well, and counts them if there are more', () => {
-  assert.is(summary([service('a')]).say, 'All jobs are well.')
+  assert.is(summary([service('a')]).say, 'All jobs are healthy.')
   assert.is(summary([service('a'), service('b', broken)]).say, 'b: 1 of 2 is not healthy.')
   const waiting = { state: 'pending', waiting: 2, healthy: 0 } as const
   const jobs = [service('a', waiting), service('b', broken), service('c', broken)]

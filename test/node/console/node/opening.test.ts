@@ -8,25 +8,25 @@ import { node } from '../nodes/cluster.ts'
 const opening = suite('sentence on a node')
 
 const sentences: [Partial<Node>, number, string][] = [
-  [{}, 0, 'n1 is well. Nothing runs on it.'],
-  [{}, 3, 'n1 is well. It runs 3 instances.'],
-  [{ cordoned: true }, 1, 'n1 gets nothing new. It runs 1 instance. That goes on.'],
+  [{}, 0, 'n1 is healthy. Nothing runs on it.'],
+  [{}, 3, 'n1 is healthy. It runs 3 instances.'],
+  [{ cordoned: true }, 1, 'n1 is cordoned. It runs 1 instance. It gets no new instances.'],
   [{ draining: true }, 1, 'n1 is being drained. 1 instance is left and moves to other nodes.'],
-  [{ draining: true }, 0, 'n1 is drained. Nothing runs on it, and it gets nothing new.'],
+  [{ draining: true }, 0, 'n1 is drained. Nothing runs on it, and it gets no new instances.'],
   [
     { troubles: ['Docker does not answer'] },
     0,
-    'n1 needs a look. Docker does not answer. Nothing runs on it.',
+    'n1 needs attention. Docker does not answer. Nothing runs on it.',
   ],
   [
     { state: 'suspect' },
     2,
-    'n1 may be down. It does not answer. Unless it objects, its 2 instances move to other nodes.',
+    'n1 may be down. It does not answer. Unless it responds, its 2 instances move to other nodes.',
   ],
   [
     { state: 'down', draining: true },
     0,
-    'n1 is down. Its work runs on other nodes, where there is room.',
+    'n1 is down. Its work runs on other nodes, where there is capacity.',
   ],
 ]
 

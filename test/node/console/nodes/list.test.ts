@@ -14,18 +14,18 @@ const suspect = { state: 'suspect', instances: 3 } as const
 const trouble = { troubles: ['Docker does not answer'] }
 
 const sentences: [Partial<Node>[], string][] = [
-  [[{}], '1 node. It is well.'],
+  [[{}], '1 node. It is healthy.'],
   [[{}, {}], '2 nodes. All answer.'],
-  [[{}, { draining: true }], '2 nodes. All answer. One gets nothing new.'],
+  [[{}, { draining: true }], '2 nodes. All answer. One gets no new instances.'],
   [
     [{}, down],
-    '2 nodes. One is down. n1 does not answer. Its work runs on other nodes, where there is room.',
+    '2 nodes. One is down. n1 does not answer. Its work runs on other nodes, where there is capacity.',
   ],
-  [[{}, trouble], '2 nodes. One needs a look. n1 says: Docker does not answer'],
+  [[{}, trouble], '2 nodes. One needs attention. n1 reports: Docker does not answer'],
   [
     [down, down, suspect, trouble],
     '4 nodes. Two are down, and one may be. n2 does not answer. ' +
-      'Unless it objects, its 3 instances move to other nodes. Besides, one needs a look.',
+      'Unless it responds, its 3 instances move to other nodes. Besides, one needs attention.',
   ],
 ]
 
@@ -71,15 +71,16 @@ const watcher = (state: 'answers' | 'silent' | 'suspect', deadInMs?: number) => 
 list('says who misses a node under suspicion, and how long it has left', () => {
   assert.is(
     sayDoubt([watcher('suspect', 1900), watcher('silent'), watcher('answers')], 2),
-    'does not answer 2 of the 3 nodes that watch it. It has 1.9 s to object; then its 2 instances move to other nodes.',
+    'does not answer 2 of the 3 nodes that probe it. It has 1.9 s to respond; ' +
+      'then its 2 instances move to other nodes.',
   )
   assert.is(
     sayDoubt([watcher('silent')], 0),
-    'does not answer the 1 node that watches it. The others are asked.',
+    'does not answer the 1 node that probes it. The others are asked.',
   )
   assert.match(sayDoubt([], 1), /^did not answer/)
   assert.is(sayFinding(watcher('answers')), 'heard it 0.7 s ago')
-  assert.is(sayFinding({ node: 'n1', nodeId: 'id-of-n1' }), 'does not tell')
+  assert.is(sayFinding({ node: 'n1', nodeId: 'id-of-n1' }), 'no data')
 })
 
 list.run()
