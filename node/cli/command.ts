@@ -38,7 +38,7 @@ export function clientOf(options: CommonOptions, command: Command): Client {
 function addressOf(api: string): URL {
   const url = /^https?:\/\//.test(api) ? api : `http://${api}`
   if (URL.canParse(url)) return new URL(url.endsWith('/') ? url : `${url}/`)
-  throw new InvalidArgumentError(`${api} is no address of an agent: HOST:PORT is expected`)
+  throw new InvalidArgumentError(`${api} is not the address of an agent: HOST:PORT is expected`)
 }
 
 export function print(text: string): void {

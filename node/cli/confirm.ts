@@ -18,7 +18,7 @@ export async function isConfirmed(
 ): Promise<boolean> {
   if (!canAsk({ input, output }))
     throw new CommandFailure(
-      'nobody can be asked here whether to go on: add --yes to do it',
+      'cannot ask for confirmation without a terminal: add --yes to continue',
       plan.trimEnd().split('\n'),
     )
   output.write(plan)

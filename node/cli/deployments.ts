@@ -36,8 +36,8 @@ export function addDeployments(program: Command): void {
 const done = {
   promote: 'is promoted',
   pause: 'is paused',
-  resume: 'goes on',
-  restart: 'starts all instances anew',
+  resume: 'is resumed',
+  restart: 'restarts all instances',
 } as const
 
 function addDecision(program: Command, verb: keyof typeof done, description: string): void {
@@ -70,7 +70,7 @@ function addRollback(program: Command): void {
     const client = clientOf(options, own)
     const path = `${jobPath(job)}/rollback`
     const { body } = await client.ask({ method: 'POST', path, body: { version } })
-    print(`${job} goes back: version ${(body as Written).version}\n`)
+    print(`${job} is rolled back: version ${(body as Written).version}\n`)
     if (options.wait) await waitForJob(client, job, options)
   })
 }

@@ -46,7 +46,7 @@ export function addLogs(program: Command): void {
     .option('--task <name>', 'only this task; may be repeated', collect)
     .action(async (target: string, slotText: string | undefined, ...rest) => {
       const [options, command] = rest as [LogsOptions, Command]
-      const slot = slotText === undefined ? undefined : readArgument('the slot', slotText)
+      const slot = slotText === undefined ? undefined : readArgument('the instance index', slotText)
       const print = target.endsWith('/') ? showFolder : show
       await print(clientOf(options, command), target, slot, options)
     })
@@ -117,7 +117,7 @@ async function show(
       shown.map((line) => (json ? toJson(line) : prefix + toText(line, form))).join(''),
     )
     for (const { stream, node, slot, text } of lines)
-      if (stream === 'notice') missing.push(`slot ${slot} on ${node}: ${text}`)
+      if (stream === 'notice') missing.push(`instance ${slot} on ${node}: ${text}`)
   }
   if (missing.length > 0 && !follow) throw new CommandFailure('some lines are missing', missing)
 }

@@ -66,7 +66,7 @@ export function addNodes(program: Command): void {
       const body = { draining, ...(deadline !== undefined && { deadline }), ...moveVolumes }
       for (const node of nodes) {
         await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/drain`, body })
-        print(`${node} ${options.off ? 'is in use again' : 'drains'}\n`)
+        print(`${node} ${options.off ? 'is schedulable again' : 'drains'}\n`)
         if (draining && !moveVolumes) print(await whatStaysOn(client, node))
       }
       if (!options.wait || options.off) return
@@ -79,7 +79,7 @@ export function addNodes(program: Command): void {
       const body = readLabels(changes)
       const path = `${pathOf('nodes', node)}/labels`
       await clientOf(options, command).ask({ method: 'POST', path, body })
-      print(`${node} labelled; what no longer may run there moves\n`)
+      print(`${node} labelled; instances whose constraints no longer match will move\n`)
     },
   )
 }
@@ -103,8 +103,8 @@ async function forget(client: Client, [node, ...more]: string[], { yes }: Forget
   if (node === undefined || more.length > 0)
     throw new InvalidArgumentError('name one node: starling nodes forget NODE')
   const effect =
-    `${node} no longer counts when strict slots need more than half of the nodes. Do this only if its machine is off ` +
-    'or destroyed: if it still runs, a strict slot may run twice.\n'
+    `${node} will no longer count towards the quorum of singletons. Do this only if its machine is off ` +
+    'or destroyed: if it still runs, a singleton may run twice.\n'
   if (!yes && !(await isConfirmed(effect, `Forget ${node}?`))) return
   await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/forget` })
   print(`${node} is forgotten\n`)
@@ -115,7 +115,9 @@ function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: s
     async (nodes: string[], options: CommonOptions, command: Command) => {
       const client = clientOf(options, command)
       const body = { cordoned: verb === 'cordon' }
-      const outcome = body.cordoned ? 'gets no more work; what it runs goes on' : 'is in use again'
+      const outcome = body.cordoned
+        ? 'is cordoned; its instances keep running'
+        : 'is schedulable again'
       for (const node of nodes) {
         await client.ask({ method: 'POST', path: `${pathOf('nodes', node)}/cordon`, body })
         print(`${node} ${outcome}\n`)
@@ -132,7 +134,7 @@ function readLabels(changes: readonly string[]): LabelChanges {
       if (at > 0) return [change.slice(0, at), change.slice(at + 1)]
       if (at < 0 && change.length > 1 && change.endsWith('-')) return [change.slice(0, -1), null]
       throw new InvalidArgumentError(
-        `"${change}" is no label: write KEY=VALUE, or KEY- to take it away`,
+        `"${change}" is not a label: write KEY=VALUE, or KEY- to remove it`,
       )
     }),
   )
@@ -205,7 +207,7 @@ function showState({ state, draining, cordoned, awayUntil, revoked }: Node) {
 }
 
 function showWatchers(watchers: readonly Watcher[]): string {
-  if (watchers.length === 0) return 'nobody watches a node that is down\n'
+  if (watchers.length === 0) return 'a node that is down is not probed\n'
   const seconds = (ms: number | undefined) =>
     ms === undefined ? '-' : `${(ms / 1000).toFixed(1)}s`
   const rows = watchers.map(({ node, state, silentMs, deadInMs }) => [

@@ -93,7 +93,7 @@ function addAmounts(text: string, earlier: SetOptions['limit']): Amounts | typeo
     if (unit !== undefined) return [name, amount && Number(amount) * unit]
     throw new InvalidArgumentError(
       'write whole numbers, as in cpu=8000,memory=16Gi. CPU is in millicores, and memory and disk are in MiB or ' +
-        `Gi. There are ${measures.join(', ')}, and NAME=none takes one away.`,
+        `Gi. There are ${measures.join(', ')}, and NAME=none removes one.`,
     )
   })
   return { ...(earlier !== none && earlier), ...Object.fromEntries(pairs) }
@@ -124,7 +124,7 @@ function tell(written: Written, what: string, { json }: CommonOptions): void {
 
 function preemptionIs(isOn: boolean): string {
   return isOn
-    ? 'preemption is on: a job that finds no room stops instances that have a lower priority\n'
+    ? 'preemption is on: a job that finds no capacity stops instances that have a lower priority\n'
     : 'preemption is off: a priority only decides who is placed first\n'
 }
 

@@ -77,7 +77,7 @@ function usersNote({ rollOuts = [], outdated = [] }: Partial<SetSecret>): string
   const [first] = outdated
   const restart = first && `\`starling restart ${outdated.length === 1 ? first : 'JOB'}\``
   return [
-    rollOuts.length === 0 ? '' : `a roll-out brings it to ${listed(rollOuts)}\n`,
+    rollOuts.length === 0 ? '' : `a rollout brings it to ${listed(rollOuts)}\n`,
     first === undefined ? '' : `${listed(outdated)}: until ${restart} the old value is in use\n`,
   ].join('')
 }

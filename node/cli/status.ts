@@ -167,7 +167,7 @@ function scheduleHead(
   const { id, type, state, version } = job
   const follows = followed(job)
   const noted = (follows || job.quarantine || isolatedUntil) && note ? `${note}\n` : ''
-  const unknown = follows === undefined ? 'no run is to come' : `next run ${follows}`
+  const unknown = follows === undefined ? 'no further run is scheduled' : `next run ${follows}`
   const active = (['running', 'pending'] as const)
     .map((state) => ({ state, count: runs.filter((run) => run.state === state).length }))
     .filter(({ count }) => count > 0)
@@ -213,7 +213,7 @@ function showConditions({ allocations }: Status): string {
     .flatMap(({ slot, node, tasks }) =>
       tasks.flatMap(({ name, conditions = [] }) =>
         conditions.map(
-          ({ code, message }) => `slot ${slot} on ${node}, ${name}: ${message} (${code})\n`,
+          ({ code, message }) => `instance ${slot} on ${node}, ${name}: ${message} (${code})\n`,
         ),
       ),
     )
@@ -225,8 +225,10 @@ function showMissingCopies({ volumes = [] }: Status, now: number): string {
   const lines = volumes.map(({ name, slot, state, copyFailure, copiedAt }) => {
     if (copyFailure === null || state === 'left-behind' || state === 'deleted') return ''
     const how =
-      copiedAt === null ? 'has no copy' : `was last copied ${compactDuration(now - copiedAt)} ago`
-    return `volume ${name} of slot ${slot} ${how}: ${copyFailure}\n`
+      copiedAt === null
+        ? 'has no snapshot'
+        : `had its last snapshot ${compactDuration(now - copiedAt)} ago`
+    return `volume ${name} of instance ${slot} ${how}: ${copyFailure}\n`
   })
   return lines.join('')
 }
@@ -244,8 +246,10 @@ function adviceOn({ job, deployments, outputs, why }: Status): string[] {
   const output = written && `\`starling logs ${written.allocation}\` shows all of its output`
   if (job.quarantine !== undefined) return adviceOnQuarantine(job.quarantine)
   if (newest?.state === 'awaiting-promotion')
-    return [`\`starling promote ${id}\` goes on, \`starling rollback ${id}\` goes back`]
-  if (newest?.state === 'paused') return [`\`starling resume ${id}\` lets the roll-out go on`]
+    return [
+      `\`starling promote ${id}\` continues the rollout, \`starling rollback ${id}\` reverts it`,
+    ]
+  if (newest?.state === 'paused') return [`\`starling resume ${id}\` resumes the rollout`]
   if (newest?.state === 'reverted' && newest.runs === undefined)
     return [`\`starling rollback ${id}\` says how the earlier value is set again`]
   const waits = why.slots.some(({ state }) => state === 'waiting')
@@ -267,7 +271,7 @@ function adviceOnVolumes({ job, volumes = [] }: Status): string[] {
     .filter(({ copiedAt }) => copiedAt !== null)
     .map(
       ({ id, node }) =>
-        `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest copy`,
+        `if ${node} will not come back, \`starling volume recover ${id}\` continues from the newest snapshot`,
     )
 }
 

@@ -101,7 +101,7 @@ async function listStopped(client: Client, { json }: CommonOptions): Promise<voi
     ...[id, type, String(count), clockTime(stoppedAt), node],
   ])
   const heads = ['JOB', 'TYPE', 'COUNT', 'STOPPED', 'NODE']
-  print(rows.length === 0 ? 'no job was stopped lately\n' : table(heads, rows))
+  print(rows.length === 0 ? 'no job was stopped recently\n' : table(heads, rows))
 }
 
 /** A job to delete. With a version it is deleted only if nobody has changed it since. */

@@ -165,7 +165,7 @@ async function restore(
   const { id } = volume
   const archive = from === '-' ? process.stdin : await openFile(from)
   try {
-    if (!yes) await agreeToLose(volume, `Put what is in ${from} in its place?`)
+    if (!yes) await agreeToLose(volume, `Replace it with the contents of ${from}?`)
     await client.ask({ method: 'PUT', path: `${pathOf('volumes', id)}/archive`, archive })
   } finally {
     archive.destroy()
@@ -183,7 +183,7 @@ async function openFile(path: string): Promise<Readable> {
 async function agreeToLose(volume: Volume, question: string): Promise<void> {
   const { id, job, slot, isOfNode, node, used } = volume
   const owner = isOfNode ? job : `${job}/${slot}`
-  const effect = `All that is in ${id} of ${owner} on ${node} will be gone: ${used} MiB.\n`
+  const effect = `All data in ${id} of ${owner} on ${node} will be lost: ${used} MiB.\n`
   if (!(await isConfirmed(effect, question))) throw new CommandFailure('nothing was changed')
 }
 
@@ -195,10 +195,10 @@ async function recover(
 ): Promise<void> {
   const { id, job, slot, copiedAt } = lost
   await client.ask({ method: 'POST', path: `${pathOf('volumes', id)}/recover` })
-  print(`the slot of ${id} goes on elsewhere with its newest copy\n`)
+  print(`the instance of ${id} continues elsewhere from its newest snapshot\n`)
   if (copiedAt !== null)
     print(
-      `the copy is intact and ${compactDuration(Date.now() - copiedAt)} old: later writes are lost\n`,
+      `the snapshot is intact and ${compactDuration(Date.now() - copiedAt)} old: later writes are lost\n`,
     )
   if (!lost.isNodeHere)
     print(`if ${lost.node} comes back, it keeps ${id} with those writes until you delete it\n`)
@@ -207,7 +207,7 @@ async function recover(
     each.id !== id && each.slot === slot && !each.isNodeHere && isCurrent(each) && !each.isOfNode
   const others = all.filter(isAwaited).map((each) => each.id)
   if (others.length > 0) {
-    const rest = `the slot still waits for ${others.join(', ')}: recover or delete that, too`
+    const rest = `the instance still waits for ${others.join(', ')}: recover or delete that, too`
     if (options.wait) throw new CommandFailure(rest)
     return print(`${rest}\n`)
   }
@@ -225,17 +225,19 @@ async function waitForRecovery(client: Client, lost: Volume, options: WaitOption
     throw error
   })
   if (found === undefined || slot >= found.count)
-    return print(`the slot does not run now: it gets the copy when ${job} starts it again\n`)
+    return print(
+      `the instance does not run now: it gets the snapshot when ${job} starts it again\n`,
+    )
   const look = async () => {
     const all = await client.list<Volume>('/v1/volumes', { job })
     const next = volumesNamed(fullNameOf(lost), all).find((each) => each.id !== id)
     const text =
-      next === undefined ? 'its slot waits for a node' : `it is ${next.id} on ${next.node} now`
+      next === undefined ? 'its instance waits for a node' : `it is ${next.id} on ${next.node} now`
     return { text: `${id}: ${text}`, isDone: next !== undefined }
   }
   await waitFor(look, options.timeout ?? defaultTimeoutMs, (passed) => {
     const advice = [`\`starling why ${job}\` shows what it waits for`]
-    return new CommandFailure(`the slot of ${id} has no node after ${passed}`, advice)
+    return new CommandFailure(`the instance of ${id} has no node after ${passed}`, advice)
   })
   await waitForJob(client, job, { ...options, anyVersion: true })
 }
@@ -276,9 +278,9 @@ function notesOn(volume: Volume, all: readonly Volume[]): string {
   const isCopied = state !== 'left-behind' && state !== 'deleted'
   return [
     moveFailure === null ? '' : `${id} was not moved: ${moveFailure}\n`,
-    copyFailure === null || !isCopied ? '' : `${id} was not copied: ${copyFailure}\n`,
+    copyFailure === null || !isCopied ? '' : `the snapshot of ${id} failed: ${copyFailure}\n`,
     lossText(volume, all),
-    used > size ? `${id} has more in it than its size, and takes room that others count on\n` : '',
+    used > size ? `${id} exceeds its size, and uses disk space that is reserved for others\n` : '',
   ].join('')
 }
 
@@ -287,7 +289,7 @@ function lossText({ id, follows }: Volume, all: readonly Volume[]): string {
   if (!all.some((each) => each.id === follows?.volume && each.state !== 'deleted')) return ''
   const { volume, node, at, copiedAt } = follows!
   const began =
-    copiedAt === null ? 'empty' : `with a copy that was ${compactDuration(at - copiedAt)} old`
+    copiedAt === null ? 'empty' : `with a snapshot that was ${compactDuration(at - copiedAt)} old`
   const where = `the rest is in ${volume} on ${node}, until you delete that`
   return `${id} began ${began}, since ${volume} was lost: ${where}\n`
 }

@@ -118,7 +118,7 @@ async function waitUntilEnded(awaited: Awaited, timeoutMs?: number): Promise<voi
   if (reason !== undefined)
     throw new CommandFailure(`${id} has ended early: ${reason}`, [
       spec.run === undefined
-        ? 'whoever runs it again lets it go on, as far as its `restart.attempts` allow'
+        ? 'run it again to continue, as far as its `restart.attempts` allow'
         : howToRepeat({ id, spec }),
     ])
   if (failed > 0) throw await batchFailure(client, { id, spec })
@@ -153,7 +153,7 @@ async function batchFailure(
     ? `look at ${first?.node} before you run it again: its work may still be going on there`
     : `\`starling logs ${id}\` shows its output`
   return new CommandFailure(
-    `${id} has failed: slot ${first?.slot}: ${reason}`,
+    `${id} has failed: instance ${first?.slot}: ${reason}`,
     [advice, howToRepeat(job)],
     codes?.find((code) => code > 0 && code < 256),
   )
@@ -207,7 +207,8 @@ function rolloutFailure(job: Job): CommandFailure | undefined {
     )
   if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return undefined
   const { version, reason = 'no reason is known', runs } = deployment
-  const now = runs === undefined ? 'the earlier version goes on' : `version ${runs} runs again`
+  const now =
+    runs === undefined ? 'the earlier version keeps running' : `version ${runs} runs again`
   return new CommandFailure(`version ${version} of ${id} has failed: ${reason}`, [
     `${now}; \`starling status ${id}\` says more`,
   ])
@@ -217,7 +218,7 @@ function rolloutFailure(job: Job): CommandFailure | undefined {
 function troubleOf(all: readonly Allocation[]): string | undefined {
   const reasons = all.flatMap(({ slot, state, reason, trouble, createdAt }) => {
     const why = state === 'failed' ? reason : trouble
-    return why === undefined ? [] : { createdAt, text: `slot ${slot}: ${why.split('\n')[0]}` }
+    return why === undefined ? [] : { createdAt, text: `instance ${slot}: ${why.split('\n')[0]}` }
   })
   return reasons.sort((a, b) => b.createdAt - a.createdAt)[0]?.text
 }
@@ -230,7 +231,7 @@ export function longerProofOf(
   const found = all.find(({ healthy, proven, failures }) => healthy && !proven && failures > 0)
   if (found === undefined) return undefined
   const seconds = minHealthyMs(spec, found.failures) / 1000
-  return `slot ${found.slot} has failed before, so it has to be healthy for ${seconds}s`
+  return `instance ${found.slot} has failed before, so it has to be healthy for ${seconds}s`
 }
 
 /** Finds out what a job waits for. That costs the agent a search, so it is asked only every few seconds. */
@@ -261,5 +262,5 @@ function missing({ slots }: Why): string | undefined {
   const waiting = slots.find(({ state }) => state === 'waiting')
   const refusals = waiting?.candidates.flatMap(({ refusal }) => refusal ?? []) ?? []
   if (waiting === undefined || refusals.length < waiting.candidates.length) return undefined
-  return `slot ${waiting.slot} fits on no node (${[...new Set(refusals)].slice(0, 3).join('; ')})`
+  return `instance ${waiting.slot} fits on no node (${[...new Set(refusals)].slice(0, 3).join('; ')})`
 }

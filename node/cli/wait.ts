@@ -60,7 +60,7 @@ export async function waitUntilStopped(
     return { text: `${name}: ${left.length} still there${beyond}`, isDone: left.length === 0 }
   }
   await waitFor(look, timeoutMs, (passed) => {
-    return new CommandFailure(`after ${passed} not all has stopped of ${name}`)
+    return new CommandFailure(`after ${passed} some instances of ${name} have not stopped`)
   })
 }
 
@@ -108,7 +108,7 @@ export async function waitFor<L extends Look>(
   look: () => Promise<L>,
   timeoutMs: number,
   failure: (passed: string) => CommandFailure,
-  afterCtrlC = 'only the waiting has ended; what was asked for goes on',
+  afterCtrlC = 'only the waiting has ended; the operation continues',
 ): Promise<L> {
   const line = new LiveLine()
   const interrupt = () => {
@@ -138,7 +138,7 @@ async function watch<L extends Look>(
   while (true) {
     const seen = await steady()
     if (seen === undefined) {
-      line.show('the agent does not answer; trying on')
+      line.show('the agent does not answer; retrying')
       await delay(pollIntervalMs)
       continue
     }

@@ -71,7 +71,9 @@ async function ask(client: Client, changes: readonly unknown[]): Promise<Predict
   } finally {
     line.clear()
   }
-  throw new CommandFailure('the prediction broke off: the agent has ended, or the connection to it')
+  throw new CommandFailure(
+    'the prediction broke off: the agent stopped, or the connection was lost',
+  )
 }
 
 /** A line that is there only while somebody waits at a terminal. */

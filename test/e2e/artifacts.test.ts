@@ -71,7 +71,7 @@ artifacts(
     await said(agent(1), 'stop greeter --wait')
     const removed = await said(agent(1), `artifact delete ${digest}`)
     assert.match(removed, /is removed from n1, n2, n3$/m)
-    await says(agent(0), 'artifacts', /^no node keeps any file$/m)
+    await says(agent(0), 'artifacts', /^no node stores any artifact$/m)
   },
 )
 
@@ -102,7 +102,10 @@ artifacts('a backup brings a job back together with its pushed file', async () =
   await said(agent(1), 'stop saved lacking --wait')
   await said(agent(1), `artifact delete ${sha256}`)
   writeFileSync(file, readFileSync(backup).subarray(0, 2 ** 19))
-  assert.match((await starling(agent(1), `restore ${file} --batches`)).err, /no whole backup/)
+  assert.match(
+    (await starling(agent(1), `restore ${file} --batches`)).err,
+    /is not a complete file/,
+  )
   assert.is(await said(agent(1), `restore ${backup} saved --batches`), 'restored: 1 job\n')
   await says(agent(1), 'artifacts', new RegExp(`^${sha256.slice(0, 12)} .* saved$`, 'm'))
   assert.match(await said(agent(1), `restore ${backup} saved --batches`), /^restored: nothing/)

@@ -160,7 +160,7 @@ operations('drain moves the work, never below the count, and a system job leaves
   assert.is(await everywhere(), 'n1,n3')
   await says(agent(3), 'nodes', /^n2 +alive, draining/m)
   await says(agent(3), 'jobs', /^each +system +running +2 +2 +2 +0/m)
-  assert.is(await said(agent(3), 'drain n2 --off'), 'n2 is in use again\n')
+  assert.is(await said(agent(3), 'drain n2 --off'), 'n2 is schedulable again\n')
   await until(async () => (await everywhere()) === 'n1,n2,n3', 'back on each', patienceMs)
 })
 

@@ -91,7 +91,7 @@ releases('a batch is repeated as often as it may be; --wait ends with its exit c
     const failing = job(id, script, { type: 'batch', restart })
     const { code, err } = await starling(agent(1), 'run - --wait', failing)
     assert.is(code, 3, err)
-    assert.match(err, new RegExp(`${id} has failed: slot 0: main: exited with 3`))
+    assert.match(err, new RegExp(`${id} has failed: instance 0: main: exited with 3`))
     await says(agent(2), 'jobs', new RegExp(`^${id} +batch +failed`, 'm'))
     assert.is(readFileSync(log, 'utf8'), 'charge\n'.repeat(attempts + 1))
   }

@@ -37,8 +37,8 @@ async function create(client: Client, { ttl, uses, json }: JoinOptions): Promise
   print(`${command}\n`)
   const machines = uses === 1 ? 'one machine' : `${uses} machines`
   process.stderr.write(
-    `The line admits ${machines} until ${zonedTime(made.expiresAt)}, so keep it secret. ` +
-      `\`starling join-tokens revoke ${made.id}\` ends that.\n${hintFor(made)}`,
+    `The command admits ${machines} until ${zonedTime(made.expiresAt)}, so keep it secret. ` +
+      `\`starling join-tokens revoke ${made.id}\` revokes it.\n${hintFor(made)}`,
   )
 }
 
@@ -50,8 +50,8 @@ function hintFor(made: NewJoinToken): string {
 }
 
 const onlyHere =
-  'This agent listens on loopback, so the line works only on this machine, with a --name, --data, --api and --listen ' +
-  'of its own. For other machines, start this agent with --listen 0.0.0.0:4601.\n'
+  'This agent listens on loopback, so the command works only on this machine, with a --name, --data, --api and ' +
+  '--listen of its own. For other machines, start this agent with --listen 0.0.0.0:4601.\n'
 
 /** The table names so many machines of a token, and `--json` names all. */
 const namesShown = 5

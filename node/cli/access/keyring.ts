@@ -31,7 +31,7 @@ export function addKeyring(program: Command): void {
     })
 }
 
-const endings = "The cluster's token and all join tokens end"
+const endings = 'The cluster token and all join tokens expire'
 
 async function rotate(client: Client, options: Options): Promise<void> {
   const { grace, yes } = options
@@ -54,8 +54,8 @@ async function effectOf(client: Client, nodes: readonly string[]): Promise<strin
   const lost = (await client.list<Volume>('/v1/volumes')).filter(isThere)
   const volumes = named(lost.map(({ job, name }) => `${name} of ${job}`))
   return lines([
-    `This throws ${named(nodes)} out for good; \`starling drain --move-volumes\` moves the work first.`,
-    lost.length > 0 && `These volumes are there, and are lost to the cluster: ${volumes}`,
+    `This removes ${named(nodes)} permanently; \`starling drain --move-volumes\` moves the work first.`,
+    lost.length > 0 && `The cluster loses these volumes: ${volumes}`,
     `The cluster is locked and gets a new key. ${endings} at once, and tokens with a role stay.`,
   ])
 }
@@ -66,7 +66,9 @@ async function askToRotate(client: Client, body: object, { json }: Options): Pro
   if (json) printJson(rotated)
   else print(showRevoked(rotated) + showStatus(rotated.status) + afterRotation)
   if (rotated.status.unfinished.length > 0)
-    throw new CommandFailure('the rotation goes on; the logs of those nodes say what they wait for')
+    throw new CommandFailure(
+      'the rotation continues; the logs of those nodes say what they wait for',
+    )
 }
 
 const afterRotation =
@@ -77,7 +79,7 @@ function showRevoked({ revoked, certifiedByThem, tokensOfThem }: Rotated): strin
   if (revoked.length === 0) return ''
   return lines([
     `revoked: ${revoked.join(', ')}`,
-    'If somebody else has had such a machine, set the secrets anew, and give clients the new `starling authority`.',
+    'If somebody else has had such a machine, change the secrets, and give clients the new `starling authority`.',
     certifiedByThem.length > 0 &&
       `Make sure that you know these nodes, which were certified there: ${certifiedByThem.join(', ')}`,
     tokensOfThem.length > 0 &&
@@ -105,7 +107,7 @@ function showStatus(status: KeyStatus): string {
     `cluster ${cluster} has the key ${key}`,
     lockText(isLocked),
     authorityWarning(status),
-    graceUntil !== undefined && `The key before it counts until ${zonedTime(graceUntil)}.`,
+    graceUntil !== undefined && `The previous key is valid until ${zonedTime(graceUntil)}.`,
     unfinished.length > 0 && `The rotation has not ended on ${named(unfinished)}.`,
     unsaved.length > 0 &&
       `These nodes cannot write the key to their disks, and would start with the old one: ${named(unsaved)}`,
@@ -122,7 +124,7 @@ export async function lockCluster(client: Client, isLocked: boolean, { json }: O
 
 function lockText(isLocked: boolean): string {
   return isLocked
-    ? 'The cluster is locked: a machine needs a certificate, which a line of `starling join-command` gets it.'
+    ? 'The cluster is locked: a machine needs a certificate, which it gets through `starling join-command`.'
     : 'The cluster is not locked: its key alone admits a machine. `starling nodes lock` ends that.'
 }
 

@@ -130,7 +130,7 @@ function printNew(made: NewToken, { json }: { json?: boolean | undefined }): voi
   print(`${made.token}\n`)
   process.stderr.write(
     `The token has the role ${grantText(made)}, until ${zonedTime(made.expiresAt)}. It is not shown again. ` +
-      `\`starling tokens revoke ${made.id}\` ends it.\n`,
+      `\`starling tokens revoke ${made.id}\` revokes it.\n`,
   )
 }
 

@@ -43,7 +43,7 @@ function nameOf({ name, sha256 }: Holding): string {
 }
 
 function showHoldings(items: readonly Holding[]): string {
-  if (items.length === 0) return 'no node keeps any file\n'
+  if (items.length === 0) return 'no node stores any artifact\n'
   const rows = items.map(({ sha256, name = '-', bytes, nodes, arriving, jobs }) => [
     ...[sha256.slice(0, 12), name, `${Math.ceil(bytes / 1e6)} MB`],
     [...nodes, ...arriving.map(({ node }) => `${node} (on its way)`)].join(', '),

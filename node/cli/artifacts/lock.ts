@@ -55,7 +55,7 @@ export async function lock(path: string, options: LockOptions, command: Command)
   await writeWholeFile(file, withChecksums(text, open, checksums))
   print(
     found.length === 0
-      ? `all ${entries.length} artifacts have a checksum; after a change of a source, --update looks at them again\n`
+      ? `all ${entries.length} artifacts have a checksum; after a change of a source, --update downloads them again\n`
       : show(found),
   )
 }

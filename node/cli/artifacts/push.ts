@@ -40,7 +40,7 @@ export function addPush(program: Command): void {
       const entry = image === undefined ? entryFor(file!, kept) : imageEntry(image, kept)
       print(`${file ?? image} is on ${nodes}. A task gets it with\n  ${entry}\n`)
       if (options.copies !== undefined && kept.copies < options.copies)
-        throw new CommandFailure(`it was to be on ${options.copies} nodes, and is on ${nodes}`)
+        throw new CommandFailure(`${options.copies} replicas were requested, but it is on ${nodes}`)
     })
 }
 
@@ -77,7 +77,9 @@ export async function pushImage(client: Client, name: string, options: PushOptio
   const file = join(directory, 'image.tar')
   try {
     const saved = await saveImage(name, process.env.DOCKER_HOST).catch((error: Error) => {
-      throw new CommandFailure(`image ${name} cannot be had from the engine here: ${error.message}`)
+      throw new CommandFailure(
+        `image ${name} cannot be exported from the local Docker engine: ${error.message}`,
+      )
     })
     await pipeline(saved, createWriteStream(file))
     return await pushFile(client, file, options)

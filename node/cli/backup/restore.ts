@@ -31,7 +31,7 @@ export async function restoreFrom(client: Client, path: string, choice: Choice):
   const items = await readBackup(client, createReadStream(path), choice, refusals).catch(
     (error) => {
       if (error instanceof CommandFailure) throw error
-      const message = `${path} is no whole backup, as \`starling backup\` writes it, so no job is restored`
+      const message = `${path} is not a complete file of \`starling backup\`, so no job is restored`
       throw new CommandFailure(message, [error.message])
     },
   )

@@ -88,7 +88,7 @@ async function addFile(archive: Pack, client: Client, sha256: string): Promise<s
   })
   await writeEntry(archive, { name: filePrefix + sha256, size, mode: 0o600 }, content).catch(() => {
     answer.destroy()
-    throw new Error(`the file ${sha256} has broken off: try again`)
+    throw new Error(`the file ${sha256} was interrupted: try again`)
   })
   if (hash.digest('hex') === sha256) return undefined
   return `this agent's copy of the file ${sha256} is damaged: ask another agent with --api`

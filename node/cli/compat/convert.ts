@@ -46,7 +46,7 @@ async function convert(file: string, text: string, options: ConvertOptions): Pro
     return await convertCompose({ ...options, file: [file, ...(options.file ?? [])], input: text })
   if (format === 'kubernetes') return await convertKubernetes(file, text)
   if (format === undefined)
-    throw new CommandFailure(`${file} is no Kubernetes manifest, Compose file or Nomad job`)
+    throw new CommandFailure(`${file} is not a Kubernetes manifest, Compose file or Nomad job`)
   const variables = new Map(options.var?.map((each) => each.split(/=(.*)/s, 2) as [string, string]))
   return readable(() => convertNomad({ file, text, directory: dirname(resolve(file)), variables }))
 }

@@ -75,7 +75,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
 /** A person is always asked. As in Compose, a script that says `--volumes` means it. */
 async function agreeToDelete(lines: readonly string[]): Promise<void> {
   if (lines.length === 0 || !canAsk()) return
-  if (!(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all that is in them?')))
+  if (!(await isConfirmed(`${lines.join('\n')}\n`, 'Delete them with all their data?')))
     throw new CommandFailure('nothing was changed')
 }
 

@@ -114,7 +114,7 @@ async function fromNode({ name, pull }: WantedImage, { client, node, present }: 
     // The jobs that run would lose the ports and the volumes that they have from the image.
     if (present.some(({ spec, running }) => running > 0 && spec.tasks[0]?.docker?.image === name))
       throw new CommandFailure(
-        `${node} cannot look at the image ${name}, so nothing was changed: ${error.message}`,
+        `${node} cannot inspect the image ${name}, so nothing was changed: ${error.message}`,
         ['try again when it can pull the image, or on a machine that has it'],
       )
     tell(`warning: the ports and volumes of ${name} are not known: ${error.message}`)

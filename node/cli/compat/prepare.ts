@@ -146,7 +146,7 @@ function requireOwnIds(
   )
   if (other !== undefined)
     throw new CommandFailure(
-      `there is a job ${other.id} that is no part of this stack, so nothing was changed`,
+      `there is a job ${other.id} that is not part of this stack, so nothing was changed`,
       ['give the stack another name with -p, or stop that job'],
     )
 }

@@ -174,7 +174,7 @@ async function waitForService(
     await waitForJob(client, id, options)
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error
-    const advice = `the rest of the stack goes on: \`starling up\` changes it, and \`starling down\` stops it`
+    const advice = `the rest of the stack keeps running: \`starling up\` changes it, and \`starling down\` stops it`
     throw new CommandFailure(
       error.message,
       [...new Set([...error.details, `\`starling logs ${id}\` shows its output`, advice])],

@@ -67,7 +67,7 @@ export async function leftByCompose(project: Project, held: readonly Volume[]): 
   if ((await docker.listContainers({ filters: { label, volume } })).length === 0) return volume
   throw new CommandFailure(
     `containers of Docker Compose use the volumes of ${project.name}, so nothing was changed`,
-    ['run `docker compose down` first, and the stack goes on with their data'],
+    ['run `docker compose down` first, and the stack keeps their data'],
   )
 }
 

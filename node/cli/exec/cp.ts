@@ -22,7 +22,7 @@ interface CopyOptions extends CommonOptions {
 }
 
 const help = `
-One of the two is in a task: JOB:PATH is in the first healthy instance, JOB#2:PATH in slot 2, and ALLOCATION:PATH in
+One of the two is in a task: JOB:PATH is in the first healthy instance, JOB#2:PATH in instance 2, and ALLOCATION:PATH in
 that allocation. A relative path begins in the directory of the task. As with cp -r, directories are copied with all
 that is in them, and go into the target if that is a directory.
 
@@ -179,6 +179,6 @@ class LeftOut {
     if (this.#count === 0) return
     const more = this.#count - this.#told.length
     const details = more > 0 ? [...this.#told, `and ${more} more`] : this.#told
-    throw new CommandFailure(`all was copied but for ${this.#count} of the files`, details)
+    throw new CommandFailure(`${this.#count} of the files could not be copied`, details)
   }
 }

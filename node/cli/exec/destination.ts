@@ -134,7 +134,7 @@ export class Destination {
   }
 
   #nothingRuns(): string {
-    const what = this.#slot === undefined ? this.name : `slot ${this.#slot} of ${this.name}`
+    const what = this.#slot === undefined ? this.name : `instance ${this.#slot} of ${this.name}`
     return `nothing of ${what} runs now; \`starling status ${this.name}\` says why`
   }
 }

@@ -17,7 +17,7 @@ interface ExecOptions extends CommonOptions {
 const examples = `
 More examples:
   starling exec web                            a shell in the first healthy instance
-  starling exec web 2 -- ls -l                 a command in slot 2
+  starling exec web 2 -- ls -l                 a command in instance 2
   starling exec web -- sh -c 'cat >new' <old   reads from a file or a pipe
 
 The exit code is that of the command. As in a shell, it is 127 if there is no such program, and 126 if that is not
@@ -32,7 +32,7 @@ export function addExec(program: Command): void {
     .option('-t, --tty', 'allocate a TTY (default in a terminal)')
     .option('--no-tty', 'do not allocate a TTY')
     .addHelpText('after', examples)
-    .showHelpAfterError('(options of the command stand behind --: starling exec web -- ls -l)')
+    .showHelpAfterError('(put the options of the command after --: starling exec web -- ls -l)')
     .action(async (target: string, words: string[], options: ExecOptions, command: Command) => {
       const { slot, words: wanted } = readWords(words, wordsAfterDashes(command))
       const client = clientOf(options, command)

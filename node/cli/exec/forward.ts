@@ -23,7 +23,7 @@ More examples:
   starling port-forward web 8080:http       127.0.0.1:8080 forwards to the job's port http
   starling port-forward web http            the same from a free port, which is printed
   starling port-forward db 5432 9187        two ports, with the same numbers here and in the task
-  starling port-forward db 5432 --slot 1    only to this slot
+  starling port-forward db 5432 --slot 1    only to this instance
 
 The target is a job, a service or an allocation. Connections go to one healthy instance for as long as it is there, and
 then to another. Those that are open end with their instance. Ctrl-C ends the command.`
@@ -47,7 +47,7 @@ function readMapping(text: string): Mapping {
   const [, given, remote] = /^(?:([0-9]{0,5}):)?([\w-]+)$/.exec(text) ?? []
   const local = Number(given ?? (/^[0-9]+$/.test(remote ?? '') ? remote : 0))
   if (remote !== undefined && local < 65_536) return { local, remote }
-  throw new InvalidArgumentError(`${text} is no port: write 8080:http, 8080:80, 8080 or http`)
+  throw new InvalidArgumentError(`${text} is not a port: write 8080:http, 8080:80, 8080 or http`)
 }
 
 function tell(text: string): void {

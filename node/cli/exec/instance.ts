@@ -17,7 +17,7 @@ export async function findInstance(
 ): Promise<Pick<Allocation, 'id'>> {
   if (isAllocationId(target)) {
     if (slot === undefined) return { id: target }
-    throw new InvalidArgumentError(`${target} is one allocation, so it needs no slot`)
+    throw new InvalidArgumentError(`${target} is one allocation, so it needs no instance index`)
   }
   const all = await client.list<Allocation>(`${jobPath(target)}/allocations`)
   const running = all.filter(
@@ -25,6 +25,6 @@ export async function findInstance(
   )
   const found = running.find(({ healthy }) => healthy) ?? running[0]
   if (found !== undefined) return found
-  const what = slot === undefined ? target : `slot ${slot} of ${target}`
+  const what = slot === undefined ? target : `instance ${slot} of ${target}`
   throw new CommandFailure(`nothing of ${what} runs now; \`starling status ${target}\` says why`)
 }

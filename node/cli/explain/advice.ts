@@ -36,7 +36,7 @@ async function apply(client: Client, job: string | undefined, { json }: AdviceOp
   if (json) return printJson(body)
   const { applied } = body as { applied: Advice[] }
   const lines = applied.map(({ say, todo }) => `${say} ${todo.replace(/^Ask/, 'It now asks')}\n`)
-  print(`${lines.join('')}Its instances are replaced; \`starling rollback ${job}\` goes back.\n`)
+  print(`${lines.join('')}Its instances are replaced; \`starling rollback ${job}\` undoes that.\n`)
 }
 
 function show({ job, kind, say, evidence, todo }: Advice): string {

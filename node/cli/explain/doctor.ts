@@ -36,7 +36,7 @@ async function read(file: string): Promise<Report> {
     })
   const report = examineSnapshot(content)
   if ('wrong' in report)
-    throw new CommandFailure(`${file} is no file of \`starling snapshot\`: ${report.wrong}`)
+    throw new CommandFailure(`${file} is not a file of \`starling snapshot\`: ${report.wrong}`)
   return report
 }
 

@@ -119,7 +119,7 @@ export function judgeAbsence({ api, knocked, failure, data, wrongSetting }: Abse
     return problem(
       'disk-full',
       `Nothing listens at ${api}, and the disk of ${data.path} is full.`,
-      `Make room there, and ${start}.`,
+      `Free disk space there, and ${start}.`,
     )
   return problem(
     'no-agent',

@@ -76,8 +76,8 @@ function showWhy(
 ): string {
   const shown = only === undefined ? slots : slots.filter(({ slot }) => slot === only)
   if (only !== undefined && shown.length === 0)
-    throw new CommandFailure(`${job} has no slot ${only}: its count is ${slots.length}`)
-  const led = steward === null ? 'each node decides for itself' : `steward ${steward.node}`
+    throw new CommandFailure(`${job} has no instance ${only}: its count is ${slots.length}`)
+  const led = steward === null ? 'each node decides for itself' : `scheduler ${steward.node}`
   const head = `${job}: ${led}\n${note === undefined ? '' : `${note}\n`}`
   const rows = shown.map((each): Cell[] => [
     String(each.slot),
@@ -115,6 +115,6 @@ function showCandidates(slots: readonly Slot[]): string {
     score === undefined ? '-' : String(score),
     refusal ?? (trouble === undefined ? 'fits' : `fits, but ${trouble}`),
   ])
-  const head = `\nslot${slots.length === 1 ? '' : 's'} ${numbers}, the lowest score first:\n`
+  const head = `\ninstance${slots.length === 1 ? '' : 's'} ${numbers}, the lowest score first:\n`
   return head + table(['NODE', 'SCORE', 'MISSING'], rows)
 }

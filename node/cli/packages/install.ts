@@ -100,7 +100,7 @@ async function waitForAll(
   const sets = Object.entries(replaced).map(([option, value]) => ` --set ${option}=${value}`)
   const state = options.upgrade
     ? `${name} is upgraded in part: to go back, install what you had with --upgrade${sets.join('')}`
-    : `${name} stays installed: --upgrade changes it, and \`starling uninstall ${name}\` takes it away`
+    : `${name} stays installed: --upgrade changes it, and \`starling uninstall ${name}\` removes it`
   for (const { id } of jobs)
     await waitForJob(client, String(id), options).catch((error: unknown) => {
       if (!(error instanceof CommandFailure)) throw error
@@ -121,7 +121,12 @@ function tellKept(name: string, kept: Values): void {
 async function agreeToLose(dropped: readonly string[], { yes }: InstallOptions): Promise<void> {
   if (dropped.length === 0 || yes) return
   const names = dropped.join(', ')
-  if (!(await isConfirmed(`This version has no ${names} any more.\n`, 'Stop what it has lost?')))
+  if (
+    !(await isConfirmed(
+      `This version has no ${names} any more.\n`,
+      'Stop the jobs that it no longer has?',
+    ))
+  )
     throw new CommandFailure('nothing was changed')
 }
 
@@ -139,7 +144,7 @@ function givenOptions(found: Package, set: readonly string[]): Values {
   for (const each of set) {
     const [, option, written] = /^([^=]+)=(.*)$/s.exec(each) ?? []
     if (option === undefined || written === undefined)
-      throw new CommandFailure(`--set ${each} is no option: write --set NAME=VALUE`)
+      throw new CommandFailure(`--set ${each} is not an option: write --set NAME=VALUE`)
     const [, next = ''] = /,(\w+)=/.exec(written) ?? []
     if (found.options[option]?.type !== 'text' && Object.hasOwn(found.options, next))
       throw new CommandFailure(`--set ${each} has several options: write --set before each of them`)

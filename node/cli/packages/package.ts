@@ -15,7 +15,7 @@ const examples = `
 More examples:
   starling package run kafka                   lists its commands
   starling package run kafka topics --list     runs one beside a healthy instance
-  starling package run kafka 2 status          the same in slot 2
+  starling package run kafka 2 status          the same in instance 2
   starling package run hdfs dfs -put @a.csv /  gives it a file of yours
   starling package new mine                    writes mine.yaml, which can be installed as it is
   starling package lock mine.yaml              writes its checksums, as \`starling lock\` does`
@@ -109,7 +109,9 @@ async function lockPackage(
 
 async function begin(name: string): Promise<void> {
   if (!/^[a-z][a-z0-9-]{0,62}$/.test(name))
-    throw new CommandFailure(`${name} is no name for a package: write small letters, digits and -`)
+    throw new CommandFailure(
+      `${name} is not a valid package name: use lower-case letters, digits and -`,
+    )
   const file = `${name}.yaml`
   const text = (await readFile(template, 'utf8')).replace(/\bNAME\b/g, name)
   await writeFile(file, text, { flag: 'wx' }).catch((error: Error & { code?: string }) => {

@@ -20,7 +20,7 @@ export function requireNeeded(
   const missing = jobs.flatMap(({ needs }) => needs ?? []).find((id) => !known.includes(id))
   if (missing !== undefined)
     throw new CommandFailure(`${name} needs ${missing}, so nothing is installed`, [
-      `install ${missing} first; with --no-wait ${name} is installed all the same, and waits for it`,
+      `install ${missing} first; with --no-wait ${name} is installed anyway, and waits for it`,
     ])
 }
 
@@ -39,9 +39,9 @@ export async function requireRoom(
     )
     if (reasons.length === 0) return
     if (Date.now() - begunAt > settlingMs)
-      throw new CommandFailure(`there is no room for ${name}, so nothing is installed`, [
+      throw new CommandFailure(`there is no capacity for ${name}, so nothing is installed`, [
         ...[...new Set(reasons)].slice(0, reasonsMax),
-        'with --no-wait it is installed all the same, and waits for a node',
+        'with --no-wait it is installed anyway, and waits for a node',
       ])
     await delay(pauseMs)
   }

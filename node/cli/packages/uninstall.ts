@@ -106,7 +106,7 @@ async function agreeToDelete(own: readonly Volume[], earlier: readonly Volume[])
   const plan =
     listed('These volumes are of its jobs', own) +
     listed('These volumes are of jobs that have stopped before', earlier)
-  if (!(await isConfirmed(plan, 'Delete them with all that is in them?')))
+  if (!(await isConfirmed(plan, 'Delete them with all their data?')))
     throw new CommandFailure('nothing was changed')
 }
 

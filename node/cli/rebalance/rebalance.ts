@@ -65,7 +65,7 @@ export function addRebalance(program: Command): void {
         'off',
       ]),
     )
-    .option('--every <duration>', 'with --auto on: how often the cluster looks (default: 5m)')
+    .option('--every <duration>', 'with --auto on: how often to check the balance (default: 5m)')
     .action((jobs: string[], options: Options, command: Command) =>
       perform(clientOf(options, command), jobs, options),
     )
@@ -127,10 +127,10 @@ async function follow(client: Client, id: string | undefined, options: Options):
     if (status.rebalance === null) throw new CommandFailure('there has been no rebalance')
     const { state, summary: text } = status.rebalance
     if (status.rebalance.id !== (id ?? status.rebalance.id))
-      throw new CommandFailure('another rebalance has taken the place of this one')
+      throw new CommandFailure('another rebalance has replaced this one')
     return { text, isDone: state !== 'running' && state !== 'cancelling', status }
   }
-  const goesOn = 'the rebalance goes on: any agent shows it by `starling rebalance --status`'
+  const goesOn = 'the rebalance continues: any agent shows it with `starling rebalance --status`'
   const never = () => new CommandFailure(goesOn)
   const { status } = await waitFor(look, Number.POSITIVE_INFINITY, never, goesOn).catch((error) => {
     throw error instanceof Unreachable ? new CommandFailure(error.message, [goesOn]) : error

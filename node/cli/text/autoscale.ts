@@ -36,7 +36,7 @@ export function showPools({ dryRun, pools, stuck, steps }: ShownPools): string {
   ])
   const lines = [
     ...stuck.map(
-      ({ job, slots, reason }) => `no pool helps ${slots} of the slots of ${job}: ${reason}`,
+      ({ job, slots, reason }) => `no pool helps ${slots} of the instances of ${job}: ${reason}`,
     ),
     ...steps.map(
       ({ at, text, failure }) => `${clockTime(at)}  ${text}${failure ? `, but ${failure}` : ''}`,

@@ -15,7 +15,7 @@ export function showCluster(cluster: Cluster): string {
     `nodes: ${present.map(([state, count]) => `${count} ${state}`).join(', ')}`,
     `jobs: ${jobs}`,
     ...(cluster.servicePath ? [showServicePath(cluster)] : []),
-    ...troubles.map((trouble) => `trouble: ${trouble}`),
+    ...troubles.map((trouble) => `condition: ${trouble}`),
   ]
   return lines.map((line) => `${line}\n`).join('')
 }

@@ -41,9 +41,9 @@ function changesOf({ moves, waiting }: Prediction): string {
 
 function restOf({ steps }: Prediction): string {
   const times = steps.slice(1).map(({ convergedMs }) => convergedMs)
-  if (times.includes(null)) return 'After two minutes the cluster would not be at rest'
+  if (times.includes(null)) return 'After two minutes the cluster would not be stable'
   const sum = times.reduce<number>((total, time) => total + (time ?? 0), 0)
-  return `The cluster would be at rest after ${(sum / 1000).toFixed(1)} s`
+  return `The cluster would be stable after ${(sum / 1000).toFixed(1)} s`
 }
 
 function instances(count: number): string {

@@ -29,6 +29,6 @@ export function followed({
 function noteOn({ reason = '', doubled }: Run): string {
   const [first = ''] = reason.split('\n')
   return doubled
-    ? [first, 'two nodes did it, cut off from each other'].filter(Boolean).join('; ')
+    ? [first, 'ran on two nodes during a network partition'].filter(Boolean).join('; ')
     : first
 }

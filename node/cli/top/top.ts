@@ -56,7 +56,7 @@ function endWithKeys(): void {
 async function refresh(client: Client, job: string | undefined, first: Load): Promise<never> {
   endWithKeys()
   for (let load: Load | undefined = first; ; load = await readOrWait(client, job)) {
-    if (load === undefined) print('the agent does not answer; trying on\n')
+    if (load === undefined) print('the agent does not answer; retrying\n')
     else print(`${clearScreen}${showLoad(load, process.stdout.rows)}`)
     await delay(refreshMs)
   }

@@ -61,7 +61,7 @@ function readVersion(given: string): string {
   const version = given.replace(/^v/, '')
   if (check(releaseVersion, version).ok) return version
   throw new InvalidArgumentError(
-    `${given} is no version such as 1.2.3. A package is upgraded by \`starling install NAME --upgrade\``,
+    `${given} is not a version such as 1.2.3. A package is upgraded by \`starling install NAME --upgrade\``,
   )
 }
 
@@ -112,7 +112,7 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
   const left = nodes.filter(({ step }) => step === 'manual' || step === 'down')
   const lines = [
     `${canary.name} goes from ${canary.version} to ${version} first, ` +
-      `and back unless it is well for ${compactDuration(watchMs)}.`,
+      `and is rolled back unless it stays healthy for ${compactDuration(watchMs)}.`,
     ...(others.length > 0
       ? [`The others (${named(others.map(nameOf))}) follow, ${parallel} at a time.`]
       : []),
@@ -120,14 +120,14 @@ function planText({ upgrade, nodes }: UpgradeStatus): string {
       ([reason, some]) => `Not now: ${named(some.map(nameOf))} (${reason}).`,
     ),
     ...(left.some(({ step }) => step === 'down') ? [lostSingleton] : []),
-    'Tasks go on. The API of each agent is away for a few seconds.',
+    'Tasks keep running. The API of each agent is unavailable for a few seconds.',
   ]
   return `${lines.join('\n')}\n`
 }
 
 const lostSingleton =
   'If a node went down with a singleton, the upgrade can stop that for a minute. ' +
-  'Bring the node back first, or use `starling nodes forget` if it is gone for good.'
+  'Bring the node back first, or use `starling nodes forget` if it is permanently gone.'
 
 const nameOf = ({ name }: { readonly name: string }) => name
 
@@ -140,7 +140,7 @@ async function follow(client: Client, options: Options): Promise<void> {
     const { state, summary: text } = status.upgrade
     return { text, isDone: state !== 'running' && (state === 'failed' || !isBusy), status }
   }
-  const goesOn = 'the upgrade goes on: `starling upgrade` shows it, and --cancel ends it'
+  const goesOn = 'the upgrade continues: `starling upgrade` shows it, and --cancel ends it'
   const never = () => new CommandFailure(goesOn)
   const { status } = await waitFor(look, Number.POSITIVE_INFINITY, never, goesOn)
   const { state, version } = status.upgrade!
@@ -157,7 +157,7 @@ function nextSteps({ upgrade, nodes }: UpgradeStatus): string[] {
   return [
     ...(failure ? [`\`journalctl -u starling\` on ${failure.name} has the log`] : []),
     `\`starling upgrade ${upgrade!.version} --from …\` tries the remaining nodes again`,
-    ...(isMixed ? [`\`starling upgrade ${old}\` takes the others back`] : []),
+    ...(isMixed ? [`\`starling upgrade ${old}\` rolls the others back`] : []),
   ]
 }
 

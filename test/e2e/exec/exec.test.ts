@@ -73,7 +73,7 @@ e2e(
 
 e2e('says what is wrong', async () => {
   const wrong: [words: string, code: number, message: RegExp][] = [
-    ['exec web 9', 1, /nothing of slot 9 of web runs now/],
+    ['exec web 9', 1, /nothing of instance 9 of web runs now/],
     ['exec nobody', 1, /no job nobody/],
     ['exec web --task other', 1, /--task must be one of main/],
     ['exec web -- no-such-program', 127, /^error: there is no program no-such-program/],

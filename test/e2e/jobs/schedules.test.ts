@@ -82,7 +82,7 @@ schedules('people see when it runs next, pause it, and run it now', async () => 
   await says(
     agent(2),
     'status tick',
-    /^tick: batch, paused, .*\nno run is to come, last complete at/,
+    /^tick: batch, paused, .*\nno further run is scheduled, last complete at/,
   )
   const count = begun().length
   await said(agent(2), 'dispatch tick --wait')

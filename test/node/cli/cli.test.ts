@@ -58,7 +58,7 @@ cli('run: a file, standard input, again, another content, replaced', async () =>
   const other = webYaml.replace('count: 3', 'count: 2')
   const refused = await say('run -', other)
   assert.is(refused.code, 1)
-  assert.match(refused.err, /add --yes to do it\n.*web changes.*\n\s*~ +count +3 → 2\n/)
+  assert.match(refused.err, /add --yes to continue\n.*web changes.*\n\s*~ +count +3 → 2\n/)
   assert.is(api.cluster.view().job('web')!.count, 3)
   assert.match((await say('run - --yes', other)).out, /changed: version 2-[0-9a-f]{8}/)
   assert.is(api.cluster.view().job('web')!.count, 2)
@@ -188,7 +188,7 @@ cli('run --wait: Ctrl-C ends the waiting, and says what goes on', async () => {
   })
   const code = await new Promise((resolve) => child.once('close', resolve))
   assert.is(code, 130)
-  assert.match(err, /^only the waiting has ended; what was asked for goes on$/m)
+  assert.match(err, /^only the waiting has ended; the operation continues$/m)
 })
 
 cli('plan: what would change', async () => {
@@ -284,15 +284,15 @@ cli('why: what each node was missing', async () => {
   const { out } = await say('why web')
   assert.match(
     out,
-    new RegExp(`^web: steward ${nameOf(api.cluster.view().stewardOf('web')!)}$`, 'm'),
+    new RegExp(`^web: scheduler ${nameOf(api.cluster.view().stewardOf('web')!)}$`, 'm'),
   )
   assert.match(out, /^0 +placed +n1$/m)
   assert.match(out, /^2 +waiting +-$/m)
-  assert.match(out, /^slot 2, the lowest score first:$/m)
+  assert.match(out, /^instance 2, the lowest score first:$/m)
   assert.match(out, /^n2 +- +draining$/m)
-  assert.match((await say('why web 0')).out, /^slot 0, the lowest score first:$/m)
+  assert.match((await say('why web 0')).out, /^instance 0, the lowest score first:$/m)
   const { code, err } = await say('why web 7')
-  assert.equal([code, err], [1, 'error: web has no slot 7: its count is 3\n'])
+  assert.equal([code, err], [1, 'error: web has no instance 7: its count is 3\n'])
 })
 
 cli('--wait: until a scale, a stop or a drain has come about, or the time is over', async () => {

@@ -44,7 +44,7 @@ folders('stop takes several jobs and folders', async () => {
 })
 
 folders('start brings back what was stopped, and lists it', async () => {
-  assert.is((await say('start')).out, 'no job was stopped lately\n')
+  assert.is((await say('start')).out, 'no job was stopped recently\n')
   await say('stop shop/cart')
   assert.match((await say('start')).out, /^JOB .*\nshop\/cart +service +1 .*\n$/)
   assert.match((await say('start shop/cart --wait')).out, /^shop\/cart is started again: version /)
@@ -99,7 +99,7 @@ folders('stop: a job that has changed since it was shown stays', async () => {
 folders('stop: all jobs of a folder, and no other', async () => {
   const unasked = await say('stop shop/')
   assert.equal([unasked.code, unasked.out, api.cluster.view().jobIds().length], [1, '', 3])
-  assert.match(unasked.err, /add --yes to do it\n.*JOB.*\n.*shop\/cart/)
+  assert.match(unasked.err, /add --yes to continue\n.*JOB.*\n.*shop\/cart/)
   const { code, out, err } = await say('stop shop/ --yes --wait')
   assert.equal([code, out], [0, 'shop/cart deleted\nshop/eu/cart deleted\n'], err)
   assert.match(err, /shop\/: 0 still there/)

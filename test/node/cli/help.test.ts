@@ -46,7 +46,7 @@ help('--help fits two screens and names every command; --help-all describes them
 help('port-forward and forward are one command', async () => {
   for (const name of ['port-forward', 'forward']) {
     const { code, err } = await runStarling([name, 'web', 'not:a:port'])
-    assert.equal([code, /is no port/.test(err)], [2, true], err)
+    assert.equal([code, /is not a port/.test(err)], [2, true], err)
   }
 })
 

@@ -78,7 +78,7 @@ logs('what ended or was deleted still has its lines, and what is missing is told
   write(1, 'line 1')
   const some = await say('logs web')
   assert.equal([some.code, some.out], [1, '0| line 0\n1| line 1\n'])
-  assert.match(some.err, /slot 2 on n3: .*nothing is kept/)
+  assert.match(some.err, /instance 2 on n3: .*nothing is kept/)
   write(2, 'line 2')
   await api.ask('DELETE', '/v1/jobs/web')
   assert.is((await say('logs web')).out, '0| line 0\n1| line 1\n2| line 2\n')

@@ -21,12 +21,12 @@ function say(words: string): Promise<Ended> {
 }
 
 nodes('cordon, uncordon and label', async () => {
-  assert.is((await say('cordon n2')).out, 'n2 gets no more work; what it runs goes on\n')
+  assert.is((await say('cordon n2')).out, 'n2 is cordoned; its instances keep running\n')
   assert.match((await say('nodes')).out, /n2 +alive, cordoned/)
   assert.is((await say('cordon n1 n3')).code, 0)
   assert.is(
     (await say('uncordon n2 n1 n3')).out.replace(/n\d/g, ''),
-    ' is in use again\n'.repeat(3),
+    ' is schedulable again\n'.repeat(3),
   )
   assert.not(
     api.cluster
@@ -38,7 +38,7 @@ nodes('cordon, uncordon and label', async () => {
   assert.equal(api.cluster.view().nodes()[1]!.body!.labels, { disk: 'ssd' })
   const wrong = await say('label n2 disk')
   assert.is(wrong.code, 2)
-  assert.match(wrong.err, /"disk" is no label: write KEY=VALUE, or KEY- to take it away/)
+  assert.match(wrong.err, /"disk" is not a label: write KEY=VALUE, or KEY- to remove it/)
   assert.match((await say('label n2 ö=1')).err, /the change of labels is not valid\n/)
 })
 
@@ -51,7 +51,7 @@ nodes('nothing of a volume is lost before somebody has agreed', async () => {
   assert.match(elsewhere.err, /^error: missing\/data.tar cannot be written: /)
   for (const words of [`restore ${id} package.json`, `delete ${id}`]) {
     const refused = await say(`volume ${words}`)
-    assert.match(refused.err, /add --yes to do it\n +All that is in \S+ of .* will be gone/)
+    assert.match(refused.err, /add --yes to continue\n +All data in \S+ of .* will be lost/)
     assert.is(refused.code, 1)
   }
 })
@@ -60,7 +60,7 @@ nodes('forget says what it does, and asks', async () => {
   api.cluster.powerOff('n2')
   const asked = await say('nodes forget n2')
   assert.is(asked.code, 1)
-  assert.match(asked.err, /n2 no longer counts when strict slots need more than half of the nodes/)
+  assert.match(asked.err, /n2 will no longer count towards the quorum of singletons/)
   assert.is((await say('nodes forget n2 --yes')).out, 'n2 is forgotten\n')
   assert.match((await say('nodes forget')).err, /starling nodes forget NODE/)
 })

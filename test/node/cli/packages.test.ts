@@ -56,7 +56,7 @@ packages('without room nothing is installed, and that is said at once', async ()
       api.cluster.changeNode(name, { capacity: { ...capacity, memory } })
   }
   setMemory(16)
-  await refuses('install ./mine.yaml --as other', /no room for other.*\n.*other: no node fits/)
+  await refuses('install ./mine.yaml --as other', /no capacity for other.*\n.*other: no node fits/)
   setMemory(capacity.memory)
   const secrets = api.cluster
     .view()
@@ -75,7 +75,7 @@ packages('data of jobs that have stopped before is deleted only if somebody agre
   api.cluster.apply({ type: 'give-volume', member, volume: id, job: 'db', copies: null })
   const volume = `${id} of db/0 on ${nameOf(member)}`
   assert.is((await say('uninstall d --volumes')).out, '', 'it is of another package')
-  const left = new RegExp(`nobody can be asked.*--yes to do it\n.*before:\n.*${volume}`)
+  const left = new RegExp(`cannot ask.*--yes to continue\n.*before:\n.*${volume}`)
   await refuses('uninstall db --volumes', left)
   const { code, out } = await say('uninstall db --volumes --yes')
   assert.equal([code, out], [0, `the volume ${volume} is deleted\n`])
@@ -93,7 +93,7 @@ packages('its commands are listed, and a wrong one is no riddle', async () => {
     'package run mine stats',
     /no command stats; did you mean status\? There are status/,
   )
-  await refuses('package run mine 7 status', /nothing of slot 7 of mine runs now/)
+  await refuses('package run mine 7 status', /nothing of instance 7 of mine runs now/)
   await refuses('package run yours', /yours is not installed/)
 })
 

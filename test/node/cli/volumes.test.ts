@@ -89,7 +89,7 @@ volumes('status tells of a volume that is not copied', async () => {
   const outcome = { failure: 'it hangs' }
   api.cluster.agents.tell(member, { type: 'volume-copied', volume: id, outcome })
   api.cluster.settle()
-  assert.match((await say('status web')).out, 'volume data of slot 0 has no copy: it hangs')
+  assert.match((await say('status web')).out, 'volume data of instance 0 has no snapshot: it hangs')
 })
 
 volumes.run()
