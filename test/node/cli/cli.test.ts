@@ -318,7 +318,7 @@ cli('ps --all: what failed says why', async () => {
   await api.ask('POST', '/v1/jobs', webJob({ restart: { attempts: 0 } }))
   assert.not.match((await say('ps')).out, /REASON/)
   const { member, body } = api.cluster.running('web')[0]!
-  const exit = { exitCode: 3, reason: 'exited with 3\nmore of it' }
+  const exit = { exitCode: 3, reason: { code: 'exited', message: 'exited with 3\nmore of it' } }
   api.cluster.agents.tell(member, { type: 'task-exited', ...api.cluster.taskOf('web', 0), ...exit })
   api.cluster.settle()
   const { out } = await say('ps --all')
