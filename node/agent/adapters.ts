@@ -209,6 +209,6 @@ const unwelcome = {
   member: undefined,
   revoked: 'its node was revoked',
   uncertified:
-    "it has the cluster's key, but no certificate. If it belongs to this cluster, start it with a line of " +
-    '`starling join-command`. If it does not, run `starling keyring rotate`',
+    "it has the cluster's key, but no certificate. If it belongs to this cluster, start it with the command that " +
+    '`starling join-command` prints. If it does not, run `starling keyring rotate`',
 }

@@ -48,6 +48,6 @@ function storeLocalToken({ backend, directory, dataDir, logger }: Context, url: 
     const access = token === undefined ? undefined : { token, hosts: hostsOf(url), keyFile }
     noteLocalAccess(dataDir, access)
   } catch (error) {
-    logger.warn({ err: error }, 'commands on this machine need the token of `starling token`')
+    logger.warn({ err: error }, 'commands on this machine need the token from `starling token`')
   }
 }

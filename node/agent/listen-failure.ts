@@ -7,13 +7,13 @@ export function listenFailure(error: unknown, flag: string, address: string): un
   if (text.includes('EADDRINUSE'))
     return new AgentError(
       'address-in-use',
-      `something listens on ${address} already; name another address with ${flag}`,
+      `${address} is already in use; choose another address with ${flag}`,
       error,
     )
   if (/EADDRNOTAVAIL|EACCES|ENOTFOUND|could not listen|No valid addresses/i.test(text))
     return new AgentError(
       'address-unusable',
-      `this machine cannot listen on ${address}; name another address with ${flag}`,
+      `this machine cannot listen on ${address}; choose another address with ${flag}`,
       error,
     )
   return error

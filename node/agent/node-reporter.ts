@@ -91,7 +91,7 @@ export class NodeReporter {
       driver.tell({ type: 'resources-measured', used })
       this.update()
     } catch (error) {
-      logger.warn({ err: error }, 'the machine could not be measured')
+      logger.warn({ err: error }, "the machine's resources could not be measured")
     }
   }
 }

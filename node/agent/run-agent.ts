@@ -33,16 +33,16 @@ export async function runAgent(flags: Flags): Promise<void> {
   onUnreadableFile((file) =>
     logger.warn(
       { code: 'unreadable-file', file },
-      'a stored file cannot be read, and counts as absent',
+      'a stored file cannot be read, and is treated as missing',
     ),
   )
   const onBug = (error: unknown, record?: string) => {
     const keys = suspectsOf(error).map(({ key }) => key)
     logger.fatal(
       { err: error, record, ...(keys.length > 0 && { keys }) },
-      'a bug in Starling: the agent ends',
+      'a bug in Starling: the agent exits',
     )
-    const message = `it has met a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
+    const message = `it hit a bug in Starling, and its log says where. The flight record is ${record ?? 'missing'}`
     noteEnd(settings.data, { code: 'bug', message })
     process.exit(bugExitCode)
   }
@@ -82,7 +82,7 @@ async function startAgent(init: AgentInit, askedToEnd: Promise<void>): Promise<A
   if (damage !== undefined)
     logger.error(
       { damage, kept: directory.entries.length },
-      'the journal was damaged: what is sound was kept, and other nodes bring the rest',
+      'the journal was damaged: the intact records were kept, and the rest is fetched from other nodes',
     )
   directory.formats.unreadable.log(logger)
   const { api, listen, ingress } = settings
@@ -137,7 +137,7 @@ function keyFetcher(
 function tellSystemd(logger: Logger): void {
   if (process.env.NOTIFY_SOCKET === undefined) return
   execFile('systemd-notify', ['--ready'], (error) => {
-    if (error) logger.warn(`systemd was not told that the agent is up: ${error.message}`)
+    if (error) logger.warn(`systemd could not be notified that the agent is up: ${error.message}`)
   })
 }
 
@@ -146,7 +146,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   let isAsked = false
   const asked = Promise.withResolvers<void>()
   const end = (reason: string) => {
-    logger.warn(`the agent ends at once: ${reason}`)
+    logger.warn(`the agent exits immediately: ${reason}`)
     process.exit(forcedExitCode)
   }
   const leave = (started: Agent) => {
@@ -157,7 +157,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
     if (isAsked) return end('asked twice')
     isAsked = true
     asked.resolve()
-    logger.info({ signal }, 'the agent leaves the cluster')
+    logger.info({ signal }, 'the agent is leaving the cluster')
     const started = agent()
     if (started !== undefined) leave(started)
   }
@@ -166,7 +166,7 @@ function waitForSignals(logger: Logger, agent: () => Agent | undefined) {
   // People send this to have settings read again. systemd would take the end for a clean one, and leave it at that.
   if (process.env.INVOCATION_ID !== undefined && process.ppid === 1)
     process.on('SIGHUP', () =>
-      logger.warn('SIGHUP does nothing: restart the agent to have its settings read again'),
+      logger.warn('SIGHUP does nothing: restart the agent to reload its settings'),
     )
   return { isAsked: () => isAsked, asked: asked.promise, leave }
 }

@@ -34,7 +34,7 @@ export function joinAddresses(given: Given | undefined): string[] {
   const wrong = addresses.filter((each) => searchOf(each) === undefined).find(isWrong)
   if (wrong === undefined) return addresses
   const example = /^[^:/\s]+$/.test(wrong)
-    ? `; an agent's port is ${defaultPort} unless told otherwise`
+    ? `; an agent's port is ${defaultPort} by default`
     : '; agents are also found by aws:KEY=VALUE, gce:TAG, digitalocean:TAG and lan'
   throw invalid(`${given!.from}: HOST:PORT is expected, not ${wrong}${example}`)
 }
@@ -44,7 +44,7 @@ export function joinToken(given: Given | undefined): JoinToken | undefined {
   const token = given && parseJoinToken(given.text)
   if (given === undefined || token !== undefined) return token
   throw invalid(
-    `${given.from}: this is no join token; copy all that \`starling join-command\` prints`,
+    `${given.from}: this is not a join token; copy everything that \`starling join-command\` prints`,
   )
 }
 
@@ -76,7 +76,7 @@ export function amount(given: Given | undefined, max: number): number | undefine
 
 export function time(given: Given | undefined): string | undefined {
   if (given === undefined || check(duration, given.text).ok) return given?.text
-  throw invalid(`${given.from}: a time such as 30m or 72h is expected, not ${given.text}`)
+  throw invalid(`${given.from}: a duration such as 30m or 72h is expected, not ${given.text}`)
 }
 
 export function labels(given: Given | undefined): { [key: string]: string } {

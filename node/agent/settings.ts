@@ -320,7 +320,7 @@ function isForClients(name: SettingName, text: string): boolean {
 function certificateOf(cert: string | undefined, key: string | undefined): Settings['certificate'] {
   if (cert !== undefined && key !== undefined) return { cert: resolve(cert), key: resolve(key) }
   if ((cert ?? key) === undefined) return undefined
-  throw invalid('--tls-cert and --tls-key belong together: give both, or neither')
+  throw invalid('--tls-cert and --tls-key must be used together: set both, or neither')
 }
 
 function settle(given: (name: SettingName) => Given | undefined, protocol: unknown): Settings {

@@ -178,7 +178,7 @@ export function allocationRoutes(backend: Backend): Route[] {
       path: '/v1/allocations/:id/stop',
       need: { role: 'submit', subject: 'allocation' },
       summary: 'Stop an allocation. Its instance is rescheduled',
-      query: { kill: flag('End its tasks at once, whatever their `stopGrace` is.') },
+      query: { kill: flag('Kill its tasks immediately, ignoring `stopGrace`.') },
       answers: { 200: { shape: writtenShape }, ...notFound },
       async handle({ params, query: { kill: isKill = false } }) {
         const allocation = findAllocation(backend.view(), params.id!).body.id
@@ -196,8 +196,8 @@ function execRoute(backend: Backend): Route {
     need: { role: 'operate', subject: 'inside' },
     summary: `Run a command in a task, over a WebSocket with the protocol ${channelProtocol}`,
     query: {
-      task: name('The first task unless given.'),
-      command: texts('The command and its arguments, one after the other; a shell unless given.'),
+      task: name('Default: the first task.'),
+      command: texts('The command and its arguments, in order. Default: a shell.'),
       tty: flag('Give the command a terminal.'),
     },
     answers: {

@@ -51,8 +51,8 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
         job: name('Only events of this job.'),
         node: name('Only events of this node.'),
         type: oneOf(Object.keys(eventTypes), 'Only events of this type.'),
-        tail: wholeNumber(0, httpLimits.eventsKept, 'Begin with this many of the last ones.'),
-        follow: flag('Go on until the client leaves; true unless given.'),
+        tail: wholeNumber(0, httpLimits.eventsKept, 'Start with this many recent events.'),
+        follow: flag('Keep streaming until the client disconnects. Default: true.'),
       },
       answers: { 200: { mediaType: 'text/event-stream' }, 503: { shape: problemShape } },
       endless: true,
@@ -60,7 +60,7 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
         const { job, node, type, tail = 0, follow = true } = query
         const nodeId = node === undefined ? undefined : findNode(backend.view(), node).id
         if (follow && feed.isFull)
-          throw new RequestProblem('overloaded', 'too many clients follow the events already')
+          throw new RequestProblem('overloaded', 'too many clients are already streaming events')
         const caller = callerOf(request)
         const wants = (event: PublicEvent) =>
           seesEvent(caller, event) &&

@@ -30,9 +30,9 @@ const reportShape: Shape = {
 
 const query = {
   path: filePath(
-    'The file or directory; the directory of the task unless given, and relative to that.',
+    'The file or directory, relative to the task directory. Default: the task directory.',
   ),
-  task: name('The first task unless given.'),
+  task: name('Default: the first task.'),
 }
 
 const problems = {
@@ -47,7 +47,7 @@ export function fileRoutes(backend: Backend): Route[] {
   let copies = 0
   const admit = (): void => {
     if (copies >= httpLimits.copies) {
-      const detail = `${copies} copies from and to tasks of this node are under way; try again later`
+      const detail = `${copies} file copies to or from tasks are already in progress on this node; try again later`
       throw new RequestProblem('overloaded', detail)
     }
     copies++

@@ -33,11 +33,11 @@ export function noJob(view: ClusterView, id: string): RequestProblem {
   if (id.endsWith('/'))
     return new RequestProblem(
       'not-found',
-      `${id} is a folder with ${counted}, and one job is asked for: name it, such as ${jobs[0]!.id}`,
+      `${id} is a folder with ${counted}, but a single job is needed: name it, such as ${jobs[0]!.id}`,
     )
   const detail =
     `no job ${folder}, but the folder ${folder}/ has ${counted}: name one, such as ${jobs[0]!.id}, ` +
-    `or write ${folder}/ where all are meant, as in \`starling ps ${folder}/\``
+    `or write ${folder}/ for all of them, as in \`starling ps ${folder}/\``
   return new RequestProblem('not-found', detail)
 }
 
@@ -75,7 +75,10 @@ function theOnlyPresent(fits: readonly NodeView[], name: string): NodeView {
   if (present.length === 1) return present[0]!
   const meant = present.length > 0 ? present : fits
   const ids = meant.slice(0, 5).map((node) => node.id)
-  throw new RequestProblem('ambiguous', `${name} may be any of ${meant.length}: ${ids.join(', ')}`)
+  throw new RequestProblem(
+    'ambiguous',
+    `${name} is ambiguous, and matches ${meant.length} nodes: ${ids.join(', ')}`,
+  )
 }
 
 /** The name of a node, or its id as long as its record has not arrived. */

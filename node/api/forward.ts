@@ -49,7 +49,7 @@ export function forwardRoute(backend: Backend): Route {
         return await forwardUpgrade(backend, member, request, reply, { timeoutMs })
       // The client's agent may not have heard of it yet.
       if (body.state === 'stopping')
-        throw new RequestProblem('not-ready', `${body.id} stops, so ask for another instance`)
+        throw new RequestProblem('not-ready', `${body.id} is stopping, so use another instance`)
       const client = request.raw.socket
       admit(client, clients)
       const connection = await connect(backend, body.id, target)
@@ -96,7 +96,7 @@ function findTarget(view: ClusterView, allocation: AllocationView, wanted: strin
 
 function admit(client: Duplex, clients: Set<Duplex>): void {
   if (clients.size >= httpLimits.forwardedConnections) {
-    const detail = `${clients.size} connections are forwarded to this node already; close some, or try again later`
+    const detail = `${clients.size} connections are already forwarded to this node; close some, or try again later`
     throw new RequestProblem('overloaded', detail)
   }
   if (client.destroyed) return
@@ -110,7 +110,7 @@ async function connect(backend: Backend, allocation: string, target: Target): Pr
     return connection.on('error', () => undefined)
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException
-    const detail = `port ${target.port} of ${allocation} takes no connection: ${message || code}`
+    const detail = `port ${target.port} of ${allocation} does not accept connections: ${message || code}`
     throw new RequestProblem('runtime-failed', detail)
   }
 }

@@ -160,8 +160,8 @@ class JobReader {
     const mayWrite = state !== 'complete' && state !== 'failed'
     const text =
       query.follow && mayWrite
-        ? `${message}; what it writes will follow if it comes back`
-        : `not all could be read: ${message}`
+        ? `${message}; its logs will continue if it comes back`
+        : `not all logs could be read: ${message}`
     const node = nodeName(view, member)
     const origin = { allocation: body.id, slot: body.slot, node, task: body.tasks[0]!.name }
     return { at: view.time(), ...origin, stream: 'notice', position: '', text }

@@ -9,9 +9,9 @@ import { isOfFormat1 } from '../data/formats/format-1-tasks.ts'
 const warningsMax = 8
 
 const reasons = {
-  env: 'env is not filled into arguments. Write the value there, or run the command with sh -c.',
+  env: 'env is not substituted in arguments. Write the value there, or run the command with sh -c.',
   place:
-    'only plain arguments are filled in. Make it an argument without blanks and quotes, or use sh -c.',
+    'only plain arguments are substituted. Make it an argument without spaces and quotes, or use sh -c.',
 }
 
 /** The first release filled more variables into arguments, so a file of that time may count on that. */

@@ -223,8 +223,8 @@ function stateRoutes(backend: Backend): Route[] {
         folder,
         state: jobStates,
         type: jobTypes,
-        node: name('Only jobs with work there.'),
-        brief: flag('Leave out their specs, which are most of a long list.'),
+        node: name('Only jobs with instances on this node.'),
+        brief: flag('Omit the specs, which make up most of a long list.'),
       },
       answers: { 200: { shape: listOf(listedJobShape) } },
       handle({ query, request }) {
@@ -278,14 +278,14 @@ function fileRoute(backend: Backend): Route {
     need: { role: 'read', subject: 'name' },
     summary: 'Export a job as YAML, without default values',
     query: {
-      version: name('This version, in place of the one that runs.'),
-      count: wholeNumber(0, limits.slotsPerJob, 'With so many instances.'),
-      task: name('The task that `cpu` and `memory` are for, in place of the first.'),
-      cpu: wholeNumber(1, 1_000_000, 'With so many millicores for that task.'),
+      version: name('This version, instead of the running one.'),
+      count: wholeNumber(0, limits.slotsPerJob, 'Set the instance count.'),
+      task: name('The task that `cpu` and `memory` apply to. Default: the first task.'),
+      cpu: wholeNumber(1, 1_000_000, 'Set the CPU request of that task, in millicores.'),
       memory: wholeNumber(
         1,
         16_777_216,
-        'With so many MiB for that task. Its hard limit does not fall.',
+        'Set the memory request of that task, in MiB. Its hard limit is not lowered.',
       ),
     },
     answers: { 200: { mediaType: 'application/yaml' }, ...notFound },
@@ -305,7 +305,7 @@ function specOfVersion(view: ClusterView, job: JobView, version: string | undefi
     .history(job.id)
     .find((each) => each.field === 'spec' && each.version === version && each.value !== null)
   if (found === undefined)
-    throw new RequestProblem('not-found', `${job.id} has no version ${version} any more`)
+    throw new RequestProblem('not-found', `${job.id} no longer has version ${version}`)
   return specWithCount({ spec: found.value as JobSpec, count: job.count })
 }
 
@@ -318,7 +318,11 @@ function explainingRoutes(backend: Backend): Route[] {
       summary:
         'Explain where each instance runs or why it is pending, with the score of each candidate node',
       query: {
-        slot: wholeNumber(0, limits.slotsPerJob, 'Leave out the candidates of all other slots.'),
+        slot: wholeNumber(
+          0,
+          limits.slotsPerJob,
+          'List candidate nodes only for the instance with this index.',
+        ),
       },
       answers: { 200: { shape: whyShape }, ...notFound },
       handle({ params, query: { slot } }) {

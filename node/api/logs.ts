@@ -26,13 +26,13 @@ export const elsewhere = {
 }
 
 const query = {
-  task: name('Only this task, or these, with commas between them; all unless given.'),
-  stream: oneOf(['stdout', 'stderr', 'both'], 'Which output; both unless given.'),
-  tail: wholeNumber(0, 1_000_000, 'So many of the last lines of each instance; all unless given.'),
-  since: time('Only what was written since then.'),
-  follow: flag('Go on with what is written from now on, until the last instance has ended.'),
-  timestamps: flag('Begin each line with the time at which it was written.'),
-  format: oneOf(['text', 'json'], 'With `json` each line is an object; text unless given.'),
+  task: name('Only these tasks, separated by commas. Default: all.'),
+  stream: oneOf(['stdout', 'stderr', 'both'], 'The output stream. Default: both.'),
+  tail: wholeNumber(0, 1_000_000, 'The number of recent lines per instance. Default: all.'),
+  since: time('Only lines written since this time.'),
+  follow: flag('Keep streaming new lines until the last instance has ended.'),
+  timestamps: flag('Prefix each line with its timestamp.'),
+  format: oneOf(['text', 'json'], 'With `json` each line is an object. Default: text.'),
 }
 
 type Query = Values<typeof query>
@@ -45,7 +45,10 @@ const readersOf = new WeakMap<Backend, Set<FastifyReply>>()
 export function admitReader(backend: Backend, reply: FastifyReply): void {
   const readers = readersOf.get(backend) ?? new Set()
   if (readers.size >= httpLimits.logReaders)
-    throw new RequestProblem('overloaded', 'too many clients read logs from this agent already')
+    throw new RequestProblem(
+      'overloaded',
+      'too many clients are already reading logs from this agent',
+    )
   readersOf.set(backend, readers.add(reply))
   reply.raw.once('close', () => readers.delete(reply))
 }
@@ -57,7 +60,7 @@ export function logRoutes(backend: Backend): Route[] {
       path: '/v1/jobs/:id/logs',
       need: { role: 'read', subject: 'name' },
       summary: 'Get the logs of all instances of a job, ordered by time',
-      query: { ...query, slot: wholeNumber(0, 999_999_999, 'Only this slot.') },
+      query: { ...query, slot: wholeNumber(0, 999_999_999, 'Only the instance with this index.') },
       answers,
       endless: true,
       handle({ params, query: asked, request, reply }) {
@@ -140,7 +143,7 @@ function requireJob(view: ClusterView, id: string, { slot, follow }: JobLogQuery
   const hasRun = all.some(({ body }) => slot === undefined || body.slot === slot)
   const isAwaited = follow && (slot === undefined || slot < (job?.count ?? 0))
   if (!hasRun && !isAwaited) {
-    const what = slot === undefined ? 'no instance' : `no instance of slot ${slot}`
+    const what = slot === undefined ? 'no instance' : `no instance with index ${slot}`
     throw new RequestProblem('not-found', `${what} of ${id} has run yet`, {
       cause: { code: 'never-ran', job: id, ...(slot !== undefined && { slot }) },
     })

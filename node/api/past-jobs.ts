@@ -117,7 +117,7 @@ export function pastJobRoutes(backend: Backend): Route[] {
         if (job.spec.labels[frameworkLabel] !== undefined)
           throw new RequestProblem(
             'not-found',
-            `${params.id} was a task of Mesos, which only its framework starts again`,
+            `${params.id} was a Mesos task, which only its framework can restart`,
           )
         return { ...toStoppedJob(job, nodeNames(view)), spec: job.spec }
       },

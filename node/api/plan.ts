@@ -244,7 +244,7 @@ function victimsOf({ preempts }: PlannedSlot, sees: (job: string) => boolean) {
 function notesOnVictims({ slots }: PlanView): string[] {
   const { length } = slots.flatMap(({ preempts = [] }) => preempts)
   const what = length === 1 ? 'instance of another job is' : 'instances of other jobs are'
-  return length === 0 ? [] : [`${length} ${what} stopped to make room.`]
+  return length === 0 ? [] : [`${length} ${what} stopped to free capacity.`]
 }
 
 /** Whoever has submitted a version that failed may compare with that one. */
@@ -276,9 +276,9 @@ function notesOnVolumes({ from, to }: PlanView, all: readonly VolumeView[]): str
   const where = `\`starling volumes ${to.id}\``
   return [
     left &&
-      `The job no longer gets what is in volume ${left}: a volume with another name or \`keep\` does not take it ` +
+      `The job no longer gets the data in volume ${left}: a volume with another name or \`keep\` does not take it ` +
         `over. The data stays until you delete it, and ${where} shows where.`,
-    found && `The job gets what is in volume ${found} from earlier, which ${where} shows.`,
+    found && `The job gets the existing data in volume ${found}, which ${where} shows.`,
   ].filter((note) => note !== '')
 }
 
@@ -290,7 +290,7 @@ function zoneOf({ schedule }: JobSpec): { timezone?: string } {
 
 /** The times of the others are in `nextTimes`. */
 function notesOnSchedule({ schedule }: JobSpec): string[] {
-  return schedule?.after ? [`Each of its runs begins after ${followedText(schedule)}.`] : []
+  return schedule?.after ? [`Each of its runs starts after ${followedText(schedule)}.`] : []
 }
 
 /** Others can reach such a service at its instances only, which move. */
@@ -312,7 +312,7 @@ function notesOnLabels(spec: JobSpec): string[] {
 function notesOnFirstStart({ firstStart, tasks }: JobSpec): string[] {
   if (firstStart === undefined || tasks.some(({ checks }) => checks.length > 0)) return []
   return [
-    'No task has a check, so the others start as soon as slot 0 runs, whether it is ready or not.',
+    'No task has a health check, so the others start as soon as instance 0 runs, whether it is ready or not.',
   ]
 }
 
@@ -329,11 +329,11 @@ function notesOnCount({ to, keepsCount }: PlanView): string[] {
   if (to.autoscale !== undefined) {
     const { min, max } = to.autoscale
     return [
-      `The count ${keepsCount ? 'stays' : 'begins'} at ${to.count}, and follows the load from ${min} to ${max}.`,
+      `The count ${keepsCount ? 'stays' : 'begins'} at ${to.count}, and is autoscaled from ${min} to ${max}.`,
     ]
   }
   if (!keepsCount || to.count === 1 || to.type === 'system') return []
-  return [`No \`count\` is given, so the job keeps the one that it has: ${to.count}.`]
+  return [`No \`count\` is given, so the job keeps its current count: ${to.count}.`]
 }
 
 /** How instances are replaced, in sentences. */
@@ -341,7 +341,7 @@ function notesOn(spec: JobSpec, replaced: number): string[] {
   if (replaced === 0) return []
   const { id, type, update } = spec
   const { parallel, order, canary = 0, minHealthyTime = minHealthyDefault } = update
-  if (type === 'batch') return ['Work that is replaced is begun again.']
+  if (type === 'batch') return ['Instances that are replaced start their work again.']
   const pace = replaced > parallel ? `At most ${parallel} change at the same time. ` : ''
   if (type === 'system')
     return [`${pace}A node has changed once its instance has been healthy for ${minHealthyTime}.`]
@@ -351,7 +351,7 @@ function notesOn(spec: JobSpec, replaced: number): string[] {
     : `once the new one has been healthy for ${minHealthyTime}`
   const how = `${pace}An old instance stops ${next}.`
   if (canary === 0) return [how]
-  const first = canary === 1 ? 'The first slot tries' : `The first ${canary} slots try`
+  const first = canary === 1 ? 'The first instance tries' : `The first ${canary} instances try`
   const healthy = canary === 1 ? 'Once the new one is healthy' : 'Once all of them are healthy'
   const then = update.autoPromote ? healthy : `After \`starling promote ${id}\``
   const others = isAlone ? 'while the others keep the old one' : 'next to the old one'

@@ -116,7 +116,7 @@ function requireWay(backend: Backend, member: MemberId, request: FastifyRequest)
   const view = backend.view()
   const name = nodeName(view, member)
   if (wasForwarded(request)) {
-    const detail = `this node does not have it, ${name} should; the request was passed on once already`
+    const detail = `this node does not have it, ${name} should; the request was already forwarded once`
     throw new RequestProblem('unreachable', detail)
   }
   const state = view.memberState(member)
@@ -193,7 +193,7 @@ function unreachable(backend: Backend, member: MemberId, error: unknown): Reques
 /** Opens a stream to another agent. A stream that opens too late is closed again. */
 function open(backend: Backend, member: MemberId, until: AbortSignal): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const giveUp = () => reject(new Error('no connection in time'))
+    const giveUp = () => reject(new Error('the connection timed out'))
     until.addEventListener('abort', giveUp, { once: true })
     backend.openStream(member, until).then((stream) => {
       until.removeEventListener('abort', giveUp)
@@ -213,7 +213,7 @@ function request(
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const asked = http.request({ ...sent, signal, createConnection: () => stream })
-    const giveUp = () => asked.destroy(new Error('no answer in time'))
+    const giveUp = () => asked.destroy(new Error('the request timed out'))
     until.addEventListener('abort', giveUp, { once: true })
     const begin = (answer: IncomingMessage) => {
       until.removeEventListener('abort', giveUp)
@@ -282,7 +282,7 @@ async function askNode<T>(
   try {
     const answer = await ask(backend, member, path, signal, answerTimeoutMs, { method })
     const text = await readText(answer)
-    if (answer.statusCode !== 200) return refuse('its agent is older and does not tell')
+    if (answer.statusCode !== 200) return refuse('its agent is older and does not report this')
     const read = readJson(text, schema)
     return read === undefined ? refuse('its answer cannot be read') : { answer: read }
   } catch (error) {

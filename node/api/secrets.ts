@@ -30,7 +30,7 @@ const valueSchema = refine(
   (value, path, complain) => {
     if (Buffer.byteLength(value) > httpLimits.secretBytes)
       complain(path, `must have at most ${httpLimits.secretBytes} bytes`)
-    if (value.includes('\0')) complain(path, 'must not have a null byte in it')
+    if (value.includes('\0')) complain(path, 'must not contain a null byte')
   },
 )
 

@@ -174,7 +174,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
 
 function addTls(server: Server, options: ApiOptions) {
   const { credentials, credentialsVersion: version, certificate: given, onError } = options
-  const fail = (error: unknown) => onError?.(error, 'making a certificate for TLS')
+  const fail = (error: unknown) => onError?.(error, 'creating a TLS certificate')
   const tls = { firstByteMs: headersTimeoutMs, given, version, onError: fail }
   return credentials && acceptTls(server, credentials, tls)
 }
@@ -328,7 +328,7 @@ function isAudited({ method, need, isAudited: isAuditedRead }: Route): boolean {
 
 function explain(error: NodeJS.ErrnoException, host: string, port: number): never {
   if (error.code === 'EADDRINUSE') {
-    const detail = `something listens on ${host}:${port} already; --api takes another address`
+    const detail = `${host}:${port} is already in use; choose another address with --api`
     throw new AgentError('address-in-use', detail, error)
   }
   throw new AgentError('address-unusable', `the API cannot listen on ${host}:${port}`, error)

@@ -154,7 +154,7 @@ function serviceRoute(backend: Backend): Route {
       'Get the endpoints of a service by name, DNS name or virtual IP. Uses the DHT if it answers in time',
     query: {
       watch: flag(
-        'Send it as a server-sent event, and again after each change, until the client leaves.',
+        'Send it as a server-sent event, and again after each change, until the client disconnects.',
       ),
     },
     answers: {

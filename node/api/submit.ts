@@ -52,7 +52,7 @@ function createRoute(backend: Backend): Route {
     path: '/v1/jobs',
     need: { role: 'submit', subject: 'spec' },
     summary: 'Submit a job. A different job with the same id is a 409, unless ?upsert=true',
-    query: { ...copies, upsert: flag('Replace the job when it is there with another content.') },
+    query: { ...copies, upsert: flag('Replace the job if it exists with a different spec.') },
     headers: ifMatch,
     body: jobSpecShape,
     answers: { 200: written, 201: written, ...refused },

@@ -94,7 +94,11 @@ export function usageRoutes(backend: Backend): Route[] {
       need: { role: 'read', subject: 'allocation' },
       summary:
         'Get the current usage of the tasks in millicores and MiB, and with `since` its history',
-      query: { since: time('Also what was noted every 30 s since then, for a day at most.') },
+      query: {
+        since: time(
+          'Also return the samples since this time. They are taken every 30 s, and kept for a day.',
+        ),
+      },
       answers: { 200: { shape: statsShape }, ...elsewhere },
       async handle({ params, query, request, reply }) {
         const allocation = findAllocation(backend.view(), params.id!)
@@ -112,7 +116,7 @@ export function usageRoutes(backend: Backend): Route[] {
         job: name('Only those of this job.'),
         folder,
         node: name('Only those on this node.'),
-        since: time('Also the most that each has used since then, for a day at most.'),
+        since: time('Also return the peak usage of each since this time, for a day at most.'),
       },
       answers: { 200: { shape: usageShape }, 404: { shape: problemShape } },
       async handle({ query, request, reply }) {
@@ -131,7 +135,7 @@ export function usageRoutes(backend: Backend): Route[] {
       path: '/v1/nodes/:id/usage',
       need: { role: 'read', subject: 'shared' },
       summary: 'Get the total usage of the tasks of a node over the last day',
-      query: { since: time('Only since then.') },
+      query: { since: time('Only since this time.') },
       answers: { 200: { shape: courseShape }, ...elsewhere },
       handle({ params, query, request, reply }) {
         const view = backend.view()

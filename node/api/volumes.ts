@@ -142,7 +142,7 @@ function moveRoute(backend: Backend): Route {
       if (state === 'left-behind')
         throw new RequestProblem(
           'exists',
-          `volume ${volume} is an old copy: its slot has gone on elsewhere`,
+          `volume ${volume} is stale: its instance now uses another volume`,
         )
       const to = findNode(view, checkBody('move', moveSchema, body).to).id
       const command = { type: 'move-volume', volume, member, to, copies: query.w ?? null } as const
@@ -207,7 +207,7 @@ export async function giveVolume(backend: Backend, volume: VolumeView, job: JobI
     if (performance.now() > endsAt)
       throw new RequestProblem(
         'timed-out',
-        `the node of volume ${id} has not given it to ${job} yet: try again`,
+        `the node of volume ${id} has not reassigned it to ${job} yet: try again`,
       )
     await sleep(20)
   }

@@ -14,7 +14,7 @@ export async function firstConnection(ways: readonly (() => Promise<Socket>)[]):
     } catch (error) {
       failures.push(error)
     }
-  throw failures[0] ?? new Error('this agent has no way into the network of the task')
+  throw failures[0] ?? new Error("this agent cannot reach the task's network")
 }
 
 /** Each side may end what it sends, and go on reading. */

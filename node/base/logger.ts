@@ -105,7 +105,7 @@ export function logNotification(
     }
     case 'deployment-changed': {
       const { job, version, state, reason } = notification
-      const text = `the roll-out is ${state === 'failed' ? 'given up' : state}`
+      const text = `the rollout is ${state === 'failed' ? 'given up' : state}`
       const isBad = state === 'failed' || state === 'quarantined'
       return logger[isBad ? 'warn' : 'info']({ job, version, reason }, text)
     }
@@ -117,10 +117,10 @@ export function logNotification(
     }
     case 'slot-waiting': {
       const { job, slot, reason } = notification
-      return logger.warn({ job, slot, reason }, 'slot waits')
+      return logger.warn({ job, slot, reason }, 'instance is pending')
     }
     case 'volume-replaced':
-      if (notification.member === self) logger.warn(notification, 'a slot has lost its volume')
+      if (notification.member === self) logger.warn(notification, 'an instance has lost its volume')
       return
     case 'volume-left-behind':
       if (notification.member === self) logger.warn(notification, 'a recovered volume is kept')
@@ -130,9 +130,9 @@ export function logNotification(
       return logger.warn({ job, address, previous }, reason)
     }
     case 'storage-failed':
-      return logger.error({ code: notification.code }, 'the disk refuses writes')
+      return logger.error({ code: notification.code }, 'cannot write to the disk')
     case 'storage-recovered':
-      return logger.info('the disk takes writes again')
+      return logger.info('the disk accepts writes again')
     default:
       return logMachineNews(logger, notification, self, nameOf)
   }
@@ -150,7 +150,7 @@ function logMachineNews(
       const where = member === self ? '' : `node ${nameOf(member)}: `
       const trouble = clockTrouble(aheadMs)
       if (trouble !== undefined) return logger.warn({ aheadMs }, `${where}${trouble}`)
-      return logger.info(`${where}the machine's clock is right again`)
+      return logger.info(`${where}the machine's clock is correct again`)
     }
     case 'task-condition': {
       const { member, isActive, reason, type: _, ...fields } = notification

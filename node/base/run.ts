@@ -15,6 +15,6 @@ export async function run([program, ...rest]: readonly string[], input = ''): Pr
     text(child.stderr),
     ended,
   ])
-  if (code !== 0) throw new Error(`${program}: ${complaint.trim() || `it ended with ${code}`}`)
+  if (code !== 0) throw new Error(`${program}: ${complaint.trim() || `it exited with ${code}`}`)
   return said
 }

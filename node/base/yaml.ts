@@ -99,7 +99,7 @@ function errorIn({ errors: [error] }: Document.Parsed): YamlFault | undefined {
   if (error.code === 'MULTIPLE_DOCS')
     return { message: 'a second YAML document begins', offset, kind: 'second-document' }
   if (error.code === 'RESOURCE_EXHAUSTION') return { message: nestedTooDeeply, offset }
-  if (error.code === 'NON_STRING_KEY') return { message: 'keys must be texts', offset }
+  if (error.code === 'NON_STRING_KEY') return { message: 'keys must be strings', offset }
   return { message: error.message.split('\n')[0]!, offset }
 }
 

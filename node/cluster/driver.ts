@@ -230,7 +230,7 @@ export class Driver {
 function refused(code: 'leaving' | 'overloaded' | 'storage-failed'): Reply {
   const details = {
     leaving: 'this node is leaving the cluster',
-    overloaded: 'this node has too many requests waiting; try again, or ask another node',
+    overloaded: 'this node has too many pending requests; try again, or ask another node',
     'storage-failed':
       'the disk of this node does not answer; nothing was changed, ask another node',
   }

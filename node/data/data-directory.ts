@@ -93,16 +93,16 @@ function requireIdentity(directory: string): void {
   if (existsSync(file)) return
   throw new AgentError(
     'data-unusable',
-    `${file} is missing, though this node has run before: put it back. ` +
-      `To begin as a new node, remove ${join(directory, 'journal')}, too, and give it a new --join-token`,
+    `${file} is missing, though this node has run before: restore it. To start as a new node, ` +
+      `remove ${join(directory, 'journal')}, too, and give it a new --join-token`,
   )
 }
 
 export function revokedError(directory: string): AgentError {
   return new AgentError(
     'revoked',
-    `this node was revoked. To add its machine again, save what you need of ${directory}, empty it, ` +
-      'and start the agent with a new line of `starling join-command`',
+    `this node was revoked. To add its machine again, save what you need of ${directory}, ` +
+      'empty it, and start the agent with a new command from `starling join-command`',
   )
 }
 
@@ -153,8 +153,8 @@ async function findKeyring(
   if (wanted === found.cluster) return found
   throw new AgentError(
     'other-cluster',
-    `the join token is for cluster ${wanted}, but this machine has the key of cluster ${found.cluster} in ${file}. ` +
-      `To leave that cluster for good, remove the key file and the data directory ${settings.data}`,
+    `the join token is for cluster ${wanted}, but this machine has the key of cluster ${found.cluster} in ` +
+      `${file}. To leave that cluster permanently, remove the key file and the data directory ${settings.data}`,
   )
 }
 
@@ -165,13 +165,13 @@ function firstKeyring(file: string, settings: DataDirectorySettings): Keyring {
     throw new AgentError(
       'key-missing',
       `there is no key file ${file}: to join others this node needs their key. ` +
-        'Start it with the line that `starling join-command` prints on one of them. ' +
+        'Start it with the command that `starling join-command` prints on one of them. ' +
         `If their cluster is not locked, you can also copy its key file${isNamed ? '' : ' and use --key'}`,
     )
   if (isNamed)
     throw new AgentError(
       'key-missing',
-      `there is no key file ${file}; \`starling init ${file}\` makes one for a new cluster`,
+      `there is no key file ${file}; \`starling init ${file}\` creates one for a new cluster`,
     )
   if (existsSync(join(settings.data, 'cluster')))
     throw new AgentError(

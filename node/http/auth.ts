@@ -29,7 +29,10 @@ export function siteRefusal(request: Asked, host: string): RequestProblem | unde
     !isForeign(headers.origin, headers.host, headers['sec-fetch-site'])
   )
     return undefined
-  return new RequestProblem('cross-site', `not from a page of ${headers.origin ?? 'another site'}`)
+  return new RequestProblem(
+    'cross-site',
+    `requests from a page of ${headers.origin ?? 'another site'} are not allowed`,
+  )
 }
 
 export function isFromThisMachine({ remoteAddress = '', localAddress }: Ends): boolean {

@@ -37,7 +37,10 @@ async function readText(
   const encoding = headers['content-encoding']
   if (encoding !== undefined && encoding !== 'identity') {
     body.resume()
-    throw new RequestProblem('unsupported-media-type', `content encoding ${encoding} is not read`)
+    throw new RequestProblem(
+      'unsupported-media-type',
+      `content encoding ${encoding} is not supported`,
+    )
   }
   const bytes = await readBytes(body, httpLimits.bodyBytes, limit)
   if (!isUtf8(bytes)) throw new RequestProblem('malformed', 'the body is not UTF-8')
@@ -69,7 +72,7 @@ export function readBytes(
       else resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, length))
     })
     const brokeOff = () => {
-      if (!body.readableEnded) reject(new RequestProblem('malformed', 'the body broke off'))
+      if (!body.readableEnded) reject(new RequestProblem('malformed', 'the body is incomplete'))
     }
     body.on('error', brokeOff)
     body.on('close', brokeOff)

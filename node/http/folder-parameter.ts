@@ -6,7 +6,7 @@ import type { Parameter } from './parameter.ts'
 
 /** `shop` and `shop/` are the same folder. */
 export const folder: Parameter<string> = {
-  description: 'Only what is in this folder or in a folder within it: shop has shop/cart.',
+  description: 'Only what is in this folder or its subfolders: shop includes shop/cart.',
   json: { type: 'string', minLength: 1, maxLength: limits.jobIdLength },
   hint: 'must be a folder, such as shop or shop/eu',
   read(text) {

@@ -72,7 +72,7 @@ export function loadCertificate(files: CertificateFiles): Loaded {
     const certificate = new X509Certificate(cert)
     // OpenSSL compares the two only if they are of one type.
     if (!certificate.checkPrivateKey(createPrivateKey(key)))
-      throw new Error('the key is that of another certificate')
+      throw new Error('the key belongs to another certificate')
     return { context: createSecureContext({ cert, key }), certificate }
   } catch (error) {
     const detail =

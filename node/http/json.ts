@@ -75,7 +75,7 @@ function skipSpace(text: string, at: number): number {
 }
 
 function describe(text: string, at: number): string {
-  if (text[at] === '"') return 'text that does not end, or has a wrong escape,'
+  if (text[at] === '"') return 'an unterminated string or an invalid escape'
   return `unexpected ${JSON.stringify(text[at])}`
 }
 
@@ -102,7 +102,7 @@ class Scan {
     const expected = this.#expected
     if (expected === 'value' || expected === 'value-or-end') return this.#endValue()
     if (expected !== 'key' && expected !== 'key-or-end') return `unexpected value`
-    if (text === undefined) return 'a key must be text in double quotes'
+    if (text === undefined) return 'a key must be a string in double quotes'
     const key = text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1)
     const keys = this.#frames.at(-1)!.keys!
     if (keys.has(key)) return `key ${JSON.stringify(key)} is given twice`

@@ -68,9 +68,9 @@ export const paging = {
   limit: wholeNumber(
     1,
     httpLimits.pageItemsMax,
-    `Items of a page; ${httpLimits.pageItems} unless given.`,
+    `The page size. Default: ${httpLimits.pageItems}.`,
   ),
-  cursor: name('The `cursor` of the page before.'),
+  cursor: name('The `cursor` of the previous page.'),
 }
 
 export function readQuery<P extends ParametersOf>(
@@ -110,7 +110,7 @@ export function texts(description: string): Parameter<readonly string[]> {
   return {
     description,
     json: { type: 'array', items: { type: 'string' } },
-    hint: 'must be a text',
+    hint: 'must be a string',
     read: (text, all = [text]) => all,
     isRepeatable: true,
   }

@@ -11,7 +11,9 @@ import type { Route } from './route.ts'
 export const ifMatch = {
   'If-Match': 'The ETag or the version that the client saw: another one is a 409.',
 }
-export const ifNoneMatch = { 'If-None-Match': 'With `*`, only what is not there yet.' }
+export const ifNoneMatch = {
+  'If-None-Match': 'With `*`, the request succeeds only if the object does not exist yet.',
+}
 
 /** The one version that the header names, with or without quotes. `*` asks only for something that is there: null. */
 export function ifMatchOf({ 'if-match': header }: IncomingHttpHeaders): string | null {

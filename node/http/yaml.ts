@@ -34,7 +34,7 @@ export function readYaml(text: string, options: YamlOptions = {}): ReadYaml {
   } catch (error) {
     const [, alias] = /^Unresolved alias .*?: (.*)$/.exec((error as Error).message) ?? []
     if (alias === undefined) throw new RequestProblem('malformed', limitReached(error))
-    throw malformedAt(text.indexOf(`*${alias}`), `nothing is called &${alias}`)
+    throw malformedAt(text.indexOf(`*${alias}`), `there is no anchor &${alias}`)
   }
 }
 
@@ -62,7 +62,7 @@ export function requireQuickYaml(text: string): void {
   if (text.length > yamlBytes) throw tooLarge(`${yamlBytes} bytes`)
   let [tokens, aliases] = [0, 0]
   for (const token of new Lexer().lex(text)) {
-    if (++tokens > yamlTokens) throw tooLarge(`${yamlTokens} words, signs and line breaks`)
+    if (++tokens > yamlTokens) throw tooLarge(`${yamlTokens} words, symbols and line breaks`)
     if (token[0] === '*' && ++aliases > yamlAliasesWritten)
       throw tooLarge(`${yamlAliasesWritten} aliases`)
   }
@@ -85,7 +85,7 @@ function adviceOnQuotes(text: string, offset: number): string | undefined {
   const [, before = '', value] = signValue.exec(line) ?? []
   if (value === undefined || begin + before.length > offset) return undefined
   const quoted = `'${value.replaceAll("'", "''")}'`
-  return `a text that begins with ${value[0]} needs quotes, so write ${quoted}`
+  return `a string that begins with ${value[0]} needs quotes, so write ${quoted}`
 }
 
 /** Longer lines get no advice, so that hostile ones cost nothing. */

@@ -48,12 +48,12 @@ joins('each address that cannot be joined is named, with the reason and what to 
   const [port] = await freePorts(1)
   const expected: [address: string, reason: string][] = [
     [`127.0.0.9:${port}`, 'connection refused; start the agent there'],
-    [other.peer, "it has another cluster's key; start this agent with the key file"],
+    [other.peer, "it has another cluster's key; start this agent with that agent's key file"],
     [other.api.slice('http://'.length), `it is the HTTP API of an agent; join ${other.peer}`],
     [await stranger('SSH-2.0-OpenSSH_9.9\r\n'), 'an SSH server answers there'],
     [await stranger('\x13/multistream/1.0.0\n'), 'another libp2p program'],
     [await stranger(''), 'takes connections there and says nothing'],
-    ['no-such-host.invalid:4601', 'correct the name or the DNS'],
+    ['no-such-host.invalid:4601', 'correct the hostname or the DNS settings'],
   ]
   const agent = await start(['--join', expected.map(([address]) => address).join()])
   // On a busy machine an address can first have no answer at all.
@@ -62,7 +62,7 @@ joins('each address that cannot be joined is named, with the reason and what to 
       linesOf(agent, `cannot join ${address}: `).some((line) => line.includes(reason))
     await until(isTold, `${agent.name} says of ${address}: ${reason}`, patienceMs)
   }
-  await says(other, 'a stranger from 127.0.0.1 was refused: it has another cluster')
+  await says(other, 'an unknown agent from 127.0.0.1 was refused: it has another cluster')
   const ready = await agent.get<{ status: string; troubles: string[] }>('/readyz')
   assert.is(ready.status, 'degraded')
   // Those that failed first, and how many there are besides.
@@ -87,7 +87,7 @@ joins('each address that cannot be joined is named, with the reason and what to 
   // It tries again and again, and says it once.
   const [, reason] = expected[1]!
   assert.is(linesOf(agent, reason).length, 1)
-  assert.is(linesOf(other, 'a stranger from').length, 1)
+  assert.is(linesOf(other, 'an unknown agent from').length, 1)
 })
 
 joins(
@@ -104,7 +104,7 @@ joins(
     const isRun = async () => (await first.get<{ running: number }>('/v1/jobs/alone')).running === 1
     await until(isRun, 'its job runs', patienceMs)
     await cluster.add(['--listen', later, '--api', `127.0.0.1:${api}`, '--join', ''])
-    await says(first, `joined ${later} at last`)
+    await says(first, `joined ${later} after retrying`)
     await until(async () => (await first.aliveCount()) === 2, 'both are there', patienceMs)
     assert.equal(await first.get('/readyz'), { status: 'ok' })
     const isCleared = async () => !(await said(first, 'nodes')).includes(later)

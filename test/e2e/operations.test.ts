@@ -265,7 +265,7 @@ operations('what keeps an agent from starting is one line, with an exit code', a
   const port = agent(1).peer
   const cases: [words: string, code: number, line: RegExp][] = [
     [`--data ${agent(1).data} ${key}`, 1, new RegExp(`pid ${agent(1).pid}\\b`)],
-    [`${elsewhere} --listen ${port}`, 1, /something listens on .* name another address/],
+    [`${elsewhere} --listen ${port}`, 1, /is already in use; choose another address/],
     [`--data ${cluster.directory}/x --key ${cluster.directory}`, 2, /key file .* cannot be read/],
     [`--data ${cluster.keyFile} ${key}`, 1, /data directory .* is a file$/],
     ['--cpu many', 2, /^error: --cpu: a whole number/],

@@ -40,7 +40,7 @@ export function setCaller({ raw }: Received, caller: Caller): void {
 /** Must not be asked for a route that needs no token. */
 export function callerOf({ raw }: Received): Caller {
   const caller = callers.get(raw)
-  invariant(caller !== undefined, 'the gate has not let this request in')
+  invariant(caller !== undefined, 'this request has not been authenticated')
   return caller
 }
 
@@ -83,7 +83,7 @@ export function requireRole(caller: Grant, needed: AccessRole): void {
 
 export function requireCovered(caller: Grant, name: string): void {
   if (covers(caller, name)) return
-  const detail = `the token is for ${foldersText(caller)}, and ${name} is not in there`
+  const detail = `the token is for ${foldersText(caller)}, and ${name} is outside that scope`
   if (name.includes('/')) throw forbidden(detail)
   throw new RequestProblem('forbidden', `${detail}: write ${caller.folders![0]}/${name}`)
 }
@@ -96,6 +96,6 @@ export function requireWholeCluster(caller: Grant): void {
 export function forbidden(why: string): RequestProblem {
   return new RequestProblem(
     'forbidden',
-    `${why}; an admin can make another with \`starling token\``,
+    `${why}; an admin can create another with \`starling token\``,
   )
 }

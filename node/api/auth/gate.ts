@@ -162,7 +162,7 @@ export class Gate {
   #admitLogin(request: FastifyRequest): void {
     this.#requireTls({ kind: 'token' }, request.raw.socket)
     if (this.#logins.take(addressOf(request), performance.now())) return
-    const detail = `too many logins come from ${addressOf(request)}: try again in a second`
+    const detail = `too many logins from ${addressOf(request)}: try again in a second`
     throw new RequestProblem('too-many-requests', detail)
   }
 
@@ -177,11 +177,11 @@ export class Gate {
     if (caller !== undefined) return caller
     if (token !== undefined && isMeantAsAccessToken(token))
       throw unauthorized(
-        'this cluster has no such token; an admin can make one with `starling token`',
+        'this cluster has no such token; an admin can create one with `starling token`',
       )
     if (token !== undefined && isMeantToLimit(token))
       throw unauthorized(
-        'this token has ended with its task, or the node that has signed it is gone or revoked',
+        'this token expired when its task ended, or the node that signed it is gone or revoked',
       )
     throw unauthorized(
       'send "Authorization: Bearer <token>"; `starling token` prints the token on a node, and a task has its own in ' +
@@ -195,7 +195,7 @@ export class Gate {
     const id = idIn(token)
     const guesser = id && findAccessToken(this.#sources.view(), id) ? `${from} ${id}` : from
     if (this.#guesses.isOneTooMany(guesser, token, now) && !this.#isNeverLockedOut(token)) {
-      const detail = `too many wrong tokens have come from ${from}: try again in a second`
+      const detail = `too many invalid tokens from ${from}: try again in a second`
       throw new RequestProblem('too-many-requests', detail)
     }
     const caller = identify(token, this.#sources)
@@ -278,7 +278,7 @@ function admitTask(request: FastifyRequest, reply: FastifyReply, { forTasks }: A
 export function readGrant(text: string) {
   const grant = readJson(text, grantSchema)
   if (grant !== undefined) return grant
-  throw new RequestProblem('forbidden', 'this agent cannot read the grant of that token')
+  throw new RequestProblem('forbidden', 'this agent cannot read the permissions of that token')
 }
 
 function addressOf(request: FastifyRequest): string {
@@ -296,6 +296,6 @@ export function headOf(request: FastifyRequest) {
 }
 
 function tooOften(what: string, { perSecond }: { readonly perSecond: number }): RequestProblem {
-  const detail = `a token may send ${perSecond} ${what} a second to one agent: try again in a second`
+  const detail = `a token may send ${perSecond} ${what} per second to one agent: try again in a second`
   return new RequestProblem('too-many-requests', detail)
 }

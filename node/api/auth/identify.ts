@@ -55,7 +55,9 @@ function holderOf(token: string, sources: TokenSources): Caller | undefined {
   const { state } = known
   if (state === 'valid') return { kind: 'token', id: known.id, ...grantOf(known) }
   const ending = state === 'revoked' ? 'was revoked' : 'has expired'
-  throw unauthorized(`the token ${id} ${ending}; an admin can make another with \`starling token\``)
+  throw unauthorized(
+    `the token ${id} ${ending}; an admin can create another with \`starling token\``,
+  )
 }
 
 /** The time is 0 until the agent has read its journal, and no token would have expired by then. */
@@ -84,14 +86,14 @@ function endingOf(
   sources: TokenSources,
 ): string | undefined {
   const { expiresAt = Infinity, parent, allocation, mark } = claims
-  if (view.time() >= expiresAt) return 'has expired; `kubectl create token` makes another'
+  if (view.time() >= expiresAt) return 'has expired; `kubectl create token` creates another'
   if (parent !== undefined && findAccessToken(view, parent)?.state !== 'valid')
-    return `has ended with the token ${parent}, with which it was made`
+    return `is no longer valid, because it was created with the token ${parent}, which has expired or was revoked`
   if (mark !== undefined && !isOfSoundToken(mark, sources))
-    return "has ended with the cluster's token, with which it was made"
+    return 'is no longer valid, because the cluster token that created it has changed'
   const state =
     allocation === undefined ? 'running' : (view.allocation(allocation)?.state ?? 'lost')
-  return state === 'lost' || isEnded(state) ? 'has ended with its pod' : undefined
+  return state === 'lost' || isEnded(state) ? 'expired when its pod ended' : undefined
 }
 
 /** Whether the token with which the caller has got in has not ended since. */

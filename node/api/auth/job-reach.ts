@@ -110,7 +110,7 @@ export function requireJobAllowed(grant: Grant, spec: JobSpec): void {
     })),
     ...(grant.hostAccess ? [] : [...hostFieldsOf(spec), ...askedUrls(spec)]).map((path) => ({
       path,
-      message: 'reaches the node itself, which needs a token that was made with --host-access',
+      message: 'gives access to the host, which needs a token created with --host-access',
     })),
     ...(isConfined(grant) ? unusualNodePorts(spec) : []),
   ].slice(0, 32)
@@ -149,5 +149,5 @@ export function requireEntryAllowed(
   const spec = specOf(view, allocation)
   if (spec !== undefined && hostFieldsOf(spec).length === 0) return
   const { id } = allocation.body
-  throw forbidden(`${id} may reach its node, so this needs a token with --host-access`)
+  throw forbidden(`${id} has access to its host, so this needs a token with --host-access`)
 }

@@ -25,7 +25,7 @@ export class OpenRequests {
     if (caller.kind !== 'owner' && open.size >= accessLimits.openRequests)
       throw new RequestProblem(
         'too-many-requests',
-        `this token has ${open.size} requests under way at this agent: end some, or ask another agent`,
+        `this token has ${open.size} requests in progress on this agent: close some, or use another agent`,
       )
     this.#byToken.set(key, open.set(response, caller))
     response.once('close', () => open.delete(response))

@@ -14,7 +14,7 @@ export function isPort(port: number): boolean {
  * network of its machine.
  */
 export async function connectToTask(backend: Backend, ref: TaskRef, port: number): Promise<Socket> {
-  if (!isPort(port)) throw new Error('this is no port')
+  if (!isPort(port)) throw new Error('this is not a valid port')
   const view = backend.view()
   const all = view.allocation(ref.allocation)?.body.tasks ?? []
   const running = all.filter(({ state }) => state === 'running')

@@ -30,7 +30,7 @@ export const pingMs = 5000
 /** Counts a connection as a session until it closes. Throws if there are too many. */
 export function admitSession(connection: Duplex): void {
   if (sessions >= httpLimits.execSessions) {
-    const detail = `people talk with ${sessions} commands on this node already; end one, or try again later`
+    const detail = `${sessions} exec sessions are already open on this node; close one, or try again later`
     throw new RequestProblem('overloaded', detail)
   }
   if (connection.destroyed) return
@@ -95,7 +95,7 @@ function readInput(socket: WebSocket, terminal: Terminal | undefined): PassThrou
     } else if (message[0] === channels.close && payload[0] === channels.stdin) stdin.end()
     else if (message[0] === channels.resize) {
       const size = readSize(payload)
-      if (size === undefined) socket.close(1008, 'this is no size of a terminal')
+      if (size === undefined) socket.close(1008, 'this is not a valid terminal size')
       else terminal?.resize(size)
     } else socket.close(1008, `nothing can be sent through channel ${message[0]}`)
   })

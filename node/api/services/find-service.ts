@@ -42,7 +42,7 @@ function insteadOf(view: Pick<ClusterView, 'services' | 'job'>, name: string): s
   const offered = spec.services.map((each) => serviceIn(spec.id, each.name))
   return offered.length > 0
     ? `the job ${name} offers ${listOf(offered)}`
-    : `there is a job ${name}: with \`services\` in its file it offers one`
+    : `there is a job ${name}: add \`services\` to its file to define one`
 }
 
 function listOf(names: readonly string[]): string {

@@ -31,7 +31,7 @@ export class ServiceWatches {
 
   add(name: string, reply: FastifyReply): FastifyReply {
     if (this.#watches.isFull)
-      throw new RequestProblem('overloaded', 'too many clients follow services already')
+      throw new RequestProblem('overloaded', 'too many clients are already watching services')
     const watch = { name, response: reply.raw, sent: '' }
     this.#watches.add(watch)
     beginEvents(reply)

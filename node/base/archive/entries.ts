@@ -42,7 +42,7 @@ function isReadable({ type, pax }: Headers & { pax?: object }): boolean {
 }
 
 function unreadable({ name }: Headers): FilesFailure {
-  const message = `the archive has ${name} in a form that is not known here; make it without --sparse`
+  const message = `the archive has ${name} in a format that is not supported; create it without --sparse`
   return new FilesFailure('copy-impossible', message)
 }
 
@@ -64,7 +64,10 @@ export class OneThing {
     this.#name ??= parts.length < 2 ? (parts[0] ?? '') : undefined
     if (this.#name === '') return parts
     if (this.#name !== undefined && parts[0] === this.#name) return parts.slice(1)
-    throw new FilesFailure('copy-impossible', `the archive has ${name} beside what is copied`)
+    throw new FilesFailure(
+      'copy-impossible',
+      `the archive has ${name} outside the path that is being copied`,
+    )
   }
 
   /** Empty if only the content of a directory is copied. */

@@ -27,9 +27,9 @@ const meanings: { readonly [errno: string]: [FilesFailureCode, string] } = {
   EPERM: ['file-refused', 'permission denied'],
   EROFS: ['file-refused', 'the file system is read-only'],
   ENOSPC: ['disk-full', 'the disk is full'],
-  EDQUOT: ['disk-full', 'the quota of the user is used up'],
-  ENOTDIR: ['copy-impossible', 'a file stands where a directory is needed'],
-  EISDIR: ['copy-impossible', 'a directory stands where the file should go'],
+  EDQUOT: ['disk-full', "the user's disk quota is exceeded"],
+  ENOTDIR: ['copy-impossible', 'there is a file where a directory is needed'],
+  EISDIR: ['copy-impossible', 'there is a directory where the file should go'],
   ENAMETOOLONG: ['copy-impossible', 'the name is too long'],
 }
 

@@ -49,7 +49,7 @@ export class InnerLinks {
         const directory = path.slice(0, end)
         if (known.has(directory)) continue
         if (!lstatSync(`${root}/${directory}`, { throwIfNoEntry: false })?.isDirectory())
-          throw refusal(`${link}, which could be outside of it, as ${directory} is no directory`)
+          throw refusal(`${link}, which could be outside of it, as ${directory} is not a directory`)
         known.add(directory)
       }
   }

@@ -75,7 +75,7 @@ class Packer {
         await writeEntry(this.#archive, link)
       } else if (found.isDirectory()) await this.#addDirectory(path, header)
       else if (found.isFile()) await this.#addFile(path, header)
-      else throw new Error('it is no file, but a device, a pipe or a socket')
+      else throw new Error('it is a device, a pipe or a socket, not a regular file')
     } catch (error) {
       throw failureOf(error, path)
     }
@@ -137,10 +137,10 @@ function readToEnd(file: number): Buffer {
     parts.push(part.subarray(0, length))
     if (length < part.length) return Buffer.concat(parts)
   }
-  throw new Error('it tells no size, and has no end')
+  throw new Error('it reports no size, and has no end')
 }
 
-const wasCut = 'it was cut while it was copied'
+const wasCut = 'it was truncated while it was copied'
 
 /** How much has come. It is less than there is room for only if the file has ended. */
 function fill(part: Buffer, file: number): number {

@@ -55,4 +55,4 @@ export async function readdress(
 }
 
 const cutMessage = (name: string) =>
-  `${name} was cut while it was copied, so nothing was put into the container`
+  `${name} was truncated while it was copied, so nothing was put into the container`

@@ -30,6 +30,6 @@ export function requireRoom(directory: string, bytes = 0): void {
   const { bavail, bsize } = statfsSync(directory)
   if (bavail * bsize >= freeBytes + bytes) return
   const need = bytes === 0 ? 'more' : `${Math.ceil(bytes / 2 ** 20)} MiB`
-  const message = `the disk of the node has no room for ${need}, as 1 GiB stays free: make room there`
+  const message = `the node has too little disk space for ${need}, because 1 GiB must stay free: free disk space there`
   throw new FilesFailure('disk-full', message)
 }

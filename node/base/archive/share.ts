@@ -53,7 +53,10 @@ export async function makeDirectory(path: string, owner: Owner | undefined): Pro
     if ((await lstat(path).catch(() => undefined))?.isDirectory()) return
     const isTaken = (error as NodeJS.ErrnoException).code === 'EEXIST'
     throw isTaken
-      ? new FilesFailure('copy-impossible', `${path} is no directory, so nothing is put into it`)
+      ? new FilesFailure(
+          'copy-impossible',
+          `${path} is not a directory, so nothing can be copied into it`,
+        )
       : failureOf(error, path)
   }
 }

@@ -102,10 +102,10 @@ function placeFor(target: string, name: string, { type }: Headers): Root {
   const refuse = (why: string) => new FilesFailure('copy-impossible', `${target} ${why}`)
   if (found !== undefined && !found.isFile()) throw refuse('is neither a file nor a directory')
   if (type === 'directory') {
-    if (found !== undefined) throw refuse('is a file, and a directory cannot take its place')
+    if (found !== undefined) throw refuse('is a file, and a directory cannot replace it')
     return { path: target.replace(/(^\/|[^/])\/+$/, '$1'), isOpen: false }
   }
-  if (target.endsWith('/')) throw refuse('is no directory')
+  if (target.endsWith('/')) throw refuse('is not a directory')
   return { path: behindLinks(target), isOpen: false }
 }
 
@@ -117,11 +117,14 @@ function behindLinks(path: string): string {
 }
 
 function notOpen(path: string): FilesFailure {
-  return new FilesFailure('copy-impossible', `${path} is no directory, so nothing is put into it`)
+  return new FilesFailure(
+    'copy-impossible',
+    `${path} is not a directory, so nothing can be copied into it`,
+  )
 }
 
 /** Thrown instead of giving a file its name. */
-const cut = new Error('the file was cut while it was packed')
+const cut = new Error('the file was truncated while it was packed')
 
 /** A file or directory that is being written, with all that is in it. */
 class Place {
@@ -152,7 +155,7 @@ class Place {
         const shared = this.#shared(content)
         await writeFile(path, header, (beside) => copyFileSync(shared, beside))
       } else if (type !== 'file' && type !== 'contiguous-file')
-        this.#leaveOut(`${path}: it is no file, but a device, a pipe or of an unknown kind`)
+        this.#leaveOut(`${path}: it is a device, a pipe or of an unknown type, not a regular file`)
       else if (header.size! > smallBytes)
         await writeFile(path, header, async (beside) => {
           const isCut = watchForCut(header, content)
@@ -190,7 +193,7 @@ class Place {
     if (isRoot && this.#isOpen) return
     const found = lstatSync(path, { throwIfNoEntry: false })
     if (found !== undefined && !found.isDirectory()) {
-      const message = `${path} is there, and a directory cannot take its place`
+      const message = `${path} exists, and a directory cannot replace it`
       throw new FilesFailure('copy-impossible', message)
     }
     if (isRoot) this.#isOpen = true
@@ -205,7 +208,7 @@ class Place {
     this.#requireParents(parts)
     const path = [this.#root, ...parts].join('/')
     if (lstatSync(path).isFile()) return path
-    throw new FilesFailure('copy-impossible', `${path} is no file, so nothing can share it`)
+    throw new FilesFailure('copy-impossible', `${path} is not a file, so it cannot be hard-linked`)
   }
 
   /** Ends the directories that the path is not in, or all. */
@@ -238,7 +241,7 @@ async function writeFile(path: string, header: Headers, write: Make): Promise<vo
   await replace(path, async (beside) => {
     await write(beside)
     if (type !== 'link' && statSync(beside).size !== size)
-      throw new FilesFailure('copy-impossible', 'the archive broke off')
+      throw new FilesFailure('copy-impossible', 'the archive is incomplete')
     utimesSync(beside, mtime, mtime)
     chmodSync(beside, mode & keptRights)
   })

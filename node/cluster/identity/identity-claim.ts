@@ -82,7 +82,7 @@ export class IdentityClaim {
     if (performance.now() - this.#warnedAt < warnAgainMs) return
     this.#warnedAt = performance.now()
     const text = `another agent ${where} has the identity of this one: its data directory is a copy of this one's`
-    this.#init.logger.warn(`${text}. It started later, so it ends, and its log says what to do`)
+    this.#init.logger.warn(`${text}. It started later, so it exits, and its log says what to do`)
   }
 
   #inUse(address: string, process = ''): AgentError {
@@ -90,9 +90,9 @@ export class IdentityClaim {
     const parts = ['identity.key', 'journal', 'allocations'].map((name) => join(data, name))
     return new AgentError(
       'identity-in-use',
-      `another agent at ${address} has this identity, ${identity.self}, and has run longer, so this one ends. ` +
-        `One of the two data directories is a copy. To make this a node of its own, remove ${parts.join(', ')} ` +
-        `and start it again. To replace the other agent with this one, stop that one${process} first`,
+      `another agent at ${address} has this identity, ${identity.self}, and has run longer, so this one exits. ` +
+        `One of the two data directories is a copy. To make this a node of its own, remove ${parts.join(', ')} and ` +
+        `start it again. To replace the other agent with this one, stop that one${process} first`,
     )
   }
 }

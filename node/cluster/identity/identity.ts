@@ -51,7 +51,7 @@ function readKey(file: string, encoded: Uint8Array): Ed25519PrivateKey {
   }
   throw new AgentError(
     'identity-invalid',
-    `${file} holds no Ed25519 key; remove it to give this node a new identity`,
+    `${file} contains no Ed25519 key; remove it to give this node a new identity`,
   )
 }
 

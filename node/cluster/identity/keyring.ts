@@ -62,15 +62,14 @@ export async function readKeyring(file: string): Promise<Keyring | undefined> {
   if (keyring !== undefined) return keyring
   throw new AgentError(
     'key-invalid',
-    `${file} holds no cluster key: ${whatInstead(text.trim())}. ` +
-      'Copy the key file of the cluster; for a new cluster `starling init` makes one',
+    `${file} contains no cluster key: ${whatInstead(text.trim())}. Copy the key file of the cluster; ` +
+      'for a new cluster `starling init` creates one',
   )
 }
 
 function whatInstead(text: string): string {
   if (text === '') return 'it is empty'
-  if (/^[A-Za-z0-9_-]{32}$/.test(text))
-    return "it looks like the API's token, which is another thing"
+  if (/^[A-Za-z0-9_-]{32}$/.test(text)) return 'it looks like an API token, not a cluster key'
   return '32 bytes as 64 hexadecimal digits are expected'
 }
 

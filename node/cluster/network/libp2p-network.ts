@@ -40,7 +40,7 @@ interface Parts {
 
 /** Only one of them is asked for the reason. */
 const rejectionsMax = 8
-const cutOff = new Error('it is no member any more')
+const cutOff = new Error('it is no longer a node of the cluster')
 
 export function createNetwork(init: NetworkInit): Network {
   return new Libp2pNetwork(init)
@@ -241,7 +241,7 @@ class Libp2pNetwork implements Network {
     this.#counters.drop('shut-out')
     this.cut(member)
     const refused = `is refused for ${peerLimits.shutOutMs / 1000} s`
-    const text = `member ${member} keeps sending what is no message, and ${refused}: restart or revoke it`
+    const text = `node ${member} keeps sending invalid messages, and ${refused}: restart or revoke it`
     this.#init.handlers.onReport?.('warn', text)
   }
 
@@ -330,6 +330,6 @@ class Libp2pNetwork implements Network {
     if (isProven && alike.length <= peerLimits.httpStreams)
       return this.#init.handlers.onStream(remotePeer.toString(), toDuplex(stream))
     this.#counters.drop(isProven ? 'stream-limit' : 'not-linked')
-    stream.abort(new Error(isProven ? 'too many streams' : 'members only'))
+    stream.abort(new Error(isProven ? 'too many streams' : 'only for nodes of the cluster'))
   }
 }

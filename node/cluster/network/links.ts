@@ -114,7 +114,7 @@ export class Links implements DirectOwner {
       await Promise.race([this.dialler.demand(member, 'now'), aborted(signal)])
     }
     const stream = this.streamTo(member)
-    if (stream === undefined) throw new Error('no link could be opened')
+    if (stream === undefined) throw new Error('no connection could be opened')
     return stream.connection
   }
 
@@ -209,7 +209,7 @@ export class Links implements DirectOwner {
     }
     if (this.isLinked(member)) return
     this.#init.onHungUp?.(connection.remoteAddr)
-    throw new Error('it closed before it proved to be a member', { cause })
+    throw new Error('it closed before it authenticated as a node of the cluster', { cause })
   }
 
   /** The side that has dialled opens the stream and proves itself first. */

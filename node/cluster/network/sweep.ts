@@ -49,7 +49,7 @@ export class Sweep {
     if (now - connection.timeline.open < timing.proofMs) return
     if (this.#init.links.isProven(connection)) return
     this.#init.counters.drop('handshake-refused')
-    connection.abort(new Error('did not prove to be a member'))
+    connection.abort(new Error('did not authenticate as a node of the cluster'))
   }
 
   /** Links that we have opened and do not keep. Those that others have opened are closed by them. */

@@ -80,7 +80,7 @@ async function openSound(directory: string): Promise<Checked> {
           values.set(key, read(key, value))
         }
     if (written === undefined || !tally.contradicts(written)) return { database, tally, values }
-    throw new StoreFailure('corrupt', 'its entries are not those that were written')
+    throw new StoreFailure('corrupt', 'its entries differ from those that were written')
   } catch (error) {
     await database.close()
     throw error

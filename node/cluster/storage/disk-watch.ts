@@ -39,10 +39,10 @@ export class DiskWatch extends Chore {
       },
       onAnswer(afterMs) {
         driver.resume()
-        logger.info({ seconds: Math.round(afterMs / 1000) }, 'the disk answers again')
+        logger.info({ seconds: Math.round(afterMs / 1000) }, 'the disk responds again')
       },
       onRewritten: (loss) =>
-        logger.error({ loss }, 'the journal was damaged, and has been written anew from memory'),
+        logger.error({ loss }, 'the journal was damaged, and has been rewritten from memory'),
     }
   }
 
@@ -53,7 +53,7 @@ export class DiskWatch extends Chore {
     if (lateMs > standstillMs)
       this.#logger.warn(
         { seconds: Math.round(lateMs / 1000) },
-        'the agent has stood still: it was frozen, it waited for a disk, or its machine was overloaded',
+        'the agent was stalled: it was frozen, it waited for a disk, or its machine was overloaded',
       )
     this.#journal.look()
     if (!this.#journal.isHung) void this.#journal.reserve.fill()
@@ -64,14 +64,14 @@ const hungDisk =
   'the disk does not answer, so this agent refuses changes and is silent, and other nodes take over its work'
 
 const unwrittenDisk =
-  'the disk refuses writes, since it is full or read-only. This agent watches its tasks and answers reads, and joins ' +
-  'its cluster once it can write'
+  'the disk refuses writes, since it is full or read-only. ' +
+  'This agent monitors its tasks and answers reads, and joins its cluster once it can write'
 
 const spentReserve =
   'the disk is full: this agent has used its reserve to start, and will soon refuse changes'
 
 const refusingDisk =
-  'the disk refuses writes, so this agent refuses changes: see whether it is full or read-only'
+  'the disk refuses writes, so this agent refuses changes: check whether it is full or read-only'
 
 export function storageConditions(
   { journal, setAside }: { readonly journal: Journal; readonly setAside: SetAside },

@@ -142,7 +142,7 @@ export class Journal implements Store {
   /** A disk that has lost data once may do it again, so this is told until somebody has looked. */
   conditions(): Condition[] {
     if (this.#failure instanceof DirectoryLost) {
-      const message = `${this.#failure.message}: put it back, or drain this node and let it join anew`
+      const message = `${this.#failure.message}: restore it, or drain this node and join it again`
       return [raise(nodeConditions.dataLost, message)]
     }
     const aside = damagedJournal(this.#directory)
@@ -273,7 +273,7 @@ export class Journal implements Store {
       this.#files = new OpenFiles(await openDatabase(this.#directory))
       const written = await this.#files.database.get(tallyKey)
       const isSame = written && Buffer.compare(written, this.#tally.after([]).value) === 0
-      return isSame ? undefined : 'its entries are not those that were written'
+      return isSame ? undefined : 'its entries differ from those that were written'
     } catch (error) {
       const failure = storeFailure(error)
       if (failure.code === 'corrupt' || /no such file/i.test(failure.message))

@@ -66,7 +66,7 @@ export class SetAside {
     const held = this.keysIn(view)
     if (held.length === 0) return []
     const advice = `change or delete that, or remove ${this.#file} and restart the agent to try again`
-    const message = `the agent has crashed twice over ${named(held)}, and has set that aside: ${advice}`
+    const message = `the agent has crashed twice over ${named(held)}, and has quarantined it: ${advice}`
     return [raise(nodeConditions.setAside, message)]
   }
 }

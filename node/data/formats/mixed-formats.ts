@@ -25,8 +25,8 @@ export class MixedFormats {
     }
     if (this.#found.names.length === 0) return []
     const message =
-      `the cluster mixes formats: format 1 still runs on ${named([...this.#found.names])}. Tasks go on, but old and ` +
-      'new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now'
+      `the cluster mixes formats: format 1 still runs on ${named([...this.#found.names])}. Tasks keep running, ` +
+      'but old and new nodes cannot place work on each other, and may miss changes. Upgrade all nodes now'
     return [raise(nodeConditions.mixedFormats, message)]
   }
 }

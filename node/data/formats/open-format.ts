@@ -40,8 +40,8 @@ export function withInheritedPolicy(
   )
   logger.warn(
     { code: 'inherited-policy', policy },
-    `this node allows what its jobs needed before the upgrade from format 1: ${flags.join(' ')}. ` +
-      'Give these settings yourself to replace that',
+    'this node allows what its jobs needed before the upgrade from format 1: ' +
+      `${flags.join(' ')}. Set these options explicitly to override that`,
   )
   return { ...policy, ...given.policy }
 }

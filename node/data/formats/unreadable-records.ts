@@ -34,7 +34,10 @@ export class UnreadableRecords {
   log(logger: Pick<Logger, 'warn'>): void {
     const code = 'unreadable-record'
     for (const { key, reason } of this.found.slice(0, loggedMax))
-      logger.warn({ code, key, reason }, 'a stored record cannot be read, and counts as absent')
+      logger.warn(
+        { code, key, reason },
+        'a stored record cannot be read, and is treated as missing',
+      )
     const more = this.found.length - loggedMax
     if (more > 0) logger.warn({ code, more }, 'more stored records cannot be read')
   }
@@ -48,7 +51,7 @@ export class UnreadableRecords {
     // Everybody can read the conditions of a node, and keys have the names of jobs and secrets in them.
     const ofKinds = [...new Set(keys.map((key) => key.split('/', 1)[0]!.slice(0, 64)))]
     const what = `${keys.length} of the kind ${named(ofKinds)}`
-    const message = `stored records cannot be read and count as absent: ${what}; the log says which`
+    const message = `stored records cannot be read and are treated as missing: ${what}; the log says which`
     return [raise(nodeConditions.unreadableRecords, message)]
   }
 }

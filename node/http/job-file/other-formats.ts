@@ -13,11 +13,11 @@ const convert = '`starling convert FILE` turns it into jobs.'
 const sentences: { readonly [format in OtherFormat]: string } = {
   compose: `This is a Docker Compose file, and not a job. \`starling up\` runs it, and ${convert}`,
   kubernetes: `This is a Kubernetes manifest, and not a job. kubectl applies it, and ${convert}`,
-  nomad: `This is a Nomad job, and not one of Starling. ${convert}`,
+  nomad: `This is a Nomad job, not a Starling job. ${convert}`,
 }
 
-const ofMetronome = 'This is a job of Metronome. Each agent takes it at /service/metronome/v1/jobs.'
-const ofMarathon = 'This is an app of Marathon, and not a job. Each agent takes it at /v2/apps.'
+const ofMetronome = 'This is a Metronome job. Each agent accepts it at /service/metronome/v1/jobs.'
+const ofMarathon = 'This is a Marathon app, and not a job. Each agent accepts it at /v2/apps.'
 
 /** Throws if this is a file of another program. */
 export function refuseOtherFormats(content: unknown): void {

@@ -8,7 +8,7 @@ import { type Route, route } from '../route.ts'
 
 export const jobFileSchema: JsonSchema = {
   $schema: 'http://json-schema.org/draft-07/schema#',
-  title: 'A job of Starling',
+  title: 'A Starling job',
   ...jobSchema.json,
 }
 

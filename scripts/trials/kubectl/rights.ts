@@ -94,7 +94,7 @@ const pods: Step[] = [
     k wait --for condition=Ready pod/without pod/by-hand --timeout 90s; not k exec without -- ls ${place}
     k exec by-hand -- kubectl auth whoami`, /No such file.*serviceaccount:shop:robot/s],
   [`t=$(k exec by-hand -- cat ${place}/token); as alice --token $t get cm two; k delete pod by-hand without
-    soon 'ended with its pod' as alice --token $t get cm two`, /two +0.*logged in/s],
+    soon 'expired when its pod ended' as alice --token $t get cm two`, /two +0.*logged in/s],
   [`t=$(as dev create token robot); as alice --token $t get cm two; not as dev create token robot --audience vault`,
     /two +0.*spec.audiences/s],
   [`t=$(as dev create token robot); k create clusterrolebinding robot --clusterrole edit --serviceaccount shop:robot

@@ -336,7 +336,10 @@ access('a forwarded connection that is refused frees its place', async () => {
   const line = `GET /v1/allocations/${teams.bank.allocations[1]}/forward?port=1`
   const headers = { ...shell, 'sec-websocket-protocol': tunnelProtocol }
   for (let i = 0; i < httpLimits.forwardedConnections + 10; i++)
-    assert.match((await teams.ask(teams.owner, line, { headers })).text, 'takes no connection')
+    assert.match(
+      (await teams.ask(teams.owner, line, { headers })).text,
+      'does not accept connections',
+    )
 })
 
 withIsolation('a task that takes the port of its agent gets no token, and is thrown off it', () =>

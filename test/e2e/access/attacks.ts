@@ -52,7 +52,7 @@ function ofStrangers({ owner, shop: team, bank }: Teams, { shop, reader, revoked
     ['a forged token of the cluster', forged(owner), jobs, {}, 401, 'Bearer'],
     ['a forged secret with a real id', forged(shop), jobs, {}, 401, 'no such token'],
     ["one's own secret with the id of an admin", shop.slice(0, 17) + reader.slice(17), jobs, {}, 401, 'no such token'],
-    ['the token of a task, rewritten for another', otherTask, jobs, {}, 401, 'has ended'],
+    ['the token of a task, rewritten for another', otherTask, jobs, {}, 401, 'task ended'],
     ['a revoked token, at another agent', revoked, jobs, { agent: 1 }, 401, 'was revoked'],
     ['posing as an agent', undefined, jobs, { headers: asAgent }, 401, 'Bearer'],
     ['naming a larger grant', shop, 'GET /api/v1/namespaces/bank/secrets', { headers: asAgent }, 403, elsewhere],

@@ -154,7 +154,7 @@ function byAccounts({ robot, spy, early, shop, plain, erin, everywhere }: Attack
     ['a claim that finds a path by its class',
       plain, `POST ${own}/persistentvolumeclaims`, { body: named('a', { spec: claim }) }, 403, '--host-access'],
     ["one account's signature on another",
-      [head, spy.split('.')[1], signature].join('.'), `GET ${own}/pods`, {}, 401, 'has ended'],
+      [head, spy.split('.')[1], signature].join('.'), `GET ${own}/pods`, {}, 401, 'task ended'],
     ['a token from before the binding', early, `GET ${other}/secrets/db`, {}, 403, 'is for shop/'],
     ['a token of a mightier account', shop, `POST ${own}/serviceaccounts/spy/token`, { body: {} }, 403, mightier],
     ['a pod of a mightier account', shop, `POST ${own}/pods`, asSpy, 403, mightier],

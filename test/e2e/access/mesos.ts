@@ -17,7 +17,7 @@ export async function tryFrameworks(teams: Teams, { plain, reader }: Tokens): Pr
   const other = await open(`Bearer ${teams.owner}`, { name: 'f', role: 'bank' })
   assert.match((await subscribing(reader, {})).text, 'needs the role submit')
   for (const info of [{ role: 'bank' }, { id: other.id }])
-    assert.match((await subscribing(plain, info)).text, 'bank/f/ is not in there')
+    assert.match((await subscribing(plain, info)).text, 'bank/f/ is outside that scope')
 
   const atSecond = (of: Framework, call: object) =>
     teams.ask(plain, line, {

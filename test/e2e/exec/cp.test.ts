@@ -123,7 +123,7 @@ e2e('says what is wrong, and changes nothing', async () => {
     ['~/one', `web#${far}:no/such`, /^error: no\/such: does not exist$/m],
     [`web#${far}:${refused}`, '~/x', /permission denied$/m],
     ['~/one', `web#${far}:/etc/one`, /^error: \/etc\/one: permission denied$/m],
-    [`web#${far}:.`, '~/one', /one is a file, and a directory cannot take its place/],
+    [`web#${far}:.`, '~/one', /one is a file, and a directory cannot replace it/],
     ['~/one', 'web#9:', /nothing of instance 9 of web runs now/],
     ['~/one', 'nobody:', /no job nobody/],
     ['--task other ~/one', 'web:', /--task must be one of main/],
@@ -147,7 +147,10 @@ e2e('what may not be read is left out, and told of', async () => {
   const { code, err } = await cp(`web#${far}:mixed`, '~/mixed')
   assert.is(readFileSync(join(here, 'mixed/mine'), 'utf8'), '1\n')
   assert.match(err, /^error: 41 of the files could not be copied\n/)
-  assert.match(err, /: it is no file, but a device, a pipe or a socket\n.* {2}and \d+ more\n$/s)
+  assert.match(
+    err,
+    /: it is a device, a pipe or a socket, not a regular file\n.* {2}and \d+ more\n$/s,
+  )
   assert.not(err.includes('\x1b'), 'names do not control the terminal')
   assert.is(code, 1)
 })
@@ -247,7 +250,10 @@ e2e('a file that is cut meanwhile does not take the place of an earlier copy', a
     truncateSync(source, 0)
     child.kill('SIGCONT')
     const { code, err } = await ended
-    assert.match(err, /^error: 1 of the files could not be copied\n.*rotated: it was cut while/)
+    assert.match(
+      err,
+      /^error: 1 of the files could not be copied\n.*rotated: it was truncated while/,
+    )
     assert.is(code, 1)
     assert.equal([readFileSync(copy, 'utf8'), unfinished(dirname(copy))], ['old', []])
   }

@@ -124,7 +124,7 @@ schedules('a schedule follows the runs of another, also those that were dispatch
     JSON.stringify({ id, type: 'batch', schedule, tasks: [echo] })
   const first = job('import', { every: '1h', concurrency: 'forbid' })
   const second = job('report', { after: ['import'] })
-  assert.match(await said(agent(0), 'plan -', second), /begins after a complete run of import\.\n/)
+  assert.match(await said(agent(0), 'plan -', second), /starts after a complete run of import\.\n/)
   await said(agent(0), 'run -', second)
   await says(agent(1), 'why report', /complete run of import \(which does not exist\)\n/)
   await said(agent(1), 'run -', first)

@@ -145,7 +145,7 @@ for (const [flags, env, expected] of [
   [{ api: 'nowhere' }, {}, '--api: HOST:PORT is expected, not nowhere'],
   [{ listen: '1.2.3.4:99999' }, {}, '--listen: HOST:PORT'],
   [{ join: 'lan,aws:role' }, {}, '--join: HOST:PORT is expected, not aws:role'],
-  [{}, { STARLING_JOIN_TOKEN: 'ab.cd' }, 'STARLING_JOIN_TOKEN: this is no join token'],
+  [{}, { STARLING_JOIN_TOKEN: 'ab.cd' }, 'STARLING_JOIN_TOKEN: this is not a join token'],
   [{ join: 'a:1,b' }, {}, '--join: HOST:PORT is expected, not b'],
   [{ runtime: 'podman' }, {}, '--runtime: one of auto, docker, process is expected'],
   [{}, { STARLING_CPU: '1.5' }, 'STARLING_CPU: a whole number'],
@@ -196,7 +196,7 @@ settings('a file that is no YAML is refused in one line', () => {
 settings('keys that are nested in keys are refused, because the parser would hang on them', () => {
   withFile('? '.repeat(500), (config) => {
     const said = complaintOf(() => readSettings({ config }, {}))
-    assert.match(said, /starling\.yaml: keys must be texts at line 1/)
+    assert.match(said, /starling\.yaml: keys must be strings at line 1/)
   })
 })
 

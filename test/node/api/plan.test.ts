@@ -60,8 +60,8 @@ plans('it says when a job leaves data behind, or finds some', () => {
   const note = (from: object | undefined, to: object, volume = held) =>
     planOf(from, to, [], [volume]).notes.join()
   for (const to of [{}, job('new'), job('data', 'none'), job('data', 'node')])
-    assert.match(note(job('data'), to), 'no longer gets what is in volume `data`')
-  assert.match(note(undefined, job('data')), 'gets what is in volume `data` from earlier')
+    assert.match(note(job('data'), to), 'no longer gets the data in volume `data`')
+  assert.match(note(undefined, job('data')), 'gets the existing data in volume `data`')
   assert.not.match(note(job('data'), job('data')), 'volume')
   assert.not.match(note(job('new'), job('new')), 'volume')
   assert.not.match(note(job('data'), {}, { ...held, job: 'other' }), 'volume')
@@ -87,9 +87,9 @@ plans('it says when old instances stop', () => {
     assert.match(note(job), /stops before the new one starts/)
   assert.match(note(volumes('none')), /stops once the new one has been healthy/)
   const update = { canary: 1 }
-  assert.match(note({ update }), /The first slot tries the version next to the old one/)
+  assert.match(note({ update }), /The first instance tries the version next to the old one/)
   const alone = note({ update, ...volumes('slot') })
-  assert.match(alone, /The first slot tries the version while the others keep the old one/)
+  assert.match(alone, /The first instance tries the version while the others keep the old one/)
 })
 
 plans('it is shown in a form that is understood at once', () => {
@@ -133,7 +133,7 @@ plans('a count that is left out and kept is said, unless it is the usual one', (
     }
     return showPlan(toPlan(view, (member) => member))
   }
-  const note = /^ {2}No `count` is given, so the job keeps the one that it has: 5\.$/m
+  const note = /^ {2}No `count` is given, so the job keeps its current count: 5\.$/m
   assert.match(keepsCount(5, 'change'), note)
   assert.match(keepsCount(5, 'none'), note)
   assert.not.match(keepsCount(1, 'change'), /count/)

@@ -355,7 +355,10 @@ routes('PUT and DELETE /v1/secrets/:name, GET /v1/secrets', async () => {
   assert.ok(api.cluster.agents.now - at < 60_000)
   for (const value of [7, 'hunter2\0', `hunter2${'x'.repeat(16_384)}`, 'ä'.repeat(8193)]) {
     const refused = await call('PUT', path, { body: { value }, expect: 422 })
-    assert.match(refused.json.errors[0].message, /^must (be a string|have at most|not have a null)/)
+    assert.match(
+      refused.json.errors[0].message,
+      /^must (be a string|have at most|not contain a null)/,
+    )
     assert.not(refused.text.includes('hunter2'), 'a refusal does not repeat the value')
   }
   await call('DELETE', path)

@@ -130,7 +130,7 @@ services('a service is found by all its names, and whoever names none hears what
     ['shop', 'no service shop, but the folder shop/ has shop/web, shop/db'],
     ['db', 'no service db, but there is shop/db'],
     ['shop/cart', 'no service shop/cart, but the job shop/cart offers shop/db'],
-    ['idle', 'no service idle, but there is a job idle: with `services` in its file it offers one'],
+    ['idle', 'no service idle, but there is a job idle: add `services` to its file to define one'],
     ['new', 'no service new'],
   ]
   for (const [text, hint] of hints) assert.is(noService(view, text).message, hint)

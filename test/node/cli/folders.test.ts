@@ -77,7 +77,7 @@ folders('whoever names a folder as a job is told what to write', async () => {
     const { err } = await say(`${verb} shop/eu/`)
     assert.match(
       err,
-      /^error: shop\/eu\/ is a folder with 1 job, and one job is asked for: name it/,
+      /^error: shop\/eu\/ is a folder with 1 job, but a single job is needed: name it/,
     )
   }
 })

@@ -83,14 +83,14 @@ logs('what ended or was deleted still has its lines, and what is missing is told
   await api.ask('DELETE', '/v1/jobs/web')
   assert.is((await say('logs web')).out, '0| line 0\n1| line 1\n2| line 2\n')
   assert.match((await say('logs nothing')).err, /no job nothing/)
-  assert.match((await say('logs web 7')).err, /no instance of slot 7 of web has run yet/)
+  assert.match((await say('logs web 7')).err, /no instance with index 7 of web has run yet/)
 })
 
 logs('-f: what is missing of an instance that is over does not come later', async () => {
   for (const slot of [0, 1]) write(slot, 'line')
   await api.ask('DELETE', '/v1/jobs/web')
   const { out } = await say('logs web -f')
-  assert.match(out, /^2 n3\| \[not all could be read: nothing is kept of web.2/m)
+  assert.match(out, /^2 n3\| \[not all logs could be read: nothing is kept of web.2/m)
 })
 
 logs('-f: of all instances, also of those that start later', async () => {

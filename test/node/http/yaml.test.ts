@@ -92,7 +92,7 @@ yaml('refuses a request that would take long, and takes a long text or a thousan
   ]
   const aliases = lines(300, (i) => `- &a${i} 1\n- *a${i}`)
   for (const read of readers) {
-    assert.throws(() => read('['.repeat(20_000)), /at most 12000 words, signs and line breaks/)
+    assert.throws(() => read('['.repeat(20_000)), /at most 12000 words, symbols and line breaks/)
     assert.throws(() => read(aliases), /at most 256 aliases/)
     assert.ok(read(`env:\n${lines(1000, (i) => `  NAME_${i}: some value`)}`))
     assert.ok(read(`script: |\n${lines(5000, (i) => `  echo ${i}`)}`))

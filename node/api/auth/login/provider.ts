@@ -54,7 +54,7 @@ export class Provider {
       if (found.serverMetadata().device_authorization_endpoint === undefined)
         throw new RequestProblem(
           'not-found',
-          'the provider logs in no command lines: use the console',
+          'the provider does not support login from the command line: use the console',
         )
       const begun = await oidc.initiateDeviceAuthorization(found, { scope: this.#scope })
       const { user_code: userCode, device_code: deviceCode, interval = 5 } = begun
@@ -93,7 +93,7 @@ export class Provider {
       const when = /no applicable keys/.test(whyOf(error)) ? ' in a minute' : ''
       throw new RequestProblem(
         'forbidden',
-        `the login has failed: ${whyOf(error)}. Begin it again${when}`,
+        `the login failed: ${whyOf(error)}. Start it again${when}`,
       )
     })
   }
@@ -125,6 +125,6 @@ const fetchTolerantly: oidc.CustomFetch = async (url, options) => {
 
 function claimsIn(answer: oidc.TokenEndpointResponseHelpers): Claims {
   const claims = answer.claims()
-  if (claims === undefined) throw new Error('the provider has given no ID token')
+  if (claims === undefined) throw new Error('the provider returned no ID token')
   return claims
 }

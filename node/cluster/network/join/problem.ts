@@ -25,39 +25,42 @@ export class JoinFailure extends Error {
 
 const ofSystem: { readonly [code: string]: readonly [reason: string, advice: string] } = {
   ECONNREFUSED: ['connection refused', 'start the agent there, or correct the address'],
-  ENOTFOUND: ['no such name is known', 'correct the name or the DNS'],
-  EAI_AGAIN: ['the DNS does not answer', 'correct the name or the DNS, or name an IP address'],
-  EHOSTUNREACH: ['no route to it', 'see whether the machine is on, or correct the address'],
-  ENETUNREACH: ['no route to it', "see to this machine's network, or correct the address"],
-  EHOSTDOWN: ['no route to it', 'see whether the machine is on, or correct the address'],
-  ETIMEDOUT: ['no answer', 'see whether the machine is on and no firewall drops the packets'],
-  ECONNRESET: ['it hung up at once', 'see whether an agent listens there'],
+  ENOTFOUND: ['no such name is known', 'correct the hostname or the DNS settings'],
+  EAI_AGAIN: [
+    'the DNS does not answer',
+    'correct the hostname or the DNS settings, or use an IP address',
+  ],
+  EHOSTUNREACH: ['no route to it', 'check that the machine is on, or correct the address'],
+  ENETUNREACH: ['no route to it', "check this machine's network, or correct the address"],
+  EHOSTDOWN: ['no route to it', 'check that the machine is on, or correct the address'],
+  ETIMEDOUT: ['no answer', 'check that the machine is on and no firewall drops the packets'],
+  ECONNRESET: ['it hung up at once', 'check that an agent listens there'],
 }
 
 const ofStranger: { readonly [stranger in Stranger]: readonly [reason: string, advice: string] } = {
   'another-key': [
     "it has another cluster's key",
-    'start this agent with the key file of that one, unless it fetches a rotated key in a moment',
+    "start this agent with that agent's key file, unless it fetches a rotated key in a moment",
   ],
-  'another-version': ['its release has another handshake', 'bring both to one release'],
+  'another-version': ['its release has another handshake', 'run the same release on both'],
   libp2p: ['it is no agent but another libp2p program', 'correct the address'],
   http: ['an HTTP server answers there', "join the port of that agent's --listen, not its --api"],
   ssh: ['an SSH server answers there', "join the port of that agent's --listen"],
   silent: [
     'something takes connections there and says nothing',
-    'see whether an agent listens there and is not held up',
+    'check that an agent listens there and is not hung',
   ],
   'no-agent': ['something that is no agent answers there', 'correct the address'],
-  ourselves: ["it is this agent's own address", 'name another agent of the cluster'],
+  ourselves: ["it is this agent's own address", 'join another agent of the cluster'],
   duplicate: [
     'it has the identity of this agent',
-    'one of the two ends, and its log says what to do',
+    'one of the two exits, and its log says what to do',
   ],
 }
 
 const hungUp = [
   "it hung up: it may be too busy to answer in time, or may not accept this agent's key any more",
-  "see what its log says. If it is the key, give this agent the cluster's present key file",
+  "check its log. If the key is the cause, give this agent the cluster's current key file",
 ] as const
 
 export function joinProblem(error: unknown): JoinProblem {
@@ -75,7 +78,7 @@ export function joinProblem(error: unknown): JoinProblem {
     return problem(ofSystem.ETIMEDOUT!, false)
   // Noise begins once this agent has accepted the other one's key.
   if (names.includes('EncryptionFailedError')) return problem(hungUp, false)
-  return problem(['the connection broke off', 'see what the log of the agent there says'], false)
+  return problem(['the connection broke off', 'check the log of that agent'], false)
 }
 
 function problem([reason, advice]: readonly [string, string], isLasting: boolean): JoinProblem {

@@ -68,7 +68,7 @@ export class JoinReport {
     const failed = this.#failed.get(address)
     this.#failed.delete(address)
     if (failed !== undefined && failed.reported.size > 0)
-      this.#report('info', `joined ${address} at last`)
+      this.#report('info', `joined ${address} after retrying`)
   }
 
   /** One condition for each reported address, up to a limit. An address of a `stopped` node is left out. */
@@ -101,7 +101,7 @@ export class JoinReport {
       port === undefined
         ? `cannot join ${address}: ${reason}; ${advice}`
         : `cannot join ${address}: it is the HTTP API of an agent; join ${port} instead`
-    if (isAlone) this.#report('warn', `${text}. This agent is alone until then, and goes on trying`)
-    else this.#report('info', `${text}. Others are joined`)
+    if (isAlone) this.#report('warn', `${text}. This agent is alone until then, and keeps trying`)
+    else this.#report('info', `${text}. Other addresses were joined`)
   }
 }

@@ -13,9 +13,9 @@ import type { Report } from './report.ts'
 /** What the operator can do something about. Others, such as port scans, are only counted. */
 const explanations: { readonly [stranger in Stranger]?: string } = {
   'another-key':
-    "it has another cluster's key, or an old one. A node that was off fetches the new key by itself, a revoked one " +
-    'ends, and a new machine needs a line of `starling join-command`',
-  'another-version': 'its release has another handshake. Bring both to one release',
+    "it has another cluster's key, or an old one. A node that was off fetches the new key by itself, " +
+    'a revoked one exits, and a new machine needs the command from `starling join-command`',
+  'another-version': 'its release uses a different handshake. Run the same release on both',
 }
 
 const reportAgainMs = 600_000
@@ -47,7 +47,7 @@ export class StrangerReport {
     if (this.#refused.has(host) || this.#refused.size < rememberedMax)
       this.#refused.set(host, { since, lastAt: now, explanation })
     if (this.isDue(`${host} ${explanation}`, now))
-      this.#report('warn', `a stranger from ${host} was refused: ${explanation}`)
+      this.#report('warn', `an unknown agent from ${host} was refused: ${explanation}`)
   }
 
   /** An agent there has the right key now. */

@@ -36,7 +36,7 @@ export class Cursor {
   }
 
   take(length: number): Buffer {
-    if (this.#at + length > this.#bytes.length) throw new RangeError('a field is cut off')
+    if (this.#at + length > this.#bytes.length) throw new RangeError('a field is truncated')
     this.#at += length
     return this.#bytes.subarray(this.#at - length, this.#at)
   }

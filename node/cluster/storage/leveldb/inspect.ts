@@ -48,7 +48,8 @@ function readManifest(files: Files): Manifest | undefined {
   files.read('CURRENT', named, (line) => {
     const name = line.toString().trim()
     files.read(name, logRecords, (record) => applyEdit(manifest, record))
-    if (manifest.firstLog < 0 && files.findings.size === 0) files.findings.add(`${name} is cut off`)
+    if (manifest.firstLog < 0 && files.findings.size === 0)
+      files.findings.add(`${name} is truncated`)
   })
   return files.findings.size === 0 ? manifest : undefined
 }

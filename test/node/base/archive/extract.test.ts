@@ -199,7 +199,7 @@ extracting('a link that a task has left leads nowhere when it starts again', asy
   symlinkSync(join(outside, 'new'), join(target!, 'work/file'))
   const work = join(target!, 'work')
   const through = shareFiles(source!, { directory: work, place: 'lib' }, undefined)
-  assert.match(String(await through.catch(String)), /lib is no directory/)
+  assert.match(String(await through.catch(String)), /lib is not a directory/)
   await shareFiles(source!, { directory: work, place: '.' }, undefined)
   assert.equal(readdirSync(outside), [])
   assert.ok(lstatSync(join(work, 'file')).isSymbolicLink())

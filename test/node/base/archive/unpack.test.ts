@@ -89,10 +89,10 @@ unpack('a link that is the copied thing itself leads nowhere', async () => {
   const copy = { as: 'cp', name: 'logs' } as const
   const inside: Entry = ['logs/new', 'x']
   const came = put(await archiveOf([linkTo('logs', outside), inside]), copy)
-  assert.match((await came.catch(String)) as string, /logs is no directory/)
+  assert.match((await came.catch(String)) as string, /logs is not a directory/)
   const folder: Entry = ['logs/', '', { type: 'directory' }]
   const wasThere = put(await archiveOf([folder, inside]), copy)
-  assert.match((await wasThere.catch(String)) as string, /a directory cannot take its place/)
+  assert.match((await wasThere.catch(String)) as string, /a directory cannot replace it/)
   assert.equal(readdirSync(outside), ['secret'])
   await put(await archiveOf([folder, inside]), { as: 'cp', target: join(target, 'logs') })
   assert.equal(readdirSync(join(outside, 'logs')), ['new'], 'what the user names may be a link')
@@ -116,7 +116,10 @@ unpack('what is copied has the name that was asked for, whatever the archive say
     ]),
     notes,
   )
-  assert.match((await two.catch(String)) as string, /has .bashrc beside what is copied/)
+  assert.match(
+    (await two.catch(String)) as string,
+    /has .bashrc outside the path that is being copied/,
+  )
   assert.equal(readdirSync(target).sort(), ['notes', 'there-before'])
 })
 
@@ -179,14 +182,17 @@ unpack('a file that is cut meanwhile does not take the place of an earlier copy'
     .sort()
     .map((name) => `${name} ${readFileSync(join(target, 'outside', name), 'utf8').slice(0, 9)}`)
   assert.equal(contents, ['a new', 'log old', 'secret secret', 'z new'])
-  assert.equal(told, [`${join(outside, 'log')}: it was cut while it was copied`])
+  assert.equal(told, [`${join(outside, 'log')}: it was truncated while it was copied`])
 })
 
 unpack('an engine, which would give it the name, gets nothing then', async () => {
   const { archive } = await archiveWithCut()
   const address = { name: null, owner: { uid: 0, gid: 0 } }
   const sent = readdress(archive, new PassThrough().resume(), address)
-  assert.match((await sent.catch(String)) as string, /outside\/log was cut while it was copied/)
+  assert.match(
+    (await sent.catch(String)) as string,
+    /outside\/log was truncated while it was copied/,
+  )
 })
 
 unpack('a file of the kernel, which is shorter than it says, comes as it is', async () => {
@@ -205,10 +211,10 @@ unpack(
     const pipe: Entry = ['pipe', '', { type: 'fifo' }]
     const left = await put(await archiveOf([['a/one', '1'], sharing('two', 'a/one'), pipe]))
     assert.is(readFileSync(join(target, 'two'), 'utf8'), '1')
-    assert.match(left.join(), /pipe: it is no file/)
+    assert.match(left.join(), /pipe: it is a device, a pipe or of an unknown type/)
     const script = 'truncate -s 1M sparse; echo x >>sparse; tar --sparse --format=posix -c sparse'
     const sparse = execFileSync('sh', ['-c', script], { cwd: outside })
-    assert.match((await put(sparse).catch(String)) as string, /make it without --sparse/)
+    assert.match((await put(sparse).catch(String)) as string, /create it without --sparse/)
   },
 )
 

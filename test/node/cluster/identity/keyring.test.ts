@@ -61,7 +61,7 @@ keyrings('what stands in place of the key is named', () =>
     const file = join(folder, 'cluster.key')
     for (const [content, expected] of [
       ['\n', 'it is empty'],
-      [`${apiToken(newClusterKey())}\n`, "looks like the API's token"],
+      [`${apiToken(newClusterKey())}\n`, 'looks like an API token'],
       ['secret', '64 hexadecimal digits are expected'],
     ] as const) {
       writeFileSync(file, content)

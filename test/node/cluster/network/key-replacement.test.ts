@@ -76,7 +76,10 @@ replacement(
     await until('two are linked', () => a.network.isLinked(b.id))
     a.network.keepLinks([b.id, behind.id])
     await until('it is refused', () => reported(a, 'stranger').length > 0)
-    assert.match(a.reports.join(), /a stranger from 127.0.0.1 was refused: it has another cluster/)
+    assert.match(
+      a.reports.join(),
+      /an unknown agent from 127.0.0.1 was refused: it has another cluster/,
+    )
   },
 )
 

@@ -135,7 +135,7 @@ artifacts('a node without room says so, and ends the stream that it does not rea
     response.write(content)
   }
   const failure = await obtain(nodes.all[0]!).catch(String)
-  assert.match(failure as string, /no room for 1073741824 MiB/)
+  assert.match(failure as string, /too little disk space for 1073741824 MiB/)
   await until(() => hasEnded, 'the stream has ended')
 })
 

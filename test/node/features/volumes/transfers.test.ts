@@ -121,7 +121,7 @@ transfers('an archive that breaks off changes nothing', async () => {
   const restored = here.restore('a.data', Readable.from(half()), () => true)
   await restored.then(
     () => assert.unreachable(),
-    (error) => assert.match(error.message, /broke off/),
+    (error) => assert.match(error.message, /is incomplete/),
   )
   assert.is(await readFile(placeOf('a.data', 'link'), 'utf8'), 'kept')
   assert.equal(await directories.list(), ['a.data'])

@@ -64,14 +64,17 @@ reports('a passing trouble is told after a while, a lasting one at once, each on
   )
   report.onJoined('h:1')
   report.onJoined('h:1')
-  assert.equal(told.slice(1), ['info joined h:1 at last'])
+  assert.equal(told.slice(1), ['info joined h:1 after retrying'])
   assert.equal(messagesOf(report.conditions()), [])
 })
 
 reports('with others linked it is told quietly', () => {
   const { told, fail } = listener()
   fail(ofSystem('ECONNREFUSED'), 5000, false)
-  assert.match(told.join(), /^info cannot join h:1: connection refused; .*Others are joined$/)
+  assert.match(
+    told.join(),
+    /^info cannot join h:1: connection refused; .*Other addresses were joined$/,
+  )
 })
 
 reports('troubles are few, however many addresses were given', () => {
@@ -91,7 +94,7 @@ reports('a stranger is told of once for each host, whatever its port, and rarely
   for (let i = 0; i < 100; i++) from('10.0.0.1', 40_000 + i, i)
   from('10.0.0.2', 40_000, 100)
   assert.is(told.length, 2)
-  assert.match(told[0]!, "a stranger from 10.0.0.1 was refused: it has another cluster's key")
+  assert.match(told[0]!, "an unknown agent from 10.0.0.1 was refused: it has another cluster's key")
   assert.match(
     messagesOf(report.conditions(100)).join(),
     /^an agent from 10.0.0.1 and others is refused since 1970/,

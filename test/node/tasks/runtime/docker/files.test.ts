@@ -127,7 +127,7 @@ testDocker(
     await once(archive, 'readable')
     truncateSync(join(here, 'log'), 0)
     const sent = runtime.copyTo(main('a'), { path: '/tmp', as: 'cp', archive })
-    assert.match((await failureOf(sent)).message, /^log was cut while it was copied/)
+    assert.match((await failureOf(sent)).message, /^log was truncated while it was copied/)
     assert.is(await run(runtime, 'stat', '-c', '%s', '/tmp/log'), '3\n')
   }),
 )
